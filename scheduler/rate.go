@@ -60,6 +60,7 @@ func (d *device) cellTime(rate int) float64 {
 	return d.defaultCellTime
 }
 
+// setCellTime sets the nanoseconds for one cell, clamped to a rate between 1 and rateMax cells a second.
 func (d *device) setCellTime(rate int, ns float64) {
 	for len(d.cellTimes) <= rate {
 		d.cellTimes = append(d.cellTimes, 0)
@@ -67,7 +68,8 @@ func (d *device) setCellTime(rate int, ns float64) {
 	d.cellTimes[rate] = min(max(ns, 1e9/rateMax), 1e9)
 }
 
-// predictRunTime predicts how long the device takes for the job.
+// predictRunTime predicts how long the device takes for the job. A job that the device's hardware does not support runs
+// on its host's CPU.
 func (d *device) predictRunTime(j *job) time.Duration {
 	if !d.supports(j) {
 		return clampDuration(float64(j.Cells) * d.hostCellTime)
@@ -94,7 +96,7 @@ func (s *Scheduler) applyOfferedRates(d *device, offer Device) {
 	}
 	slices.Sort(keys)
 	keys = keys[:min(len(keys), rateKeysMax)]
-	least := 1e9
+	least := 1e9 // the shortest offered time for a cell, in nanoseconds
 	for _, key := range keys {
 		ns := 1e9 / offer.Rates[key]
 		// The cells of tenants' own circuits are a count of work rather than cells of a trace, so their rate is the
@@ -143,8 +145,10 @@ func (s *Scheduler) updateRate(d *device, j *job, wall time.Duration) {
 		return
 	}
 	ns := float64(wall) / float64(j.Cells) / d.slowdown(j)
+	// The measurement replaces a missing time, or an estimate of lowerUntrustedRate. Otherwise the two are averaged.
 	if j.rateIndex < len(d.cellTimes) && d.cellTimes[j.rateIndex] > 0 && !d.rateOverridden {
 		w := s.config.RateWeight
+		// The conversions forbid a fused multiply-add, so that the result is the same on every architecture.
 		ns = float64(w*ns) + float64((1-w)*d.cellTimes[j.rateIndex])
 	}
 	d.setCellTime(j.rateIndex, ns)
@@ -159,9 +163,9 @@ func (s *Scheduler) updateRate(d *device, j *job, wall time.Duration) {
 func (s *Scheduler) updateRatesFromReport(l *lease, r Report) {
 	took := s.plausibleRunTime(l, r.Wall)
 	whole := l.wholeProofTime(took)
-	beganAlone := l.initialShards == 1<<logShardsMax
+	beganAlone := l.initialShards == 1<<logShardsMax // It began with all shards (ranges of rows) of the proof.
 	switch {
-	case !l.isCoordinator():
+	case !l.isCoordinator(): // Only the rate of this device changes.
 	case beganAlone && took > l.device.predictRunTime(l.job):
 		// Despite its helpers, the proof took longer than predicted for this device alone, so the device is at least
 		// this slow. Without this correction, a device that seems too fast to need helpers would always seem so.
@@ -187,6 +191,7 @@ func (s *Scheduler) updateHelperRates(c *lease, whole time.Duration) {
 	}
 }
 
+// sumRates computes the total that totalRate caches. rate is the index of a rate key.
 func (s *Scheduler) sumRates(rate int) float64 {
 	sum := 0.0
 	for _, d := range s.devices {

@@ -7,15 +7,15 @@ import "time"
 // still be proving. Most fields are copied from the latest WorkerJoined.
 type worker struct {
 	id             WorkerID
-	identity       [32]byte // distinguishes workers that have had the same name
-	process        uint64   // changes when the worker restarts
-	newcomer       bool     // It was not a member of the cluster when this Raft term began.
-	level          uint32   // which circuits it knows; see levelSupports
-	supportsSplits bool
-	keepsWitness   bool // Its devices cannot free a witness while they copy it.
-	plans          KnownPlans
-	outboundOnly   bool // other nodes cannot connect to it
-	otherRelease   bool // Its release differs from the leader's, but can form groups of its own.
+	identity       [32]byte   // distinguishes workers that have had the same name
+	process        uint64     // changes when the worker restarts
+	newcomer       bool       // It was not a member of the cluster when this Raft term began.
+	level          uint32     // which circuits it knows; see levelSupports
+	supportsSplits bool       // It can share a proof with other workers, as a member of a group.
+	keepsWitness   bool       // Its devices cannot free a witness while they copy it.
+	plans          KnownPlans // the kinds of proving key and the proving modes that it supports
+	outboundOnly   bool       // other nodes cannot connect to it
+	otherRelease   bool       // It runs another release than the leader, but may form groups within that release.
 	link           linkState
 	connected      bool // It has a session.
 	lastSeen       time.Time
@@ -30,7 +30,7 @@ type worker struct {
 func (w *worker) isLeaving() bool { return w.drainedByOperator || w.draining || !w.reclaimAt.IsZero() }
 
 // handleWorkerLost handles the end of a worker's session. Its leases end at once if its process is known to be dead.
-// Otherwise they continue, except for a coordinator that its helpers cannot reach either.
+// Otherwise they continue, except for that of a split proof's coordinator which its helpers cannot reach either.
 func (s *Scheduler) handleWorkerLost(e WorkerLost) {
 	w := s.workers[e.Worker]
 	if w == nil {
@@ -44,7 +44,8 @@ func (s *Scheduler) handleWorkerLost(e WorkerLost) {
 	}
 	s.recordDecision(Decision{Kind: "worker-lost", Device: DeviceID(w.id), Reason: reason})
 	for _, d := range w.devices {
-		// The device can no longer receive the jobs that were being stolen for it. clearThief removes the entry.
+		// d.incoming has the leases that are being stolen (moved) from other devices' queues for d, which can no longer
+		// receive them. clearThief removes a lease from that list, so the loop ends.
 		for len(d.incoming) > 0 {
 			d.incoming[0].clearThief()
 		}

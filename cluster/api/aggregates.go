@@ -35,7 +35,8 @@ type HistoryRewinder interface {
 	RewindHistory(context.Context, Caller, *rppv1.RewindHistoryRequest) (*rppv1.RewindHistoryResponse, error)
 }
 
-// aggregateService serves AggregateService.
+// aggregateService serves AggregateService. Each method validates its request, resolves the tenant, and calls the
+// backend. The last argument of resolveTenant says whether the request must end up with a tenant.
 type aggregateService struct{ s *Server }
 
 func (a aggregateService) Submit(ctx context.Context, req *connect.Request[rppv1.SubmitAggregationRequest]) (*connect.Response[rppv1.SubmitAggregationResponse], error) {

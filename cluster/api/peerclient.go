@@ -11,7 +11,8 @@ import (
 	"rpp-node/cluster/internal/upload"
 )
 
-// peerClient is the generated client of PeerService, except that it sends a witness without copying it.
+// peerClient is the generated client of PeerService, except that it sends a witness without copying it. A witness is
+// large, and the generated client would copy it into the encoded request.
 type peerClient struct {
 	internalv1connect.PeerServiceClient
 }

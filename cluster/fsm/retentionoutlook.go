@@ -23,7 +23,7 @@ func (s *State) CountExpiring(retention time.Duration, atMS int64) (jobs, proofs
 			continue
 		}
 		jobs++
-		if j.State == Released {
+		if j.State == Released { // The job has ended with a verified proof.
 			proofs++
 		}
 	}
@@ -52,6 +52,7 @@ func (s *State) RetentionOutlook(nowMS int64) RetentionOutlook {
 		return o
 	}
 	maxMS := MaxRetention.Milliseconds()
+	// The finished jobs are listed oldest first.
 	for oldest := range s.finishedJobs.jobs() {
 		if !s.isPinned(oldest.ID) {
 			spanMS := min(max(nowMS-oldest.FinishedMS, 0), maxMS)

@@ -55,6 +55,7 @@ func (c *SpendLeaf) apply(t *transition) *fault.Error {
 	}
 	next := &Validator{ID: v.ID, Registrations: slices.Clone(v.Registrations)}
 	found := false
+	// The loop does not stop at the first match: it updates every registration of the key.
 	for i := range next.Registrations {
 		r := &next.Registrations[i]
 		switch {

@@ -18,6 +18,7 @@ import (
 // a proof out of a history.
 func (s *State) checkInputsNotWithdrawn(l *AggregationLayout) *fault.Error {
 	var quarantinedWitnessOf map[JobID]Digest // computed only if needed, because that scans all jobs
+	// The loop starts at 1 if the first input is a history's head, and otherwise at 0.
 	for position := len(l.Inputs) - len(l.requestedInputs()); position < len(l.Inputs); position++ {
 		j := s.jobs[l.Inputs[position].Job]
 		if !j.IsWantedBy(l.Tenant) {
@@ -54,6 +55,7 @@ func (s *State) jobsCoveringWitness(match func(Digest) bool) map[JobID]Digest {
 	for _, a := range s.aggregationsWhere(func(*Aggregation) bool { return true }) {
 		for i, n := range a.Nodes {
 			for _, position := range n.Children {
+				// a.Jobs[i] is the job of node i, or zero if the node has no job.
 				if witness, ok := found[a.JobAt(int(position))]; ok && a.Jobs[i] != (JobID{}) {
 					found[a.Jobs[i]] = witness
 				}
@@ -87,13 +89,14 @@ func (t *transition) failWithdrawnAggregations(before, after *Job) {
 	})
 }
 
-// failQuarantinedAggregations fails the live aggregations that have a released input with a quarantined witness.
+// failQuarantinedAggregations fails the live aggregations that have an input which covers a quarantined witness.
 func (t *transition) failQuarantinedAggregations() {
 	if t.logVersion() < TenantsVersion {
 		return
 	}
 	quarantinedWitnessOf := t.jobsCoveringWitness(t.WitnessQuarantined)
 	t.failAggregations(func(a *Aggregation) (JobID, *fault.Error) {
+		// As in checkInputsNotWithdrawn, a history's head is skipped.
 		for position := len(a.Inputs) - len(a.requestedInputs()); position < len(a.Inputs); position++ {
 			if id := a.JobAt(position); quarantinedWitnessOf[id] != (Digest{}) {
 				return id, fault.New(fault.CodeQuarantined, "%s: witness %s is quarantined", a.DescribePosition(position, id), quarantinedWitnessOf[id])

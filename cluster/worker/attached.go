@@ -100,7 +100,7 @@ func (w *Worker) spoolWitness(p *part, size int64, create func(size int64) (*spo
 	began := w.cfg.Now()
 	p.TrackWitness(size, s.receivedBytes)
 	err = fill(s)
-	p.TrackWitness(0, nil)
+	p.TrackWitness(0, nil) // Heartbeats stop reporting the progress of the transfer.
 	if err == nil && s.file != nil {
 		err = s.file.seal()
 	}
@@ -117,7 +117,7 @@ func (w *Worker) spoolWitness(p *part, size int64, create func(size int64) (*spo
 // endFeed records the result of a feed. After a broken connection, another feed may begin, up to maxBrokenFeeds in all.
 // Any other error fails the part. The caller must hold w.mu.
 func (w *Worker) endFeed(p *part, s *spool, err error) {
-	p.witness.spool = nil
+	p.witness.spool = nil // spoolWitness has published the spool; it is set again below if the part will use it.
 	switch {
 	case p.ctx.Err() != nil:
 		s.Close()
@@ -144,8 +144,8 @@ func (w *Worker) failFeed(p *part, err error) {
 	w.state.FeedFailed(p.Part)
 }
 
-// awaitWitness waits until an attached part has its witness, or has failed or ended. A helper downloads the witness
-// from its group instead of waiting for a feed.
+// awaitWitness waits until an attached part has its witness, or has failed or ended. A helper of a split proof
+// downloads the witness from the other participants instead of waiting for a feed.
 func (w *Worker) awaitWitness(p *part) error {
 	for {
 		w.mu.Lock()

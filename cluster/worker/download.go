@@ -18,9 +18,9 @@ const (
 )
 
 // downloadWithRetry calls download, and retries while the leader is missing, unreachable or unaware of the lease. Each
-// try gets a copy of the grant with the part's current fence (lease ID), which changes with each new session. An
-// election must not fail the part, because the leader would then avoid this worker for the job, even if all other
-// workers are busy.
+// try gets a copy of the grant (the leader's message that assigned the part) with the part's current fence (lease ID),
+// which changes with each new session. An election must not fail the part, because the leader would then avoid this
+// worker for the job, even if all other workers are busy.
 func (w *Worker) downloadWithRetry(p *part, g *internalv1.Grant, download func(current *internalv1.Grant) error) error {
 	var timeout <-chan time.Time
 	for {

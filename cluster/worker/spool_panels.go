@@ -12,6 +12,8 @@ import (
 	"rpp-node/prover/handover"
 )
 
+// A spool is a buffer for a witness that can be read while it is written. It is normally filled in file order.
+//
 // A witness can also arrive in panel order: all rows of a table's first few columns, then all rows of the next few
 // columns, and so on (see package handover). A position counts bytes in that order. Each piece consists of equal runs,
 // one for each row, and its extent says where they belong in the file. The spool records the extents, so that it can
@@ -38,7 +40,7 @@ func (s *spool) scatter(e handover.Extent, data []byte) error {
 	s.mu.Lock()
 	s.placed = append(s.placed, placedPiece{e, end})
 	s.mu.Unlock()
-	s.update(0, false)
+	s.update(0, false) // Wake the readers. The spool's size stays, because it counts the bytes in file order.
 	return nil
 }
 
@@ -75,7 +77,7 @@ func (s *spool) gather(buffer []byte, position int64) (handover.Piece, error) {
 	if err := s.file.withContents(func(witness []byte) { p.Gather(witness, p.Data) }); err != nil {
 		return handover.Piece{}, err
 	}
-	if s.isClosed() { // a device may have freed the bytes meanwhile
+	if s.isClosed() { // This check follows the copy, because a device may have freed the bytes while they were copied.
 		return handover.Piece{}, os.ErrClosed
 	}
 	return p, nil

@@ -31,7 +31,17 @@ func indicatesInvalidProof(err error) bool {
 // attempt used a GPU without helpers, or if the policy is Tenant, blame then repeats the proof on this CPU alone where
 // that is possible, and compares the outcomes.
 //
-// It returns a proof only if the policy is Local and the CPU produces the same bytes as the GPU.
+// If the row check finds no cause, the first matching line gives the result. The last attempt is the repetition if
+// there was one, and otherwise the first attempt. Two early exits come before the table: a key that does not match its
+// commitment goes to blameKey, and a split whose results differ, or that does not fit one process, gives ErrFault.
+//
+//	last attempt  condition                                      result
+//	failed        policy Tenant                                  ErrUnprovable
+//	failed        policy Local, no helpers                       the last attempt's error
+//	failed        any other                                      ErrFault
+//	succeeded     the first attempt was not on a GPU alone       ErrFault
+//	succeeded     policy Local, the same bytes as the GPU's      the proof
+//	succeeded     any other                                      the GPU is blamed
 func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	if m.Split && o.Stop != nil { // A caller that stops a split also ends its links, which may be why the attempt failed.
 		if err := o.Stop(); err != nil {
@@ -43,7 +53,7 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 		j.Traces.Reclaim()
 		j.Group.State.freeBuffers()
 	}
-	if cache := KeyCache(j.Key); cache != nil {
+	if cache := KeyCache(j.Key); cache != nil { // The key keeps extended rows from one proof to the next.
 		j.Traces.Reclaim()
 		cache.Shrink() // The fault may lie in rows that an earlier proof has made.
 	}
@@ -67,6 +77,7 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	last := first
 	gpuAlone := m.GPU && !m.Split
 	if gpuAlone || j.Policy == Tenant {
+		// A Local repetition is not verified, because the CPU's proof is final under that policy.
 		last, err = j.attempt(j.chooseMode(Mode{Frugal: o.Frugal}), o, j.Policy != Local)
 		if err == nil && !satisfied {
 			satisfied, err = j.diagnose(last.proofErr)

@@ -9,15 +9,21 @@ import (
 	"rpp-node/prover/stark/footprint"
 )
 
+// The width:any directive above says that this file does not depend on the width of a field element, so the generator
+// of prover/goldilocks (the prover for a 64-bit field) does not copy it.
+
 // Mode is how an attempt at a proof is made. The zero value is normal mode, in which one CPU stores all extended rows.
 // No mode changes the bytes of the proof.
 type Mode struct {
-	// Frugal recomputes extended rows instead of storing them, which takes less memory and more time. GPU uses a GPU.
-	// Split shares the proof among a group of processes. In a frugal split, the coordinator computes all shards until
-	// helpers join, although it cannot hold all their rows.
+	// Frugal recomputes extended rows (rows of the LDE) instead of storing them, which takes less memory and more time.
+	// GPU uses a GPU. Split shares the proof among a group of processes: a coordinator and its helpers.
+	//
+	// With both Frugal and Split, the coordinator can begin without helpers. It then computes the rows that do not fit
+	// in its memory again in each step.
 	Frugal, GPU, Split bool
-	// These apply only to a split. The rows are divided into 2^LogShards shards, and this participant holds at most
-	// Blocks blocks of rows (usually one coset each). If Blocks is 0, it may hold all blocks.
+	// These apply only to a split. The extended rows are divided into 2^LogShards ranges, called shards. This process
+	// holds at most Blocks blocks of rows at once, or any number if Blocks is 0. A block is a shard, or a coset of the
+	// traces' height if that is larger.
 	LogShards, Blocks int
 }
 
@@ -38,8 +44,9 @@ const (
 // CPUModes lists the modes of a whole proof on a CPU, the fastest first.
 func CPUModes() []Mode { return []Mode{{}, {Frugal: true}} }
 
-// Implied reports whether a device of every release since 0.7.0 can choose the mode by itself, when its grant names no
-// plan. For a built-in circuit, that excludes frugal mode. A mode that is added later is not implied.
+// Implied reports whether a device can choose the mode by itself, so that a grant need not name it. The answer must
+// hold for the devices of every release since 0.7.0, so a mode that is added later is not implied. Those devices can
+// all choose a GPU or a split, but frugal mode only for a user's circuit, not for a built-in one.
 func (m Mode) Implied(builtIn bool) bool {
 	implied := modeGPU | modeSplit
 	if !builtIn {
@@ -76,7 +83,7 @@ func (b ModeBits) String() string {
 	return cmp.Or(strings.Join(names, "-"), "normal")
 }
 
-// Slowdown is the time of a proof in the mode, divided by its time in normal mode.
+// Slowdown is a rough, fixed estimate of the time of a proof in the mode, divided by its time in normal mode.
 func (m Mode) Slowdown() float64 {
 	if m.Frugal {
 		return 1.3
@@ -84,7 +91,7 @@ func (m Mode) Slowdown() float64 {
 	return 1
 }
 
-// HoldsPartialLDE reports whether the attempt holds only a part of each extension.
+// HoldsPartialLDE reports whether the attempt holds only a part of each matrix's low-degree extension.
 func (m Mode) HoldsPartialLDE() bool { return m.Frugal || m.Split }
 
 // CPUFallbackNotice is the notice for a proof that the CPU makes although the user has chosen a GPU.
@@ -100,5 +107,6 @@ func Mebibytes(bytes int64) int64 { return footprint.Mebibytes(bytes) }
 func Fits(need, limit int64) bool { return footprint.Fits(need, limit) }
 
 // ParticipantBytes bounds the memory of a participant that holds all shards and the traces. alone is the memory of the
-// same proof without a split, and cells is the number of its trace cells.
+// same proof without a split, and cells is the number of its trace cells. The bound adds an estimated allowance of
+// 12 bytes for each cell, and a fixed 32 MiB.
 func ParticipantBytes(alone int64, cells uint64) int64 { return alone + 12*int64(cells) + 32<<20 }

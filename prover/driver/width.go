@@ -7,10 +7,16 @@ import (
 	"rpp-node/prover/ntt"
 )
 
-// The costs of moving a cell and of multiplying two elements, relative to the figures in cost.go.
+// This file has the parts of the time and memory predictions that are specific to the 31-bit fields. The width:31
+// directive above keeps it out of prover/goldilocks, the generated copy of the prover for a 64-bit field, which has its
+// own width.go with the same names.
+
+// cellFactor and productFactor scale the costs in cost.go of moving a trace cell and of multiplying two elements. Those
+// costs were measured with 31-bit fields, so both factors are 1 here.
 const cellFactor, productFactor = 1, 1
 
-// poseidon2Cost is for each element of the state of a permutation with the default rounds.
+// poseidon2Cost estimates the time of a Poseidon2 permutation with the default rounds, divided by the number of
+// elements in its state. The figures are empirical, and the unit is nanoseconds of one AVX2 core.
 func poseidon2Cost(f *field.Field) float64 {
 	const koalaBear, babyBearFactor = 7.1, 1.4 // BabyBear's S-box has a higher degree
 	if f == field.BabyBear {
@@ -19,5 +25,6 @@ func poseidon2Cost(f *field.Field) float64 {
 	return koalaBear
 }
 
-// rowsScratchBytes is the scratch memory of ntt.ExtendRows.
+// rowsScratchBytes is the function that computes the scratch memory of ntt.ExtendRows. It has a name of its own so that
+// prover/goldilocks can define it differently.
 var rowsScratchBytes = ntt.ScratchBytes

@@ -4,7 +4,11 @@ package shard
 
 import "rpp-node/prover/system"
 
-// Kind is the operation that a step performs for each shard.
+// The width:any directive above says that this file does not depend on the width of a field element, so the generator
+// of prover/goldilocks (the prover for a 64-bit field) does not copy it.
+
+// Kind is the operation that a step performs for each shard. A proof is a sequence of steps, and a shard is a range of
+// the committed rows. A participant computes the results of its shards, and the coordinator combines them.
 type Kind int
 
 // The kinds of step, in the order of a proof's stages. The shard's result follows the arrow.
@@ -18,7 +22,7 @@ const (
 	Gather                 // → the codeword, and the inputs that have not been added to it yet
 	Query                  // → the queried rows and nodes of one tree
 	Grind                  // a range of nonces for the proof of work → the smallest valid nonce
-	Confirm                // masks that only the coordinator applies → checksum, which is the same for every shard
+	Confirm                // zero-knowledge masks that only the coordinator applies → checksum, equal for all shards
 )
 
 func (k Kind) String() string {

@@ -58,6 +58,7 @@ func attemptOf(c *internalv1.Crew) scheduler.Fence {
 // recordJournal stores the journal from a participant's report. If a coordinator reports an invalid proof,
 // recordJournal enables compareJournals, and starts the reference prover if possible.
 func (t *Term) recordJournal(p *part, journal *internalv1.Journal) {
+	// p is the participant's work on the job. An accept index of 0 means that the scheduler does not have the job.
 	if journal == nil || p.group == nil || t.acceptIndexes[p.job] == 0 {
 		return
 	}
@@ -110,6 +111,7 @@ func (t *Term) compareJournals(job fsm.JobID) {
 			results := votes[voteKey{shardStep{string(e.Step), e.Shard}, j.build}]
 			ownVotes := len(results[string(e.Result)])
 			for _, workers := range results { // The order does not affect the answer.
+				// A worker whose devices disagree must not vote against itself.
 				otherVotes := len(workers) - votesOf(workers, j.worker)
 				if otherVotes >= 2 && otherVotes > ownVotes {
 					return true
@@ -168,6 +170,7 @@ func (a *audit) blame(isFaulty func(*participantJournal) bool) scheduler.Audited
 // steps.
 func (t *Term) AuditDone(a RunAudit, reference *internalv1.Journal, err error) {
 	t.runningAudits--
+	// A journal that has reached its maximum length may lack the later steps.
 	if err != nil || len(reference.GetEntries()) >= proving.MaxEntries {
 		t.cfg.Log.Warn("the reference prover's journal is incomplete, so no participant is blamed", "target", "plonky3", "job", a.Job.ID, "error", err)
 		return

@@ -66,13 +66,14 @@ func (t *Term) perform(a scheduler.Action) {
 		if !a.IfUnstarted {
 			t.endLease(a.Fence, "revoked: "+a.Reason)
 		}
-		// The lease of a long-running part has expired. Closing the session, instead of sending the revocation, makes
-		// the worker reconnect and announce the part again, so that its work can be kept.
+		// Recoverable means that the lease of a long-running part (a device's work on a job) has expired. Closing the
+		// session, instead of sending the revocation, makes the worker reconnect and announce the part again, so that
+		// its work can be kept.
 		if s := t.sessions[a.Worker]; s != nil && a.Recoverable {
 			t.emit(CloseSession{s, errHeartbeatTimeout})
 			t.Leave(s, errHeartbeatTimeout)
 		}
-		t.send(a.Worker, revokeMessage(a))
+		t.send(a.Worker, revokeMessage(a)) // This does nothing if the session has just been closed.
 	case scheduler.Lost:
 		t.endLease(a.Fence, "lost: "+a.Reason)
 	case scheduler.Renew:
@@ -112,8 +113,9 @@ func (t *Term) performProposal(a scheduler.Action) {
 }
 
 // quarantineDevice proposes to exclude a faulty device from work. If possible, the log entry names the device's GPU by
-// its UUID instead. The scheduler has already quarantined the device's name, so that quarantine is then moved to the
-// GPU's name: a later lift will carry the name in the log entry.
+// its UUID instead of the device. The scheduler has already quarantined the device under the device's own name, but the
+// command that later lifts the quarantine will use the name in the log entry. If the names differ, quarantineDevice
+// therefore moves the scheduler's quarantine to the GPU's name.
 func (t *Term) quarantineDevice(a scheduler.QuarantineDevice) {
 	c := &fsm.QuarantineDevice{Node: t.nodeOf(a.Worker), Reason: a.Reason}
 	t.cfg.State.View(func(s *fsm.State) { c.Device = s.DeviceSubject(string(a.Device), string(a.GPUID)) })

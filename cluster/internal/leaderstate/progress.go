@@ -9,9 +9,10 @@ import (
 )
 
 // stageBounds gives, for each stage of the prover, the fractions of the total work between which the stage lies in most
-// proofs. For example, a proof in the quotient stage is usually 25% to 90% done. Prepare has the bounds of the trace
-// stage, because an older worker omits a stage that begins just after another stage, and so reports the trace stage as
-// prepare.
+// proofs. For example, a proof in the quotient stage is usually 25% to 90% done. The bounds are rough estimates.
+//
+// StagePrepare has the same bounds as StageTrace. An older worker does not report a stage that begins just after the
+// previous one, so it may still report StagePrepare during the trace stage.
 var stageBounds = map[stark.Stage][2]float64{
 	stark.StagePrepare:  {0, 0.7},
 	stark.StageTrace:    {0, 0.7},
@@ -26,7 +27,8 @@ var stageBounds = map[stark.Stage][2]float64{
 }
 
 // workOf returns the progress of a device's running proof, from the device's entry in a heartbeat. The heartbeat counts
-// in millionths of the proof. If the device does not measure its work, stageBounds gives a rough estimate.
+// in millionths of the proof. If the device does not measure its work, stageBounds gives a rough estimate: the lower
+// bound becomes Done, and the upper bound becomes Begun, the fraction that is done or under way.
 func workOf(d *internalv1.DeviceState) scheduler.Work {
 	if d.Work == nil {
 		bounds := stageBounds[stark.Stage(d.Stage)]

@@ -6,6 +6,9 @@ import (
 	"rpp-node/prover/driver"
 )
 
+// A grant is the leader's message that assigns a job to a device, and a Part is the device's work on that job. A grant
+// may carry a plan.
+//
 // A plan says how a device makes a proof: with which kind of proving key, and in which mode (for example on a GPU, or
 // split). No plan changes the bytes of the proof. A plan is implied if the device would choose it anyway.
 
@@ -22,6 +25,7 @@ func supportsPlan(plan *internalv1.Plan) bool {
 	if !isExplicitPlan(plan) {
 		return true
 	}
+	// The first test refuses unknown bits, and the second refuses a value that names no kind of key.
 	knownKey := plan.Key&^uint32(driver.AnyKey) == 0 && driver.KeyKind(plan.Key).Name() != ""
 	return knownKey && plan.Mode&^uint32(driver.AnyMode) == 0
 }

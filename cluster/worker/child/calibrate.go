@@ -25,6 +25,7 @@ func (d *Device) Calibrate(ctx context.Context, family string) (float64, error) 
 		case err == nil && (last || !d.wasSuspended(usage)):
 			return float64(usage.Cells) / usage.Wall.Seconds(), nil
 		case err == nil: // The process was suspended, so measure again.
+		// An error other than a timeout or an unavailable device is not retried.
 		case !errors.As(err, &failed), failed.Outcome != device.TimeLimit && failed.Outcome != device.Unavailable:
 			return 0, err
 		case !last:
@@ -41,6 +42,7 @@ func (d *Device) Calibrate(ctx context.Context, family string) (float64, error) 
 // wasSuspended reports whether the process of a CPU device did not run for most of a measurement. The wall time then
 // says nothing about the speed of the device.
 func (d *Device) wasSuspended(u device.Usage) bool {
+	// A ProofPeakBytesMax of 0 identifies a CPU device.
 	return d.o.ProofPeakBytesMax == 0 && u.Wall > suspendedWallMin && u.Wall > suspendedWallFactor*u.CPU
 }
 
@@ -61,7 +63,7 @@ func (d *Device) measure(ctx context.Context, family string) (device.Usage, erro
 		return d.measure(ctx, family)
 	}
 	_, measured := m.(*device.Measured)
-	interrupted := cancelled && !measured
+	interrupted := cancelled && !measured // A measurement that has finished despite the cancellation is used.
 	if err != nil || interrupted {
 		if ctx.Err() != nil {
 			return device.Usage{}, ctx.Err()

@@ -17,6 +17,9 @@ import (
 	"rpp-node/prover/driver"
 )
 
+// Each device proves in a child process of the worker. A key is either that of a built-in circuit or that of a circuit
+// which a tenant has registered; the latter is built from preprocessed values, which the worker downloads.
+//
 // A device's process caches proving keys, and evicts them when it needs memory. This file sends keys to the process,
 // either for a task or in advance (a preload, see Keep), and mirrors the contents of the cache from the process's
 // replies, so that a key is sent only when it is missing.
@@ -111,7 +114,7 @@ func (tracker *keyTracker) addLookups(family string, delta worker.Lookups) {
 	tracker.counters.Misses += delta.Misses
 }
 
-// Evicted implements worker.Device.
+// Evicted implements worker.Device: it returns the number of evictions in each circuit family since the last call.
 func (d *Device) Evicted() map[string]int {
 	d.keyTracker.mu.Lock()
 	defer d.keyTracker.mu.Unlock()
@@ -120,7 +123,7 @@ func (d *Device) Evicted() map[string]int {
 	return count
 }
 
-// Keys implements worker.KeyHolder.
+// Keys implements worker.KeyHolder. A key counts as lost if it is in everLoaded but the current process lacks it.
 func (d *Device) Keys() worker.KeyStats {
 	d.keyTracker.mu.Lock()
 	defer d.keyTracker.mu.Unlock()
@@ -180,13 +183,16 @@ func (d *Device) tryPreload(ctx context.Context, t *worker.Task) error {
 		if p.hasKey(t) {
 			return nil
 		}
-		busy = p.queuedTask != nil || p.hasKeptWitness() // Loading a key would make the process discard the witness.
+		// The process may already have been sent its next task. It may also keep the witness of an earlier task for
+		// reuse, and loading a key would make it discard that witness.
+		busy = p.queuedTask != nil || p.hasKeptWitness()
 		if busy {
 			return nil
 		}
 		refusal, err = p.loadKey(t, true)
 		return err
 	})
+	// A reply that refuses the key takes precedence. Without such a reply, busy and err decide.
 	switch m := refusal.(type) {
 	case nil:
 	case *device.Failed:

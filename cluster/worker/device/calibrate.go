@@ -33,6 +33,7 @@ func (s *server) calibrate(c *Calibrate) error {
 		s.calibrationErr = err // A GPU that has computed a wrong result must not prove any task.
 	}
 	if s.gpu != nil {
+		// A failure of the GPU fails the calibration even if the sample was proved. The ID 0 stands for no task.
 		w := s.gpu.takeWorkReport(0)
 		if w.Failure != "" {
 			err = errors.New(w.Failure)
@@ -120,7 +121,8 @@ func (s *server) measure(sample string) (Usage, error) {
 	}
 	grind, err := s.meanGrindTime(k.PK.Sys, bits)
 	usage.Wall += grind
-	// Count the same work as that of a registered circuit, for measureRegistered.
+	// For measureRegistered, count the sample's work again in the way of a registered circuit. That count is a predicted
+	// cost which includes grinding, rather than a number of trace cells.
 	withGrinding := *k.PK.Sys
 	withGrinding.FRI.QueryPoWBits = bits
 	s.fastestSample = faster(s.fastestSample, Usage{Wall: usage.Wall, Cells: driver.Cells(&withGrinding, logHeights)})
@@ -129,6 +131,7 @@ func (s *server) measure(sample string) (Usage, error) {
 
 // faster returns the usage that has more cells per second. A usage without cells counts as the slower one.
 func faster(a, b Usage) Usage {
+	// The rates Cells/Wall are compared by cross-multiplication.
 	if a.Cells == 0 || float64(b.Cells)*float64(a.Wall) > float64(a.Cells)*float64(b.Wall) {
 		return b
 	}

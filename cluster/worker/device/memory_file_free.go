@@ -10,9 +10,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A proof that takes a witness over frees the witness's memory file while it copies the traces: it calls Free for each
-// range that it has copied, and Settle at the end. Where the system can punch holes into a file, Free releases the
-// pages at once. Elsewhere (mappedFile.freesLate), Free only records the range, and Settle releases the whole file.
+// A witness can reach this process in a memory file, which the process maps. To avoid holding the traces twice, the
+// prover frees that file while it copies them out: it calls Free for each range that it has copied, and Settle at the
+// end. Where the system can punch holes into a file, Free releases the pages at once. Elsewhere (mappedFile.freesLate),
+// Free only records the range, and Settle releases the whole file.
 
 // freedRanges records the unneeded ranges of a memory file that can be freed only as a whole.
 type freedRanges struct {
@@ -58,7 +59,7 @@ func (m *mappedFile) Settle() {
 		panic("device: cannot replace the mapping of a witness: " + err.Error())
 	}
 	for offset, b := range kept {
-		page := offset &^ int64(unix.Getpagesize()-1)
+		page := offset &^ int64(unix.Getpagesize()-1) // Mprotect needs an address at the start of a page.
 		if err := unix.Mprotect(m.bytes[page:offset+int64(len(b))], unix.PROT_READ|unix.PROT_WRITE); err != nil {
 			panic("device: cannot restore the statement of a witness: " + err.Error())
 		}

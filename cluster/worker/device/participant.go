@@ -65,18 +65,22 @@ func (l *linkStream) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
+// Close drops the queued pieces, and sends a Piece without data, which marks the end of the link.
 func (l *linkStream) Close() error {
 	l.closed.Store(true)
 	l.in.Discard()
 	return l.server.write(&Piece{ID: l.taskID, Link: l.link})
 }
 
-// proveInGroup runs a group task, and sends its Journal. A helper returns the zero proof, and errOrphaned if it has
-// lost its coordinator.
+// proveInGroup runs a group task, and sends its Journal (see buildJournal). A helper returns an empty result, together
+// with errOrphaned if it has lost its coordinator.
 func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k prover, sp *spec.Spec, o engine.Options) (result proof, err error) {
 	// The worker starts to relay the links only after this nameless Stage, so it can resend a task whose key was
 	// missing. Here and below, a broken pipe is detected when the answer is written.
 	_ = s.write(&Stage{ID: t.ID})
+	// in has the incoming queue of each link. A helper's first link leads to its coordinator, and a coordinator has one
+	// link for each helper. If t.Cut.Relayed is set, a last link is the relay, a broadcast from the coordinator to all
+	// helpers. t.Cut says how the proof's rows are divided into shards, and how many shards each participant gets.
 	in := links.initial
 	s.stateSpecID = sp.ID()
 	g := &engine.Group{State: &s.state, Clock: &proving.Clock{Now: s.o.Now, After: time.After}}

@@ -1,9 +1,11 @@
 // Package divided holds what a process keeps of a divided key between proofs.
 //
 // An ordinary proving key stores the whole LDE of the preprocessed columns and its Merkle tree. A divided key stores only
-// the values, and its commitment is divided into shards like the commitment to the traces. Each participant extends its
-// own cosets, and leaves them in the Cache for the next proof. Of the tree, the cache keeps only the level at which the
-// shards end. A query hashes the few rows below its node of that level again.
+// the columns' values. Their LDE is divided into shards (ranges of rows), like that of the traces. Each process that
+// takes part in a proof extends the cosets of its own shards, and leaves them in the Cache for the next proof.
+//
+// The cache keeps a single level of the Merkle tree: the one at which the shards' hashing ends. To answer a query, the
+// prover finds the node of that level above the queried row, and hashes the few rows below that node again.
 //
 // The compatibility promise does not cover this package. A Cache is safe for concurrent use.
 package divided
