@@ -11,7 +11,9 @@ type Decision struct {
 	// Kind is grant, split, join, recall, adopt, steal, steal-asked, steal-abandoned, hedge, move, pause, preempt,
 	// lost, unavailable, invalid-witness, suspect, short, assembled, rejected, dispute, reference, fail,
 	// discard, refuse, worker-lost, drain-device, close-intake, quarantine-spec,
-	// quarantine-device or quarantine-node. The kind short means that an attempt ran out of memory.
+	// quarantine-device or quarantine-node. The kind short means that an attempt ran out of memory. A steal moves a job
+	// that has not started to another device. A split proves a job on a group of devices, which further devices can
+	// join, and from which a recall removes a device.
 	Kind   string
 	Job    JobID
 	Device DeviceID

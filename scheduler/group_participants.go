@@ -27,8 +27,8 @@ type group struct {
 	timeFraction float64
 	// keyFraction is what the first members add to timeFraction, because some of them lacked the job's proving key.
 	keyFraction float64
-	// predictedFraction is the time fraction on which the coordinator's predicted end is based, if members have
-	// reconnected and been adopted since that prediction. It is 0 otherwise.
+	// predictedFraction is normally 0. If members have reconnected and been adopted since the coordinator's end was
+	// predicted, it is the time fraction on which that prediction was based.
 	predictedFraction float64
 
 	// helperDropouts counts the times that helpers have ended without being asked to. Each time delays mayGrowAt,
@@ -128,7 +128,7 @@ func (r *group) contributors() []WorkerID {
 	return slices.Sorted(maps.Keys(seen))
 }
 
-// coordinator returns the live lease of the coordinator of r, or nil.
+// coordinator returns the live lease of the coordinator of r, or nil. j.leases does not include the leases of helpers.
 func (j *job) coordinator(r *group) *lease {
 	if at := slices.IndexFunc(j.leases, func(l *lease) bool { return l.group == r }); at >= 0 && r != nil {
 		return j.leases[at]
@@ -176,6 +176,7 @@ func participantBytes(j *job, d *device, leaseRole role, shards int) uint64 {
 	if plan.Use == AsFrugalCoordinator { // It holds the rows of one block.
 		return min(j.memberSplitProfile(plan, d).BaseBytes, d.memoryBytes)
 	}
+	// For a GPU that has reported its memory, the plan (the way to prove the job) that fits it gives the answer.
 	if onGPU, ok := j.choosePlanByFootprint(d); ok {
 		return onGPU.bytes
 	}
@@ -185,7 +186,7 @@ func participantBytes(j *job, d *device, leaseRole role, shards int) uint64 {
 		blocks = (shards*blocks + all - 1) / all
 	}
 	blocks = max(min(blocks, d.maxBlocks(j)), 1)
-	bytes := min(j.memberSplitProfile(plan, d).Bytes(blocks, 1), j.allBlocksBytes(plan, d))
+	bytes := min(j.memberSplitProfile(plan, d).Bytes(blocks, 1), j.allBlocksBytes(plan, d)) // 1 is the thread count
 	if d.usesGPU() { // A GPU extends whole matrices.
 		return max(bytes, j.bytesOn(d))
 	}

@@ -8,7 +8,8 @@ import (
 
 // This file divides the devices that no waiting job can use among the open groups (the running proofs that devices may
 // join). Tenants share these devices by their weights, and a tenant's proofs share the tenant's portion equally. A
-// device that one proof cannot use goes to the other proofs.
+// device that one proof cannot use goes to the other proofs. A group's members are its coordinator and its helpers.
+// Its time fraction is their predicted time for the proof, relative to the time of the coordinator alone.
 //
 // For example, tenant A has weight 2 and one proof, and tenant B has weight 2 and two proofs. The groups then have the
 // weights 2, 1 and 1, so their quotas of 8 devices are 4, 2 and 2.
@@ -106,7 +107,7 @@ func (p *groups) rebalance(quotas []*groupQuota) {
 func (p *groups) gainOverWaiting(c *groupQuota, g *growthPlan, quotas []*groupQuota) time.Duration {
 	currentFraction := p.timeFractionOf(c.lease)
 	if currentFraction >= stuckTimeFraction {
-		return g.gain
+		return g.gain // The group lacks the memory to continue, so the whole gain counts.
 	}
 	wait := c.timeLeft(p.s.now)
 	for _, other := range quotas {
@@ -114,6 +115,7 @@ func (p *groups) gainOverWaiting(c *groupQuota, g *growthPlan, quotas []*groupQu
 			wait = min(wait, other.timeLeft(p.s.now))
 		}
 	}
+	// Growing now helps only during the wait, of which it saves the fraction by which the group becomes faster.
 	return clampDuration(float64(wait) * (1 - g.timeFraction/currentFraction))
 }
 
@@ -129,7 +131,7 @@ func (p *groups) allSurplusHelpers(quotas []*groupQuota) (helpers []*lease) {
 // devices could join another group. The helper that joined last comes first.
 func (p *groups) surplusHelpers(c *groupQuota) (helpers []*lease) {
 	members := c.groupLeases()
-	spare := c.spareBlocks()
+	spare := c.spareBlocks() // the memory that the group can do without, in blocks of extended rows
 	for _, h := range slices.Backward(members[1:]) {
 		d := h.device
 		isSurplus := len(members)-len(helpers) > c.quota && h.maxBlocks() <= spare

@@ -13,6 +13,9 @@ import (
 //
 // A proof's rows are divided into shards, which the participants own. To work on a shard, a participant must first
 // compute the low-degree extension of the whole block of rows that contains it. See SplitProfile.
+//
+// Throughout, c is the lease of the group's coordinator. A time fraction is a group's predicted time for the proof,
+// relative to the time of the coordinator alone. A helper that joins late owns shards only after a warm-up (warmAt).
 
 const (
 	// traceFraction is the part of a proof's extension that is assumed to be for the traces.
@@ -80,6 +83,8 @@ func (p *groups) costOfLosing(lost ...*lease) (cost helperLossCost) {
 // commitments again. left is the group's remaining time.
 func (p *groups) catchUpTime(c *lease, fraction float64, left time.Duration) time.Duration {
 	h := c.job.SplitProfile
+	// wholeParts rounds fraction up to a multiple of 1/parts. extension and step are fractions of the time that one
+	// device needs for the whole proof. 1 - Repeated - Extension is the work that is divided by shards.
 	wholeParts := func(parts int) float64 { return math.Ceil(fraction*float64(parts)) / float64(parts) }
 	extension := h.Extension * p.extendedFraction(c, left) * wholeParts(h.Blocks)
 	step := (1 - h.Repeated - h.Extension) * commitFraction * wholeParts(1<<c.group.division.LogShards)
@@ -99,6 +104,7 @@ func (l *lease) workLeft(now time.Time) time.Duration {
 // extendedFraction estimates the fraction of a block's extension that the group has computed so far, given its
 // remaining time. The result is at least traceFraction.
 func (p *groups) extendedFraction(c *lease, left time.Duration) float64 {
+	// The divisor is the group's predicted time for the whole proof.
 	return max(1-float64(left)/(float64(c.device.predictRunTime(c.job))*p.timeFractionOf(c)), traceFraction)
 }
 
@@ -150,6 +156,7 @@ func (p *groups) isPauseCheaperThanRecall(helper *lease, pause time.Duration) bo
 	worked := max(helper.runTime(p.s.now)+helper.pausedFor-delayed, pause)
 	// further extrapolates the delay so far to the group's remaining work.
 	further := clampDuration(float64(max(c.workLeft(p.s.now), pause)) * float64(delayed) / float64(worked))
+	// Compare this pause and the expected pauses with the loss of this helper and together-1 others.
 	return max(pause-underWay, 0)+further <= p.costOfLosing(append(others[:together-1], helper)...).total()
 }
 

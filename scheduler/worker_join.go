@@ -16,6 +16,10 @@ import (
 //	yes            no           adopted under a new lease, if that is allowed and the job needs the part
 //	yes            no           otherwise cancelled
 //	no             yes          the lease is lost
+//
+// A split proof has a group of parts: a coordinator and its helpers, each with a rank (its index in the group). The
+// witness of an attached job is not stored. The submitting program feeds (sends) it to the worker, and the lease is
+// unfed until then.
 
 // handleWorkerJoined opens a worker's session, updates its devices, and reconciles its resident parts with its leases.
 func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
@@ -59,7 +63,8 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 			case kept[l.fence]:
 			case e.Process != w.process: // The worker has restarted, perhaps because of this job.
 				s.blame.handleWorkerVanished(l, reason)
-			case !l.isCancelled() && slices.ContainsFunc(resident, l.hasRankOf): // The worker has missed its renewed fence.
+			case !l.isCancelled() && slices.ContainsFunc(resident, l.hasRankOf):
+				// The worker has the part, but under an old fence, because it missed the Directive with the new one.
 				s.groups.keepRankAfterExpiry(l)
 				s.loseLease(l, "the worker reconnected with an earlier fence")
 			default:
@@ -141,6 +146,7 @@ func (s *Scheduler) updateDevices(w *worker, e WorkerJoined) {
 func (s *Scheduler) canKeepLease(l *lease, w *worker, r Resident) bool {
 	matches := l.device.worker == w && l.device.id == r.Device && l.job.ID == r.Job
 	stillWanted := !l.isCancelled() && !l.dismissed && !l.device.quarantined
+	// The leader has asked for the part back unless it has started. It has not, so the request takes effect.
 	revokedUnstarted := l.isBeingRevoked() && !r.Started && !r.Finished
 	return matches && stillWanted && !revokedUnstarted
 }
@@ -198,8 +204,9 @@ func (s *Scheduler) keepAdoptOrCancel(w *worker, r Resident, kept map[Fence]bool
 	if j.leasesNeeded() == 0 {
 		s.dequeue(j)
 	}
-	s.requeueIfNeeded(j, "a second device must repeat the proof") // A parked job was not in the queue.
+	s.requeueIfNeeded(j, "a second device must repeat the proof") // The job may not have been in the queue.
 	why = "no other device has the job"
+	// If the job now has one attempt too many, the adopted attempt counts as a hedge (a parallel second attempt).
 	if j.leasesNeeded() < 0 {
 		l.isHedge = true
 		why = "this attempt began before the job's other attempt"
@@ -301,6 +308,7 @@ func (s *Scheduler) exceedsUntrustedDepth(j *job, d *device, r Resident) bool {
 
 // whyNotNeeded says why the job does not need a resident part that has no lease, or returns "".
 func (s *Scheduler) whyNotNeeded(j *job, d *device, r Resident) string {
+	// granted says that the worker's claim to have been given the part is credible.
 	granted := j.wasLeasedTo(d) && !r.IsHelper || s.mayBeFromEarlierTerm(j, d, r)
 	if r.isInGroup() {
 		if why := s.groups.whyNotNeeded(j, d, r, granted); why != "" {

@@ -21,8 +21,9 @@ func (c clusterService) Status(ctx context.Context, req *connect.Request[rppv1.S
 		if err != nil {
 			return nil, err
 		}
-		// A node of an older release, which does not send redact.Header, would pass OtherJob on to a tenant, because
-		// protobuf keeps unknown fields. That job may belong to another tenant.
+		// OtherJob is a second job that a scheduling decision mentions, and may belong to another tenant. A node that
+		// forwards this call sends redact.Header if it filters that field itself. A node of an older release does not,
+		// and would pass the field on to its client, because protobuf keeps unknown fields.
 		if caller.Role.Node() && req.Header().Get(redact.Header) == "" {
 			for _, d := range res.Decisions {
 				d.OtherJob = nil
@@ -87,7 +88,7 @@ func (c clusterService) Restore(ctx context.Context, in *connect.ClientStream[rp
 		if err := in.Err(); err != nil && !errors.Is(err, io.EOF) {
 			return nil, err
 		}
-		return nil, checker.end()
+		return nil, checker.end() // io.EOF if the backup is complete
 	})
 	if err != nil {
 		return nil, c.s.toWire(ctx, err)

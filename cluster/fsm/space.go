@@ -36,7 +36,8 @@ type jobSpace struct {
 
 const minuteMS = int64(time.Minute / time.Millisecond)
 
-// ReservedBytes returns the disk space that the voters keep free for the proof of a live job.
+// ReservedBytes returns the disk space that the voters keep free for the proof of a live job. If the job states no bound,
+// the default depends on whether its circuit v is registered (user-defined) or belongs to a built-in family.
 func (d *Demand) ReservedBytes(v VariantID) uint64 {
 	switch {
 	case d.ProofBytesMax != 0:
@@ -56,8 +57,8 @@ func (p *Statement) StoredBytes() uint64 {
 }
 
 // countSpace adds a job to the sums of its tenants if sign is 1, and takes it away if sign is -1. For example, if
-// tenants A and B want a released job and C has cancelled it, A and B are each charged half of the proof, and all three
-// a third of the witness.
+// tenants A and B want a released (proved and final) job and C has cancelled it, A and B are each charged half of the
+// proof, and all three a third of the witness.
 func (s *State) countSpace(j *Job, sign int) {
 	if j.IsLive() {
 		s.reservedBytes += uint64(sign) * j.ReservedBytes(j.VariantID)
@@ -223,7 +224,8 @@ func (s *State) checkDeletable(tenant string, id JobID) *fault.Error {
 		// Only the job's record shows which aggregate proofs cover the quarantined witness.
 		err = s.checkWitnessNotQuarantined(j.WitnessDigest)
 	default:
-		// While a family of circuits is frozen, an incident may require its proofs to be verified again.
+		// While a family of circuits is frozen (suspended by an operator), an incident may require its proofs to be
+		// verified again. j.Families lists the families that an aggregate proof covers.
 		err = s.checkNotFrozen(j.Family)
 		if err == nil && len(j.Families) > 0 {
 			err = s.checkLeavesNotFrozen(j.Families)

@@ -11,10 +11,11 @@ import (
 )
 
 // memoryFile is a file without a name that lives in memory. Its pages are allocated as they
-// are written, and freed when its last descriptor and mapping are gone.
+// are written, and freed when its last descriptor and mapping are gone. The worker receives witnesses and
+// preprocessed values into such files, which the processes of its devices then map.
 type memoryFile struct {
 	*os.File
-	padding int64 // always 0, because the file has its exact size
+	padding int64 // unused bytes at the end; 0 here, but other systems round the size up (see memfile_other.go)
 	size    int64
 
 	mu     sync.Mutex
@@ -36,7 +37,8 @@ func newMemoryFile(size int64) (*memoryFile, error) {
 	return &memoryFile{File: f, size: size}, nil
 }
 
-// newGrowingFile returns a file to which at least so many bytes can be appended. It is only for Write and ReadAt.
+// newGrowingFile returns an empty file that is only for Write and ReadAt. The argument is the capacity that the caller
+// needs. It is ignored here, because the file grows as it is written.
 func newGrowingFile(int64) (*memoryFile, error) { return newMemoryFile(0) }
 
 // withContents maps the file if necessary, and calls use, which may read or write the contents but must not keep them.
@@ -56,8 +58,8 @@ func (f *memoryFile) withContents(use func(contents []byte)) (err error) {
 	return nil
 }
 
-// seal fixes the size of the file, so that a mapping of it cannot fail. It does not forbid writing, because that would
-// also keep a device from freeing the pages that it has copied.
+// seal fixes the size of the file, so that an access to a mapping cannot fault. It does not forbid writing, because
+// that would also keep a device from freeing the pages that it has copied.
 func (f *memoryFile) seal() error {
 	_, err := unix.FcntlInt(f.Fd(), unix.F_ADD_SEALS, unix.F_SEAL_GROW|unix.F_SEAL_SHRINK|unix.F_SEAL_SEAL)
 	return os.NewSyscallError("fcntl", err)

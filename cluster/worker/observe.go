@@ -6,6 +6,9 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
+// This file lets observers, such as metrics and status output, see what a worker's devices hold and do. A task is one
+// piece of work that a device runs.
+
 // KeyHolder is a Device that can report which proving keys it has in memory.
 type KeyHolder interface {
 	// Keys returns at once, also while a task runs.
@@ -21,7 +24,7 @@ type KeyStats struct {
 	Hits, Misses uint64
 	// ByFamily divides Hits and Misses by the tasks' family.
 	ByFamily map[string]Lookups
-	// Loads counts the keys that were loaded for tasks and by Keep.
+	// Loads counts the keys that were loaded for tasks or preloaded by Device.Keep.
 	Loads uint64
 	// Evictions counts the keys that were evicted for tasks.
 	Evictions uint64

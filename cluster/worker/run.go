@@ -10,8 +10,11 @@ import (
 // another device coordinates.
 
 // announceNextTasks announces a device's next task while the current task runs, so that the device is not idle in
-// between. It also signals to a stopped task when other work is waiting for the device (see Task.Displaced and
-// Task.Needed). It runs until the worker stops.
+// between. A task is a part in the form that the device gets. It runs until the worker stops.
+//
+// It also hurries a task that was cancelled but is still running. markDisplaced tells a helper not to finish its
+// current step, and markNeeded shortens the time for which the device waits for the task to stop. See Task.Displaced
+// and Task.Needed.
 func (w *Worker) announceNextTasks(d *workerstate.Device) {
 	dev := w.cfg.Devices[d.Index]
 	var announced *inputs
@@ -20,7 +23,7 @@ func (w *Worker) announceNextTasks(d *workerstate.Device) {
 		w.mu.Lock()
 		p, running := w.parts[d.Next()], w.parts[d.Running()]
 		starting := running != nil && !running.deviceStarted
-		if p != nil && p.inputs.err == nil && !p.Alone {
+		if p != nil && p.inputs.err == nil && !p.Alone { // A part that must be alone on its device is not announced.
 			next = p.inputs
 		}
 		if running != nil && d.OtherJobIsReady() {
@@ -51,9 +54,9 @@ func (w *Worker) announceNextTasks(d *workerstate.Device) {
 }
 
 // limitStoppedHelper bounds how long a helper may continue its current step after its part has been cancelled. The
-// helper continues because a new coordinator that takes the proof over could use its results. The function closes
-// Task.Displaced once no such takeover is queued, or the helper's signs of life (Pulses) have stopped; see
-// Part.MayFinishStep.
+// helper continues because a new coordinator that takes the proof over could use its results. The function waits for
+// the cancellation, and then checks Part.MayFinishStep after every TakeoverWait. It stops the helper, by closing
+// Task.Displaced, once no such takeover is queued, or the helper's signs of life (Pulses) have stopped.
 func (w *Worker) limitStoppedHelper(p *part) {
 	defer p.markDisplaced()
 	select {
@@ -87,7 +90,7 @@ func (w *Worker) runPart(p *part, preemptor bool) {
 		result, err = dev.Run(p.ctx, &task, func(string) {})
 	} else if err == nil {
 		if p.IsHelper() {
-			defer p.markDisplaced()
+			defer p.markDisplaced() // This also ends limitStoppedHelper.
 			w.goroutines.Go(func() { w.limitStoppedHelper(p) })
 		}
 		result, err = dev.Run(p.ctx, p.inputs.task, func(stage string) {

@@ -25,7 +25,7 @@ type largeValues struct {
 	file   *memoryFile
 
 	downloadLock  chan struct{} // holds a token while a part downloads; that part owns receivedCount
-	receivedCount int           // pieces; a later part continues the download of a part that has ended
+	receivedCount int           // the pieces in file; if a downloading part ends, a later part continues from here
 }
 
 // fetchValues begins to download the large values of a part's circuit, if it has any. The returned function waits for
@@ -37,6 +37,8 @@ func (w *Worker) fetchValues(p *part, g *internalv1.Grant) (await func(*Task) er
 	if err != nil {
 		w.abortFeed(p, err)
 	}
+	// Without a memory file, there are three cases: err is set, and await returns it; the circuit has no pieces; or
+	// the values are streamed.
 	if v == nil {
 		return func(t *Task) error {
 			if pieces != "" {
@@ -90,8 +92,8 @@ func checkPieceSize(piece []byte, valuesBytes uint64, index int) error {
 	return nil
 }
 
-// abortFeed fails a part that is still waiting for the submitting program to send its witness (a feed). The part could
-// not be proved without its values anyway.
+// abortFeed is called when a part's values cannot be had. If the part is still waiting for the submitting program to send
+// its witness (a feed), it fails at once, because it could not be proved anyway.
 func (w *Worker) abortFeed(p *part, cause error) {
 	w.update(func() {
 		witnessPending := !p.witness.complete && p.witness.err == nil
@@ -135,6 +137,7 @@ func (w *Worker) acquireValues(p *part, pieces fsm.Pieces, size uint64) (*largeV
 		}
 		p.values = &largeValues{pieces: pieces, file: file, downloadLock: make(chan struct{}, 1)}
 	}
+	// The most recently used values come first, so that trimValues prefers to keep them.
 	w.values = slices.Insert(w.values, 0, p.values)
 	return p.values, nil
 }
@@ -177,7 +180,7 @@ func (w *Worker) unreservedBytes() (unreserved int64) {
 		needs[p.Device.Index] += need
 	}
 	for i, d := range w.state.Devices {
-		if d.MemoryBytes == 0 {
+		if d.MemoryBytes == 0 { // The device has no memory limit.
 			return math.MaxInt64
 		}
 		unreserved += max(d.MemoryBytes-needs[i], 0)

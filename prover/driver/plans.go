@@ -11,6 +11,12 @@ import (
 	"rpp-node/prover/stark"
 )
 
+// This file describes the ways to make a proof (plans), and chooses the fastest that fits the memory. A plan combines a
+// Mode with a kind of proving key. A split is a proof that several processes, its participants, make together.
+//
+// The width directive above tells the generator of prover/goldilocks that this file does not depend on the width of
+// the field, so that it needs no 64-bit copy.
+
 // KeyKind says how a proving key holds the preprocessed columns. Kinds can be combined into a set with |.
 type KeyKind uint8
 
@@ -24,7 +30,7 @@ const (
 	KeyDivided
 	keyKindsEnd
 
-	// AnyKey is for a caller that makes its key after it has chosen a plan.
+	// AnyKey is the set of all kinds. It is for a caller that makes its key after it has chosen a plan.
 	AnyKey = keyKindsEnd - 1
 )
 
@@ -82,14 +88,16 @@ type ProvingPlan struct {
 	Notice string
 }
 
-// ProvingPlans is the result of Dimensions.Plans. It is never empty, and the fastest plan is the first.
+// ProvingPlans is the result of Dimensions.Plans. It is never empty, and the fastest plan is the first. It ends with
+// the plans for one CPU, in descending order of memory.
 type ProvingPlans []ProvingPlan
 
 // Smallest returns the plan without a split that needs the least memory.
 func (p ProvingPlans) Smallest() ProvingPlan { return p[len(p)-1] }
 
 // Index returns the position of the first plan that fits all limits. The limits are in bytes, and 0 is no limit. If no plan
-// fits, the result is the first plan that needs no more than Smallest, and the caller decides whether to refuse it.
+// fits, the result is the first plan without a split that needs no more mebibytes than Smallest, and the caller decides
+// whether to refuse it.
 func (p ProvingPlans) Index(limits ...int64) int {
 	available := tightestLimit(limits)
 	if i := slices.IndexFunc(p, func(plan ProvingPlan) bool { return Fits(plan.Footprint.Peak, available) }); i >= 0 {
@@ -110,6 +118,7 @@ func (p ProvingPlans) Choose(limits ...int64) ProvingPlan {
 		notices = append(notices, CPUFallbackNotice(fmt.Sprintf("a proof on the GPU needs %d MiB of main memory, but only %d MiB are available",
 			Mebibytes(p[0].Footprint.Peak), available)))
 	}
+	// normal is the fastest plan for one CPU. If even that plan is frugal, the limits are not the cause.
 	normal := p[slices.IndexFunc(p, func(plan ProvingPlan) bool { return !plan.GPU && !plan.Split })]
 	if chosen.Frugal && !chosen.Split && !normal.Frugal {
 		notices = append(notices, fmt.Sprintf(

@@ -22,7 +22,8 @@ func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 	request := t.admissionRequest(c)
 	request.MoreComing = more
 	// A heavy job (one with very much work or data) is refused, not queued, if the cluster has no workers at all. No
-	// worker is about to reconnect then, and a future worker is unlikely to suit such a job by chance.
+	// worker is about to reconnect then, and a future worker is unlikely to suit such a job by chance. Level is the
+	// version that the job requires, and heavy jobs were introduced with HeavyVersion.
 	request.RefuseWithoutDevice = request.Level >= fsm.HeavyVersion && !t.hasWorkers
 	v := t.scheduler.Admit(t.cfg.Now(), request)
 	if v.OK {
@@ -62,6 +63,7 @@ func (t *Term) FitMemory(c *fsm.SubmitJob, frugalBytes uint64) {
 	}
 	request := t.admissionRequest(c)
 	request.Plans = request.Plans.Fastest()
+	// The fastest plan is runnable if it needs exactly one device, and nothing keeps the present workers from it.
 	if n := t.scheduler.Need(request); n.Devices != 1 || n.Obstacles != 0 {
 		c.MemoryBytes = min(c.MemoryBytes, frugalBytes)
 	}

@@ -20,7 +20,7 @@ func (t *Term) CallerPresent(id fsm.JobID, caller fsm.NodeID) {
 	}
 	// The caller can learn of the job's acceptance before StateChanged reports it to this term.
 	t.syncJob(id)
-	if t.acceptIndexes[id] == 0 {
+	if t.acceptIndexes[id] == 0 { // The scheduler does not have the job.
 		return
 	}
 	// Move the caller to the end of the list, and keep only the latest feedersMax callers.
@@ -33,7 +33,7 @@ func (t *Term) CallerPresent(id fsm.JobID, caller fsm.NodeID) {
 // unless a lease is waiting for the witness. The address is empty if the worker accepts no connections.
 func (t *Term) Feed(id fsm.JobID) *rppv1.Feed {
 	v, _ := t.Job(id)
-	if v.UnfedOn == "" {
+	if v.UnfedOn == "" { // UnfedOn is the worker whose lease waits for the witness, and Unfed identifies that lease.
 		return nil
 	}
 	node := t.nodeOf(v.UnfedOn)

@@ -8,8 +8,8 @@ import (
 )
 
 // slowRates holds the proving speeds below claimedRateMin that a worker has measured, in trace cells per second, by
-// device and rate key (see rateKey). The scheduler assumes claimedRateMin for such a device until it has timed a proof,
-// but the status shows operators the real measurement.
+// device and rate key (the kind of job; see rateKey). The scheduler assumes claimedRateMin for such a device until it
+// has timed a proof, but the status shows operators the real measurement.
 type slowRates map[scheduler.DeviceID]map[string]float64
 
 func slowRatesOf(offers []*internalv1.DeviceOffer) slowRates {

@@ -11,8 +11,16 @@ import (
 // The leader renews leases in its answers to heartbeats, and can revoke them. This file handles those messages, and the
 // expiry of leases when no answer comes.
 
-// handleRevoke abandons a part, and answers whether it had started. With IfUnstarted, a part continues if it has
-// started or its witness has begun to arrive. A finished part keeps its report until the leader acknowledges it.
+// handleRevoke handles the leader's request to give up a part. Despite its name, the answer Dropped is sent in every
+// case. After IfUnstarted, its field Started tells the leader that the worker has kept the part.
+//
+//	part                                    plain Revoke  with IfUnstarted  Dropped.Started
+//	waiting                                 abandoned     abandoned         false
+//	waiting, its client has begun to feed   abandoned     kept              only with IfUnstarted
+//	running                                 abandoned     kept              true
+//	finished, its report not acknowledged   kept          kept              true
+//
+// To feed a part is to send its witness directly to the worker. Such a witness is called attached.
 func (s *State) handleRevoke(m *internalv1.Revoke) {
 	f := FenceOf(m.Fence)
 	if m.JobEnded {
@@ -46,7 +54,8 @@ func (s *State) handleRenewal(m *internalv1.Renewal) {
 	if !ok {
 		return // from an earlier session, or far too late
 	}
-	// The leader has ended the lease of a part that was handed back once it has answered a heartbeat that omits the part.
+	// handedBack lists the running parts that this worker has given up. The leader ends such a lease when a heartbeat
+	// omits the part, so forget those that the answered heartbeat omitted.
 	s.session.handedBack = slices.DeleteFunc(s.session.handedBack, func(f Fence) bool { return !slices.Contains(sent.fences, f) })
 	lease := leaseOr(m.LeaseMs, s.session.Lease)
 	listed := map[Fence]bool{}
@@ -85,14 +94,15 @@ func (s *State) Lease() time.Duration {
 	return s.session.Lease
 }
 
-// handleReportAck discards a finished part, because the leader has acknowledged its report.
+// handleReportAck discards a finished part, because the leader has acknowledged its report. This is a part's normal
+// end, for which abandon merely cleans up.
 func (s *State) handleReportAck(f Fence) {
 	if p := s.parts[f]; p != nil && p.phase == finished {
 		s.abandon(p)
 	}
 }
 
-// NextDeadline returns when the owner must next call Expire. ok is false if no part has a deadline.
+// NextDeadline returns when the owner of the State must next call Expire. ok is false if no part has a deadline.
 func (s *State) NextDeadline() (next time.Time, ok bool) {
 	for _, p := range s.parts {
 		if at, ends := s.abandonTime(p); ends && (!ok || at.Before(next)) {
@@ -102,14 +112,19 @@ func (s *State) NextDeadline() (next time.Time, ok bool) {
 	return next, ok
 }
 
-// outlivesLease reports whether a part continues while no leader answers. Its progress or its attached witness would be
-// expensive to replace, so the next leader decides about it. Its time limit still applies.
+// outlivesLease reports whether a part continues after its lease has expired. Its progress or its attached witness
+// would be expensive to replace, so it is kept until a leader decides about it. Its time limit still applies.
 func (p *Part) outlivesLease() bool { return p.phase == running || p.hasWitness() }
 
 // abandonTime returns when a part must be abandoned, because its lease expires or a spot instance is about to be
 // reclaimed (see Reclaim), whichever comes first. ok is false if there is no such time, as for every finished part.
+// For other parts, the result is as follows, where the reclaim time is ReclaimMargin before s.reclaimAt:
+//
+//	outlivesLease  s.reclaimAt is zero  a reclaim is announced
+//	no             p.deadline           the earlier of p.deadline and the reclaim time
+//	yes            none                 the reclaim time
 func (s *State) abandonTime(p *Part) (at time.Time, ok bool) {
-	at = s.reclaimAt.Add(-ReclaimMargin)
+	at = s.reclaimAt.Add(-ReclaimMargin) // meaningless if s.reclaimAt is zero
 	if !p.outlivesLease() && (s.reclaimAt.IsZero() || p.deadline.Before(at)) {
 		return p.deadline, p.phase != finished
 	}

@@ -11,7 +11,8 @@ import (
 
 var _ profiling.Source = (*Device)(nil)
 
-// Profile records a profile of the device's current process. It neither waits for a task nor interrupts a task.
+// Profile records a profile of the child process in which the device runs. It neither waits for the device's
+// present task nor interrupts it.
 func (d *Device) Profile(ctx context.Context, kind string, duration time.Duration) ([]byte, error) {
 	p := d.currentAtomic.Load()
 	if p == nil {
@@ -27,6 +28,8 @@ func (d *Device) Profile(ctx context.Context, kind string, duration time.Duratio
 		}
 	}()
 	profile, err := p.profiles.Profile(running, kind, duration)
+	// A *fault.Error is a refusal to profile. Any other error is taken to mean that the process has ended, unless the
+	// caller has cancelled.
 	_, refused := errors.AsType[*fault.Error](err)
 	processGone := err != nil && !refused && ctx.Err() == nil
 	if processGone {

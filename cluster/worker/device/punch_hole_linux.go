@@ -14,6 +14,7 @@ func CanPunchHoles() bool {
 	return punchHole(fd, 0, int64(unix.Getpagesize())) == nil
 }
 
+// punchHole frees the pages in a range of a memory file, which keeps its size. The range then reads as zeros.
 func punchHole(fd int, offset, size int64) error {
 	return unix.Fallocate(fd, unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, offset, size)
 }
