@@ -92,6 +92,7 @@ func (p *attachments) handleCallerSeen(id JobID) {
 	j.caller.absenceAllowed = false
 	j.caller.lastSeen = p.s.now
 	p.checkCallerAt(j, p.s.now.Add(p.s.config.callerWait()/4)) // three times CallerInterval
+	// A parked job stays out of the queue for another reason: no device can hold it.
 	if !j.queued && !j.parked && j.leasesNeeded() > 0 {
 		p.s.enqueue(j, newJobExplanation(j))
 	}
@@ -121,6 +122,10 @@ func (p *attachments) disallowAbsence(j *job) {
 
 // checkCallers examines the jobs whose checks are due. It takes the jobs of absent callers out of the queue, and fails
 // the jobs that have waited too long. Each case either moves the job's check to a new time or ends the job.
+//
+// The first two cases mark the caller as not present, and the others decide about a caller that is marked absent:
+//
+//	present --> absenceAllowed (if helpers may take over) --> absent --> the job fails, or is checked again later
 func (p *attachments) checkCallers() {
 	wait := p.s.config.callerWait()
 	for p.callers.len() > 0 && !p.callers.first().caller.checkAt.After(p.s.now) {
@@ -138,12 +143,13 @@ func (p *attachments) checkCallers() {
 				p.s.dequeue(j)
 				j.decision = waitingFor(WaitCaller)
 			}
-			// Cancel a group that lacks the witness, or all its devices would wait for the caller.
+			// Cancel a split proof whose coordinator lacks the witness, or all its devices would wait for the caller.
 			hasGroup := len(j.groupState.helpers) > 0 && len(j.leases) > 0
 			if hasGroup && p.isKnownUnfed(j.leases[0]) {
 				l, reason := j.leases[0], "the caller left before it had sent the traces"
+				// Unless the group continues the work of an earlier group, its helpers have no results to take over with.
 				if l.group == nil || !l.group.resumed {
-					j.groupState.resetSplitting() // The helpers have no results, so they do not take over.
+					j.groupState.resetSplitting()
 				}
 				p.s.cancelLease(l, reason)
 				p.requeueStalled(l, reason)
@@ -151,7 +157,7 @@ func (p *attachments) checkCallers() {
 		// The job may still be running on a worker that has lost its lease, and that worker may return with the witness.
 		case j.needsCaller() && p.s.now.Sub(j.orphanedSince) < p.s.config.JoinGrace:
 			p.checkCallerAt(j, j.orphanedSince.Add(p.s.config.JoinGrace))
-		// This leader was suspended, so the caller has not had the time to reach it.
+		// This leader's process was suspended, so the caller has not had the time to reach it.
 		case j.needsCaller() && len(j.leases) == 0 && p.s.now.Before(p.reconnectDeadline()):
 			p.checkCallerAt(j, p.reconnectDeadline())
 		case j.needsCaller():

@@ -61,7 +61,7 @@ func (p *quarantine) untrack(j *job) {
 func (p *quarantine) covers(d *device) bool { return p.entryFor(d) != "" || p.workers[d.worker.id] }
 
 // refreshJoinedWorker sets quarantined on the devices of a worker that has joined. Unlike refreshWorker, it cancels no
-// lease, because the worker's parts are checked afterwards.
+// lease, because the work that the worker still holds is checked afterwards.
 func (p *quarantine) refreshJoinedWorker(w *worker) {
 	for _, d := range w.devices {
 		d.quarantined = p.covers(d)
@@ -94,7 +94,8 @@ func (p *quarantine) isQuarantined(id DeviceID, w WorkerID) bool {
 	return d != nil && d.quarantined
 }
 
-// proposeDevice proposes a device's quarantine, and its node's quarantine if enough of the node's devices are quarantined.
+// proposeDevice proposes a device's quarantine. If that brings the worker to Config.NodeDevices quarantined devices, it
+// also proposes the quarantine of the worker, which actions and messages call the node.
 func (p *quarantine) proposeDevice(id DeviceID, w WorkerID, reason string) {
 	if p.isQuarantined(id, w) {
 		return
@@ -123,12 +124,13 @@ func (p *quarantine) countDevices(id WorkerID) int {
 		return 0
 	}
 	n := 0
-	for i, d := range w.devices {
+	for i, d := range w.devices { // the devices on offer; a GPU is counted at its first slot
 		if d.quarantined && !slices.ContainsFunc(w.devices[:i], d.sharesGPU) {
 			n++
 		}
 	}
-	for gpuID := range p.devices { // The order of the map does not affect the count.
+	// Add the GPUs that are no longer on offer. The order of the map does not affect the count.
+	for gpuID := range p.devices {
 		if gpuID.isGPUOf(id) && !slices.ContainsFunc(w.devices, func(d *device) bool { return d.gpuID() == gpuID }) {
 			n++
 		}
@@ -181,7 +183,7 @@ func (p *quarantine) refreshDevice(d *device) {
 }
 
 // drainDevice stops giving new work to the device that made a result, without quarantining it. It does nothing if the
-// device has changed its build since that result.
+// device has changed its build (software version) since that result.
 func (p *quarantine) drainDevice(r result, reason string) {
 	d := p.s.deviceByID[r.device]
 	if d == nil || d.drained || d.build != r.build {
@@ -229,6 +231,7 @@ func (p *quarantine) countSpec(tenant string, at time.Time) {
 		}
 		return
 	}
+	// The limit is reached, so the count starts again. An intake that is already closed keeps its time of reopening.
 	delete(p.recentSpecs, tenant)
 	if p.s.now.Before(p.intakeClosedUntil[tenant]) {
 		return

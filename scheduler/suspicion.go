@@ -20,8 +20,10 @@ type Suspects struct {
 // has reports whether the worker is listed. A nil list is empty.
 func (s *Suspects) has(w WorkerID) bool { return s != nil && slices.Contains(s.Workers, w) }
 
-// suspicion is the policy that keeps a hiding job away from its suspects. Nothing checks the masks of a whole proof on
-// a CPU, so the faulty worker could otherwise repeat its fault in a valid proof that reveals the witness.
+// suspicion is the policy that keeps a hiding job away from its suspects. A split proof is computed by a coordinator and
+// its helpers, and a failed check shows that one of them is faulty. If that worker then proved the job alone on a CPU,
+// nothing would check the random masks that hide the witness. It could repeat its fault in a valid proof that reveals
+// the witness.
 //
 // It owns Job.Suspects. These invariants hold after each step:
 //
@@ -55,6 +57,8 @@ func (p *suspicion) failedCheckInReport(r Report) failedCheck {
 	if !r.InvalidProof || j == nil {
 		return failedCheck{}
 	}
+	// Take the group of the report's lease or, if that is gone, the job's latest group. The report counts only if it
+	// comes from that group's coordinator, which is participant 0.
 	group := j.groupState.latest
 	if l := p.s.leases[r.Fence]; l != nil && l.job == j {
 		group = l.group
@@ -86,7 +90,8 @@ func (p *suspicion) failedCheckInResident(w *worker, r Resident) failedCheck {
 	if !coordinatorFailedCheck || j == nil || !isOwnDevice {
 		return failedCheck{}
 	}
-	// The claim counts only if this leader granted the job to the device, or an earlier leader may have.
+	// The claim counts only if this leader granted the job to the device, or an earlier leader may have. The latter
+	// requires an older fence, and the first session in this term of a worker that was a member when the term began.
 	mayBeEarlierGrant := r.Fence.Term < p.s.term && !w.newcomer && !p.s.hadSession[w.id]
 	if !j.wasLeasedTo(d) && !mayBeEarlierGrant {
 		return failedCheck{}
@@ -114,7 +119,7 @@ func (p *suspicion) addSuspects(c failedCheck) {
 	}
 	reason := fmt.Sprintf("a split has failed a check, so the job is kept from %s", namesOf(added))
 	p.setSuspects(j, all, c.report, reason)
-	if j.state == JobEnded {
+	if j.state == JobEnded { // The suspects are recorded, but an ended job is not tracked.
 		return
 	}
 	p.untrack(j)
@@ -138,10 +143,11 @@ func (p *suspicion) handleAudited(e Audited) {
 	}
 	faulty, audited := among(e.Faulty), among(e.Participants)
 	for _, c := range p.jobs {
-		sameJob := e.Job == c.job.ID || e.Job == JobID{}
+		sameJob := e.Job == c.job.ID || e.Job == JobID{} // An audit without a job ID applies to each job.
 		if !sameJob || !slices.ContainsFunc(c.latestSuspects, faulty) {
 			continue
 		}
+		// Clear the latest suspects that the audit has covered and has not found faulty.
 		cleared := slices.DeleteFunc(slices.Clone(c.latestSuspects), func(w WorkerID) bool { return faulty(w) || !audited(w) })
 		if len(cleared) == 0 {
 			continue

@@ -65,7 +65,8 @@ func (c Class) String() string {
 	return fmt.Sprintf("class %d", uint8(c))
 }
 
-// Outcome is how an attempt ended.
+// Outcome is how an attempt ended. An attempt may be split over several devices: a coordinator and its helpers. The
+// caller is the program that submitted the job; it may send (feed) the witness directly to a worker.
 type Outcome uint8
 
 // The outcomes. Declined and Unavailable are failures of the infrastructure, and do not count against the job's

@@ -23,15 +23,16 @@ type Call struct {
 	Leader NodeID // the leader that proposes the command
 	Term   uint64 // that leader's Raft term
 	Note   AuditNote
-	// Final says that this command completes the call, unless its result is partial.
+	// Final says that this command completes the call, unless it does only some of its work (Result.Partial).
 	Final  bool
 	Answer Answer // the response that a retry gets after the call is complete
 	// Command is the wrapped command. It is nil if the Call only records an outcome or an audit note.
 	Command Command
 }
 
-// CanWrapInCall reports whether a Call may wrap a command. Calls do not nest. A Finalise or a Rewind must stay
-// unwrapped, because voters inspect it before they apply it (see Machine.Apply and CheckRewind).
+// CanWrapInCall reports whether a Call may wrap a command. Calls do not nest. A Finalise (which raises the log
+// version) or a Rewind (which sets the state's clock back) must stay unwrapped, because voters inspect it before they
+// apply it (see Machine.Apply and CheckRewind).
 func CanWrapInCall(c Command) bool {
 	return c == nil || !slices.Contains([]kind{kindCall, kindFinalise, kindRewind}, c.kind())
 }
@@ -102,7 +103,8 @@ func (c *Call) apply(t *transition) *fault.Error {
 	if !known {
 		outcome = c.firstOutcome()
 	}
-	// The count accumulates over all commands and attempts of the call. It includes the jobs that were quarantined.
+	// Count sums the jobs that the call has ended or deleted, over its commands and attempts. It includes the
+	// jobs that were quarantined.
 	outcome.Count += uint32(t.result.Count) + uint32(t.totals.Quarantined-quarantinedBefore)
 	switch c.Command.(type) {
 	case *CloseRequest:

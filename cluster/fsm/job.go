@@ -187,7 +187,7 @@ type Subscription struct {
 	Key     string // the idempotency key, which the tenant chooses
 	SinceMS int64
 	Status  SubscriptionStatus
-	EndedMS int64 // when it was withdrawn; 0 while it is active, and before TenantsVersion
+	EndedMS int64 // when it was withdrawn; 0 while it is active, and in log versions before TenantsVersion
 	Urgency
 }
 
@@ -236,7 +236,7 @@ func (j *Job) clone() *Job {
 // serialize writes or reads the job in a snapshot of the given log version. Snapshot.serialize adds the remaining
 // fields, such as Epoch and Families.
 func (j *Job) serialize(w *wire.Coder, version uint32) {
-	lastStatus := WithdrawnByQuarantine
+	lastStatus := WithdrawnByQuarantine // the highest SubscriptionStatus that this version allows
 	if version >= TenantsVersion {
 		lastStatus = WithdrawnByDeadline
 		w.U64(&j.ProofBytesMax, "proof bytes")
@@ -276,7 +276,7 @@ func (j *Job) serialize(w *wire.Coder, version uint32) {
 		}
 		j.Release.serialize(w)
 	}
-	if w.Reading() {
+	if w.Reading() { // The ID is not stored.
 		j.ID = JobIDOf(j.Spec)
 	}
 }

@@ -43,6 +43,7 @@ func (j *Job) WorkersMax() (limit uint8) {
 }
 
 // stricterLimit returns the lower of two limits, where zero means no limit.
+// cmp.Or replaces a zero by the other limit.
 func stricterLimit(a, b uint8) uint8 { return min(cmp.Or(a, b), cmp.Or(b, a)) }
 
 // UrgencyFor combines a tenant's active subscriptions. It returns their highest priority, their strictest limit on
@@ -145,7 +146,7 @@ func (r clockRewind) rewindJobDeadlines() {
 		next := *j
 		next.Subscriptions = slices.Clone(j.Subscriptions)
 		for i, s := range j.Subscriptions {
-			if s.SinceMS > r.toMS && s.DeadlineMS != 0 {
+			if s.SinceMS > r.toMS && s.DeadlineMS != 0 { // r.toMS is the time to which the clock is set back.
 				next.Subscriptions[i].DeadlineMS = r.shiftDeadline(s.DeadlineMS)
 			}
 		}

@@ -44,8 +44,8 @@ type Peers interface {
 }
 
 // PieceStream carries messages between two participants of a split proof. One goroutine sends and one receives. Receive
-// alternates between two buffers, so it may overwrite the Data of the last but one piece that had data. Pieces with an
-// Extent are exempt, and do not count.
+// reuses two buffers in turn, so a piece's Data stays valid during the receipt of the next piece with data, but not of
+// the one after that. A piece with an Extent neither uses these buffers nor counts as a turn.
 type PieceStream interface {
 	Send(*internalv1.Piece) error
 	Receive() (*internalv1.Piece, error)
@@ -58,7 +58,8 @@ type Link interface {
 	Close()
 }
 
-// Relays are the voters through which a submitting program can send attached traces to the worker.
+// Relays are the voters (Raft members) through which a submitting program, the feeder, can send a witness to the
+// worker without the cluster storing it.
 type Relays interface {
 	// Offer lets the feeders reach Worker.Feed through the relays, and returns when ctx has ended.
 	Offer(ctx context.Context, t feed.Terms)
@@ -85,7 +86,8 @@ type Witnesses interface {
 	Fetch(ctx context.Context, g *internalv1.Grant) ([]byte, error)
 }
 
-// Children finds the proofs that the granted nodes of aggregates verify.
+// Children finds the inputs of an aggregation's node. An aggregation is a tree of jobs, in which each node proves that
+// the proofs of its children are valid.
 type Children interface {
 	// Proof returns the proof file with one of the digests that the grant lists. The worker checks the digest.
 	Proof(ctx context.Context, g *internalv1.Grant, digest []byte) ([]byte, error)
@@ -122,7 +124,7 @@ type StuckReporter interface {
 	Stuck() (stuck bool, changed <-chan struct{})
 }
 
-// CPUFallback is a Device that proves on the CPU while its GPU is set aside.
+// CPUFallback is a Device that proves on the CPU while its GPU is set aside, which means out of service after a failure.
 type CPUFallback interface {
 	// SetAside says why the GPU is set aside, or returns "". The channel is closed when that may have changed.
 	SetAside() (reason string, changed <-chan struct{})
@@ -156,14 +158,14 @@ type Task struct {
 	Joins <-chan Joiner
 	// Progress, if set, is called for each sign of life from the device.
 	Progress func(device.Progress)
-	// Advance, if set, gets the share of the proof that is done, and that is done or under way, in millionths.
+	// Advance, if set, gets two shares of the proof, in millionths: what is done, and what is done or under way.
 	Advance func(done, begun uint32)
 	// KeyProgress is like Advance, for building the task's key. Its last call says that all is done.
 	KeyProgress func(done, begun uint32)
 	// Steps, if set, gets the timed steps that the device reports, and may keep them.
 	Steps func(*internalv1.PartSteps)
-	// Displaced is closed if the task's context has ended, and no new coordinator will take the proof over and use the
-	// task's results. Until then, a helper may finish its current step.
+	// Displaced matters once the task's context has ended. A helper may then still finish its current step, because a
+	// new coordinator may take the proof over and use the result. Displaced is closed when no such takeover will come.
 	Displaced <-chan struct{}
 	// Needed is closed if the task's context has ended, and another task waits for the device. From then on, the device
 	// waits for the task to stop only about as long as a restart of its process would take. Nil counts as closed.

@@ -14,17 +14,17 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// This file passes the witness between the participants of a split proof (see pipeline.go). A helper downloads (pulls)
-// it from a lower rank into a spool, a buffer that can be read while it is written. Rank 0 is the coordinator, and
-// Group.Seat is the helper's own rank. A part is one participant's work.
+// This file passes the witness (the traces) between the participants of a split proof (see pipeline.go). A helper
+// downloads (pulls) it from a lower rank into a spool, a buffer that can be read while it is written. Rank 0 is the
+// coordinator, and Group.Seat is the helper's own rank. A part is one participant's work.
 //
 // The bytes can come in two orders. A worker that has the witness in a spool sends it in file order. Once a device has
 // taken the witness over, it is only available in panel order, a few columns at a time (see package handover).
 
 var errWrongWitness = fault.New(fault.CodeCorrupt, "witness: the traces from the proving group have the wrong digest")
 
-// pullWitness gets the witness of an attached job from the helper's group. The pull takes the place of a feed, the
-// transfer from the submitting program.
+// pullWitness gets the witness of an attached job from the helper's group. The cluster does not store such a witness:
+// the submitting program sends it to a worker, in a transfer called the feed. The pull is recorded as the helper's feed.
 func (w *Worker) pullWitness(p *part) {
 	w.update(func() { w.state.FeedBegan(p.Part) })
 	s, err := w.pullToFile(p, p.Attached.Bytes)
@@ -42,8 +42,8 @@ func (w *Worker) pullToFile(p *part, size int64) (*spool, error) {
 	return w.pullToSpool(p, size, newFileSpool)
 }
 
-// pullToSpool gets a witness of size bytes into a new spool. A wrong digest may be the fault of any lower rank, so the
-// second try asks the coordinator directly.
+// pullToSpool gets a witness of size bytes into a new spool. The first try asks the preceding rank. A wrong digest may
+// be the fault of any lower rank, so the second try then asks the coordinator directly.
 func (w *Worker) pullToSpool(p *part, size int64, create func(size int64) (*spool, error)) (s *spool, err error) {
 	for _, rank := range []int{int(p.Group.Seat) - 1, 0} {
 		s, err = w.spoolWitness(p, size, create, func(s *spool) error { return w.pullChecked(p, rank, size, s) })
@@ -88,7 +88,8 @@ type witnessSender struct {
 	buffer              []byte
 }
 
-// serveWitnessPull is servePull for the witness.
+// serveWitnessPull answers another participant's pull, from the offsets in its request. It sends from the spool until
+// the witness is complete, or until the device has taken the witness over and supplies the rest.
 func (w *Worker) serveWitnessPull(ctx context.Context, p *part, request *internalv1.Piece, to PieceStream) error {
 	s := &witnessSender{p, to, boundedOffset(request.Offset), boundedOffset(request.PanelOffset), make([]byte, device.MaxPieceBytes)}
 	defer clear(s.buffer)
@@ -97,7 +98,7 @@ func (w *Worker) serveWitnessPull(ctx context.Context, p *part, request *interna
 	for {
 		wait, stop := context.WithTimeout(ctx, keepAliveInterval)
 		held := w.awaitHeldWitness(wait, p)
-		if held.owned != nil {
+		if held.owned != nil { // The device has taken the witness over.
 			stop()
 			return s.sendFromDevice(ctx, held.owned, held.size)
 		}
@@ -122,8 +123,8 @@ func (w *Worker) serveWitnessPull(ctx context.Context, p *part, request *interna
 	}
 }
 
-// awaitHeldWitness returns where a part's witness is now, or the zero value if it has not begun to arrive before ctx ends. A broken
-// feed starts again with a new spool.
+// awaitHeldWitness returns where a part's witness is now, or the zero value if it has not begun to arrive before ctx
+// ends. A broken feed starts again with a new spool.
 func (w *Worker) awaitHeldWitness(ctx context.Context, p *part) (held heldWitness) {
 	w.await(ctx, func() bool {
 		held = p.witness.heldWitness
@@ -136,6 +137,7 @@ func (w *Worker) awaitHeldWitness(ctx context.Context, p *part) (held heldWitnes
 func (s *witnessSender) sendNext(ctx context.Context, from *spool) error {
 	for {
 		size, changed, err := from.status()
+		// size counts the bytes in file order, and scatteredBytes those in panel order. io.EOF means a finished spool.
 		hasPanels := from != nil && s.panelOffset < from.scatteredBytes()
 		switch {
 		case errors.Is(err, os.ErrClosed), err == io.EOF && max(s.offset, s.panelOffset) >= size:

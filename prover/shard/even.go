@@ -15,14 +15,16 @@ import (
 )
 
 // This file implements Plan.Even, under which every shard does an equal part of each quotient and of each opening.
-// Otherwise, only the shards that hold the quotient domain or the opened coset would have work.
+// A shard is a range of consecutive committed rows, in bit-reversed order. Without Plan.Even, only the shards that hold
+// the quotient domain or the opened coset would have work.
 //
 // For S shards and a polynomial f of degree below S·K, each shard j uses its first K rows, called its sample. They form
 // a coset, on which f agrees with a remainder r_j of degree below K. Then f(X) = Σ L_j(X^K)·r_j(X), for Lagrange
 // polynomials L_j. Package sampling has the details and an example.
 //
-// If a quotient is sampled, each shard returns the coefficients of its r_j, and the table's chunks in Seen are
-// coefficients too. Each chunk is a linear combination of the r_j, so the coordinator needs no NTT.
+// If a quotient is sampled, each shard returns the coefficients of its r_j. The coordinator, which collects the shards'
+// results, then stores the quotient's chunks (Seen.Chunks) as coefficients too. Each chunk is a linear combination of
+// the r_j, so the coordinator needs no NTT.
 
 // rowRange is a range of rows of a quotient domain, or of committed rows.
 type rowRange struct{ from, to int }
@@ -59,7 +61,7 @@ func (j *Job) logEvaluatedCosets(table int) int {
 
 // evaluatedRows returns the rows on which a shard evaluates a table's constraints. If the quotient domain is larger
 // than the committed domain, it is divided into parts of the committed size, and the shard has the same range within
-// each part.
+// each part. If it is smaller and is not sampled, the shards that lie beyond its end get no rows.
 func (j *Job) evaluatedRows(table, shard int) (rows []rowRange) {
 	if !j.EvaluatedByShards(table) {
 		return nil
@@ -129,6 +131,7 @@ func (j *Job) chunksFromRemainders(each tree.For, table int, dst []field.Elem, r
 	f, shards, logRows := j.Sys.Ext.Base, j.Shards(), j.logCommittedRows(table)
 	set, _ := j.quotientSamples(table)
 	log, words := set.LogLength(), len(dst)/shards
+	// dst consists of S runs of K = 2^log coefficients, and words is the length of a run in dst. A chunk has N/K runs.
 	perChunk := 1 << (j.LogHeights[table] - log)
 	weights := matrix.New(shards, shards) // weights[i][j] is the factor of r_j in the i-th run of K coefficients of dst
 	// Reducing L_j modulo Y^perChunk - wrap, where wrap = s^N, moves its coefficient k to the position k%perChunk and
@@ -136,6 +139,7 @@ func (j *Job) chunksFromRemainders(each tree.For, table int, dst []field.Elem, r
 	weigh := func(shard int) {
 		basis := set.LagrangeBasis(f, shard)
 		for first := 0; first < shards; first += perChunk {
+			// first is the chunk's first run, so the chunk's shift s is the point of the row first·K.
 			wrap, power := f.Exp2(j.rowPoint(logRows, first<<log), j.LogHeights[table]), f.One()
 			for k, coefficient := range basis {
 				if k > 0 && k%perChunk == 0 {
@@ -153,6 +157,7 @@ func (j *Job) chunksFromRemainders(each tree.For, table int, dst []field.Elem, r
 	})
 	// Writing first saves page faults: a fresh page that is read and then written faults twice.
 	parallel.Blocks(each, len(dst), 4*copyValuesPerTask, func(from, to int) { clear(dst[from:to]) })
+	// Each run of dst becomes a weighted sum of the remainders.
 	parallel.Blocks(each, words, 2*pieceWords, func(from, to int) {
 		var scratch [pieceWords]field.Elem
 		for ; from < to; from += pieceWords {

@@ -4,6 +4,9 @@ package split
 
 import "errors"
 
+// The width:any directive above says that this file does not depend on the width of a field element, so the generator
+// of prover/goldilocks (the prover for a 64-bit field) does not copy it.
+
 // ErrTooFew ends a proof whose remaining participants lack the memory for the shards of a lost helper.
 var ErrTooFew = errors.New("proving group: too many helpers are lost, and the others lack the memory for their shards")
 

@@ -92,10 +92,10 @@ func parseHello(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoin
 	level := max(h.CommandVersion&^scheduler.LevelAggregates, 1)
 	e := scheduler.WorkerJoined{Worker: w, Build: h.Build, Level: level, Draining: h.Draining, Process: h.Process}
 	// Hello lists the features that the worker has, whereas the event lists the features that it lacks.
-	e.NoSplits = !h.Shares
-	e.NoJoins = !h.Grows
+	e.NoSplits = !h.Shares // Shares: it can take part in a split proof.
+	e.NoJoins = !h.Grows   // Grows: it can join a running proof, and admit helpers to its own.
 	e.KeepsWitness = !h.FreesWitness
-	e.NoFrugalJoins = !h.GrowsFrugally
+	e.NoFrugalJoins = !h.GrowsFrugally // GrowsFrugally: its CPUs can begin such a proof in low-memory mode.
 	e.Plans = scheduler.KnownPlans{Keys: h.KnownPlans.GetKey(), Modes: h.KnownPlans.GetMode()}
 	resident := slices.Concat(h.Resident, h.Helping)
 	if len(h.Devices) > maxDevices || len(resident) > maxResident {
@@ -164,7 +164,7 @@ func reportedRates(d *internalv1.DeviceOffer) map[string]float64 {
 // device that claims almost no speed would cause submissions to be refused for their predicted wait.
 func clampedRates(d *internalv1.DeviceOffer) map[string]float64 {
 	rateMax := claimedThreadRateMax * float64(min(max(d.Threads, 1), claimedThreadsMax))
-	if scheduler.IsGPU(d.Kind) {
+	if scheduler.IsGPU(d.Kind) { // A GPU may claim as much as the largest CPU.
 		rateMax = claimedThreadRateMax * claimedThreadsMax
 	}
 	out := make(map[string]float64, len(d.Rates))
@@ -220,6 +220,7 @@ func parseReport(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Repo
 		Wrong: r.Code == string(fault.CodeWrongResult), InvalidProof: r.Journal.GetSpoiled(), LinkRate: r.LinkBytesPerSecond,
 		Moved: slices.ContainsFunc(r.Journal.GetEntries(), func(e *internalv1.JournalEntry) bool { return e.Moved != "" }),
 	}
+	// The journal lists the results of a split proof. An entry's Moved is stolen, hedged, inherited or empty.
 	for _, entry := range r.Journal.GetEntries() {
 		if entry.Moved == string(proofsplit.Stolen) {
 			e.StolenShards++
@@ -260,7 +261,7 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 		job.InputBytes = j.WitnessBytes
 	}
 	circuit := t.circuitOf(j)
-	if circuit.Pieces != "" {
+	if circuit.Pieces != "" { // The preprocessed values are large, and are stored and downloaded in pieces.
 		job.ValuesBytes = circuit.ValuesBytes
 	}
 	if circuit.ValuesBytes > 0 {
@@ -305,6 +306,7 @@ func (t *Term) variantLevel(k fsm.VariantID) (level uint32) {
 // with later features or download a large circuit, and it would report the witness of a very large job as invalid.
 func (t *Term) jobLevel(j *fsm.Job) uint32 {
 	circuit := t.circuitOf(j)
+	// LevelAggregates is the top bit, so the maximum keeps it.
 	return max(t.variantLevel(j.VariantID), jobspec.VersionOfNeeds(circuit.Needs), circuit.RequiredLogVersion(), jobspec.VersionOfJob(j))
 }
 

@@ -27,16 +27,16 @@ type jobPlans struct {
 	waitingJobs map[fsm.JobID][]fsm.JobID // the jobs that wait for each unanswered ListPlans effect
 }
 
-// plansKey returns a digest of everything that a job's plans depend on, so that similar jobs share a cache entry. For a
-// registered circuit, the recorded sizes stand in for the statement. The result is false if no plans can be derived for
-// the job.
+// plansKey returns a digest of everything that a job's plans depend on, so that similar jobs share a cache entry. The
+// result is false if no plans can be derived for the job.
 func plansKey(j *fsm.Job) (fsm.JobID, bool) {
 	switch jobspec.KindOfJob(&j.Statement).Key {
-	case jobspec.NoKey:
+	case jobspec.NoKey: // The job only verifies its input.
 		return fsm.JobID{}, false
-	case jobspec.DerivedKey, jobspec.CompiledKey:
+	case jobspec.DerivedKey, jobspec.CompiledKey: // a built-in circuit or an aggregation program
 		return blake3.Sum256(fmt.Append(nil, j.VariantID)), true
 	}
+	// The circuit is one that a tenant has registered. Its jobs share plans if they have the same sizes.
 	sp, err := spec.Decode(j.Spec)
 	if err != nil {
 		return fsm.JobID{}, false
@@ -80,6 +80,7 @@ func (t *Term) requestPlans(j *fsm.Job) {
 // requests the plans again if any waiting job is still active.
 func (t *Term) PlansListed(e ListPlans, plans scheduler.Plans, err error) {
 	key, _ := plansKey(e.Job)
+	// A job that is no longer active has no accept index.
 	waiting := slices.DeleteFunc(t.plans.waitingJobs[key], func(id fsm.JobID) bool { return t.acceptIndexes[id] == 0 })
 	delete(t.plans.waitingJobs, key)
 	if err == nil {
@@ -100,7 +101,7 @@ func (t *Term) PlansListed(e ListPlans, plans scheduler.Plans, err error) {
 	}
 }
 
-// protoPlan returns nil if a grant names no plan.
+// protoPlan converts a plan's name for a grant, the message that assigns work to a device. The zero name gives nil.
 func protoPlan(n scheduler.PlanName) *internalv1.Plan {
 	if n == (scheduler.PlanName{}) {
 		return nil

@@ -37,6 +37,7 @@ func (t *Term) ProposeDone(p Propose, err error) {
 		t.emit(p)
 		return
 	}
+	// The answer is definite, so release what has waited for it: a worker's report, or the next RecordUsage.
 	t.ackCommittedReport(p.Command)
 	if _, ok := p.Command.(*fsm.RecordUsage); ok {
 		t.usage.inFlight = false
@@ -45,7 +46,7 @@ func (t *Term) ProposeDone(p Propose, err error) {
 
 // commandAccepted does the follow-up work for a command that the state machine has applied.
 func (t *Term) commandAccepted(c fsm.Command) {
-	if n, ok := c.(*fsm.SubmitNode); ok {
+	if n, ok := c.(*fsm.SubmitNode); ok { // a node of an aggregation's tree, not of the cluster
 		t.nodeProposalDone(n, nil)
 	}
 	q, ok := c.(*fsm.QuarantineSpec)
@@ -79,8 +80,8 @@ func (t *Term) commandRefused(c fsm.Command, answer *fault.Error) {
 	if !ok {
 		return
 	}
-	// ReleaseJob makes a proof final (release.go). It is reconsidered after a delay. By then the voters may have
-	// changed, or an operator may have lifted the freeze of the job's circuit family.
+	// ReleaseJob makes a proof final (release.go). After a refusal, the release is reconsidered after a delay. By then
+	// the voters may have changed, or an operator may have lifted the freeze (suspension) of the job's circuit family.
 	if a := t.pendingReleases[r.Job]; a != nil && a.digest == r.ProofDigest {
 		a.proposing, a.proposalRefused = false, true
 		a.gather.SetVoters(t.cfg.Voters())

@@ -10,9 +10,9 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// Cancelling work normally keeps the process, because a new process would have to start and load its keys again. The
-// worker sends Cancel, discards replies until Cancelled arrives, and terminates the process only if that takes too
-// long:
+// A device proves in a child process. Cancelling work normally keeps that process, because a new process would have to
+// start and load its keys again. The worker sends Cancel, discards replies until Cancelled arrives, and terminates the
+// process only if that takes too long:
 //
 //	Cancel is sent         another task needs the device,          the process
 //	|                      or idleStopTimeout has passed           is terminated
@@ -36,6 +36,7 @@ func neededImmediately() <-chan struct{} { return nil }
 // errCancelled, or if the device is closed.
 func (d *Device) runExchange(ctx context.Context, p *process, needed func() <-chan struct{}, exchange func() error) (cancelled bool, err error) {
 	stopClose := context.AfterFunc(d.ctx, p.terminate)
+	// stopWait lasts while we wait for the process to stop. Ending it disarms killAfterStopTimeout.
 	stopWait, endStopWait := context.WithCancel(context.Background())
 	defer endStopWait()
 	killed := make(chan bool, 1)
@@ -50,13 +51,13 @@ func (d *Device) runExchange(ctx context.Context, p *process, needed func() <-ch
 	usable := err == nil || stale || errors.Is(err, errCancelled)
 	cancelled = !stopCancel() || stale // stopCancel returns false if the end of ctx has already triggered cancel.
 	if cancelled && usable {
-		cancel()
+		cancel() // If the end of ctx has already triggered it, this only waits until Cancel is sent.
 		stopErr := p.awaitCancelled()
 		endStopWait()
 		wasKilled := <-killed
 		usable = !wasKilled && stopErr == nil
 	}
-	closed := !stopClose()
+	closed := !stopClose() // The device was closed meanwhile, which has terminated the process.
 	if closed || !usable {
 		p.killAndReap()
 		d.clearCurrent(p)
@@ -118,7 +119,8 @@ func (p *process) killAfterStopTimeout(stopWait context.Context, needed <-chan s
 	return true
 }
 
-// restartCost estimates the time that a new process would need to start and to load its keys again.
+// restartCost estimates the time that a new process would need to start and to load its keys again, from the times
+// that p has needed. Both the time for the keys and the total are clamped.
 func (p *process) restartCost() time.Duration {
 	keys := min(time.Duration(p.keyLoadNanos.Load()), stopTimeoutForKeys)
 	return min(max(p.startDuration+keys, stopTimeoutMin), stopTimeoutMax)

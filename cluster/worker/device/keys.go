@@ -87,7 +87,7 @@ func (s *server) lookUpKey(sp *spec.Spec) (prover, error) {
 // loadKey handles a Load, and answers with Held or Failed. Like the other handlers, it returns only errors that end the
 // process.
 func (s *server) loadKey(l *Load) error {
-	if l.Family == spec.Aggregate {
+	if l.Family == spec.Aggregate { // a program that verifies other proofs
 		return s.loadProgram(l)
 	}
 	k, err := s.decodeKey(l)
@@ -103,6 +103,8 @@ func (s *server) loadCircuit(l *LoadCircuit) error {
 	if l.ValuesInFile && l.KeyKind.Traits().Streamed {
 		return s.loadStreamed(l)
 	}
+	// The preprocessed values are in a memory file (shared memory) or in the request. A failure to map the file ends
+	// the process, whereas a failure to build the key is answered.
 	var k circuitKey
 	if l.ValuesInFile {
 		file, err := s.mapFile()
@@ -124,7 +126,7 @@ func (s *server) loadCircuit(l *LoadCircuit) error {
 		k.releaseValues()
 		return s.write(failureMessage(0, Usage{}, err))
 	}
-	return s.addKey(loadedKey{fingerprint: l.Fingerprint, prover: k}, &Load{})
+	return s.addKey(loadedKey{fingerprint: l.Fingerprint, prover: k}, &Load{}) // The empty Load means no preload.
 }
 
 // dropKey evicts a key, if it is cached, before another key of the same circuit is built. A job's memory plan does not
@@ -140,7 +142,7 @@ func (s *server) dropKey(id KeyID) {
 // the values that a key reads in place. The caller gives the buffer to memory.Put.
 func copyOffHeap(values []byte) (buffer []uint32, copied []byte, err error) {
 	defer memory.Catch(&err)
-	buffer = memory.Get(len(values)/4 + 1)
+	buffer = memory.Get(len(values)/4 + 1) // 4-byte words; the extra word holds any remainder, and makes buffer[0] exist
 	copied = unsafe.Slice((*byte)(unsafe.Pointer(&buffer[0])), len(values))
 	copy(copied, values)
 	return buffer, copied, nil
@@ -198,14 +200,18 @@ func (s *server) freeMemory(needBytes int64, inUse int) {
 	}
 }
 
-// freeMemoryForMode is the engine.Options.FreeMemory of an unsplit proof that exceeds the memory limit in normal mode.
-// It evicts all other keys, unless the proof runs in frugal (slower, low-memory) mode and leaves headroom; the keys may
-// then keep three quarters of that headroom. The choice of the mode ignores the other keys, so they never make a proof
-// frugal.
+// freeMemoryForMode frees memory for an unsplit proof that exceeds the memory limit in normal mode. The engine calls it
+// (engine.Options.FreeMemory) with the mode that it has chosen instead, and that mode's predicted peak:
+//
+//	frugal (slower, low-memory) mode, peak below the limit   the other keys may keep 3/4 of the headroom
+//	any other case                                           the other keys are evicted
+//
+// The choice of the mode ignores the other keys, so they never make a proof frugal.
 func (s *server) freeMemoryForMode(m driver.Mode, peakBytes int64) {
 	needBytes := s.o.MemoryLimit
 	if headroom := needBytes - peakBytes; m.Frugal && headroom > 0 {
-		needBytes = peakBytes + headroom/4 // The keys that stay let the Go heap accumulate more garbage.
+		// A quarter stays free, because the keys that remain let the Go heap accumulate more garbage.
+		needBytes = peakBytes + headroom/4
 	}
 	s.freeMemory(needBytes, 1)
 }
@@ -229,6 +235,7 @@ func (s *server) addKey(k loadedKey, request *Load) error {
 	} else {
 		s.keys = append(s.keys, k)
 	}
+	// Both loops end, because a single key meets both limits.
 	for !s.fitsKeyBudget(s.keys) {
 		oldest := s.budgetedKeys(s.keys)[0].id()
 		s.evict(slices.IndexFunc(s.keys, func(k loadedKey) bool { return k.id() == oldest }))
@@ -266,8 +273,8 @@ func (s *server) insertPreloaded(k loadedKey, evictable []KeyID) {
 	s.keys = append(oldest, staying...)
 }
 
-// maxLargeKeys is the number of large keys that are exempt from the budget, and so stay until a job needs their memory.
-// Without a memory limit, only one large key is exempt.
+// maxLargeKeys is the number of large keys (see isLarge) that are exempt from the budget, and so stay until a job
+// needs their memory. Without a memory limit, only one large key is exempt.
 const maxLargeKeys = 4
 
 // budgetedKeys returns the keys that count against Options.KeyCacheBytes, which are all but the latest large keys.

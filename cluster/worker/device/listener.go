@@ -7,6 +7,9 @@ import (
 	"rpp-node/prover/driver"
 )
 
+// This file has two goroutines that run in a device's process while it handles a request of its worker. In a split
+// proof, a coordinator (rank 0) hands out shards of the work to helpers on other devices.
+
 // openListener returns the listener through which the coordinator of a split proof admits helpers while the proof runs.
 // A goroutine forwards each Join of the task to the listener, or closes the helper's stream if the proof admits no more
 // helpers. The listener also updates the counters that the heartbeat reports. The caller must call closeListener when
@@ -29,7 +32,7 @@ func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeLis
 				return
 			case j := <-l.joins:
 				joiner := driver.Joiner{Rank: int(j.Rank), Stream: &linkStream{server: s, taskID: j.ID, link: j.Rank, in: j.in}}
-				for _, shards := range j.Shares {
+				for _, shards := range j.Shares { // the number of shards that each rank should own after the join
 					joiner.Shares = append(joiner.Shares, int(shards))
 				}
 				select {
@@ -48,8 +51,8 @@ func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeLis
 }
 
 // startHeartbeat writes a Progress at every Options.HeartbeatInterval while the request m is handled, until stop is
-// called. It writes nothing for a Leave, which has no answer, or for an unsplit proof, whose worker may not be reading
-// yet.
+// called. It writes nothing for a Leave, because that request has no answer, or for an unsplit proof, because the worker
+// may not be reading the device's output yet.
 func (s *server) startHeartbeat(m Message) (stop func()) {
 	_, isLeave := m.(*Leave)
 	t, isTask := m.(*Task)

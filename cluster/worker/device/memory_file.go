@@ -50,16 +50,20 @@ func ReceiveFile() (file *os.File, padding uint64, err error) {
 	return nil, 0, errors.New("the worker's message has no file")
 }
 
-// openWitness makes t.Witness refer to the task's witness, which is in the frame, in a memory file, or kept from the
-// last task. It returns the function that removes the witness from this process. If a kept witness is gone, t.Witness
-// stays nil.
+// openWitness makes t.Witness refer to the task's witness, which is in one of three places:
+//
+//	t.UsesKeptWitness   an earlier task has left it in this process; if it is gone, t.Witness stays nil
+//	t.WitnessInFile     it is in the next memory file
+//	neither             it came in the frame (the task's message on the pipe), so t.Witness is already set
+//
+// It returns the function that removes the witness from this process.
 func (s *server) openWitness(t *Task) (release func(), err error) {
 	if t.UsesKeptWitness {
 		if kept := s.witnessOwner.claimedWitness(); kept != nil {
 			t.Witness = kept.Bytes()
 			s.witnessOwner.current.Store(&fileWitness{kept.Witness, t.ID})
 		}
-		return func() {}, nil // The release function of the earlier task is still pending.
+		return func() {}, nil // The earlier task's release function has not run yet, and will remove the witness.
 	}
 	if !t.WitnessInFile {
 		return func() { clear(t.Witness) }, nil
@@ -109,7 +113,7 @@ func (s *server) mapFile() (_ *mappedFile, err error) {
 		return nil, err
 	}
 	size := uint64(info.Size()) - padding
-	if size > registered.MaxAttachedBytes {
+	if size > registered.MaxAttachedBytes { // A padding that exceeds the file makes size wrap round, and fails here too.
 		return nil, fmt.Errorf("%w: the attached traces have %d bytes", ErrFrame, size)
 	}
 	// A read-only mapping shares the worker's pages, and does not count towards RLIMIT_DATA.

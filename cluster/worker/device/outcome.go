@@ -63,7 +63,7 @@ func failureMessage(id uint64, u Usage, err error) *Failed {
 	var witness *proving.InvalidWitness
 	var memory *proving.MemoryError
 	switch {
-	case errors.Is(err, shard.ErrWrong):
+	case errors.Is(err, shard.ErrWrong): // A check on the CPU contradicts a result of the GPU.
 		f.Outcome, f.Code = Unavailable, string(fault.CodeWrongResult)
 	case errors.Is(err, errOrphaned):
 		f.Outcome, f.Code = Orphaned, string(fault.CodeNoLease)
@@ -72,7 +72,7 @@ func failureMessage(id uint64, u Usage, err error) *Failed {
 	case errors.As(err, &witness):
 		f.Outcome, f.Code = InvalidWitness, string(fault.CodeInvalidWitness)
 		f.Violation, _ = proto.Marshal(violationOf(err)) // This cannot fail: a circuit's names are valid UTF-8.
-	case errors.As(err, &memory), errors.Is(err, driver.ErrTooFew):
+	case errors.As(err, &memory), errors.Is(err, driver.ErrTooFew): // The device, or its group, lacks memory.
 		f.Outcome, f.Code = Declined, string(fault.CodeNoDevice)
 	case errors.Is(err, proving.ErrSpec), errors.Is(err, spec.ErrSpec):
 		f.Outcome, f.Code = Declined, string(fault.CodeField)

@@ -44,7 +44,8 @@ func (r *reporter) beginStage(stage stark.Stage) {
 	r.schedule()
 }
 
-// observe implements split.Listener.OnJournal. It requires that r.steps is set.
+// observe records the finished and the running steps of a split proof, for the job's live timeline. It implements
+// split.Listener.OnJournal, and requires that r.steps is set.
 func (r *reporter) observe(journal, underWay []split.Entry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -56,7 +57,7 @@ func (r *reporter) observe(journal, underWay []split.Entry) {
 func (r *reporter) recordProgress(done, begun float64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	work := Advance{r.taskID, uint32(done * 1e6), uint32(begun * 1e6)}
+	work := Advance{r.taskID, uint32(done * 1e6), uint32(begun * 1e6)} // in millionths
 	if r.latestAdvance == nil || *r.latestAdvance != work {
 		r.latestAdvance = &work
 		r.schedule()
@@ -73,7 +74,7 @@ func (r *reporter) schedule() {
 func (r *reporter) send() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.pending == nil {
+	if r.pending == nil { // stop was called after the timer had fired.
 		return
 	}
 	r.pending = nil
