@@ -26,7 +26,15 @@ func (p *groups) heldFor(d *device) *job {
 	return nil
 }
 
-// admitsDespiteHold reports whether the job may use the device, as far as holds are concerned.
+// admitsDespiteHold reports whether the job may use the device, as far as holds are concerned. If the device is held
+// for another job, that depends on whether j is in the most urgent class, Consensus. "In the gap" means that j must end
+// while the group still has to wait for another device (endsBeforeGroup).
+//
+//	the device is held for                                Consensus job   other job
+//	a takeover                                            yes             no
+//	a group that waits for work from before its holds     yes             in the gap
+//	a group that later work has delayed for < AgeStep     yes             no
+//	a group that later work has delayed for longer        in the gap      no
 func (p *groups) admitsDespiteHold(d *device, j *job) bool {
 	k := p.heldFor(d)
 	if k == nil || k == j {
@@ -35,8 +43,6 @@ func (p *groups) admitsDespiteHold(d *device, j *job) bool {
 	if k != p.formingJob { // The device is held for a takeover.
 		return j.Class == Consensus
 	}
-	// Consensus jobs are the most urgent class, and may delay the forming group for Config.AgeStep. Other jobs may only
-	// fill the time in which the group still waits for work from before its holds.
 	if j.Class == Consensus {
 		return p.formingDelayedSince.IsZero() || p.s.now.Sub(p.formingDelayedSince) < p.s.config.AgeStep || p.endsBeforeGroup(d, j)
 	}
@@ -44,7 +50,7 @@ func (p *groups) admitsDespiteHold(d *device, j *job) bool {
 }
 
 // endsBeforeGroup reports whether a held device would finish the job while another device of the forming group is still
-// busy.
+// busy. A device that only helps a proof which can finish without it (optionalHelper) does not count as busy.
 func (p *groups) endsBeforeGroup(d *device, j *job) bool {
 	end := p.s.predictFinish(d, j).Add(j.feedTime())
 	return !end.After(p.formingReadyAt) && slices.ContainsFunc(p.s.devices, func(e *device) bool {
@@ -56,6 +62,7 @@ func (p *groups) endsBeforeGroup(d *device, j *job) bool {
 // holds, and updates formingReadyAt and formingDelayedSince.
 func (p *groups) holdDevices(j *job, devices []*device) {
 	for _, d := range p.s.devices {
+		// Release the job's holds for a takeover, and its holds on devices that are no longer chosen.
 		if d.hold.job == j && (p.formingJob != j || !slices.Contains(devices, d)) {
 			d.hold = hold{}
 		}
@@ -74,6 +81,7 @@ func (p *groups) holdDevices(j *job, devices []*device) {
 		}
 		earlier = earlier || slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.grantedAt.After(d.hold.since) })
 	}
+	// The group counts as delayed from the moment at which none of that earlier work remains.
 	if earlier {
 		p.formingDelayedSince = time.Time{}
 	} else if p.formingDelayedSince.IsZero() {
@@ -129,7 +137,8 @@ func (p *groups) addPending(j *job, devices int) {
 }
 
 // wouldStarveTenantGroup reports whether the job would use up a part of its tenant's limit on devices that a pending
-// job of the same tenant needs for its group. Consensus jobs and pending jobs are exempt.
+// job of the same tenant needs for its group. A job that fits no single device is assumed to do so.
+// Consensus jobs, and jobs that are pending themselves (addPending), are exempt.
 func (p *groups) wouldStarveTenantGroup(j *job) bool {
 	exempt := j.Class == Consensus || j.groupState.devicesNeeded != 0
 	return j.tenant.limits.Devices > 0 && !exempt && slices.ContainsFunc(p.pendingJobs, func(k *job) bool {

@@ -28,7 +28,8 @@ func (p *groups) recruitHelpers(j *job, first *device) (wait bool) {
 	if first.predictRunTime(j) < recruitTimeMin || !p.isJoinable(j, first) || triedBefore {
 		return false
 	}
-	// Recall helpers only if the job has not done so recently, and no other job competes for the devices.
+	// Recall helpers only if the job has not done so recently, and no other job competes for the devices or is announced
+	// (moreComing). rebalanceGain is a duration, and serves here as the least time between two recalls.
 	if p.s.now.Sub(j.groupState.recruitedAt) > p.s.config.rebalanceGain() {
 		if j.groupState.moreComing || p.otherJobsWait(j) {
 			return false
@@ -40,6 +41,7 @@ func (p *groups) recruitHelpers(j *job, first *device) (wait bool) {
 		j.groupState.recruitedAt = p.s.now
 	}
 	timedOut := p.s.now.Sub(j.groupState.recruitedAt) > p.s.config.AheadTime+recruitWait
+	// The wait is over when the coordinator's device is empty and every recalled helper has left its device.
 	if timedOut || first.leaseCount() == 0 && !slices.ContainsFunc(p.s.devices, p.isBeingFreed) {
 		return false
 	}
@@ -58,10 +60,11 @@ func (p *groups) isBeingFreed(d *device) bool {
 // whether the job will have any helper, whether recalled or idle.
 func (p *groups) recallFairShare(j *job, first *device) bool {
 	idle := p.appendIdleHelpers(j, []*device{first})
+	// without is the best group that the job gets without any recall. It is the baseline for the gain.
 	without := p.bestEnlargement(j, idle, &groupPlan{devices: idle[:1], timeFraction: 1})
 	candidates, quota := p.recallCandidates(j, idle)
 	var taken, best []*lease
-	var gainThreshold time.Duration
+	var gainThreshold time.Duration // the net gain of best
 	for len(candidates) > 0 && len(idle)+len(taken) < quota {
 		at := p.cheapestCandidate(j, candidates, taken)
 		taken = append(taken, candidates[at])
@@ -91,7 +94,7 @@ func (p *groups) recallCandidates(j *job, idle []*device) (helpers []*lease, quo
 	quota = quotas[slices.IndexFunc(quotas, func(c *groupQuota) bool { return c.lease == hypothetical })].quota
 	for _, c := range quotas {
 		if c.job.tenant == j.tenant {
-			c.quota = 1
+			c.quota = 1 // This covers just the coordinator, so the group's helpers count as surplus.
 		}
 	}
 	helpers = slices.DeleteFunc(p.allSurplusHelpers(quotas), func(h *lease) bool {
@@ -105,7 +108,8 @@ func (p *groups) recallCandidates(j *job, idle []*device) (helpers []*lease, quo
 func (p *groups) cheapestCandidate(j *job, candidates, taken []*lease) int {
 	best, least := -1, durationMax
 	for i, h := range candidates {
-		if i > 0 && candidates[i-1].group == h.group { // A group gives up its latest helper first.
+		// A group gives up its latest helper first. Its helpers are adjacent in candidates, beginning with that one.
+		if i > 0 && candidates[i-1].group == h.group {
 			continue
 		}
 		same := slices.DeleteFunc(slices.Clone(taken), func(l *lease) bool { return l.group != h.group })

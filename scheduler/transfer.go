@@ -6,13 +6,15 @@ import "cmp"
 // the quotient reach the helpers through a pipeline, in which each worker relays the data to the next.
 //
 // A worker decrypts, copies and encrypts each byte that it receives or sends. On a fast link, that CPU work determines
-// the time of a transfer. It is measured in cells, the unit of proving cost (one field element of a trace).
+// the time of a transfer. It is measured in cells, so that a device's proving speed also predicts its transfers. One cell
+// of work is the cost of proving one field element of a trace.
 
 // coresPerTransfer is how many cores can share one direction of a transfer. One goroutine serves the connection, and another
 // copies and hashes the pieces. Their work is assumed to be equal, because only workers with one core have been timed.
 const coresPerTransfer = 2
 
-// transferCellsPerByte is the CPU work of receiving or sending one byte, from the runs of 'make measure MEASURE=split'.
+// transferCellsPerByte is the CPU work of receiving or sending one byte. It is an empirical estimate, from the runs of
+// 'make measure MEASURE=split'.
 const transferCellsPerByte = 0.03
 
 // referenceCellTime is the nanoseconds for one cell on the reference core, which defines the unit.
@@ -35,12 +37,13 @@ func (h Host) RelayRate(link float64) float64 { return h.rateOfEach(2, link) }
 // rateOfEach returns the bytes per second in each direction, if the cores are shared among 1 or 2 directions.
 func (h Host) rateOfEach(directions int, link float64) float64 {
 	cores := min(h.cores()/float64(directions), coresPerTransfer)
+	// One core needs transferCellsPerByte*coreCellTime nanoseconds for a byte.
 	return min(link, cores*1e9/(transferCellsPerByte*h.coreCellTime()))
 }
 
 func (h Host) cores() float64 { return float64(min(max(h.Threads, 1), threadsMax)) }
 
-// coreCellTime is the nanoseconds for a cell on one core.
+// coreCellTime is the nanoseconds for a cell on one core, whereas CellTime is for all cores together.
 func (h Host) coreCellTime() float64 { return cmp.Or(h.CellTime*h.cores(), referenceCellTime) }
 
 func (d *device) host(j *job) Host {
@@ -55,12 +58,14 @@ func (p *groups) transferRate(d *device, j *job) float64 {
 	return d.host(j).Rate(p.bandwidth(d.worker))
 }
 
-// pipelineRate is the bytes per second that pass through all members of a group.
+// pipelineRate is the bytes per second that pass through all members of a group, whose coordinator is devices[0]. It is
+// the rate of the slowest member. Each member is rated as a relay, including the two ends of the pipeline.
 func (p *groups) pipelineRate(j *job, devices []*device) float64 {
 	slowest := p.transferRate(devices[0], j)
 	for _, d := range devices {
 		host := d.host(j)
-		// Measured rates are noisy, so their minimum would be too pessimistic. rateRatio ignores small differences.
+		// Measured speeds are noisy, so their minimum would be too pessimistic. Replace d's own cell time with the
+		// coordinator's, multiplied by how many times slower d is. rateRatio returns 1 for a small difference.
 		if first := devices[0]; !d.isGPU && !first.isGPU {
 			host.CellTime = first.cellTime(j.rateIndex) * rateRatio(d, first, j)
 		}
@@ -84,7 +89,8 @@ func (p *groups) relaySeconds(j *job, devices []*device) float64 {
 	return traces/p.pipelineRate(j, devices) - traces/p.transferRate(devices[0], j)
 }
 
-// downloadSeconds is the time in which all helpers download a stored witness from the leader.
+// downloadSeconds is the time in which all helpers download a stored witness from the leader. They share the leader's
+// link, for which the configured bandwidth is assumed.
 func (p *groups) downloadSeconds(j *job, helpers int) float64 {
 	return float64(j.InputBytes) * float64(helpers) / p.s.config.SplitBandwidth
 }
@@ -94,7 +100,8 @@ func (p *groups) quotientSeconds(j *job, devices []*device) float64 {
 	if len(devices) == 1 {
 		return 0
 	}
-	// The coordinator already has its own share of the quotient, and collects only the helpers' shares.
+	// WireBytes is the quotient's size. The coordinator already has its own share, and collects only the helpers' shares.
 	helpers, quotient := float64(len(devices)-1), float64(j.SplitProfile.WireBytes)
+	// The conversion rounds the product, which rules out a fused multiply-add, whose result would differ between CPUs.
 	return float64(quotient/p.transferRate(devices[0], j)*(helpers/(helpers+1))) + quotient/p.pipelineRate(j, devices)
 }

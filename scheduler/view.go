@@ -17,14 +17,15 @@ type View struct {
 	// (the Raft members). A disputed job awaits a voter's check. An ended job awaits the commit of its end in Raft.
 	Queued, Leased, Assembled, Disputed, Ended int
 	Reserved                                   int // jobs that are admitted, but not yet accepted
-	Leases                                     int // including those of helpers and hedges
+	Leases                                     int // including those of helpers and of hedges (second attempts)
 	// The witness of an attached job is sent ("fed") to the worker by the submitting program, its caller. CallerAbsent
 	// counts the queued attached jobs whose caller is absent, and Unfed the leases that wait for a witness.
 	CallerAbsent, Unfed int
 	// OldestUnproven is the age of the oldest job without a proof. Jobs that wait for their caller do not count.
 	OldestUnproven time.Duration
 	// OldestUnserved is like OldestUnproven, but omits the jobs of a tenant's own circuits while a device works for
-	// that tenant, because such jobs are meant to queue. Parked jobs (stranded.go) are not omitted.
+	// that tenant, because such jobs are meant to queue. Parked jobs, which no present device can hold (stranded.go),
+	// are not omitted.
 	OldestUnserved time.Duration
 	// WaitingWork predicts how long one average worker would need for the jobs that no device has yet.
 	WaitingWork time.Duration
@@ -103,7 +104,7 @@ type JobView struct {
 	Alone      bool       // It is suspected of causing failures, so it shares its device's queue with no other job.
 	Decision   string     // the latest decision about it, or the present reason why it waits
 	Wait       Wait       // the kind of that reason
-	Other      JobID      // see OtherJob
+	Other      JobID      // the other job to which that reason refers, if any (see OtherJob)
 	// Unfed is the lease of an attached job that waits for its witness, and UnfedOn its worker. Both are
 	// zero if no lease waits.
 	Unfed   Fence
@@ -144,7 +145,7 @@ func (s *Scheduler) View() View {
 		Decisions: s.decisions.newestFirst(), Counters: s.counters, Tenants: s.fairness.view(),
 	}
 	oldest, unserved := s.now, s.now
-	for _, j := range s.jobs { // sums and a minimum: any order
+	for _, j := range s.jobs { // Sums and minima do not depend on the map's order.
 		switch j.state {
 		case JobQueued:
 			v.Queued++
@@ -207,7 +208,7 @@ func (s *Scheduler) viewDevice(d *device) DeviceView {
 	for _, l := range d.queue {
 		switch {
 		case l.isCancelled():
-		case l == d.preemptor():
+		case l == d.preemptor(): // An earlier iteration has taken the paused part, if any, for the running part.
 			v.Paused = v.Running
 			v.Running = l.job.ID
 			v.Left = max(l.predictRunTime()-s.now.Sub(l.grantedAt), 0)
@@ -275,7 +276,7 @@ func (w *waitSamples) add(d time.Duration) {
 	w.next = (w.next + 1) % waitSamplesMax
 }
 
-// quantiles returns the nearest-rank quantile for each of qs, or zeros if there is no sample.
+// quantiles returns, for each q of qs, the sample at index floor(q·n) of the n sorted samples, or zeros if n is 0.
 func (w *waitSamples) quantiles(qs ...float64) []time.Duration {
 	sorted := slices.Clone(w.ring)
 	slices.Sort(sorted)

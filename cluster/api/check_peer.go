@@ -47,7 +47,7 @@ func checkStoreWitness(r *internalv1.StoreWitnessRequest) error {
 
 func checkStoreCircuit(r *internalv1.StoreCircuitRequest) error {
 	return firstError(
-		checkBytes("body", r.Body, DefinitionBytesMax-len(r.Values)),
+		checkBytes("body", r.Body, DefinitionBytesMax-len(r.Values)), // The limit is for body and values together.
 		checkDigest("fingerprint", r.Fingerprint),
 		checkDigest("values_digest", r.ValuesDigest),
 		checkTenant("tenant", r.Tenant),
@@ -108,6 +108,7 @@ func checkGossipKey(r *internalv1.GossipKeyRequest) error {
 // settingsMax bounds the cluster settings in a report.
 const settingsMax = 256
 
+// checkReport checks the report in which a node describes its keys, health and settings to the leader.
 func checkReport(r *internalv1.ReportRequest) error {
 	return firstError(
 		checkEach("keys", r.Keys, reportKeysMax, checkDigest),

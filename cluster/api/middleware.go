@@ -20,6 +20,7 @@ var errCertificateExpired = errors.New("certificate expired")
 
 // ServeHTTP handles one request in the steps that the package comment lists, and reports its outcome to the Observer.
 func (s *Server) ServeHTTP(out http.ResponseWriter, r *http.Request) {
+	// A client marks a repeated call, which may already have taken effect, with a suffix on the path.
 	r, resent := trimResentSuffix(r)
 	rt := routes[r.URL.Path]
 	if rt == nil {
@@ -60,6 +61,7 @@ func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 	if err := caller.CheckRenewalPeriod(s.Now()); err != nil {
 		return err
 	}
+	// A certificate outside its period of validity is good for one action, its own renewal.
 	if caller.Premature && rt.action != identity.PeerRenew {
 		return fault.New(fault.CodeUnauthenticated, "the certificate is not valid yet, because the issuer's clock was ahead or this node's clock is behind: it"+
 			" can only be used for renewal ('rpp-node renew')")
@@ -78,6 +80,7 @@ func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 		return err
 	}
 	defer permit.release()
+	// The handler may take a further slot for a large answer (AdmitLargeAnswer).
 	c.admission = s.admission
 	defer c.releaseLargeSlot()
 
@@ -117,11 +120,13 @@ func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 			return err
 		}
 	}
+	// Cheap calls that add a record to the audit log are rate-limited, so that they cannot fill the disk.
 	refund, err := s.auditLimiter.charge(rt.action, who, s.Now())
 	if err != nil {
 		return err
 	}
-	if isSingleRequest { // after the charge, so that a refused request is not read
+	// Read a large or secret body into a buffer of our own. This follows the charge, so that a refused body is not read.
+	if isSingleRequest {
 		c.readBulk(r, &s.buffers)
 	}
 	s.mux.ServeHTTP(w, r)

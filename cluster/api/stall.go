@@ -119,7 +119,7 @@ func (t *transferTracker) lastProgress(address string) time.Time {
 
 // watchdog cancels one HTTP request when it has stalled. It runs while the caller waits for the response's headers or
 // is inside a Read of the response's body, and is paused in between. Progress only moves the deadline. When the timer
-// fires, check compares the time with the deadline and restarts the timer if necessary.
+// fires, cancelIfStalled compares the time with the deadline and restarts the timer if necessary.
 type watchdog struct {
 	stallErr  *stallError
 	traffic   *attemptTraffic
@@ -142,7 +142,7 @@ func (c *Client) doWithWatchdog(r *http.Request, current attempt, limit StallLim
 		// The node reports that more of the request's body has arrived (see headerProgress).
 		Got1xxResponse: func(int, textproto.MIMEHeader) error {
 			w.transfers.recordProgress(w.stallErr.address)
-			w.recordProgress(0)
+			w.recordProgress(0) // watchedUpload has already counted the bytes.
 			return nil
 		},
 	}))
@@ -299,7 +299,8 @@ func newStallBudget(limit StallLimit) stallBudget {
 	return stallBudget{limit: limit, began: now, idleSince: now}
 }
 
-// timeout is how long the next attempt may wait for its first progress.
+// timeout is how long the next attempt may wait for its first progress: the rest of the limit, but at least
+// attemptTimeoutMin, or the whole limit if that is shorter.
 func (b *stallBudget) timeout() time.Duration {
 	return max(b.limit.After-time.Since(b.idleSince), min(b.limit.After, attemptTimeoutMin))
 }
@@ -316,9 +317,9 @@ func (b *stallBudget) recordAttempt(t *attemptTraffic) bool {
 	return true
 }
 
-// chargeWait reports whether the limit would expire during a wait. busy says that the cluster has refused the call for
-// lack of capacity. As long as StallLimit.Busy leaves time for the wait and another attempt, such a wait does not
-// count, and endsWithin moves b.idleSince to its end.
+// chargeWait reports whether the limit would expire during the wait before a retry. busy says that the cluster has
+// refused the call for lack of capacity. As long as StallLimit.Busy leaves time for the wait and another attempt, such a
+// wait does not count, and chargeWait moves b.idleSince to its end.
 func (b *stallBudget) chargeWait(wait time.Duration, busy bool) bool {
 	if busy && time.Since(b.began)+wait+b.limit.After <= b.limit.Busy {
 		b.idleSince = time.Now().Add(wait)

@@ -60,7 +60,7 @@ func (s *State) CheckLogVersion(c Command) *fault.Error {
 	if need := uint32(k.version()); need > s.LogVersion() && k != kindFinalise {
 		return fault.New(fault.CodeNotFinalised, "the cluster uses log version %d, but this requires version %d", s.LogVersion(), need)
 	}
-	if call, ok := c.(*Call); ok && call.Command != nil {
+	if call, ok := c.(*Call); ok && call.Command != nil { // A Call wraps another command, to deduplicate retries.
 		return s.CheckLogVersion(call.Command)
 	}
 	if f, ok := c.(*Finalise); ok && f.Version > s.LogVersion() {

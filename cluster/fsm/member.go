@@ -14,7 +14,7 @@ type Member struct {
 	ID             NodeID
 	Name           string // unique among the members
 	Role           Role
-	Tenant         string // set exactly if Role is RoleValidator
+	Tenant         string // set exactly if Role is RoleValidator, the role of a user who submits jobs
 	PublicKey      []byte // a DER-encoded SubjectPublicKeyInfo (SPKI)
 	APIAddress     string
 	GossipAddress  string
@@ -58,7 +58,8 @@ func (m *Member) clone() *Member {
 	return &c
 }
 
-// equal reports whether all fields are equal. It compares Pool and Operator separately, because serialize omits them.
+// equal reports whether all fields are equal. It compares Pool and Operator separately, because serialize omits them:
+// it writes the fields that every log version has.
 func (m *Member) equal(o *Member) bool {
 	a, b := wire.NewWriter(), wire.NewWriter()
 	m.serialize(a)
@@ -244,7 +245,7 @@ func (t *transition) removeMember(m *Member) {
 	if t.logVersion() >= 4 {
 		t.dropOrphanedTokens()
 	}
-	if m.Pool != "" {
+	if m.Pool != "" { // The next machine of the pool may get the same name, and must not inherit the quarantine.
 		t.forgetQuarantineOf(m.ID)
 	}
 }

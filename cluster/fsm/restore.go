@@ -26,10 +26,12 @@ func (s *State) MergeForRestore(present *State) *fault.Error {
 		return fault.New(fault.CodeNotFinalised, "the backup has log version %d, but this cluster uses version %d", v, present.LogVersion())
 	}
 	// A restore never sets the clock back, so the cluster would adopt a backup's time even if it is far in the future.
+	// maxJumpMS is one hour.
 	if present.nowMS != 0 && s.nowMS > present.latestMS()+maxJumpMS {
 		return fault.New(fault.CodeBackup, "the backup's timestamp is %d hours ahead of this cluster's clock", (s.nowMS-present.nowMS)/maxJumpMS)
 	}
 	recovered := s.recovery.recoveredMS != 0 || present.recovery.recoveredMS != 0
+	// The log version, the certificate issuer and the outcomes of recent API calls also belong to the running cluster.
 	s.version, s.recovery = present.version, present.recovery
 	s.issuer = present.issuer
 	s.outcomes = slices.Clone(present.outcomes)

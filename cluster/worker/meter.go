@@ -41,7 +41,7 @@ func (m *sendMeter) rate() float64 {
 	return float64(m.bytes) / m.busyTime.Seconds()
 }
 
-// record adds a call that begins (1) or ends (-1), and the bytes that it has sent.
+// record notes that a Send begins (calls is 1) or ends (calls is -1), and adds the bytes that it has sent.
 func (m *sendMeter) record(calls, bytes int, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -57,7 +57,7 @@ func (m *sendMeter) record(calls, bytes int, now time.Time) {
 	m.bytes += int64(bytes)
 }
 
-// wrap returns a stream whose large pieces are measured.
+// wrap returns a stream whose large pieces are measured. A piece is one message of a stream between participants.
 func (m *sendMeter) wrap(p PieceStream, now func() time.Time) PieceStream {
 	return meteredStream{p, m, now}
 }

@@ -11,6 +11,9 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 )
 
+// This file does the I/O of a worker's session, its connection to the leader. The protocol's decisions are made by the
+// state machine w.state, which w.update runs under the worker's lock.
+
 // errLeaderTimeout ends a session whose leader has not answered Hello in time, or has been silent for the length of a
 // lease.
 var errLeaderTimeout = errors.New("worker: the leader has stopped responding")
@@ -48,6 +51,7 @@ func (w *Worker) runSession(ctx context.Context) error {
 	defer stream.Close()
 	stop := context.AfterFunc(ctx, func() { stream.Close() })
 	defer stop()
+	// stretch.Timeout lets tests lengthen a timeout.
 	silenceTimer := time.AfterFunc(stretch.Timeout(workerstate.WelcomeTimeout), func() { cancel(errLeaderTimeout) })
 	defer silenceTimer.Stop()
 

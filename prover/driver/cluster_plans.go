@@ -2,6 +2,9 @@
 
 package driver
 
+// This file describes the ways of making a proof among which a cluster's scheduler chooses. The width directive says
+// that it serves fields of any size, so prover/goldilocks needs no generated copy of it.
+
 const (
 	// PlannedWorkers is the most threads with which a device proves a user's circuit.
 	PlannedWorkers = 32
@@ -13,14 +16,15 @@ const (
 // Workload.Plans lists the plans of a job, and the scheduler's grant, which assigns the job to a device, may name one
 // of them.
 type ClusterPlan struct {
-	Key KeyKind
+	Key KeyKind // the kind of proving key: ordinary, compact or divided
 	// Mode has no shards and no blocks, because the scheduler chooses those.
 	Mode Mode
 	// Implied says that a device may also choose this plan by itself, if its grant names no plan. Workers of release
 	// 0.7.0 have only such plans.
 	Implied bool
 	// HostBytes is the main memory of a device with 1, 2, … threads. The last entry is also for more threads. For a split in
-	// normal mode, it excludes the blocks.
+	// normal mode, which stores the extended rows instead of recomputing them as frugal mode does, it excludes the blocks
+	// of those rows.
 	HostBytes []int64
 	GPUBytes  int64
 	// A participant of a split in normal mode needs BlockBytes for each block of extended rows that it holds. That
@@ -29,12 +33,12 @@ type ClusterPlan struct {
 	BlockBytes, AllBlocksBytes int64
 	// Slowdown is the plan's time, divided by the time in normal mode.
 	Slowdown float64
-	// KeyCells is the work of making the key, in the unit of Cells, as far as the job's Split model omits it (see
-	// RepeatedKeyCost). If SharesKey is set, the participants of a split divide that work.
+	// KeyCells is the work of making the key, in trace cells (see Cells). It omits what the job's Split model already
+	// counts (see RepeatedKeyCost). If SharesKey is set, the participants of a split divide that work.
 	KeyCells  uint64
 	SharesKey bool
-	// Even says that a frugal coordinator uses an even plan, which divides the quotient and the openings among all
-	// shards (see shard.Plan.Even).
+	// Even says that a frugal coordinator divides the quotient and the openings equally among all shards (see
+	// shard.Plan.Even).
 	Even bool
 }
 

@@ -13,6 +13,8 @@ import (
 // program does all the arithmetic over the base field, including the division. For a denominator d in the extension
 // field of degree D, 1/d = conjugates/norm, where conjugates is the product of d's other conjugates and the norm
 // d·conjugates lies in the base field.
+//
+// The width directive keeps this file out of the generated copy of the package in prover/goldilocks.
 
 // addFractionOutputs defines the outputs of the program; each assertion in the graph is one output. They are the D
 // coefficients of every fraction column, the D coefficients of their sum, and then the norm and the count of each
@@ -30,7 +32,7 @@ func (g *lookupGraph) addFractionOutputs() {
 	for k := range g.table.Columns {
 		c := &g.table.Columns[k]
 		f := g.lift(g.b.Const(0))
-		if c.Exclusive {
+		if c.Exclusive { // At most one of the column's messages (Tuples) is active in a row, so one division suffices.
 			d, count := g.activeBranch(c)
 			f = quotient(count, d)
 		} else {
@@ -98,8 +100,8 @@ func squareRepeatedly(a air.Expr, n int) air.Expr {
 	return a
 }
 
-// fractionWorker fills the fraction columns of one table, and each row's sum of them in
-// column 0. It belongs to one goroutine.
+// fractionWorker fills the fraction columns of one table, and each row's sum of them in column 0. Each of these columns
+// takes D base-field columns of the matrix. It belongs to one goroutine.
 type fractionWorker[T field.Element] struct {
 	p        *participant[T]
 	table    int
@@ -125,9 +127,10 @@ func (w *fractionWorker[T]) fillRows(from, to int) bool {
 // fillPacket is fillRows for the n rows that the machine has loaded. addFractionOutputs gives the order of the outputs.
 func (w *fractionWorker[T]) fillPacket(from, n int) bool {
 	d := w.p.job.Sys.Ext.D
-	fractions := w.columns.Width - d // outputs
+	fractions := w.columns.Width - d // the number of outputs that are coefficients of fractions
 	var norm []field.Elem
 	ok := true
+	// The machine calls back for each output k in order, with that output's value in each of the n rows.
 	w.machine.Run(n, func(k int, values []field.Elem) {
 		switch {
 		case k < w.columns.Width:
@@ -136,9 +139,9 @@ func (w *fractionWorker[T]) fillPacket(from, n int) bool {
 			for i, v := range values {
 				column[i*w.columns.Width] = v
 			}
-		case (k-fractions-d)%2 == 0:
+		case (k-fractions-d)%2 == 0: // a denominator's norm
 			norm = append(norm[:0], values...)
-		default:
+		default: // the count that belongs to that norm
 			for i, count := range values {
 				if count != 0 && norm[i] == 0 {
 					ok = false

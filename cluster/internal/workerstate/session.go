@@ -27,9 +27,10 @@ type Session struct {
 
 	openedAt   time.Time
 	helloParts []*Part // the parts that Hello lists
-	// handedBack lists the running parts that were handed back, until the leader has answered a heartbeat without them.
+	// handedBack lists the started parts that the worker has given up so that the leader can grant them elsewhere. An
+	// entry stays until the leader has answered a heartbeat without it.
 	handedBack []Fence
-	snapshot   atomic.Pointer[snapshot]
+	snapshot   atomic.Pointer[snapshot] // what QueueHeartbeat needs from the State, readable without its lock
 
 	mu                sync.Mutex // guards the rest
 	heartbeatSequence uint64
@@ -56,7 +57,7 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 		o.Stuck, o.MemoryBytes = true, 1
 	}
 	for key, rate := range d.currentRates() {
-		if strings.Contains(key, "/") {
+		if strings.Contains(key, "/") { // The key is "family/variant" for one size of a circuit, or else just "family".
 			o.VariantRates[key] = rate
 		} else {
 			o.Rates[key] = rate
@@ -79,7 +80,8 @@ func (s *State) OpenSession() *Session {
 		h.Devices = append(h.Devices, d.offer())
 	}
 	// Helpers have their own list, so that a leader without support for split proofs does not take them for attempts.
-	// Crew is the group of a split proof, and Spoiled says that its combined results were invalid.
+	// Crew is the group of a split proof, and Spoiled says that its combined results were invalid. Fed says that
+	// the part has its witness, and Preempts that another part was paused for it.
 	for _, p := range session.helloParts {
 		list := &h.Resident
 		if p.IsHelper() {
@@ -134,14 +136,15 @@ func (s *State) applyDirectives(directives []*internalv1.Directive) {
 		case !ok:
 			s.cfg.Log.Info("part abandoned: the leader no longer needs it", "fence", p.fence)
 			s.abandon(p)
-		default: // All parts leave the map first, because a new fence may equal another part's old fence.
+		default:
+			// All kept parts leave the map before any returns, because a new fence may equal another part's old fence.
 			delete(s.parts, p.fence)
 			p.fence, p.deadline = renewed, s.cfg.Now().Add(s.session.Lease)
 			kept = append(kept, p)
 		}
 	}
 	for _, p := range kept {
-		s.changeFence(p, p.fence)
+		s.changeFence(p, p.fence) // This puts the part back, and gives its report the new fence.
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// These are the limits of the protocol's fields and of the key cache.
+// These are the limits of the key cache, and of the fields in the protocol between a worker and its device's process.
 const (
 	// MaxKeyBytes bounds an encoded proving key.
 	MaxKeyBytes = 1 << 30
@@ -32,10 +32,10 @@ const (
 	MaxPieceBytes = 256 << 10
 	// maxInlineValuesBytes bounds the preprocessed values in a frame. A worker passes large values in a memory file.
 	maxInlineValuesBytes = 256 << 20
-	// maxRecoveredBytes bounds the data of a Recovered. It is large because each answer must wait for CPU time beside
-	// the running proof.
+	// maxRecoveredBytes bounds the data of a Recovered, in which a device gives a part of a witness back. It is large
+	// to keep such answers few, because each must wait for CPU time beside the running proof.
 	maxRecoveredBytes = 4 << 20
-	// maxJournalBytes is enough for a journal with proving.MaxEntries entries.
+	// maxJournalBytes is enough for a journal (a record of a proof's steps) with proving.MaxEntries entries.
 	maxJournalBytes = 1 << 20
 )
 
@@ -44,10 +44,11 @@ const (
 // because an older leader does not state the size, but splits no proof with a larger quotient.
 func MaxUnreadBytes(quotientBytes int64) int64 {
 	bytes := min(max(quotientBytes, 1<<30), driver.MaxWireBytes)
-	return bytes + bytes/16
+	return bytes + bytes/16 // The sixteenth is a margin.
 }
 
-// usageBytes is the largest size of an encoded Usage.
+// usageBytes is the largest size of an encoded Usage: four 64-bit numbers, the count of stages, and for each stage
+// a name with its length byte and one 64-bit number.
 const usageBytes = 4*8 + 1 + MaxStages*(1+MaxNameBytes+8)
 
 // maxPayloadBytes bounds the payload of each kind of frame. Read checks it before it allocates the payload. The terms
