@@ -20,9 +20,9 @@ const (
 // that one device can prove. A job that fits no single device is called oversized (group_form.go).
 //
 // A group is open if none of its workers has WorkerJoined.NoJoins. Idle devices join an open group while it runs
-// (grow.go), and its helpers are recalled when other jobs need their devices (recall.go). A long proof on one such
-// worker is an open group with one participant. It is treated as a whole (unsplit) proof until its first helper joins.
-// If a coordinator is lost, a helper may take over and reuse the helpers' results (takeover.go).
+// (grow.go), and its helpers are recalled when other jobs need their devices (recall.go). A long proof that begins
+// on one device can be an open group with one participant. It is treated as a whole (unsplit) proof until its first
+// helper joins. If a coordinator is lost, a helper may take over and reuse the helpers' results (takeover.go).
 //
 // The policy owns jobGroupState, every group, a device's hold and excludedUntil, and a worker's link. These invariants
 // hold after each step:
@@ -60,8 +60,7 @@ type jobGroupState struct {
 	// connection to the coordinator. The leader then waits only briefly for the coordinator to reconnect.
 	coordinatorLost *group
 	// takeoverCandidates are the helpers' devices that may have results of that attempt, and could take over from its
-	// coordinator.
-	// There are fewer than ParticipantsMax.
+	// coordinator. There are fewer than ParticipantsMax.
 	takeoverCandidates []DeviceID
 	// devicesNeeded is the number of devices that the group needs while the job is in groups.pendingJobs, and otherwise
 	// 0.
@@ -157,12 +156,14 @@ func (p *groups) isSplittable(j *job) bool {
 	suspectedInOpenGroup := j.blame.vanishedInOpenGroup && j.isSuspectedOfKillingWorkers()
 	mustStayWhole := j.groupState.splitDisabled || suspectedInOpenGroup
 	divisible := p.sizeLimit(&j.Job) > 1 && j.SplitProfile.Blocks > 1
+	// A job that needs a second proof as a cross-check is not split.
 	return divisible && !mustStayWhole && j.checks.proofsWanted == 1
 }
 
 // isJoinable reports whether other devices could join the job if it began on this device alone. That is true for a long
 // job, if the device can hold all its blocks (the units in which extended rows are stored) or can coordinate it in
 // frugal mode, which recomputes rows instead of storing them.
+// A job is long if both its size (in cells of the trace) and its predicted time reach a threshold.
 func (p *groups) isJoinable(j *job, d *device) bool {
 	long := j.Cells >= p.s.config.SplitCells && d.predictRunTime(j) >= joinableTimeMin
 	if !long || !d.worker.link.supportsJoins || !p.isSplittable(j) {
@@ -250,6 +251,7 @@ func (p *groups) sendGrants(leases []*lease, resumes bool, reason string) {
 		g.Plan = l.plan
 		g.PeakBytes = l.peakBytes
 		p.s.emit(g)
+		// Only the coordinator's grant can count as the job's first grant.
 		g.First = false
 	}
 	p.s.counters.Splits++
@@ -276,6 +278,7 @@ func (p *groups) handleHelperLost(l *lease) {
 	participant := &l.group.participants[l.rank]
 	l.group.helperWasLost = true
 	participant.Left = participant.missingSince.IsZero()
+	// Its results count if it has finished a step and, if it joined late, has had the time to catch up.
 	participant.hasResults = l.stall.steps > 0 && !p.s.now.Before(l.warmAt)
 	if l.job.isAttached() && !l.isFed() { // It never received the caller's witness, so it cannot take over.
 		l.job.groupState.removeTakeoverCandidate(l.device.id)
@@ -290,6 +293,7 @@ func (p *groups) handleHelperLost(l *lease) {
 		return
 	}
 	p.extendStepAfterHelperLoss(c, l)
+	// In an open group, the prediction is adjusted for the time that the others need to redo the helper's work.
 	p.updatePredictedEnd(c, max(l.warmAt.Sub(p.s.now), 0), p.costOfLosing(l).catchUp)
 	if participant.Left {
 		p.sendRegroup(c)

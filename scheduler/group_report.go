@@ -15,7 +15,14 @@ import (
 //     device, gets a new group instead, and the attempt counts against Config.AttemptsMax.
 
 // handleCoordinatorReport handles a coordinator's report. It returns false if the caller must also handle the report
-// like that of an unsplit proof.
+// like that of an unsplit proof. What follows depends on the outcome:
+//
+//	Crashed, without r.InvalidProof          a helper may take over
+//	other Crashed, OutOfMemory, TimeLimit    the group has failed as a whole
+//	Declined (the job was given back)        see handleCoordinatorDeclined
+//	InvalidWitness                           as for an unsplit proof, and splitting is disabled
+//	no witness after a takeover              as for an unsplit proof, but another helper may take over
+//	anything else                            as for an unsplit proof, and no helper takes over
 func (p *groups) handleCoordinatorReport(l *lease, r Report) bool {
 	j := l.job
 	reason := fmt.Sprintf("%s on %s, the coordinator: %s", r.Outcome, l.device.id, truncateReason(r.Reason))
@@ -23,6 +30,8 @@ func (p *groups) handleCoordinatorReport(l *lease, r Report) bool {
 	if r.Moved { // Shards have moved between participants, so the time says little about this device's speed.
 		l.timeFraction = 0
 	}
+	// r.Unreached lists the devices to which the coordinator could not connect. In an open group (one that devices can
+	// join while it runs), those that have already left are ignored.
 	for rank, at := range l.group.participants {
 		if slices.Contains(r.Unreached, at.Device) && (!at.Left || !l.isInOpenGroup()) {
 			p.handleUnreachedHelper(l, rank)
@@ -41,7 +50,7 @@ func (p *groups) handleCoordinatorReport(l *lease, r Report) bool {
 	case r.Outcome == Crashed && !r.InvalidProof:
 		j.groupState.crashes++
 		p.handleCoordinatorFailure(l, reason)
-	case r.Outcome == Crashed, r.Outcome == OutOfMemory, r.Outcome == TimeLimit:
+	case r.Outcome == Crashed, r.Outcome == OutOfMemory, r.Outcome == TimeLimit: // Crashed here means an invalid proof.
 		p.handleGroupFailure(l, r, reason)
 	case r.Outcome == Declined:
 		return p.handleCoordinatorDeclined(l, r, lostHelper, reason)
@@ -94,7 +103,9 @@ func (p *groups) detectLostHelper(c *lease) bool {
 			c.group.helperWasLost = true
 		}
 	}
-	inherited := c.adopted && len(c.groupLeases()) < len(c.group.participants) // An earlier leader may have seen the loss.
+	// If the lease was adopted from a reconnecting worker, a participant without a lease counts as lost, because an
+	// earlier leader may have seen the loss.
+	inherited := c.adopted && len(c.groupLeases()) < len(c.group.participants)
 	return inherited || c.group.helperWasLost || c.device.worker.isLeaving()
 }
 
@@ -206,7 +217,7 @@ func (p *groups) backOffGrowth(r *group) {
 	}
 }
 
-// handleOrphanedHelper handles a helper that has lost the connection to its coordinator.
+// handleOrphanedHelper handles a helper that has lost the connection to its coordinator, or never had one.
 func (p *groups) handleOrphanedHelper(l *lease) {
 	j := l.job
 	// Make the device the newest takeover candidate. A helper that was still in a step reports later, and keeps its
@@ -221,6 +232,7 @@ func (p *groups) handleOrphanedHelper(l *lease) {
 		// count as unreachable.
 		c.group.connectionFailed = true
 	case c != nil:
+		// The coordinator still has its lease, but loses it at once if the leader cannot reach it either.
 		c.unreachable, c.group.connectionFailed = true, true
 		p.holdTakeoverCandidates(j, p.s.config.SilentAfter) // The leader may be about to lose the coordinator too.
 		p.endIfUnreachable(c)

@@ -3,11 +3,12 @@ package scheduler
 import "slices"
 
 // This file predicts which proving keys a device has cached, and what a missing key costs. For its first job of a
-// circuit, a device downloads the preprocessed values and computes the key. That delays a group of devices once, and
-// the circuit's later jobs gain from it. The delay is therefore included in predicted times, but is ignored when the
-// size of a group is chosen.
+// circuit, a device downloads the preprocessed values and computes the key. The delay is included in predicted times.
+// It is ignored when the size of a group of devices is chosen, because it occurs once, and the circuit's later jobs gain
+// from the key.
 //
-// A plan (DevicePlan) is one way to prove a job on a device. Different plans may need different kinds of key.
+// A plan (DevicePlan) is one way to prove a job on a device. Different plans may need different kinds of key. Work is
+// measured in cells, which are the entries of the trace tables.
 
 // cachedKeysMax is how many keys a device is assumed to keep.
 const cachedKeysMax = 4
@@ -18,7 +19,8 @@ type Key struct {
 	Bytes   uint64   // the size of the preprocessed values
 }
 
-// cachedKey is a key that a device has. Its kind is a PlanName.Key, or 0 for the kind that the circuit implies.
+// cachedKey is a key that a device has. Its kind is a PlanName.Key, or 0 for the kind that a worker uses if it ignores
+// the plan's name (PlanName.Implied).
 type cachedKey struct {
 	circuit [32]byte
 	kind    uint32
@@ -86,7 +88,11 @@ func (g *groupPlan) keyTimeFractionOf(j *job, member int) float64 {
 
 // timeFractionWithKey is like g.timeFraction, but includes the time until all members of the new group have the key.
 // The result is a fraction of the coordinator's time for the whole proof, which also includes the key if the
-// coordinator lacks it.
+// coordinator lacks it:
+//
+//	(the group's proof + the slowest member's key) / (1 + the coordinator's key) + downloads / the coordinator's time
+//
+// The first three quantities are fractions of the coordinator's time with a cached key. The last two are in seconds.
 func (p *groups) timeFractionWithKey(j *job, g *groupPlan) float64 {
 	first := g.devices[0]
 	var making, downloads float64 // the slowest member's time fraction for its key, and the seconds of all downloads

@@ -11,6 +11,9 @@ import (
 // count only by the fair share that they get while the tenant's own queue is served, so a tenant without a backlog is
 // never refused.
 
+// Work is measured in cells (entries of the trace tables). A flow is a set of similar jobs in a tenant's queue. A lower
+// Class is more urgent, so queues[:c+1] are the queues of class c and of the more urgent classes.
+
 // workKey groups work by priority class and by the index of its Job.RateKey.
 type workKey struct {
 	class Class
@@ -62,7 +65,7 @@ func (d *device) isUnused() bool {
 // device has yet. That work consists of queued jobs, reservations and the future jobs of aggregations. Queued jobs that
 // do not fit the smallest suitable device are omitted, because they do not delay the new job on that device.
 func (s *Scheduler) tenantBacklog(t *tenant, c Class, smallest *device) (total time.Duration) {
-	add := func(d time.Duration) { total = min(total+d, durationMax) } // a sum: any order
+	add := func(d time.Duration) { total = min(total+d, durationMax) } // Map order does not affect a sum.
 	for _, q := range t.queues[:c+1] {
 		if q == nil {
 			continue
@@ -79,7 +82,9 @@ func (s *Scheduler) tenantBacklog(t *tenant, c Class, smallest *device) (total t
 		}
 	}
 	for _, e := range s.announcedWork {
-		if e.Tenant == t.name && e.Class <= c && t.parkedAggregationJobs == 0 { // A parked job blocks the rest of its aggregation.
+		// A parked job (stranded.go) blocks the rest of its aggregation. While the tenant has one, none of its future
+		// jobs count.
+		if e.Tenant == t.name && e.Class <= c && t.parkedAggregationJobs == 0 {
 			add(s.clusterTime(e.Cells, s.rates.index(e.RateKey)))
 		}
 	}
@@ -91,7 +96,7 @@ func (s *Scheduler) totalRateFor(j *job) (sum float64) {
 	capable := s.filter(j, forCapacity)
 	for _, d := range s.devices {
 		if capable.allows(d) {
-			sum += 1e9 / d.cellTime(j.rateIndex)
+			sum += 1e9 / d.cellTime(j.rateIndex) // cellTime is in nanoseconds per cell.
 		}
 	}
 	return sum
@@ -104,7 +109,7 @@ func (s *Scheduler) addOtherTenantsTurns(t *tenant, c Class, own time.Duration) 
 		return 0
 	}
 	total := own
-	for _, otherTenant := range s.fairness.tenants { // a sum: any order
+	for _, otherTenant := range s.fairness.tenants { // The order does not affect a sum.
 		var queued time.Duration
 		for _, q := range otherTenant.queues[:c+1] {
 			if q == nil || otherTenant == t {
@@ -140,6 +145,7 @@ func (s *Scheduler) timeUntilDeviceFree(devices []*device, t *tenant, c Class, w
 		}
 	}
 	slices.Sort(busy)
+	// If the n earliest devices share the work, they finish at sum/n. Add the next device while it is free before then.
 	sum, n := float64(work)*float64(len(busy)), 0
 	for n == 0 || n < len(busy) && float64(busy[n]) < sum/float64(n) {
 		sum += float64(busy[n])

@@ -17,8 +17,8 @@ type classLimits struct {
 }
 
 // limitsByClass returns the limits of every class. largeBytes bounds the large request bodies of clients. The leader
-// sends their contents on to the other voters, so classPeer gets at least as many bytes. Otherwise one tenant's half of
-// largeBytes could fill the pool of classPeer.
+// sends their contents on to the other voters, so classPeer gets at least as many bytes. Otherwise one tenant, which may
+// use half of largeBytes (see admission), could fill the pool of classPeer.
 func limitsByClass(largeBytes int64) [classCount]classLimits {
 	return [classCount]classLimits{
 		classSmall:  {smallSlots, smallSlotsPerCaller, smallBodyBytes},
@@ -179,7 +179,7 @@ func (p *permit) chargeDeclared(bytes int64) error {
 	if p.party != share.Privileged && hasOtherBodies && held+bytes > half {
 		return overloadError("this tenant's request bodies fill its share of %d MiB", half>>20)
 	}
-	p.pool.declaredBytes.Take(p.party, bytes)
+	p.pool.declaredBytes.Take(p.party, bytes) // This succeeds, because the pool is only a counter.
 	p.declaredBytes += bytes
 	return nil
 }

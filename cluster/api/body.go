@@ -53,6 +53,7 @@ func tooBigError(max int64) error {
 }
 
 // bodyLimit returns the largest permitted body in bytes. JSON gets a third more, because it encodes bytes in base64.
+// It also gets bodyOverheadBytes as a margin.
 func (r *route) bodyLimit(contentType string) int64 {
 	if isJSON(contentType) {
 		return r.bodyBytesMax/3*4 + bodyOverheadBytes

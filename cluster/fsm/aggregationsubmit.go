@@ -44,12 +44,13 @@ func (c *SubmitAggregation) apply(t *transition) *fault.Error {
 		ID: id, AggregationLayout: c.AggregationLayout, Jobs: make([]JobID, len(c.Nodes)), Families: familiesOf(inputs),
 		State: Accepted, AcceptedMS: t.nowMS, AcceptIndex: t.applied,
 	}
+	// An existing record is neither live nor released here, so this request revives it.
 	if old := t.aggregations[id]; old != nil {
 		a.RevivalCount = old.RevivalCount + 1
 		t.result.Existing = true
 	}
 	t.setAggregation(a)
-	t.beginAppend(a)
+	t.beginAppend(a)       // This matters only if the aggregation appends to a History.
 	t.releaseIfComplete(a) // Without nodes, the root is the only input, which may already be released.
 	t.result.Aggregation = t.aggregations[id]
 	return nil

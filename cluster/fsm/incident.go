@@ -102,6 +102,7 @@ func (c *Contain) apply(t *transition) *fault.Error {
 			return fault.New(fault.CodeTooBig, "the limit of %d incidents is reached: lift an incident", maxIncidents)
 		}
 	}
+	// A family that is already frozen keeps its earlier reason, which LiftIncident examines.
 	freeze := FreezeFamily{Family: c.Family, Reason: incidentReasonPrefix + c.ID}
 	if err := freeze.apply(t); err != nil {
 		return err

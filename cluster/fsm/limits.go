@@ -46,7 +46,7 @@ const (
 	maxLiveJobs                  = 100_000
 	maxSubscriptions             = 256 // per job
 	maxTenantSubscriptions       = 16  // per tenant and job
-	maxPastEndings               = 8   // per revived job
+	maxPastEndings               = 8   // earlier endings kept per job that was submitted again
 	maxMembers                   = 1024
 	maxRevoked                   = 1 << 16 // removed members
 	maxTokens                    = 4096    // join tokens
@@ -54,7 +54,7 @@ const (
 	maxQuarantinePerTenant       = 256     // quarantined specs; a further spec evicts the oldest
 	maxFamilies                  = 64
 	maxVariants                  = 1024
-	maxEpochs                    = 16 // keys kept per variant
+	maxEpochs                    = 16 // generations of keys kept per variant of a circuit family
 	maxValidators                = 1 << 16
 	maxRegistrations             = 16 // registrations kept per validator
 	maxIncidents                 = 256
@@ -94,7 +94,8 @@ const (
 )
 
 // Bounds of aggregations and histories. An aggregation combines proofs (its inputs) into one proof through a tree of
-// jobs (its nodes). Each input and each node counts as one position. A History is an aggregate that grows by appends.
+// jobs (its nodes). Each input and each node counts as one position. A History is an aggregate that grows by appends,
+// and its head is the job of its latest proof.
 const (
 	// MaxInputs bounds the inputs that a tenant names in one aggregation.
 	MaxInputs = 1024
@@ -118,7 +119,8 @@ const (
 	maxHistories            = 4096
 
 	// maxPinned bounds the jobs that aggregations and histories keep in the state (pin.go), beyond the limits on live
-	// and on finished jobs.
+	// and on finished jobs. It allows one job for each live position, the result of each finished aggregation, and the
+	// current and earlier heads of each history.
 	maxPinned = maxLivePositions + maxFinishedAggregations + maxHistories*(1+MaxEarlierHeads)
 )
 
@@ -142,7 +144,8 @@ const (
 	trimBatches       = 1000    // trimFinished deletes an extra 1/trimBatches of the limit on finished jobs
 
 	// familyProofBytes is the disk space reserved for a job's proof if the proof's size is not known.
-	// registeredProofBytes replaces it for the job of a registered circuit.
+	// registeredProofBytes replaces it for the job of a registered circuit, and is the size of the largest proof file
+	// (container.MaxRegisteredBytes).
 	familyProofBytes, registeredProofBytes = 1 << 20, 20<<20 + 1<<10
 	// discardDelayMS is how long the voters may take to delete a witness after it has become due for deletion.
 	discardDelayMS = int64(3 * time.Minute / time.Millisecond)

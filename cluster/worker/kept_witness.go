@@ -57,6 +57,7 @@ func (w *Worker) releaseWitness(p *part, failed bool) {
 	drop := func() {
 		w.mu.Lock()
 		defer w.mu.Unlock()
+		// The witness may have been adopted, freed or replaced in the meantime.
 		if w.keptWitnesses[p.Device] == kept {
 			w.takeKeptWitness(p.Device).release()
 		}
@@ -75,7 +76,7 @@ func (w *Worker) handleJobEnded(f workerstate.Fence) {
 	for _, p := range w.parts {
 		if p.Fence() == f {
 			p.jobEnded = true
-			p.markDisplaced() // No takeover will need the results of a helper.
+			p.markDisplaced() // The device need not keep the helper's results for a takeover either.
 		}
 	}
 	for d, kept := range w.keptWitnesses {
@@ -94,6 +95,9 @@ func (w *Worker) takeKeptWitness(d *workerstate.Device) keptWitness {
 
 // adoptKeptWitness gives a new part the witness that its device has kept for the same job, and reports whether it did.
 // A kept witness that the part cannot use is freed, because the part needs the memory.
+//
+// If the job is attached, its submitting program sends the witness to the worker, which is called the feed. The kept
+// witness then replaces the feed, provided that the part could be fed now.
 func (w *Worker) adoptKeptWitness(p *part) (adopted bool) {
 	if p.Group.GetResumes() { // This part is a takeover.
 		w.awaitRevokedPart(p)
@@ -106,6 +110,7 @@ func (w *Worker) adoptKeptWitness(p *part) (adopted bool) {
 		}
 		if !adopted {
 			kept.release()
+			// A coordinator that was to inherit the witness fails, because the witness will not be sent again.
 			if p.NeedsKeptWitness() {
 				w.failFeed(p, workerstate.ErrWitnessLost)
 			}

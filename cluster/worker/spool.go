@@ -14,7 +14,8 @@ import (
 // pass a witness or a quotient on to other workers while it is still receiving it.
 //
 // A spool starts open, and a reader at its end waits for more. After finish, such a reader gets io.EOF. After Close,
-// all reads fail with os.ErrClosed. A witness can also arrive out of file order, in panel order; see spool_panels.go.
+// all reads fail with os.ErrClosed. A witness can also arrive out of file order, in panel order, which is a
+// few columns of a table at a time (spool_panels.go).
 type spool struct {
 	store interface {
 		io.WriteCloser
@@ -53,7 +54,7 @@ func (s *spool) Write(b []byte) (int, error) {
 
 // finish says that the contents are complete.
 func (s *spool) finish() {
-	if s.file != nil { // some of its bytes may have come in panel order
+	if s.file != nil { // Bytes that came in panel order bypassed Write, so take the size from the file.
 		s.mu.Lock()
 		s.size = s.file.size
 		s.mu.Unlock()
@@ -99,7 +100,7 @@ func (s *spool) readAt(ctx context.Context, buffer []byte, offset int64) ([]byte
 		switch size, changed, err := s.status(); {
 		case offset < size:
 			n, err := s.store.ReadAt(buffer[:min(size-offset, int64(len(buffer)))], offset)
-			if s.isClosed() { // a device may have freed the bytes meanwhile
+			if s.isClosed() { // The memory may have been freed during the read, so the bytes cannot be trusted.
 				return nil, os.ErrClosed
 			}
 			return buffer[:n], err
@@ -123,7 +124,7 @@ func (s *spool) Close() {
 	s.mu.Lock()
 	s.closed = true
 	s.mu.Unlock()
-	s.update(0, false)
+	s.update(0, false) // Wake the readers.
 	go s.store.Close()
 }
 

@@ -9,8 +9,9 @@ import (
 	"rpp-node/cluster/release"
 )
 
-// Effect is an action that a Term asks its owner to perform. It is one of the types below. Where a type names a method
-// of Term, the owner must call that method exactly once with the result, unless the term ends first.
+// Effect is an action that a Term (the leader's state for one Raft term) asks its owner, the code that drives it, to
+// perform. It is one of the types below. Where a type says that its result goes to a method of Term, the owner must
+// call that method exactly once, unless the term ends first. Unexported fields are for the Term's own use.
 type Effect interface{ effect() }
 
 // Send asks the owner to send a message to a worker, after the earlier messages of that session. If InlineWitness is

@@ -15,6 +15,9 @@ import (
 // This file keeps the scheduler consistent with the replicated state. An event from the state machine only says what
 // has changed. Each sync function reads the current state and compares it with the term's copy, so repeating a sync is
 // harmless, and syncAll recovers from missed events.
+//
+// t.acceptIndexes has the jobs that were given to the scheduler, each with the log index of its acceptance. Zero
+// therefore means that the scheduler does not have the job.
 
 // syncAll brings the term and the scheduler up to date with the whole replicated state.
 func (t *Term) syncAll() {
@@ -40,7 +43,7 @@ func (t *Term) StateChanged(e fsm.Event) {
 		t.removeJob(e.Job, nil)
 	case fsm.QuarantineChanged:
 		t.syncQuarantine()
-	case fsm.KeysChanged:
+	case fsm.KeysChanged: // This event also reports that a family was frozen or unfrozen.
 		if frozen := t.frozenFamilies(); !maps.Equal(frozen, t.frozen) {
 			t.frozen = frozen
 			t.syncJobs()
@@ -53,13 +56,13 @@ func (t *Term) StateChanged(e fsm.Event) {
 	case fsm.VotersChanged:
 		// The quorum has changed, so count the receipts of each unreleased proof again.
 		for _, id := range sortedJobIDs(t.pendingReleases) {
-			a := t.pendingReleases[id]
-			if a == nil {
+			pending := t.pendingReleases[id]
+			if pending == nil { // The IDs were listed in advance, and applyVerdict can delete entries.
 				continue
 			}
-			a.gather.SetVoters(t.cfg.Voters())
-			a.retryAt = time.Time{}
-			t.applyVerdict(a, a.gather.Verdict())
+			pending.gather.SetVoters(t.cfg.Voters()) // gather collects the voters' receipts for the proof.
+			pending.retryAt = time.Time{}
+			t.applyVerdict(pending, pending.gather.Verdict())
 		}
 	}
 }
@@ -177,6 +180,7 @@ func (t *Term) removeJob(id fsm.JobID, j *fsm.Job) {
 		t.step(scheduler.JobFinished{ID: scheduler.JobID(id), Released: j != nil && j.State == fsm.Released})
 	}
 	if a := t.pendingReleases[id]; a != nil && j != nil && j.State == fsm.Released {
+		// The release phase goes both to the Tracer and to the job's timeline.
 		t.traceSpan(id, SpanRelease, a.startedAt)
 		t.addSpan(id, &rppv1.Span{Kind: timeline.Release}, a.startedAt)
 	}
@@ -254,17 +258,18 @@ func (t *Term) applyQuarantine(q fsm.Quarantine) {
 }
 
 // applySpecQuarantine reports to the scheduler that a spec (whose digest is the job's ID) is quarantined for one
-// tenant. If that tenant's job is still live, another tenant has submitted it too. The job is then removed first and
-// added again under the other tenant, because the scheduler would otherwise fail it.
+// tenant. The state machine has already withdrawn that tenant from the job, so a job that is still live is wanted by
+// another tenant. If the scheduler still has such a job under the quarantined tenant, it would fail the job. The job is
+// therefore removed first, and then added again under the other tenant.
 func (t *Term) applySpecQuarantine(q fsm.Quarantine, spec [32]byte) {
-	j := t.job(spec)
-	v, _ := t.Job(spec)
-	wantedByOtherTenant := v.Tenant == q.Tenant && j != nil && j.IsLive()
-	if wantedByOtherTenant {
+	replicated := t.job(spec)
+	scheduled, _ := t.Job(spec)
+	changesTenant := scheduled.Tenant == q.Tenant && replicated != nil && replicated.IsLive()
+	if changesTenant {
 		t.removeJob(spec, nil)
 	}
 	t.step(scheduler.SpecQuarantined{Tenant: q.Tenant, Spec: spec, At: time.UnixMilli(q.AtMS)})
-	if wantedByOtherTenant {
+	if changesTenant {
 		t.syncJob(spec)
 	}
 }

@@ -49,7 +49,7 @@ func (t *Term) recordHeartbeat(s *Session, h *internalv1.Heartbeat) {
 	}
 	for _, m := range h.Parts {
 		if p, r := t.partAndRecorder(s, m.Fence); r != nil {
-			r.Heard(p.span, beat, m, p.group.GetSeats())
+			r.Heard(p.span, beat, m, p.group.GetSeats()) // This adds the prover's steps to the part's span.
 		}
 	}
 	if len(h.Parts) > 0 {
@@ -86,7 +86,7 @@ func (t *Term) endLease(f scheduler.Fence, outcome string) {
 // "lost", because the report is more informative.
 func (t *Term) recordReport(p *part, e scheduler.Report, m *internalv1.PartReport) {
 	if r := t.timelines[p.job]; r != nil && p.span != nil {
-		p.span.Outcome = ""
+		p.span.Outcome = "" // Clear the earlier outcome, so that endLease sets the new one.
 		t.endLease(e.Fence, strings.TrimSuffix(e.Outcome.String()+": "+e.Reason, ": "))
 		r.Reported(p.span, t.cfg.Now(), m, p.group.GetSeats())
 	}

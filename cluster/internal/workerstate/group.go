@@ -14,7 +14,7 @@ import (
 // numbered by rank: rank 0 is the coordinator, and the others are helpers. The leader may add helpers to an open group
 // while the proof runs. On the wire, Crew is the group, Crew.Seats lists the participants, and Crew.Seat is the rank of
 // this part. Workers identify a participant by the fence (lease ID) of its original grant, even after the lease has got
-// a new fence.
+// a new fence. Crew.Seats records that original fence.
 
 // IsHelper reports whether the part is a helper in a group.
 func (p *Part) IsHelper() bool { return p.Group.GetSeat() > 0 }

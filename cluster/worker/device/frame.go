@@ -13,13 +13,17 @@ import (
 // Magic is the first thing that each side sends: the protocol and its version.
 const Magic = "RPPDEV\x00\x01"
 
-// DetailVariable is the environment variable by which a worker enables frames that older workers do not know. Any value
-// enables KindAdvance and KindAwaiting, which a worker of 0.5.0 would treat as a crash. An older worker starts this
-// program if a new package has been installed but the node has not been restarted yet.
+// DetailVariable is the environment variable by which a worker tells the device's process which optional frames it
+// understands. A worker can be older than that process if a new package has been installed but the node has not been
+// restarted yet, and it would treat an unknown frame as a crash.
 const DetailVariable = "RPP_DEVICE_DETAIL"
 
-// These are values of DetailVariable. A worker of 0.6.0 sets "1". A worker of 0.7.0 sets detailSteps, which also
-// enables KindSteps. DetailAll enables KindKeyProgress in addition.
+// These are values of DetailVariable. Each value enables the frames of the rows above it too:
+//
+//	unset        no optional frames          (a worker of 0.5.0)
+//	"1"          KindAdvance, KindAwaiting   (0.6.0)
+//	detailSteps  KindSteps                   (0.7.0)
+//	DetailAll    KindKeyProgress
 const detailSteps, DetailAll = "2", "3"
 
 // ErrFrame is wrapped by every error about an invalid, oversized or truncated payload, and about a wrong Magic.
@@ -29,7 +33,7 @@ const headerBytes = 4 + 1
 
 // Write writes one frame.
 func Write(w io.Writer, m Message) error {
-	head, tail := m.encode()
+	head, tail := m.encode() // The payload is head and then tail, which is written without being copied.
 	size := len(head) + len(tail)
 	if limit := maxPayloadBytes[m.kind()]; size > limit {
 		return fmt.Errorf("%w: kind %d: %d bytes, but the limit is %d", ErrFrame, m.kind(), size, limit)

@@ -43,17 +43,19 @@ func (g *timedGPU) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated 
 	return g
 }
 
+// Terminal implements shard.Accelerated, and adds its duration to the busy time.
 func (g *timedGPU) Terminal(c *shard.Challenges, table int) (field.E, error) {
 	defer g.addBusyTime(g.now())
 	return g.Accelerated.Terminal(c, table)
 }
 
+// Do implements shard.Accelerated, and adds its duration to the busy time.
 func (g *timedGPU) Do(s *shard.Step, at int) (shard.Result, error) {
 	defer g.addBusyTime(g.now())
 	return g.Accelerated.Do(s, at)
 }
 
-// Start implements shard.Starter.
+// Start implements shard.Starter. It does nothing unless the wrapped proof implements that optional interface too.
 func (g *timedGPU) Start(s *shard.Step, shards []int, host device.Device) {
 	if job, ok := g.Accelerated.(shard.Starter); ok {
 		defer g.addBusyTime(g.now())
@@ -66,8 +68,8 @@ func (g *timedGPU) FillsPermutations(f *field.Field) bool {
 	return shard.FillsPermutations(g.GPU, f)
 }
 
-// TakesEvenPlans reports that the GPU supports shard.Plan.Even, which CPUs choose for a split proof. The GPU can
-// therefore join a proof that has begun on CPUs.
+// TakesEvenPlans reports that the GPU supports shard.Plan.Even, which gives every shard an equal part of the quotient
+// and of the openings. CPUs choose such a plan for a split proof, so the GPU can join a proof that has begun on CPUs.
 func (g *timedGPU) TakesEvenPlans() bool { return true }
 
 func (g *timedGPU) addBusyTime(began time.Time) { g.busy += max(g.now().Sub(began), 0) }
