@@ -13,8 +13,9 @@ import (
 //   - If the builds differ, nothing happens to either device until the voters have verified and released one of the
 //     proofs. See compareAcrossBuilds.
 //
-// A job is proved in rounds (see jobChecks). A round wants two proofs after a rejection, or as a sample check of a GPU.
-// The proof that a round chooses is assembled, which means that it is sent to the voters.
+// A job is proved in rounds (see jobChecks). A round wants two proofs after a rejection, or as a sample check, in which
+// another device repeats a GPU's proof. The proof that a round chooses is assembled, which means that it is sent to the
+// voters. They verify it, and either release it to the client or reject it.
 
 // dispute is a disagreement that waits for a voter's reference result. It outlives its job, so that a faulty device is
 // still found after the job has ended.
@@ -77,10 +78,11 @@ func (p *checks) mostTrustedResult(j *job) result {
 // requestReference opens a dispute about two or more results, or adds them to the job's open dispute. It returns false
 // if no voter can make the reference proof, or if too many disputes are open.
 func (p *checks) requestReference(j *job, disputed ...result) bool {
-	if j.isAttached() {
+	if j.isAttached() { // The client sends the witness directly to the worker.
 		p.s.recordDecision(Decision{Kind: "dispute", Job: j.ID, Reason: "two proofs differ, but no voter has the witness, so no reference proof was requested"})
 		return false
 	}
+	// A split proof was shared by several devices, and an oversized job fits no single device.
 	isLargeSplit := j.Cells > AuditCellsMax && slices.ContainsFunc(disputed, func(r result) bool { return r.split })
 	if isLargeSplit || p.s.groups.isOversized(j) {
 		p.s.recordDecision(Decision{Kind: "dispute", Job: j.ID, Reason: "two proofs differ, but the job is too heavy for a voter, so no reference proof was requested"})
@@ -175,6 +177,7 @@ func (p *checks) handleProofRejected(e ProofRejected) {
 	reason := fmt.Sprintf("the voters rejected the proof from %s (%s): %s", j.checks.assembled.device, truncateReason(e.Code), truncateReason(e.Reason))
 	p.s.recordDecision(Decision{Kind: "rejected", Job: j.ID, Device: j.checks.assembled.device, Reason: reason})
 	if len(j.checks.rejectedDigests) > 0 {
+		// Keep only the first and the latest rejected digest.
 		j.checks.rejectedDigests = append(j.checks.rejectedDigests[:1], e.ProofDigest)
 		retried := p.retryElsewhere(j, j.checks.assembled, reason)
 		if !retried {
@@ -208,7 +211,8 @@ func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
 	}
 	j.checks.roundResults = nil
 	others := p.s.hasAlternative(j, func(d *device) bool { return d.worker.id == r.worker })
-	if !others && !p.s.groups.isOversized(j) { // hasAlternative finds only devices that hold the whole job.
+	// hasAlternative finds only devices that hold the whole job, so an oversized job is retried regardless.
+	if !others && !p.s.groups.isOversized(j) {
 		return false
 	}
 	exhausted := p.s.blame.countAttempt(j)

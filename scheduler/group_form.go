@@ -30,10 +30,10 @@ import (
 
 // Devices are chosen for a group in the order of these tiers.
 const (
-	tierEmpty = iota
-	tierHeld
-	tierBusy
-	tierRecentlyFailed
+	tierEmpty          = iota // has no lease, and has not recently failed
+	tierHeld                  // is already held for this job, even if it has recently failed
+	tierBusy                  // has leases
+	tierRecentlyFailed        // see hasRecentlyFailed
 )
 
 // earliestGroup returns the devices with which the job can begin first, or nil. The first device is the coordinator,
@@ -65,10 +65,10 @@ func (p *groups) earliestGroup(j *job) []*device {
 //
 //   - A worker whose proof of the job was rejected should only help, because an audit, which repeats the steps
 //     of an invalid proof, can check a helper's results.
-//   - A device coordinates if the other devices could not cover all blocks of the proof without it, even if each took
-//     overloadFactor times the blocks that fit its memory. If such a device hung as a helper, a coordinator of release
-//     0.5.0 would be blamed, because that release does not report which helper it waits for. A device that has recently
-//     failed is exempt from this rule.
+//   - An indispensable device coordinates, unless it has recently failed. A device is indispensable if the others could
+//     not cover all blocks (ranges of rows) of the proof, even if each took overloadFactor times the blocks that fit
+//     its memory. If it hung as a helper, the proof would stall, and a coordinator of release 0.5.0 would be blamed,
+//     because that release does not report which helper it waits for.
 func (p *groups) chooseCoordinator(j *job, group []*device) {
 	if i := slices.IndexFunc(group, func(d *device) bool { return d.worker.id != j.checks.rejectedFrom }); i > 0 {
 		group[0], group[i] = group[i], group[0]
@@ -134,7 +134,9 @@ func (p *groups) earliestGroupAmong(j *job, candidates []*device, empty int) []*
 		return group
 	}
 	group := p.firstGroupThatFits(&j.Job, candidates, limit)
-	if !j.tenant.mayUseAll(group) { // An empty device may have replaced a held device that the tenant already uses.
+	// The group may exceed the tenant's limit on devices because an empty device has replaced a held device that the
+	// tenant already uses. In that case, prefer a group of held devices.
+	if !j.tenant.mayUseAll(group) {
 		held := slices.DeleteFunc(slices.Clone(candidates), func(d *device) bool { return d.hold.job != j })
 		held = p.firstGroupThatFits(&j.Job, held, limit)
 		if held != nil {
@@ -150,7 +152,16 @@ func (p *groups) needsGroup(j *job) bool {
 }
 
 // placeOversized grants an oversized job to a group, and reports whether it did so. Otherwise it records why the job
-// waits, and holds devices for it if the job lacks only free devices and no other group is forming.
+// waits, and holds devices for it if the job lacks only free devices and no other group is forming. The first case that
+// applies decides. A pending job is tried again by formGroups, and keeps a share of its tenant's limit on devices.
+//
+//	no group is possible, or the job must wait for a retry   end its holds
+//	helpers of its earlier group remain                      cancel those that are not dismissed
+//	it waits for its earlier worker to reconnect             end its holds
+//	the tenant's limit on devices or on witness uploads      make it pending, without holds
+//	the devices are all empty                                grant it
+//	no other group is forming                                make it pending, and hold the devices
+//	another group is forming                                 wait
 func (p *groups) placeOversized(j *job) bool {
 	devices := p.earliestGroup(j)
 	switch {
@@ -196,8 +207,8 @@ func (p *groups) placeOversized(j *job) bool {
 	return false
 }
 
-// optionalHelper returns the device's only lease if that is a helper without which its open group can finish. Otherwise
-// it returns nil.
+// optionalHelper returns the device's only lease if that is a helper in an open group (one that devices can join), and
+// the group can finish without it. Otherwise it returns nil.
 func (p *groups) optionalHelper(d *device) *lease {
 	l := helperOn(d)
 	onlyHelps := l != nil && d.leaseCount() == 1
@@ -258,8 +269,9 @@ func (p *groups) placeLaterJob(f *flow, open []*device) bool {
 	if f.jobs.len() < 2 || first.tenant.remainingDevices() < 2 {
 		return false
 	}
+	// Leave out the workers that have announced that their process will be taken away.
 	idle := slices.DeleteFunc(slices.Clone(open), func(d *device) bool { return !p.s.isIdle(d) || !d.worker.reclaimAt.IsZero() })
-	// holdsAll reports whether the device alone could prove any job of the flow.
+	// holdsAll reports whether the device alone could prove every job of the flow. Each needs less than 2^memoryBits bytes.
 	holdsAll := func(d *device) bool {
 		return d.memoryBytes >= 1<<min(f.memoryBits, 63) && levelSupports(d.worker.level, f.level)
 	}
@@ -313,7 +325,7 @@ func (p *groups) grantOversized(j *job, devices []*device) {
 	}
 	p.s.fairness.recordGrant(j)
 	p.s.fairness.recordClassServed(j.Class)
-	j.groupState.resetSplitting()  // This group may also lose its coordinator.
+	j.groupState.resetSplitting()  // Forget that an earlier group has failed, and its candidates for a takeover.
 	if j.checks.proofsWanted > 1 { // A rejected proof is repeated by one group, not by two.
 		j.checks.repeatOnce()
 	}

@@ -24,8 +24,8 @@ const (
 
 // linkState is what is known about a worker's connections to other workers.
 type linkState struct {
-	supportsJoins       bool // the opposite of WorkerJoined.NoJoins
-	supportsFrugalJoins bool // the opposite of WorkerJoined.NoFrugalJoins
+	supportsJoins       bool // it can join a running proof, and other devices can join its own proofs
+	supportsFrugalJoins bool // devices can also join a proof that it runs in frugal (low-memory) mode
 	// rate is the speed in bytes per second at which the worker has sent to other workers, as of measuredAt. It is 0 if
 	// it was never measured.
 	rate       float64
@@ -53,7 +53,7 @@ func (p *groups) handleUnreachedHelper(c *lease, rank int) {
 	at.unreached = true
 	c.group.helperWasLost = true
 	c.group.connectionFailed = true
-	c.timeFraction = 0
+	c.timeFraction = 0 // The group has changed, so the predicted time of the coordinator's work no longer holds.
 	p.recordConnectionFailure(c.device.worker, at.Worker)
 	for _, h := range c.groupLeases()[1:] {
 		if h.rank == rank {
@@ -92,7 +92,8 @@ func (p *groups) noteHelperLink(helper *lease, r Report) {
 	}
 }
 
-// recordHelperReached records that a helper runs, which shows that its coordinator has connected to it.
+// recordHelperReached records that a helper runs, which shows that its coordinator has connected to it. An adopted
+// lease is ignored, because its helper was already running before the worker reconnected to the leader.
 func (p *groups) recordHelperReached(helper *lease) {
 	if w := p.s.workers[helper.group.participants[0].Worker]; w != nil && !helper.adopted {
 		delete(w.link.backoffs, helper.device.worker.id)
@@ -127,7 +128,8 @@ func (p *groups) unreachablePairs() (pairs []Unreachable) {
 
 // handleWorkerJoined records which joins the worker supports, and offers its devices to the running groups at once. If
 // the worker has restarted, the failures to connect to it are forgotten, because the old process may have been dead.
-// Its devices also cannot take over from a coordinator any more, because their results are gone.
+// Its devices also cannot take over from a lost coordinator any more, because the results that they held as helpers are
+// gone.
 func (p *groups) handleWorkerJoined(w *worker, e WorkerJoined) {
 	w.link.supportsJoins = !e.NoJoins
 	w.link.supportsFrugalJoins = !e.NoFrugalJoins

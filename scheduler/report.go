@@ -21,7 +21,8 @@ func (s *Scheduler) handleReport(r Report) {
 		return
 	}
 	j, d := l.job, l.device
-	// No heartbeat has confirmed that the attached witness arrived, but the part may have run since the last heartbeat.
+	// The caller of an attached job sends (feeds) the witness to the worker, and the lease is unfed until a heartbeat
+	// confirms its arrival. The part may still have run since the last heartbeat, so the tenant is charged for that time.
 	if l.isUnfed() {
 		s.fairness.addDeviceTime(j, s.plausibleRunTime(l, r.Wall))
 	}
@@ -57,7 +58,8 @@ func (s *Scheduler) handleReport(r Report) {
 			return
 		}
 	}
-	// A sample check repeats a proof that the job already has, so its failure does not count against the job.
+	// A sample check tests a GPU by repeating a proof that the job already has, so its failure does not count against
+	// the job.
 	if j.isSampleCheck() && r.Outcome != Proved {
 		s.handleUnavailable(j, d, r)
 		return

@@ -52,7 +52,8 @@ type Scheduler struct {
 	leases   map[Fence]*lease
 	expiries heap[*lease] // all leases, with the next to expire first
 
-	// Work is counted in cells, and summed by the index of its rate key (rate.go).
+	// Work is counted in cells, which are the field elements of the traces. A rate key names a kind of job whose cells are
+	// proved at the same speed (rate.go). The slices of cells are indexed by rate key.
 	rates         rates
 	unprovedCells [classCount][]uint64   // cells not yet proved, by class and rate key
 	announcedWork map[[32]byte]WorkAhead // the future jobs of aggregations, which unprovedCells includes
@@ -170,6 +171,7 @@ func (s *Scheduler) handleEvent(e Event) {
 		s.handleHeartbeat(e)
 	case Dropped:
 		s.handleDropped(e)
+	// A failed check makes the workers of a group suspects. It must be read before the event changes the job's state.
 	case Report:
 		failed := s.suspicion.failedCheckInReport(e)
 		s.handleReport(e)

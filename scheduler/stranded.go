@@ -20,6 +20,7 @@ const strandedCheckInterval = 5 * time.Second
 // checkStranded marks, parks, requeues and fails jobs according to whether they are stranded. That visits all jobs, so
 // it runs only when it is due, or when the event may have brought a device for a parked job.
 func (s *Scheduler) checkStranded(e Event) {
+	// Without a DeviceWait, the checks begin only once workers have had time to reconnect to a new leader.
 	due := !s.now.Before(s.strandedCheckAt) && (s.config.DeviceWait > 0 || !s.now.Before(s.joinGraceUntil))
 	switch e.(type) {
 	case WorkerJoined, Drain, DeviceLifted, WorkerLifted, TenantsChanged, PlansKnown:
@@ -29,20 +30,21 @@ func (s *Scheduler) checkStranded(e Event) {
 		return
 	}
 	s.strandedCheckAt = s.now.Add(min(cmp.Or(s.config.DeviceWait, strandedCheckInterval), strandedCheckInterval))
-	anyDevice := s.HasDeviceFor(0, 0)
+	anyDevice := s.HasDeviceFor(0, 0) // for a job without any requirements
 	affected, lacks := s.strandedJobs()
 	failed := 0
 	for _, j := range affected {
 		lack := lacks[s.requirementsOf(j)]
 		devicesInadequate := lack != "" && anyDevice
+		// A job is not parked while it has a proof that awaits comparison, or helpers from an earlier group.
 		hasPartialWork := len(j.checks.roundResults) > 0 || len(j.groupState.helpers) > 0
 		s.setParked(j, devicesInadequate && !hasPartialWork && !s.groups.awaitsTakeOver(j))
-		if lack == "" {
+		if lack == "" { // The job is no longer stranded.
 			j.strandedSince = time.Time{}
 			s.enqueue(j, waitingFor(WaitTurn))
 			continue
 		}
-		s.enqueue(j, explanation{wait: WaitWorker, detail: lack})
+		s.enqueue(j, explanation{wait: WaitWorker, detail: lack}) // A parked job gets the text, but stays out of the queue.
 		j.strandedSince = cmp.Or(j.strandedSince, s.now)
 		if wait, code := s.strandedLimit(j); wait > 0 && s.now.Sub(j.strandedSince) >= wait && failed < strandedFailuresMax {
 			failed++
@@ -51,7 +53,8 @@ func (s *Scheduler) checkStranded(e Event) {
 	}
 }
 
-// strandedLimit returns how long a job may be stranded, or 0 for no limit, and the code with which it then fails.
+// strandedLimit returns how long a job may be stranded, or 0 for no limit, and the code with which it then fails. A job
+// has a separate limit if it could be proved by its suspects, the workers that it avoids after a failed check.
 func (s *Scheduler) strandedLimit(j *job) (wait time.Duration, code string) {
 	if s.suspicion.isBlockedBySuspects(&j.Job) {
 		return suspectsWait, CodeSuspectWorkers

@@ -34,7 +34,8 @@ func (c *NoteFetched) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// AwaitsFetch reports whether the job has a proof of a registered circuit that its tenant has not fetched.
+// AwaitsFetch reports whether the job has a verified (released) proof of a registered circuit that its tenant has not
+// fetched. Owner is empty unless the job's circuit is registered.
 func (j *Job) AwaitsFetch() bool { return j.State == Released && j.Owner() != "" && !j.Fetched }
 
 // canForgetEarly reports whether a finished job may be forgotten before its retention period ends, so that its circuit

@@ -5,7 +5,7 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// IssuerVersion is the log version from which all voters use one issuer.
+// IssuerVersion is the log version (the version of the Raft commands) from which all voters use one issuer.
 const IssuerVersion = 8
 
 const (

@@ -12,11 +12,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// memoryFile is a POSIX shared memory object whose name is removed before it holds any data. It is
-// safe for concurrent use.
+// memoryFile holds large data, such as a witness, that the worker passes to a device's process without a copy. This
+// portable version is a POSIX shared memory object whose name is removed before it holds any data. It is safe for
+// concurrent use.
 //
 // On macOS, the size of such an object can be set only once and is rounded up to whole pages. The
-// object has no seals, and only a shared mapping can read or write it.
+// object has no seals (Linux's way to forbid further writes), and only a shared mapping can read or write it.
 type memoryFile struct {
 	*os.File       // a descriptor that allows only reading
 	padding  int64 // the bytes after the contents, up to the end of the last page
@@ -47,7 +48,7 @@ func newMemoryFile(size int64) (*memoryFile, error) {
 	return f, nil
 }
 
-// newGrowingFile returns a file to which at least so many bytes can be appended. It is only for Write and ReadAt.
+// newGrowingFile returns a file to which maxBytes can be appended. It is only for Write and ReadAt.
 // Its pages are allocated as they are written.
 func newGrowingFile(maxBytes int64) (*memoryFile, error) { return newMemoryFile(maxBytes) }
 

@@ -29,7 +29,8 @@ func (w *Worker) servePull(ctx context.Context, p *part, request *internalv1.Pie
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(p.ctx, cancel)()
-	if err := to.Send(&internalv1.Piece{}); err != nil { // Without a prompt answer, the caller would also ask other participants.
+	// Answer at once with an empty piece. Without a prompt answer, the caller would also ask other participants.
+	if err := to.Send(&internalv1.Piece{}); err != nil {
 		return err
 	}
 	to = p.meter.wrap(to, w.cfg.Now)
@@ -62,7 +63,7 @@ func (w *Worker) servePull(ctx context.Context, p *part, request *internalv1.Pie
 func boundedOffset(request uint64) int64 { return int64(request & (1<<62 - 1)) }
 
 // awaitQuotient returns the spool (a buffer that can be read while it is written) of the quotient, or nil if there is
-// none before ctx ends.
+// none before ctx ends. Reading a nil spool is valid, and waits for the end of the context.
 func (w *Worker) awaitQuotient(ctx context.Context, p *part) (s *spool) {
 	w.await(ctx, func() bool {
 		s = p.quotient

@@ -43,6 +43,8 @@ func PlanKey(s *system.System, kind KeyKind) KeyPlan {
 	const logHeightMin = 10 // each coset has its own subtree, which must be worth its overhead
 	ordinary, compact := KeyPlan{Sys: s}, KeyPlan{Sys: s, Compact: make([]bool, len(s.Circuit.Tables))}
 	for _, t := range ordinary.tables() {
+		// A table is compact if it is wide enough for one recomputing thread, high enough for its subtrees, and higher
+		// than the crown, so that its rows are divided among the subtrees.
 		compact.Compact[t.index] = ntt.Panels(t.width) >= panelsPerWorker && t.logHeight >= logHeightMin &&
 			t.logLDE > defaultCrownLog(s)
 	}
@@ -82,8 +84,9 @@ func (p KeyPlan) tables() (list []keyTable) {
 		t := keyTable{index: i, width: table.PrepWidth, logHeight: log + s.LogMasking(), logLDE: log + s.LogCosets()}
 		t.logStored = t.logLDE
 		if p.Compact != nil && p.Compact[i] {
+			// Store the quotient domain, but at least one coset and at most the LDE.
 			t.logStored = min(max(log+layout.LogChunks, t.logHeight), t.logLDE)
-			t.dropsValues = layout.Width() == 0
+			t.dropsValues = layout.Width() == 0 // The table has no lookup columns.
 		}
 		list = append(list, t)
 	}
@@ -116,6 +119,7 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 		} else {
 			m.Heap += values
 		}
+		// While the key is built, it also holds the values that it then drops, or a hiding circuit's padded copy.
 		if t.dropsValues && !p.reusesValues(t) {
 			m.Building += values
 		} else if p.Compact == nil && s.Hides() {
@@ -125,8 +129,9 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 			m.Querying = max(m.Querying, int64(rowsScratchBytes(t.width, t.logHeight, b, min(workers, t.queryWorkers()))))
 		}
 	}
-	// The NTTs of a compact key are predicted like those of the whole extension, although it is built coset by coset. Its
-	// rows enlarge the Go heap, so the collector may leave the NTT constants of all cosets there.
+	// newWalk(n) describes committing to the LDE in 2^n pieces, each with its own subtree. A compact key is built coset by
+	// coset, but its NTTs are predicted as for one piece: the key's rows enlarge the Go heap, so the garbage collector may
+	// not run before the NTT constants of all cosets have accumulated.
 	whole := p.newWalk(0).memory(workers)
 	m.Building += whole.transforms
 	m.Tree = whole.subtree

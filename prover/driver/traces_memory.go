@@ -4,14 +4,17 @@ package driver
 
 import "errors"
 
+// The width:any directive above says that this file does not depend on the width of a field element, so the generator
+// of prover/goldilocks (the prover for a 64-bit field) does not copy it.
+
 // TraceMemory is what the owner of the traces adds to the memory of a proof. The zero value stands for traces of which the
 // proof has the only copy.
 type TraceMemory struct {
 	// InPlace says that a participant of a split reads the traces from memory that Dimensions.OtherBytes includes.
 	InPlace bool
-	// HeldBytes is the size of the witness of a HandoverTraces. A split or frugal proof takes that witness over, which
-	// means that it moves the traces out and frees their bytes. Any other proof needs HeldBytes beside its own memory.
-	// Dimensions.OtherBytes does not include it.
+	// HeldBytes is the size of a witness that the proof may take over (see HandoverTraces), which means that it moves the
+	// traces out and frees their bytes. A proof does so if it is split among processes, or is frugal (recomputes rows to
+	// save memory). Any other proof needs HeldBytes beside its own memory. Dimensions.OtherBytes does not include it.
 	HeldBytes int64
 	// FreesLate says that such a witness is freed only when all of it has been copied.
 	FreesLate bool

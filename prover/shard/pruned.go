@@ -16,7 +16,8 @@ import (
 // A participant with limited memory holds only some blocks (ranges of committed rows) of each matrix: several blocks
 // take turns in one buffer, the shared slot (see buffers). The queries read a few rows of every block, and loading each
 // block in turn would take a full NTT. A pruned NTT instead computes only the queried rows of the absent blocks. It
-// takes only memory that the proof has used before, so the peak does not rise.
+// takes only memory that the proof has used before, so the peak does not rise. That budget is p.unusedBytes, which
+// either Discard or reserveForQueries provides.
 //
 // computePrunedRows plans and runs these NTTs once for a Query step. overlayPrunedRows then swaps a shard's rows into
 // the slot while the shard's queries are answered.
@@ -38,7 +39,8 @@ type prunedMatrix struct {
 }
 
 // Discard frees the rows and subtrees of a commitment whose queries have been answered, if the participant is frugal
-// and consumes its witness. The traces stay, because they may still be recovered. Package stark calls it.
+// (saves memory by recomputing rows) and owns its traces. The freed bytes are added to p.unusedBytes. The traces stay,
+// because the caller may still recover them for a retry. Package stark calls it.
 func (p *participant[T]) Discard(k system.RoundKind) {
 	discardable := k != system.Main && k != system.Preprocessed
 	if p.frugal && p.ownsTraces && discardable {
@@ -47,9 +49,9 @@ func (p *participant[T]) Discard(k system.RoundKind) {
 	}
 }
 
-// reserveForQueries allows the pruned NTTs an eighth of one block of each matrix. It replaces Discard for a
-// coordinator that saves memory (Part.Frugal) but shares the proof with other participants, so that its steps may be
-// repeated. Package footprint counts this memory.
+// reserveForQueries adds a fixed allowance, an eighth of one block of each matrix, to p.unusedBytes. It replaces
+// Discard for a frugal coordinator that shares the proof with other participants, which cannot discard anything because
+// its steps may be repeated. Package footprint counts this memory.
 func (p *participant[T]) reserveForQueries() {
 	for _, r := range p.job.Rounds {
 		for _, mat := range p.job.shardedMatrices(r.Kind) {
@@ -90,10 +92,12 @@ func (p *participant[T]) computePrunedRows(s *StepOf[T], shards []int) map[int]p
 	}
 	plan := p.planPruning(s, shards)
 	fitsMemory := p.assignWorkers(plan)
-	if !fitsMemory || !prunedIsFaster(plan, p.dev.Workers()) {
+	if !fitsMemory || !prunedIsFaster(plan, p.dev.Workers()) { // An empty plan fits, but is not faster.
 		return nil
 	}
 	j, k, f := p.job, s.Tree.Round, p.job.Sys.Ext.Base
+	// The lock keeps other goroutines from recovering the traces from their extended rows meanwhile, so that two
+	// extensions do not need scratch memory at once.
 	defer p.lockTraceForms(k)()
 	pruned := map[int]prunedRows{}
 	for _, shard := range shards {
@@ -101,6 +105,7 @@ func (p *participant[T]) computePrunedRows(s *StepOf[T], shards []int) map[int]p
 		pruned[shard] = prunedRows{make([]matrix.Matrix, n), make([][]int, n), make([]matrix.Matrix, n)}
 	}
 	for _, m := range plan {
+		// each divides a loop among only m.workers threads, because each thread needs its own buffer.
 		each := func(n int, body func(from, to int)) {
 			p.dev.For(m.workers, func(from, to int) { body(from*n/m.workers, to*n/m.workers) })
 		}
@@ -128,9 +133,11 @@ func (p *participant[T]) queriedRows(s *StepOf[T], m *system.Mat) (rows []int) {
 	for _, leaf := range s.Rows {
 		rows = append(rows, leaf/(leaves/height))
 	}
+	// A large subtree drops its lowest levels. The kept nodes are counted from their size, over all shards. Half of them
+	// are in the widest kept level, so a level with more nodes (n.Width) than that was dropped.
 	keptNodes := int(tree.KeptBytes(leaves/j.Shards())/int64(unsafe.Sizeof(merkle.Digest{}))) * j.Shards()
 	for _, n := range s.Nodes {
-		if n.Width > keptNodes/2 { // Half of the nodes are in the widest level.
+		if n.Width > keptNodes/2 {
 			below := height / n.Width
 			for i := range below {
 				rows = append(rows, n.Index*below+i)
@@ -141,8 +148,12 @@ func (p *participant[T]) queriedRows(s *StepOf[T], m *system.Mat) (rows []int) {
 	return slices.Compact(rows)
 }
 
-// assignWorkers gives each matrix as many workers as fit in the unused bytes and in the scratch memory that a whole
-// block would take. It reports whether every matrix has a worker.
+// assignWorkers gives each matrix as many workers (threads) as fit in memory, and reports whether every matrix has a
+// worker. The budget for the workers' buffers is:
+//
+//	  unusedBytes
+//	+ scratch  what extending whole blocks would take instead; a maximum, because the matrices take turns
+//	- heap     the computed rows and the NTT constants; a sum, because they stay in memory together
 func (p *participant[T]) assignWorkers(plan []prunedMatrix) bool {
 	workers := p.dev.Workers()
 	var scratch, heap int64
@@ -169,7 +180,8 @@ func (p *participant[T]) assignWorkers(plan []prunedMatrix) bool {
 func prunedIsFaster(plan []prunedMatrix, workers int) bool {
 	const (
 		panelBytes = 64 // of one row, including the padding of a narrow panel
-		// With equal workers, pruning takes 0.2 to 0.5 of the time at blow-up 8, 0.4 to 0.65 at 4, and 0.9 to 1.15 at 2.
+		// These are estimates. With equal workers and 7, 3 or 1 missing blocks (blow-up 8, 4 or 2), they make pruning take
+		// 0.41, 0.55 or 1.05 times as long as holding. The measured ratios are 0.2 to 0.5, 0.4 to 0.65 and 0.9 to 1.15.
 		inverseCost, cosetCost = 1.5, 0.6
 	)
 	var pruned, holding float64
@@ -182,7 +194,9 @@ func prunedIsFaster(plan []prunedMatrix, workers int) bool {
 }
 
 // overlayPrunedRows swaps the pruned rows into the positions that they would have if their shard were held, where the
-// shard's subtree finds them. The returned function restores the shard that is held. No trace is recovered in between.
+// shard's subtree finds them. The returned function restores the shard that is held.
+//
+// Until then the slot mixes the rows of two blocks, so the lock keeps other goroutines from recovering traces from it.
 func (p *participant[T]) overlayPrunedRows(pruned prunedRows) (restore func()) {
 	swap := func() {
 		for mat, slotRows := range pruned.slotRows {

@@ -8,12 +8,16 @@ import (
 
 // This file reports the state of a running step to the coordinator's optional callbacks. Nothing here affects the
 // proof.
+//
+// A step is one computation that is made for every shard, and a barrier is the coordinator's state while it collects
+// the step's results from the members: itself (rank 0) and the helpers. The journal records the results. It and the
+// Listener's callbacks are reported only for an open proof, which is a proof that helpers can join while it runs.
 
 // dominatesStage reports whether the step is nearly all the work of its stage of the prover, so that the step's
 // progress can stand for the stage's progress.
 func (s *step) dominatesStage() bool {
 	isLargeCommitment := s.buildsSubtrees && !s.tree.Folding && s.tree.Round != system.Random
-	return s.isHeavy || isLargeCommitment
+	return s.isHeavy || isLargeCommitment // A heavy step evaluates the constraints.
 }
 
 // reportProgress calls Coordinator.OnProgress with the fractions of the step that are done and begun.
@@ -48,11 +52,12 @@ func (b *barrier) reportRequests() {
 		for _, i := range r.shards {
 			e := Entry{Name: r.barrier.label, Shard: i, Conducted: true, By: m.rank, From: r.start}
 			switch {
+			// Moved says why this member computes the shard. A hedge is a second request for a shard that is late.
 			case r.isHedge:
 				e.Moved = Hedged
 			case b.nextOwners[i] == m: // The member prepares to own the shard, and owns it once it has answered.
 				e.Moved = Stolen
-			case b.owners[i] == m:
+			case b.owners[i] == m: // The shard may have changed its owner since its last entry in the journal.
 				e.Moved = b.unrecordedMoves[i]
 			}
 			inFlight = append(inFlight, e)

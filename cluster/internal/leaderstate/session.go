@@ -121,6 +121,7 @@ func (t *Term) Receive(s *Session, m Message) {
 		if p := t.parts[e.Fence]; p != nil && p.worker != s.worker {
 			return
 		}
+		// A started part stays, because it keeps running if the revocation was only for unstarted parts.
 		if !e.Started {
 			t.endLease(e.Fence, timeline.HandedBack)
 			t.removePart(e.Fence)
@@ -169,8 +170,9 @@ func (t *Term) Join(s *Session) {
 	s.lastHeartbeatAt = t.cfg.Now()
 	e.OutboundOnly = t.isOutboundOnly(s)
 	e.Identity, e.Newcomer = s.node, t.initialMembers[s.worker] != s.node
-	// Workers of another software version can share proofs among themselves if they support TenantsVersion. Level is
-	// the log version that the worker supports, plus a bit that is set if it has the leader's aggregation programs.
+	// Level is the log version (the version of the Raft commands) that the worker supports, plus a bit that is set if it
+	// has the leader's aggregation programs. From TenantsVersion on, workers of another software version than the
+	// leader's can share proofs among themselves.
 	e.OtherRelease = s.version != t.cfg.Version && e.Level >= fsm.TenantsVersion
 	if bytes.Equal(s.aggregateSet, t.cfg.AggregateSet[:]) {
 		e.Level |= scheduler.LevelAggregates
@@ -179,8 +181,8 @@ func (t *Term) Join(s *Session) {
 	e.Resident = slices.DeleteFunc(e.Resident, func(r scheduler.Resident) bool {
 		return t.isEpochOver(t.job(fsm.JobID(r.Job)), s.resident[r.Fence].epoch)
 	})
-	// A drained worker gets no new work. The scheduler ignores Drain for an unknown worker, so the event is repeated
-	// once the worker has joined.
+	// A drained worker gets no new work. e.Draining prevents grants during the join itself. The scheduler ignores
+	// Drain for an unknown worker, so the operator's Drain is repeated once the worker has joined.
 	drained := t.drained[s.worker]
 	e.Draining = e.Draining || drained
 	t.step(e)

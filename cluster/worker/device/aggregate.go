@@ -54,7 +54,7 @@ func decodeChildren(witness []byte, n int) ([][]byte, error) {
 	return children, nil
 }
 
-// loadProgram compiles a program of this release's set, caches its key, and answers with Held or Failed.
+// loadProgram compiles a program of this release's set, caches its key, and answers with a Held or a Failed message.
 func (s *server) loadProgram(l *Load) error {
 	set := aggregate.SetOf(l.ChainID)
 	if l.Fingerprint != programFingerprint(set.ID(), l.Variant) {

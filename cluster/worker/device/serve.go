@@ -59,6 +59,9 @@ const DefaultHeartbeatInterval = 250 * time.Millisecond
 
 // Serve runs a device: it reads the worker's requests from in, handles them one at a time, and writes the answers to
 // out. It returns nil when the input ends between two frames.
+//
+// A device is a child process of a worker. It proves whole jobs, or takes part in a split proof, which a coordinator
+// shares with helpers on other devices.
 func Serve(in io.Reader, out io.Writer, o Options) error {
 	s := &server{o: o, out: out, cpu: device.NewCPU(o.Threads)}
 	kind := s.cpu.Name()
@@ -76,7 +79,8 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 		return fmt.Errorf("device: %w", err)
 	}
 	s.witnessOwner.yielded = make(chan uint64, 1)
-	// No quotient that the device can hold is larger than its memory limit.
+	// The inbox queues the requests, and also receives the quotient of a split proof. No quotient that the device can hold
+	// is larger than its memory limit.
 	incoming := inbox{notify: make(chan struct{}, 1), handleUrgent: s.handleUrgent, quotientBytes: cmp.Or(o.MemoryLimit, math.MaxInt64)}
 	go func() {
 		defer close(s.witnessOwner.yielded)
@@ -184,14 +188,15 @@ func (s *server) handle(m Message, links *taskLinks) error {
 		return s.calibrate(m)
 	case *Cancel:
 		return s.finishCancel()
-	case *Leave:
+	case *Leave: // It has no answer, and any release has happened above.
 		return nil
 	}
 	return fmt.Errorf("%w: kind %d: not a message for a device", ErrFrame, m.kind())
 }
 
 // keepsStateFor reports whether the participant state and the witness of the last task must be kept while m is handled.
-// They are kept for a task that continues the same proof, and for a Leave that does not name the task of that witness.
+// They are kept for a task that continues the same proof. A Leave asks to release them, but has no effect if it names
+// another task than the one that brought the witness.
 func (s *server) keepsStateFor(m Message) bool {
 	switch m := m.(type) {
 	case *Leave:
@@ -203,7 +208,8 @@ func (s *server) keepsStateFor(m Message) bool {
 		if m.UsesKeptWitness {
 			return true
 		}
-		// The task brings its own witness. A state that has taken a witness over has no memory for a second copy.
+		// The task brings its own witness. If the state has claimed the earlier witness (taken over its memory from the
+		// worker), there is no memory for a second copy.
 		return m.Role&Resumes != 0 && s.witnessOwner.claimedWitness() == nil
 	}
 	return false
@@ -287,12 +293,13 @@ func (s *server) runProver(t *Task, links *taskLinks, reports *reporter, o engin
 		if workerKeepsWitness {
 			needBytes += witnessBytes
 		}
-		// A proof that does not fit in normal mode may run in a mode that needs less, so its evictions wait until the
-		// engine has chosen the mode. lookUpKey has moved the task's own key to the end, where freeMemory leaves it.
+		// Cached keys are evicted to make space for the proof. If it does not fit in normal mode, it may run in a mode that
+		// needs less, so the evictions wait until the engine has chosen the mode. lookUpKey has moved the task's own key to
+		// the end of s.keys, where freeMemory leaves it.
 		if t.Role == Whole && needBytes > s.o.MemoryLimit {
 			o.FreeMemory = s.freeMemoryForMode
 		} else {
-			s.freeMemory(needBytes, 1)
+			s.freeMemory(needBytes, 1) // 1 key is in use.
 		}
 	}
 	if s.o.OnTaskStart != nil {
