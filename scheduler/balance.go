@@ -27,7 +27,8 @@ type deviceLoad struct {
 // add plans n more jobs of a type for the device. A negative n removes jobs.
 func (s *deviceLoad) add(typeIndex, n int) {
 	s.count[typeIndex] += n
-	s.finishTime += float64(float64(n) * s.timePerJob[typeIndex]) // The conversion prevents a fused multiply-add.
+	// The outer conversion prevents a fused multiply-add, whose rounding would vary with the platform.
+	s.finishTime += float64(float64(n) * s.timePerJob[typeIndex])
 }
 
 const (
@@ -80,7 +81,7 @@ func balanceLoads(loads []deviceLoad, counts []int) (end float64) {
 // two finishing times with the other types, in the given order.
 func swapJobs(a, b *deviceLoad, order []int) (swapped bool) {
 	for _, k := range order {
-		from, to := *a, *b
+		from, to := *a, *b // Each trial starts from these copies, even after an earlier trial has improved a and b.
 		for n := -min(to.count[k], swapJobsMax); n <= min(from.count[k], swapJobsMax); n++ {
 			x, y := from, to
 			x.add(k, -n)

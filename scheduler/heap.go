@@ -1,7 +1,8 @@
 package scheduler
 
 // heap is a binary min-heap whose items store their own index, so that any item can be updated or removed in O(log n).
-// indexOf returns a pointer to that index, which must be -1 while the item is not in the heap.
+// indexOf returns a pointer to that index, which must be -1 while the item is not in the heap. The scheduler's
+// queues of jobs and tenants are built on it (queue.go).
 type heap[T any] struct {
 	items   []T
 	less    func(a, b T) bool

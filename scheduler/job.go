@@ -5,6 +5,9 @@ import (
 	"time"
 )
 
+// A lease lets one device work on a job. An attempt is one try at the job's proof, by a single device or by a group of
+// a coordinator and its helpers. A hedge is an extra attempt that runs beside a slow one.
+
 // JobState is the stage that a job has reached in this scheduler.
 type JobState uint8
 
@@ -60,12 +63,13 @@ type job struct {
 	decision       explanation       // why it waits, or the latest decision about it
 	groupEstimator progressEstimator // the progress of its latest coordinator, for a coordinator that takes over
 
-	// The policies own the remaining fields.
+	// The remaining fields belong to the scheduler's policies, such as forming groups and comparing proofs.
 	groupState jobGroupState
 	checks     jobChecks
 	blame      jobBlame
 	caller     callerState // only for an attached job, whose caller sends the witness to the worker
-	// progressLost is the proving time that the job has lost by being killed for consensus jobs. It only grows.
+	// progressLost is the proving time that the job has lost when its attempts were ended to free devices for
+	// jobs of the class Consensus. It only grows.
 	progressLost time.Duration
 	// cancelling is true while cancelJobLeases ends its leases, each of which may end others.
 	cancelling bool
@@ -151,6 +155,7 @@ func (s *Scheduler) accountJob(j *job, add bool) {
 // handleJobAccepted creates and queues a job that Raft has committed. It ignores a replayed event, and replaces a known
 // job if the event is a later revival.
 func (s *Scheduler) handleJobAccepted(e JobAccepted) {
+	// The reservation has held the job's place in the queue since admission. It is read again after its release.
 	reservation := s.reservations.live[e.Reservation]
 	s.reservations.release(s, e.Reservation)
 	spec := e.Job
@@ -159,7 +164,7 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 	spec.normalize()
 	if old := s.jobs[spec.ID]; old != nil {
 		if spec.Revived <= old.Revived {
-			return // replayed
+			return // The event is a replay: Revived counts the job's revivals.
 		}
 		s.removeJob(old, "the job was started again after it had ended")
 	}
@@ -176,7 +181,8 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 		caller:        callerState{heapIndex: -1},
 	}
 	j.waitBegan = spec.Accepted
-	if reservation == nil && s.now.Before(s.holdOffUntil) { // This leader did not admit it, so an earlier leader may have granted it.
+	// A job without a reservation at the start of the term comes from an earlier leader, which may have leased it.
+	if reservation == nil && s.now.Before(s.holdOffUntil) {
 		j.orphanedSince, j.inherited = s.now, true
 		j.waitBegan = s.now
 	}

@@ -8,7 +8,8 @@ import (
 
 // This file decides which waiting job is tried next. The order has three levels:
 //
-//   - Each class of urgency offers the queue of the tenant whose turn it is (fair_queueing.go).
+//   - Each class of urgency offers the queue of the tenant whose turn it is (fair_queueing.go). The classes are
+//     Consensus, State, Pruning and Transaction, from the most urgent to the least.
 //   - Among these offers, the class with the least classOrderKey wins, unless that would take a tenant too far beyond
 //     its share of device time (shouldYield).
 //   - Within one tenant's queue, the highest priority goes first, and then the oldest job.
@@ -51,7 +52,7 @@ func (p *fairness) recordOvertake(j *job) {
 	}
 	q.overtakes = 0
 	oldest := j
-	for _, f := range q.flows {
+	for _, f := range q.flows { // The flows partition the queue's jobs.
 		for _, k := range f.jobs.items {
 			if !k.promoted && k.isOlderThan(oldest) {
 				oldest = k
@@ -64,10 +65,10 @@ func (p *fairness) recordOvertake(j *job) {
 
 // classOrderKey returns the key with which a class competes, in Unix nanoseconds. The least key goes first. It is the
 // key of the class's oldest job: the time of acceptance, plus Config.AgeStep for each class below consensus. For
-// example, with an AgeStep of 30 s, a state job goes before a new consensus job after it has waited for 30 s.
+// example, with an AgeStep of 30 s, a job of class State that has waited for 30 s goes before a new Consensus job.
 //
-// Jobs of tenants' own circuits may be queued for days, and would then always win. Their age therefore counts only from
-// the moment when another class went first.
+// Jobs of registered (user-defined) circuits may be queued for days, and would then always win. Their age therefore
+// counts only from the moment when another class went first.
 func (p *fairness) classOrderKey(c *classQueue) int64 {
 	j := c.jobs.first()
 	if !j.isRegistered() {
@@ -76,8 +77,8 @@ func (p *fairness) classOrderKey(c *classQueue) int64 {
 	return max(j.orderKey, cmp.Or(c.overtakenSince, p.s.now).UnixNano()+int64(j.Class)*int64(p.s.config.AgeStep))
 }
 
-// recordClassServed records that the class served has been given a device, and so has overtaken every other class that
-// has waiting jobs.
+// recordClassServed records that a job of the given class has received a device. That class has then overtaken every
+// other class that has waiting jobs.
 func (p *fairness) recordClassServed(served Class) {
 	for i, c := range p.s.classes {
 		if Class(i) == served || c.jobs.len() == 0 {

@@ -9,8 +9,9 @@ package scheduler
 //
 // The float64 conversions around products prevent fused multiply-adds, whose rounding would vary with the platform.
 
-// The amounts of serial work in cells, the unit of Job.Cells. They were measured with the benchmark circuits, on a core
-// that needs 130 ns for a cell.
+// The amounts of serial work in trace cells, the unit of Job.Cells. They were measured with the benchmark circuits, on a
+// core that needs 130 ns for a cell. A shard is a range of the proof's rows, and a wire byte is a byte of the quotient,
+// which thus costs 1 ns.
 const (
 	serialCells            = 3e5
 	serialCellsPerShard    = 3.5e4
@@ -33,8 +34,9 @@ func (s Serial) total(shards, members int) float64 {
 // SerialOn returns the job's serial overhead on a participant with the given number of threads.
 func (j *Job) SerialOn(threads int) Serial {
 	cells := serialCells + float64(serialCellsPerWireByte*float64(j.SplitProfile.WireBytes))
+	// The work on the proving key is left out of the whole, as it is in the SplitProfile's fractions.
 	whole := float64(max(j.Cells-min(j.keyCells(), j.Cells), 1))
-	waiting := min(max(threads, 1), threadsMax)
+	waiting := min(max(threads, 1), threadsMax) // the threads that the serial work holds up
 	messages := cellsPerMember
 	// So small a job is split only if the operator has lowered Config.SplitCells, and thereby accepts some overhead.
 	// The job is therefore not charged for messages, or for the serial work of its first thread.

@@ -15,7 +15,7 @@ import (
 // The handlers in this file serve the internal services, which nodes call. Most of them pass a validation function (see
 // check_peer.go) and a backend method (see backend.go) to handleUnary.
 
-// joinService serves JoinService.
+// joinService serves JoinService, through which a newcomer joins the cluster.
 type joinService struct{ s *Server }
 
 func (j joinService) Join(ctx context.Context, req *connect.Request[internalv1.JoinRequest]) (*connect.Response[internalv1.JoinResponse], error) {
@@ -93,14 +93,15 @@ func (p peerService) ReadHistory(ctx context.Context, req *connect.Request[inter
 	return handleUnary(ctx, p.s, req, func(*internalv1.ReadHistoryRequest) error { return nil }, p.s.Peer.ReadHistory)
 }
 
-// shardService serves ShardService.
+// shardService serves ShardService. The coordinator of a split proof calls Conduct to open a stream to a helper. A
+// helper also calls it, to download the traces or the quotient from an earlier participant.
 type shardService struct{ s *Server }
 
 func (h shardService) Conduct(ctx context.Context, stream *connect.BidiStream[internalv1.Piece, internalv1.Piece]) error {
 	return h.s.streamError(ctx, h.s.Shards.Conduct(ctx, CallerOf(ctx), stream))
 }
 
-// workerService serves WorkerService.
+// workerService serves WorkerService. Session is a worker's long-lived stream to the leader.
 type workerService struct{ s *Server }
 
 func (w workerService) Session(ctx context.Context, stream *connect.BidiStream[internalv1.WorkerMessage, internalv1.LeaderMessage]) error {

@@ -24,9 +24,9 @@ const (
 	requestIDBytesMin = 16
 	requestIDBytesMax = 128
 
-	// resentSuffix is appended to the path when a dedupedByRequestID call is repeated after an attempt that may have
-	// taken effect. A node of an earlier release refuses the unknown path, whereas it would ignore a header and run the
-	// call twice.
+	// resentSuffix is appended to the path when a call that is not idempotent (dedupedByRequestID) is repeated after an
+	// attempt that may have taken effect. A node of an earlier release refuses the unknown path, whereas it would ignore
+	// a header and run the call twice.
 	resentSuffix = "/resent"
 )
 
@@ -54,8 +54,9 @@ func trimResentSuffix(r *http.Request) (*http.Request, bool) {
 	return r, resent
 }
 
-// identifyRequest sets Caller.Request from the request ID, the caller and the route. It refuses a resent call if the
-// cluster keeps no record of requests, because the call could then take effect twice.
+// identifyRequest sets Caller.Request from the request ID, the caller and the route. callerForMessage adds the message
+// later, once it is decoded. A resent call is refused if the cluster keeps no record of requests, because the call
+// could then take effect twice.
 func (s *Server) identifyRequest(r *http.Request, c *call) error {
 	id := r.Header.Get(HeaderRequestID)
 	switch {
@@ -84,7 +85,7 @@ func callerForMessage(ctx context.Context, message any) Caller {
 
 // runOnce runs a call, unless the cluster has stored the answer of an earlier attempt.
 func runOnce[Res any](s *Server, c Caller, run func(Caller) (*Res, error)) (*Res, error) {
-	if c.Request == [32]byte{} {
+	if c.Request == [32]byte{} { // The call has no request ID, or this server keeps no record.
 		return run(c)
 	}
 	stored := new(Res)

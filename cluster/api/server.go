@@ -53,7 +53,7 @@ type Config struct {
 	// a removal has no effect on open connections.
 	Admit func(identity.Identity) error
 
-	// Requests may be nil if this server does not remember requests.
+	// Requests stores the answers of mutations, so that a retry does not run twice (request.go). It may be nil.
 	Requests Requests
 
 	// Leader returns the leader's API address, which is empty if no leader is known, and reports whether this node is
@@ -64,6 +64,7 @@ type Config struct {
 	// voters.
 	Transport http.RoundTripper
 
+	// The fields from Jobs to Capacity are the backends, each of which implements one service of the API.
 	Jobs    Jobs
 	Cluster Cluster
 	Keys    Keys
@@ -189,9 +190,10 @@ func (s *Server) handlePanic(_ context.Context, spec connect.Spec, _ http.Header
 	return toWire(fault.New(fault.CodeInternal, "the node had an internal error"), "")
 }
 
-// toWire converts an error to the form that is sent to the caller, and records its code in the call. It logs internal
-// errors, whose cause may be hidden from the caller.
+// toWire converts an error to the form that is sent to the caller, using the function of the same name, and records its
+// code in the call. It logs internal errors, whose cause may be hidden from the caller.
 func (s *Server) toWire(ctx context.Context, err error) *connect.Error {
+	// If the call was cancelled because the caller's certificate expired, report that instead of the cancellation.
 	if errors.Is(context.Cause(ctx), errCertificateExpired) {
 		err = fault.New(fault.CodeUnauthenticated, "%w", errCertificateExpired)
 	}

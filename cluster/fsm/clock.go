@@ -70,7 +70,7 @@ func (s *State) advanceClock(nowMS int64) {
 		return
 	}
 	if nowMS > s.nowMS+maxJumpMS {
-		s.nowMS = max(s.nowMS, min(s.jump.toMS, nowMS))
+		s.nowMS = max(s.nowMS, min(s.jump.toMS, nowMS)) // If no jump is waiting, toMS is 0 and the clock stays.
 		s.jump = clockJump{max(s.jump.toMS, nowMS), s.nowMS}
 	} else {
 		s.nowMS = max(s.nowMS, nowMS)

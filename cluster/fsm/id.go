@@ -17,8 +17,8 @@ type Digest [32]byte
 // key.
 type NodeID [32]byte
 
-// ValidatorID identifies a validator of the built-in blockchain (see Validator). It is distinct from the NodeID of a
-// member with RoleValidator.
+// ValidatorID identifies a validator of the built-in blockchain (see Validator). It is not the NodeID of a member with
+// RoleValidator, a role that despite its name covers any submitter of jobs.
 type ValidatorID [32]byte
 
 func (id JobID) String() string       { return hex.EncodeToString(id[:]) }

@@ -10,7 +10,7 @@ import (
 
 // This file records the proving and verifying keys of the built-in circuits. A family is a group of circuits for one
 // kind of statement, and each variant (VariantID) of a family has its own keys. The state holds only digests and sizes.
-// The keys themselves are stored elsewhere, as blobs.
+// The keys themselves are stored elsewhere, as blobs. Registered (user-defined) circuits have no such keys.
 //
 // A family's keys belong to numbered epochs. RotateKeys begins the next epoch, and gives the existing keys a grace
 // period, during which new jobs may still use them. PutKey then records each variant's key for the new epoch.
@@ -115,7 +115,8 @@ func (c *PutKey) apply(t *transition) *fault.Error {
 		}
 		return nil
 	}
-	// Keys whose grace period is over do not count against maxEpochs.
+	// Keys whose grace period is over are dropped, so that they do not count against maxEpochs. Log version 1 kept them,
+	// and its entries must still replay with the same result.
 	if t.logVersion() >= 2 {
 		list = slices.DeleteFunc(slices.Clone(list), t.isGraceOver)
 	}
@@ -164,7 +165,7 @@ func (c *RotateKeys) apply(t *transition) *fault.Error {
 		return fault.New(fault.CodeKeyEpoch, "family %s is in epoch %d, so the next epoch cannot be %d", c.Family, f.Epoch, c.Epoch)
 	}
 	next := *f
-	next.Epoch, next.RotatedMS = c.Epoch, max(1, t.nowMS)
+	next.Epoch, next.RotatedMS = c.Epoch, max(1, t.nowMS) // 0 would mean that there has been no rotation
 	t.families[c.Family] = &next
 	until := max(1, c.GraceUntilMS) // 0 would mean that the key is current
 	for id, list := range t.keys {  // map order does not matter, because the variants are independent

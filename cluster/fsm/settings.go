@@ -93,9 +93,9 @@ func (t *transition) putSettings(list ...Setting) *fault.Error {
 	return nil
 }
 
-// mergeSettings gives s, the state of a backup that is being restored, the settings of the present state. Unless the
-// retention is overridden, the longer retention of the two applies, so that a restore expires no proof that either
-// state would have kept.
+// mergeSettings gives s, the state of a backup that is being restored, the settings of the present state. The
+// exception is the retention of proofs: the longer of the two applies, so that a restore expires no proof that either
+// state would have kept. An operator's override in the present state still takes precedence.
 func (s *State) mergeSettings(present *State) {
 	next := present.config
 	next.RetentionMS = max(next.RetentionMS, s.config.RetentionMS)

@@ -18,6 +18,8 @@ import (
 //	live or released                  the subscription is added, unless it is already active
 //	failed, cancelled or quarantined  the job is revived: it becomes live again
 //
+// A live job is waiting or running, and a released job has a proof that its tenants may fetch.
+//
 // The witness is stored on a quorum of voters before the command is proposed, unless the job is attached, which means
 // that the submitting program sends the witness to the worker.
 type SubmitJob struct {
@@ -60,6 +62,7 @@ func (c *SubmitJob) serializeAs(w *wire.Coder, k kind) {
 	w.Text(&c.IdempotencyKey, maxIDBytes, "idempotency key")
 	c.Statement.serialize(w)
 	c.Demand.serialize(w)
+	// A registered circuit is user-defined. The security level and Attached are encoded only for its jobs.
 	if k == kindSubmitRegistered || k == kindSubmitExtended && c.IsRegistered() {
 		c.serializeSecurity(w)
 		w.Bool(&c.Attached, "attached")
@@ -119,7 +122,7 @@ func (c *SubmitJob) apply(t *transition) *fault.Error {
 	if err := c.admit(t, id, old); err != nil {
 		return err
 	}
-	var families []string
+	var families []string // the circuit families inside an imported aggregate proof; see checkCircuit
 	if t.isAggregate(c.VariantID) {
 		families = importedFamilies()
 	}
@@ -186,7 +189,8 @@ func (c *SubmitJob) subscribeToJob(t *transition, id JobID, old *Job, families [
 	return &j
 }
 
-// countSubmission adds a job to its tenant's usage, unless the tenant already has it under another key.
+// countSubmission adds a job to its tenant's usage, unless the tenant already has it under another idempotency key. A
+// revival, which changes the state, counts again. A job that is already released also counts as a delivered proof.
 func (t *transition) countSubmission(j, old *Job, tenant string) {
 	if old != nil && old.State == j.State && old.IsWantedBy(tenant) {
 		return
@@ -220,6 +224,7 @@ func (c *SubmitJob) admit(t *transition, id JobID, old *Job) *fault.Error {
 	if becomesLive && t.countByState[Accepted] >= int(t.config.LiveJobsMax) {
 		return fault.New(fault.CodeQueueFull, "%d jobs are already waiting or running", t.countByState[Accepted])
 	}
+	// Joining a live job adds to the tenant's live jobs, unless the tenant already wants it. A released job adds nothing.
 	countsAgainstQuota := becomesLive || old.IsLive() && !old.IsWantedBy(c.Tenant)
 	if countsAgainstQuota && t.liveCountByTenant[c.Tenant] >= int(t.JobsLimit(c.Tenant)) {
 		return fault.New(fault.CodeTenantQuota, "%d jobs of tenant %s are already waiting or running", t.liveCountByTenant[c.Tenant], c.Tenant)

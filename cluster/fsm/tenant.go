@@ -12,8 +12,8 @@ import (
 // A tenant is the account that owns jobs and registered circuits. This file holds what operators decide about tenants:
 // their limits, their suspension, and the cancellation of all their jobs.
 
-// TenantsVersion is the log version that introduces the settings and the usage of tenants, deadlines,
-// priorities, and History.EarlierHeads.
+// TenantsVersion is the version of the Raft log's format that introduces the settings and the usage of tenants,
+// deadlines, priorities, and History.EarlierHeads.
 const TenantsVersion = 6
 
 // DefaultTenant is the name under which an operator sets the limits of all tenants that have no limits of their own.
@@ -22,7 +22,7 @@ const DefaultTenant = "*"
 // TenantLimits are an operator's limits for a tenant. A zero field is not set.
 type TenantLimits struct {
 	Weight      uint32 // the tenant's share of the proving devices, relative to other tenants
-	Jobs        uint32 // the maximum number of live jobs
+	Jobs        uint32 // the maximum number of live jobs, which are waiting or running
 	Devices     uint32 // the maximum number of devices in use at a time
 	StoredBytes uint64 // the maximum of stored and reserved bytes on each voter
 }
@@ -213,7 +213,7 @@ func (c *SuspendTenant) apply(t *transition) *fault.Error {
 		return fault.New(fault.CodeField, "tenant: %s stands only for the default limits", DefaultTenant)
 	case c.Resume:
 		next.Suspension = Suspension{}
-	case next.Suspended:
+	case next.Suspended: // A repeated suspension keeps its original actor and time.
 		next.Reason = c.Reason
 	default:
 		next.Suspension = Suspension{Suspended: true, Reason: c.Reason, By: t.actor, AtMS: t.nowMS}
@@ -221,8 +221,9 @@ func (c *SuspendTenant) apply(t *transition) *fault.Error {
 	return t.putTenant(next)
 }
 
-// CancelTenantJobs cancels a tenant's live aggregations and jobs. If there are more jobs than one command may end,
-// Result.Partial is set, and the command must be proposed again.
+// CancelTenantJobs cancels a tenant's live aggregations and jobs. A job that other tenants also want continues for
+// them. If there are more jobs than one command may end, Result.Partial is set, and the command must be proposed
+// again.
 type CancelTenantJobs struct {
 	Header
 	Tenant string

@@ -19,7 +19,7 @@ import (
 // predicts how long jobs take. A family is a kind of built-in circuit, and a variant is one size of it. A GPU that
 // fails is set aside, and its device proves on the CPU instead.
 
-// sampleTimeMax bounds the predicted time of a GPU's larger sample.
+// sampleTimeMax bounds the predicted time of the larger of the two proofs that variantRates measures.
 const sampleTimeMax = 10 * time.Second
 
 // calibrate measures the rates that Config.Rates lacks. It measures all devices at once, because they will also work at
@@ -75,7 +75,7 @@ func (w *Worker) calibrateGPU(d *workerstate.Device) {
 		for family, rate := range d.CPUFallbackRates {
 			d.Rates[family] = cmp.Or(d.Rates[family], rate)
 		}
-		for _, e := range d.Siblings {
+		for _, e := range d.Siblings { // the slots that share the GPU
 			maps.Copy(e.Rates, d.Rates)
 			maps.Copy(e.CPUFallbackRates, d.CPUFallbackRates)
 		}
@@ -121,6 +121,7 @@ func variantRates(f *circuit.Family, measure func(sample string) float64) map[st
 		}
 	}
 	rates := map[string]float64{}
+	// Former has the earlier versions of the variants, which jobs may still name. KeyName distinguishes the versions.
 	for _, v := range slices.Concat(f.Variants, f.Former) {
 		cells := float64(v.Cells())
 		rates[f.Name+"/"+v.KeyName()] = cells / (smallestCells/rate + slope*max(cells-smallestCells, 0))

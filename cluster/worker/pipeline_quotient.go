@@ -10,7 +10,8 @@ import (
 
 // In a split proof, every helper needs the quotient from the coordinator. Instead of sending it to each helper, the
 // coordinator's device writes it once to a buffer (a spool), and each helper's worker downloads it from the previous
-// participant (see pipeline.go). The device sees this as one more link, the relay.
+// participant (see pipeline.go). The device sees this as one more link, the relay. A part is one device's work on the
+// job, and Group.Seats lists the group's participants. Group.Seat is the part's rank among them, 0 for the coordinator.
 
 // relayParticipantsMin is the size of the smallest group that needs a relay. A single helper gets the quotient on its
 // own link. An open group, which helpers can still join, has a relay at any size, and its coordinator decides whether
@@ -36,7 +37,7 @@ func (w *Worker) startQuotientRelay(p *part, size int64) Link {
 	maxBytes := device.MaxUnreadBytes(size)
 	s := newGrowingSpool(maxBytes)
 	context.AfterFunc(p.ctx, s.Close)
-	w.update(func() { p.quotient = s })
+	w.update(func() { p.quotient = s }) // Other participants download from p.quotient.
 	r := &quotientRelay{spool: s, isHelper: p.IsHelper()}
 	r.ctx, r.cancel = context.WithCancel(p.ctx)
 	if r.isHelper {
@@ -53,6 +54,7 @@ func (w *Worker) startQuotientRelay(p *part, size int64) Link {
 	return r
 }
 
+// Send appends a piece of the coordinator's quotient to the spool. A helper must not send.
 func (r *quotientRelay) Send(m *internalv1.Piece) error {
 	if r.isHelper {
 		return io.ErrClosedPipe
@@ -61,6 +63,8 @@ func (r *quotientRelay) Send(m *internalv1.Piece) error {
 	return err
 }
 
+// Receive returns a helper's next piece of the quotient. Nothing is sent to a coordinator, so its call blocks until the
+// relay is closed or the part ends.
 func (r *quotientRelay) Receive() (*internalv1.Piece, error) {
 	if !r.isHelper {
 		<-r.ctx.Done()
@@ -71,6 +75,8 @@ func (r *quotientRelay) Receive() (*internalv1.Piece, error) {
 	return &internalv1.Piece{Data: data}, err
 }
 
+// Close ends the device's use of the relay. It leaves the spool open, because other participants may still be reading
+// it. The spool is closed when the part ends.
 func (r *quotientRelay) Close() {
 	r.cancel()
 	if !r.isHelper {

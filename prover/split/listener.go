@@ -4,7 +4,11 @@ package split
 
 import "io"
 
-// Listener admits helpers to a proof that is running. A group with a listener is open.
+// The directive at the top says that this file does not depend on the width of a field element, so it is not copied
+// for the 64-bit field (see prover/goldilocks).
+
+// Listener admits helpers to a running proof, and reports the coordinator's progress through callbacks. A group with a
+// listener is called open.
 type Listener struct {
 	// Joins delivers the new helpers. The coordinator reads it while a step runs.
 	Joins <-chan Joiner

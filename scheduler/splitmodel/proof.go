@@ -5,6 +5,10 @@ import (
 	"time"
 )
 
+// This file has the simulated coordinator of a split proof. A proof is a sequence of steps, each of which needs a result
+// for every shard (a range of rows). Shards are extended in blocks. An idle member may steal shards from a busy member,
+// or hedge, which is to compute the shard of a late member as well.
+
 // Host is the simulation in which a proof runs. Its methods must not call the proof.
 type Host interface {
 	// Wake asks the host to call Advance after at most the given time.
@@ -44,7 +48,7 @@ type Member struct {
 	Whole     time.Duration // the time that its device needs for the whole proof, without Slowdown
 	MaxBlocks int           // the number of blocks that fit its memory
 	Share     int           // the number of shards that it should own, at least 1
-	Serial    Serial
+	Serial    Serial        // its overhead for work that runs on one thread
 	// NeedsConfirmation is set for a GPU in a zero-knowledge proof. If such a member leaves, other members rebuild its
 	// Merkle subtrees completely, and not only the parts that the queries need.
 	NeedsConfirmation bool
@@ -66,7 +70,8 @@ type Member struct {
 }
 
 // FrugalTime converts the normal time of a whole proof to its time in frugal mode, which recomputes rows instead of
-// storing them. A frugal coordinator is modelled with that time, and with the capacity for all blocks.
+// storing them. A frugal coordinator is modelled with that time, and with the capacity for all blocks. The factor of 1.3
+// is an estimate.
 func FrugalTime(normal time.Duration) time.Duration { return normal + normal*3/10 }
 
 // TaskLeft is how long the member's device still needs for its present task.
@@ -77,7 +82,7 @@ func (m *Member) TaskLeft() time.Duration {
 	return max(m.task.due-m.Device.Clock(), 0)
 }
 
-// EndTask adds the present task to the results of a member whose proof no longer advances.
+// EndTask counts the member's present task as finished. It is for a proof on which Advance is no longer called.
 func (m *Member) EndTask() {
 	if m.task.busy {
 		m.completeTask()
@@ -88,7 +93,7 @@ func (m *Member) EndTask() {
 // and then calls Advance until that returns Finished or GivenUp. Members may join and leave between those calls. All
 // points in time are durations on the host's clock, except where a device's Clock is named.
 type Proof struct {
-	Fractions WorkFractions
+	Fractions WorkFractions // how the time of the whole proof is divided
 	Open      bool          // Members that join later may take shards over.
 	Wire      time.Duration // The quotient takes this long to reach a member.
 
@@ -102,7 +107,7 @@ type Proof struct {
 	done           bitSet                  // the shards that have a result in this step
 	byGPUs         [len(proofSteps)]bitSet // by step, the shards whose results come from a member with NeedsConfirmation
 	ownerlessSince time.Duration           // since when some shard has had no owner; zero otherwise
-	takeover
+	takeover                               // the state for using the results that members have from an earlier coordinator
 }
 
 // New returns a proof without members. The first member to join is its coordinator.
@@ -167,6 +172,7 @@ func (p *Proof) Advance(now time.Duration) State {
 		p.assignInitialShards()
 		p.beginStep(traceStep)
 	}
+	// A step is over when every shard has a result and the coordinator has finished its own task.
 	for p.done == p.Fractions.allShards() && !p.members[0].task.busy {
 		if p.step == QueryStep {
 			return Finished

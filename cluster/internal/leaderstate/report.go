@@ -63,12 +63,14 @@ func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
 	}
 	if p != nil && p.worker != s.worker {
 		t.cfg.Log.Warn("a worker reported a part that another worker holds", "worker", s.worker, "fence", e.Fence, "holder", p.worker)
+		// Acknowledge the report, so that the sender stops repeating it, but leave the real holder's record alone.
 		t.send(s.worker, takenMessage(e.Fence))
 		return
 	}
 	// A proof file is kept only if it comes from a lease on this job. Otherwise any worker could displace the real
 	// proof from receivedProofs with garbage.
 	mayDeliverProof := p != nil && p.job == id && p.group.GetSeat() == 0
+	// acceptIndexes is non-zero for the jobs that the scheduler has.
 	proved := e.Outcome == scheduler.Proved && t.acceptIndexes[id] != 0 && mayDeliverProof
 	if p != nil && !p.reported && p.job == id {
 		t.recordViolation(id, r)
@@ -97,10 +99,12 @@ func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
 	if proved {
 		t.keepProof(id, &receivedProof{node: s.node, file: file, digest: e.ProofDigest})
 	}
-	t.step(e)
+	t.step(e) // This runs the scheduler.
+	// A journal lists the digests of a participant's results, and is evidence on who made a split proof invalid.
 	if r.Journal != nil {
 		t.compareJournals(id)
 	}
+	// awaitsCommit is set if the acknowledgement must wait until the job's suspected workers are in the Raft log.
 	if !proved && !p.awaitsCommit {
 		t.ackReport(e.Fence)
 	}
@@ -130,7 +134,7 @@ func (t *Term) observeAttempt(p *part, j *fsm.Job, e scheduler.Report, r *intern
 	case scheduler.Unavailable: // Count only the worker's own outcome, not a proof that handleReport has refused.
 		failed = r.Outcome == internalv1.Outcome_OUTCOME_UNAVAILABLE
 	}
-	if failed && !e.InvalidProof {
+	if failed && !e.InvalidProof { // Any participant may have caused a group's invalid proof.
 		t.cfg.Observer.Failed(j.Family, e.Outcome)
 	}
 }

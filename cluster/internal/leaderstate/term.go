@@ -26,13 +26,14 @@ type Config struct {
 	// VariantVersion returns the log version that introduced a built-in circuit. A worker that does not support that
 	// version gets no jobs of the circuit. Nil means that every worker has every circuit.
 	VariantVersion func(fsm.VariantID) uint32
-	Seams          Seams
+	Seams          Seams // hooks that wrap the Term's components, for recording and simulation
 	// OutboundOnly reports whether other nodes cannot connect to a worker. Nil means that they can.
 	OutboundOnly func(fsm.NodeID) bool
 	// AggregateSet identifies the set of aggregation programs in the leader's software. An aggregation of another set
 	// fails, and a worker with another set gets no jobs of aggregations.
 	AggregateSet fsm.Digest
-	// ListsPlans is set if the Term's owner can perform the effect ListPlans.
+	// ListsPlans is set if the Term's owner can perform the effect ListPlans, which computes the ways (plans) in which a
+	// job can be proved.
 	ListsPlans bool
 }
 
@@ -80,7 +81,7 @@ type Term struct {
 	// witnessLeases is the subset of parts whose workers may download the job's witness: the leases that were granted
 	// in this term and have not ended.
 	witnessLeases   map[scheduler.Fence]*part
-	pendingReleases map[fsm.JobID]*pendingRelease    // proofs that await receipts or the commit of their release
+	pendingReleases map[fsm.JobID]*pendingRelease    // proofs that await receipts (voters' verdicts) or the commit of their release
 	receivedProofs  map[fsm.JobID][]*receivedProof   // reported proofs among which the scheduler has not chosen yet
 	timelines       map[fsm.JobID]*timeline.Recorder // for the jobs that have had a lease in this term
 	activity        *timeline.Stream                 // the devices' recent work on jobs that have ended
@@ -91,7 +92,7 @@ type Term struct {
 	aggregations      map[fsm.AggregationID]*aggregation // the live aggregations
 	dirtyAggregations map[fsm.AggregationID]bool         // the aggregations that the next call of Effects must examine
 
-	usage usageProposals
+	usage usageProposals // the state of the periodic record of device usage
 
 	reservations       map[fsm.JobID]uint64              // the scheduler's reservation for each job that is admitted but not yet active
 	hasWorkers         bool                              // some member has the role of a worker, whether it is connected or not

@@ -7,7 +7,7 @@ import (
 
 // reclaimGPUMemory prepares for an exclusive task: a task that needs more than one slot's share of a GPU that several
 // devices (slots) share. The other slots free their buffers. Their processes are shut down only if the task may also
-// need the memory that an idle process takes. peakBytes is the task's worker.Task.PeakBytes.
+// need the memory that an idle process takes. peakBytes is the task's predicted peak memory, or 0 if unknown.
 func (d *Device) reclaimGPUMemory(ctx context.Context, peakBytes int64) error {
 	others := d.otherSlots()
 	if err := forEachLocked(ctx, others, (*Device).cancelAndFreeBuffers); err != nil {
@@ -40,10 +40,11 @@ func forEachLocked(ctx context.Context, devices []*Device, method func(*Device))
 
 // fitsWithIdleSlots reports whether a task is known to fit beside the idle processes of the other slots.
 //
-// The task takes at most the fraction peakBytes/Options.ProofPeakBytesMax of both the GPU's memory and the main memory. The idle
-// processes take GPU memory for their driver contexts, and main memory. The task fits if its fraction and the larger of
-// those two fractions add up to at most 1. For example, with a ContextFraction of 0.05, which contextMargin doubles,
-// and idle processes that take 4% of the main memory, the task may take up to 90%.
+// Options.ProofPeakBytesMax is the peak of the largest proof that the device can take, so the task needs at most the
+// fraction peakBytes/ProofPeakBytesMax of both the GPU's memory and the main memory. The idle processes take a fraction
+// of each too: of the GPU's memory for their driver contexts, and of the main memory for their resident pages. The task
+// fits if its fraction plus the larger of these two is at most 1. For example, with a ContextFraction of 0.05, which
+// contextMargin doubles, and idle processes that take 4% of the main memory, the task may take up to 90%.
 func (d *Device) fitsWithIdleSlots(others []*Device, peakBytes int64) bool {
 	if peakBytes == 0 || d.o.ProofPeakBytesMax == 0 {
 		return false

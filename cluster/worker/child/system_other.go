@@ -10,6 +10,9 @@ import (
 	"rpp-node/cluster/worker/rusage"
 )
 
+// This file replaces the Linux-specific control of a device's child process on other systems, or if the build tag
+// portable is set.
+
 // EnforcesMemory says whether the system keeps a device's process within Options.MemoryBytes. Outside Linux it does
 // not, and the only protection is that jobs are admitted by their predicted memory.
 const EnforcesMemory = false

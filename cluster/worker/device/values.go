@@ -8,7 +8,8 @@ import (
 )
 
 // loadStreamed computes the key of a registered (user-defined) circuit whose preprocessed values come through a pipe,
-// and answers with Held or Failed. The values are read directly into the key, so they need no memory file.
+// and answers the worker with a Held message on success, or with Failed. The values are read directly into the key, so
+// they need no second copy in an in-memory file.
 func (s *server) loadStreamed(l *LoadCircuit) error {
 	if s.o.ReceiveFile == nil {
 		return fmt.Errorf("%w: this device takes no files", ErrFrame)
@@ -18,7 +19,7 @@ func (s *server) loadStreamed(l *LoadCircuit) error {
 		return fmt.Errorf("device: preprocessed values: %w", err)
 	}
 	defer pipe.Close()
-	s.dropKey(KeyID{Fingerprint: l.Fingerprint})
+	s.dropKey(KeyID{Fingerprint: l.Fingerprint}) // The new key replaces any earlier key of the circuit.
 	stream := &valuesStream{server: s, pipe: pipe}
 	jobKey, err := s.buildCircuitKey(l, driver.KeyValues{Stream: stream})
 	if stream.err != nil { // An interrupted download is not the fault of the circuit.
