@@ -80,8 +80,9 @@ func (c *SubmitJob) serializeAs(w *wire.Coder, k kind) {
 	}
 }
 
-// AdmitJob returns the error with which the command would be refused at nowMS, or nil. It does not change the state.
-// The leader calls it before it stores the witness, so that a refused job takes no disk space.
+// AdmitJob returns the error with which the command would be refused at nowMS, or nil. It does not check for empty
+// fields, and does not change the state. The leader calls it before it stores the witness, so that a refused job takes
+// no disk space.
 func (s *State) AdmitJob(c *SubmitJob, nowMS int64) *fault.Error {
 	if err := s.CheckLogVersion(c); err != nil {
 		return err

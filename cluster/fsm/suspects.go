@@ -11,8 +11,8 @@ import (
 const suspectsVersion = 10
 
 // Suspects are the workers that may have caused a failed check while several workers computed a job's hiding
-// (zero-knowledge) proof together. They must not prove that job again. The list stays with the job if the job ends and
-// a new submission revives it.
+// (zero-knowledge) proof together. They must not prove that job again, unless an audit clears them. The list stays with
+// the job if the job ends and a new submission revives it.
 type Suspects struct {
 	Revision uint32   // grows with each new list; 0 if no check has failed
 	Workers  []string // the workers' names

@@ -18,7 +18,7 @@ const (
 //   - Usage is first recorded by the hour (UTC).
 //   - Three days (HourlyUsage) after the end of a day, its hours are merged into one record.
 //   - 400 days (DailyUsage) after the end of a day, its record is added to the tenant's catch-all record, whose StartMS
-//     is zero. That record never expires, so a tenant's totals never fall.
+//     is zero. That record never expires.
 type Usage struct {
 	Tenant  string
 	StartMS int64 // the start of the period in Unix milliseconds; 0 for the catch-all record
@@ -73,7 +73,7 @@ func (s *State) Usage(tenant string) (list []Usage) {
 	return list
 }
 
-// UsageTotals returns all that each tenant has ever used.
+// UsageTotals returns the sum of each tenant's records.
 func (s *State) UsageTotals() map[string]Amounts {
 	totals := map[string]Amounts{}
 	for _, u := range s.usage { // A sum does not depend on the map's order.

@@ -141,7 +141,7 @@ func (s *State) validatorWithKey(publicKey []byte) (holder *Validator) {
 	return holder
 }
 
-// RevokeVRFRoot revokes a validator's registrations of a VRF root, immediately and permanently.
+// RevokeVRFRoot revokes a validator's existing registrations of a VRF root immediately.
 type RevokeVRFRoot struct {
 	Header
 	ID      ValidatorID

@@ -89,7 +89,8 @@ func (t *transition) failWithdrawnAggregations(before, after *Job) {
 	})
 }
 
-// failQuarantinedAggregations fails the live aggregations that have an input which covers a quarantined witness.
+// failQuarantinedAggregations fails the live aggregations that have a requested input which covers a quarantined
+// witness.
 func (t *transition) failQuarantinedAggregations() {
 	if t.logVersion() < TenantsVersion {
 		return

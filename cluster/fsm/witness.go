@@ -7,7 +7,8 @@ import (
 
 // QuarantineWitness forbids all tenants to prove a witness, the private input of a proof. Live jobs with that witness
 // end as Quarantined, and new jobs with it are refused. A live aggregation, which combines several proofs into one,
-// fails if any of those proofs derives from the witness. If Lift is set, the command removes the quarantine instead.
+// fails if one of its inputs, other than a history's head, is known to derive from the witness. If Lift is set, the
+// command removes the quarantine instead.
 type QuarantineWitness struct {
 	Header
 	Witness Digest

@@ -11,9 +11,9 @@ import (
 // The scheduler makes the decision. An admitted job holds a reservation until it is committed, so that concurrent
 // submissions cannot exceed the queue's limits together.
 
-// Admit returns nil if a job may be proposed now, and reserves a place in the queue for it. The reservation ends when
-// the job is accepted, when CancelReservation is called, or when it expires. more is set if further jobs of the same
-// bundle (a set of jobs that a client submits together) are about to be submitted.
+// Admit returns nil if a job may be proposed now, and reserves a place in the queue unless the job is already active.
+// The reservation ends when the job is accepted, when CancelReservation is called, or when it expires. more is set if
+// further jobs of the same bundle (a set of jobs that a client submits together) are about to be submitted.
 func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 	job := fsm.JobIDOf(c.Spec)
 	if t.acceptIndexes[job] != 0 { // The job is already active, and a further subscriber adds no work.
@@ -53,10 +53,10 @@ func largeWitnessBytes(p *fsm.Statement) uint64 {
 	return p.WitnessBytes
 }
 
-// FitMemory lowers c.MemoryBytes to frugalBytes if no single device can run the fastest of the job's plans (the ways to
-// prove it; see plans.go). frugalBytes is the job's memory in frugal mode, which recomputes rows instead of storing
-// them. The log records only c.MemoryBytes, so this lets a later leader that lacks the plans still find a device for
-// the job. A frugalBytes of zero means that a device never chooses frugal mode for the job by itself.
+// FitMemory lowers c.MemoryBytes to frugalBytes if that is less and no single device can run the fastest of the job's
+// plans (the ways to prove it; see plans.go). frugalBytes is the job's memory in frugal mode, which recomputes rows
+// instead of storing them. The log records only c.MemoryBytes, so this lets a later leader that lacks the plans still
+// find a device for the job. A frugalBytes of zero means that a device never chooses frugal mode for the job by itself.
 func (t *Term) FitMemory(c *fsm.SubmitJob, frugalBytes uint64) {
 	if frugalBytes == 0 {
 		return

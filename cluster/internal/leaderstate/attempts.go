@@ -35,8 +35,8 @@ func (a *recentByJob[V]) add(id fsm.JobID, value V) {
 	a.values[id] = value
 }
 
-// Attempts returns how often a job, live or ended, was given to a device. It returns 0 if the job ended under another
-// leader, or was evicted from t.attempts.
+// Attempts returns how often a job, live or ended, was given to a device under this leader. It returns 0 if the job
+// ended under another leader, or was evicted from t.attempts.
 func (t *Term) Attempts(id fsm.JobID) int {
 	if v, ok := t.Job(id); ok {
 		return v.Attempts

@@ -82,9 +82,9 @@ func (t *Term) recordJournal(p *part, journal *internalv1.Journal) {
 	}
 }
 
-// compareJournals blames the participants of an invalid proof whose results are outvoted. Each worker has one vote for
-// a result, however many devices it has. For example, if workers A and B have result x for a step and C has y, then C
-// is blamed. If D also has y, the vote is tied and no worker is blamed.
+// compareJournals blames the participants of an invalid proof whose results are outvoted by at least two other workers.
+// Each worker has one vote for a result, however many devices it has. For example, if workers A and B have result x for
+// a step and C has y, then C is blamed. If D also has y, the vote is tied and no worker is blamed.
 func (t *Term) compareJournals(job fsm.JobID) {
 	a := t.audits[job]
 	if a == nil || a.group == nil {

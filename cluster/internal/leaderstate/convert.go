@@ -272,8 +272,8 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 }
 
 // splitProfileOf returns how a job can be divided among devices, and the capability bits that those devices need. The
-// zero profile means that the job is not split. If the log records no profile for a splittable job, a profile is
-// estimated from the job's size.
+// zero profile means that the job is not split. If the log records no profile for a splittable job with a stored
+// witness, a profile is estimated from the job's size.
 func (t *Term) splitProfileOf(j *fsm.Job) (_ scheduler.SplitProfile, needs uint64) {
 	kind, circuit := jobspec.KindOfJob(&j.Statement), t.circuitOf(j)
 	switch {
@@ -310,7 +310,7 @@ func (t *Term) jobLevel(j *fsm.Job) uint32 {
 	return max(t.variantLevel(j.VariantID), jobspec.VersionOfNeeds(circuit.Needs), circuit.RequiredLogVersion(), jobspec.VersionOfJob(j))
 }
 
-// tenantOf returns the tenant whose quota a job counts against: the first tenant with an active subscription to the
+// tenantOf returns the tenant under which a job is scheduled: the first tenant with an active subscription to the
 // job. It returns "" if there is no such tenant.
 func tenantOf(j *fsm.Job) string {
 	for _, s := range j.Subscriptions {

@@ -24,7 +24,7 @@ import (
 //   - Leased: the worker may be computing. It may download the witness if the part is in Term.witnessLeases.
 //   - Ended (endLease): the lease was revoked or lost. The worker may no longer download the witness, but it may still
 //     report, or announce the part in a new session.
-//   - Reported: the worker keeps its report, and repeats it in each new session, until ackReport removes the part.
+//   - Reported: the worker keeps its report, and repeats it in each new session, until the leader acknowledges it.
 type part struct {
 	job            fsm.JobID
 	worker         scheduler.WorkerID
@@ -39,7 +39,7 @@ type part struct {
 	pauseSpan      *rppv1.Span      // the latest pause that this part caused or underwent (pause.go)
 }
 
-// sendGrant records a lease that the scheduler has granted, and sends the grant to the worker.
+// sendGrant records a lease that the scheduler has granted, and sends the grant to the worker if the job can start.
 func (t *Term) sendGrant(a scheduler.Grant) {
 	j := t.job(fsm.JobID(a.Job))
 	// The job was put on hold (its family is frozen or its witness is quarantined) during an earlier attempt, and this

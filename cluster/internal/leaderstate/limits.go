@@ -13,12 +13,13 @@ const (
 	claimedRateMin       = 1e6
 	claimedThreadRateMax = 100e6
 	claimedThreadsMax    = 256
-	// maxNameBytes and maxReasonBytes bound the strings in a worker's messages.
+	// maxNameBytes and maxReasonBytes bound strings such as the code and the reason in a worker's report.
 	maxNameBytes   = 64
 	maxReasonBytes = 4 << 10
 	// feedersMax is the number of clients that may send a job's witness directly to a worker (attached.go).
 	feedersMax = 16
-	// auditsMax is the number of invalid proofs that may wait for the leader to find the faulty device (audit.go).
+	// auditsMax is the number of invalid proofs that may wait for the reference prover to find the faulty device
+	// (audit.go).
 	auditsMax = 4
 	// liveNodesMax bounds the unfinished jobs of one aggregation's tree (aggregate.go), in place of the limits
 	// on live jobs.

@@ -13,7 +13,7 @@ type Observer interface {
 	Decided(decisions []scheduler.Decision, before, after scheduler.Counters)
 	// Granted receives the time that a job waited for its first device.
 	Granted(class string, waited time.Duration)
-	// Proved and Failed receive the result that a worker has reported for an attempt, once for each attempt in a term.
+	// Proved and Failed receive the result that a worker has reported for an attempt, at most once in a term.
 	// bytes is the size of the proof file.
 	Proved(family string, took time.Duration, bytes int)
 	Failed(family string, outcome scheduler.Outcome)

@@ -127,9 +127,8 @@ func (t *Term) quarantineDevice(a scheduler.QuarantineDevice) {
 	t.propose(c)
 }
 
-// failJob proposes the failure of a job. The inputs of a recursive job are proofs that the cluster has already
-// verified. If such a job finds its input invalid, neither its tenant nor a device is at fault, and the job fails with
-// CodeVerifiersDisagree.
+// failJob proposes the failure of a job. The inputs of an aggregation's node are proofs that the cluster has already
+// verified, so a recursive job that finds its input invalid fails with CodeVerifiersDisagree.
 func (t *Term) failJob(a scheduler.Fail) {
 	c := &fsm.FailJob{Job: fsm.JobID(a.Job), AcceptIndex: t.acceptIndexes[fsm.JobID(a.Job)], Code: failureCode(a.Code), Reason: a.Reason}
 	if a.Code == scheduler.CodeInvalidWitness {

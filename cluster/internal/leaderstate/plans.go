@@ -19,7 +19,8 @@ import (
 // derived from the job's circuit and its record in the log, and only the leader keeps them.
 //
 // A new submission or aggregation comes with its plans. For any other job, such as a job that an earlier leader
-// accepted, the leader emits a ListPlans effect, and schedules the job by its recorded memory until the plans arrive.
+// accepted, the leader emits a ListPlans effect unless the plans are cached, and schedules the job by its recorded
+// memory until the plans arrive.
 
 // jobPlans caches plans. The keys of both maps come from plansKey; they are not job IDs, despite their type.
 type jobPlans struct {

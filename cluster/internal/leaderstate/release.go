@@ -10,9 +10,9 @@ import (
 	"rpp-node/scheduler"
 )
 
-// To release a proof is to make it final and visible to clients. The leader sends the proof to the voters (the Raft
-// members), and each voter stores it, verifies it and answers with a signed receipt or a rejection. With receipts from
-// a quorum, the leader proposes a ReleaseJob command:
+// To release a proof is to make it final and visible to clients. The leader sends the proof to voters (the Raft
+// members), which verify it and answer with a rejection, or store it and sign a receipt. With receipts from a quorum,
+// the leader proposes a ReleaseJob command:
 //
 //	beginRelease -> requestReceipts -> ReceiptAnswered -> applyVerdict -> propose(ReleaseJob)
 

@@ -38,8 +38,8 @@ type receivedProof struct {
 }
 
 // handleReport checks a worker's report, records it, and passes it to the scheduler. Most failures are acknowledged at
-// once. A usable proof is acknowledged only when its job ends or the proof is discarded, so that the job need not be
-// proved again if this leader fails before the release.
+// once. A usable proof is acknowledged only when its job leaves the scheduler or the proof is discarded or rejected, so
+// that the job need not be proved again if this leader fails before the release.
 func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
 	r := m.raw.GetReport()
 	epoch, file := r.Epoch, r.ProofFile
@@ -110,9 +110,9 @@ func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
 	}
 }
 
-// observeAttempt passes the result of an attempt to the Observer, once for each part. Like the worker's own metrics, it
-// leaves out the failures that another participant of a group may have caused, and the grants that a worker declines
-// without an attempt.
+// observeAttempt passes the result of an attempt to the Observer, at most once for each part. Like the worker's own
+// metrics, it leaves out the failures that another participant of a group may have caused, and the grants that a worker
+// declines without an attempt.
 func (t *Term) observeAttempt(p *part, j *fsm.Job, e scheduler.Report, r *internalv1.PartReport) {
 	if j == nil || p.resultObserved {
 		return

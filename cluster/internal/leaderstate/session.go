@@ -117,7 +117,7 @@ func (t *Term) Receive(s *Session, m Message) {
 	case scheduler.Report:
 		t.handleReport(s, e, m)
 	case scheduler.Dropped:
-		// Dropped answers a revocation. A worker may answer only for its own leases.
+		// Dropped answers a revocation, or hands a part back unasked. A worker may drop only its own leases.
 		if p := t.parts[e.Fence]; p != nil && p.worker != s.worker {
 			return
 		}

@@ -7,8 +7,8 @@ import (
 )
 
 // A hiding job asks for a zero-knowledge proof. When a check of such a job's proof fails, the scheduler marks workers
-// that took part as suspects, which must not be given the job again. This file stores the suspects in the Raft log, so
-// that the restriction survives a change of leader.
+// that took part as suspects, which must not be given the job again unless an audit clears them. This file stores the
+// suspects in the Raft log, so that the restriction survives a change of leader.
 
 // suspectsOf converts a job's replicated suspects to the scheduler's type. It returns nil if no suspects were ever
 // recorded.

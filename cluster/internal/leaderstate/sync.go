@@ -164,8 +164,8 @@ func (t *Term) frozenFamilies() map[string]bool {
 }
 
 // removeJob removes a job from the scheduler, acknowledges its reports, and drops the term's state for it. j is the
-// job's replicated record, which says how the job ended. It is nil if the record is gone, or if the job is removed only
-// to be added again later.
+// job's replicated record, which says how the job ended. It may be nil if the record is gone, or if the job is removed
+// only to be added again later.
 func (t *Term) removeJob(id fsm.JobID, j *fsm.Job) {
 	if t.acceptIndexes[id] == 0 {
 		return

@@ -13,8 +13,8 @@ import (
 
 // A job's timeline records, as a list of spans, which device worked on the job and when. It is purely diagnostic. The
 // leader builds it in memory from grants, heartbeats and reports, starting with the job's first lease in this term, and
-// has it stored when the job ends. Each part (a device's work under one lease, identified by a fence) has one lease
-// span. In the wire messages, Seats are the participants of a split proof.
+// has it stored when the job ends. Each part (a device's work under one lease, identified by a fence) has at most one
+// lease span. In the wire messages, Seats are the participants of a split proof.
 
 // addSpan adds a span that ends now to a job's timeline, if it has one.
 func (t *Term) addSpan(id fsm.JobID, s *rppv1.Span, from time.Time) {

@@ -55,8 +55,8 @@ func (s *State) startNext(d *Device) {
 }
 
 // RunDone records the result of a Run effect and frees the device. Unless the part has been abandoned, it sends a
-// report to the leader, and keeps the report until the leader acknowledges it. A *device.Error determines the reported
-// outcome; any other error is reported as unavailable.
+// report to the leader, and keeps the report until the leader acknowledges it or trimReports drops it. A *device.Error
+// determines the reported outcome; any other error is reported as unavailable.
 func (s *State) RunDone(p *Part, result *Result, err error) {
 	// This must precede freeDevice, because it applies only while p is its device's running part.
 	p.markWitnessInherited()

@@ -4,8 +4,8 @@ import "time"
 
 // GPUHealth decides whether a GPU is in service. The first failure sets it aside, so that the CPU proves instead,
 // because every further attempt would cost a job a new process and a proof that is begun twice. The GPU is then tested
-// after a pause, and returns to service when it passes. The pause doubles with each failure, and starts again from
-// gpuPauseMin once the GPU has been in service for gpuTrustedAfter.
+// after a pause, and returns to service when it passes. The pause doubles with each failure, up to gpuPauseMax, and
+// starts again from gpuPauseMin once the GPU has been in service for gpuTrustedAfter.
 //
 // The zero value is a GPU in service.
 type GPUHealth struct {
