@@ -12,7 +12,7 @@ type View struct {
 	HeldOff bool // A new leader grants nothing yet, so that workers can first announce their running work.
 	Classes []ClassView
 	Devices []DeviceView
-	Tenants []TenantView // those with unfinished jobs, by name
+	Tenants []TenantView // those with jobs or reservations, by name
 	// These fields count the jobs in each state. An assembled job has a proof and awaits its verification by the voters
 	// (the Raft members). A disputed job awaits a voter's check. An ended job awaits the commit of its end in Raft.
 	Queued, Leased, Assembled, Disputed, Ended int
@@ -27,11 +27,11 @@ type View struct {
 	// that tenant, because such jobs are meant to queue. Parked jobs, which no present device can hold (stranded.go),
 	// are not omitted.
 	OldestUnserved time.Duration
-	// WaitingWork predicts how long one average worker would need for the jobs that no device has yet.
+	// WaitingWork predicts how long one average worker would need for the jobs that wait only for a device.
 	WaitingWork time.Duration
-	// BusyWorkers counts the workers that have work and are not draining. A helper that its group does not need is not
-	// counted as work. NeededWorkers adds the workers that the largest waiting job needs, and is at least the number
-	// that a recently refused job needs.
+	// BusyWorkers counts the workers that have work and have not reported that they are draining. A helper that its group
+	// does not need is not counted as work. NeededWorkers adds the workers that the largest waiting job or incomplete
+	// group needs, and is at least the number that a recently refused job needs.
 	BusyWorkers, NeededWorkers int
 	// Stranded counts the queued jobs that the existing devices cannot prove. StrandedReason gives the reason for the
 	// oldest of them.
@@ -101,7 +101,7 @@ type JobView struct {
 	Devices    []DeviceID // the devices of its attempts, without helpers
 	Helpers    []DeviceID // the devices that help its coordinator, if it is split
 	Attempts   int        // leases granted
-	Alone      bool       // It is suspected of causing failures, so it shares its device's queue with no other job.
+	Alone      bool       // It is suspected of causing failures, so it is granted a device of its own.
 	Decision   string     // the latest decision about it, or the present reason why it waits
 	Wait       Wait       // the kind of that reason
 	Other      JobID      // the other job to which that reason refers, if any (see OtherJob)

@@ -8,8 +8,8 @@ import (
 
 // This file predicts the wait by which admission control decides whether to refuse a new job. It is the time until a
 // suitable device is free for the job, counting only the delay that the job's own tenant has caused. Other tenants
-// count only by the fair share that they get while the tenant's own queue is served, so a tenant without a backlog is
-// never refused.
+// count only by the fair share that they get while the tenant's own queue is served, so a tenant with no queued,
+// reserved, announced or running work is never refused because of the wait.
 
 // Work is measured in cells (entries of the trace tables). A flow is a set of similar jobs in a tenant's queue. A lower
 // Class is more urgent, so queues[:c+1] are the queues of class c and of the more urgent classes.
@@ -23,9 +23,9 @@ type workKey struct {
 // predictWait returns the predicted wait of the requested job. Less urgent classes do not count.
 //
 // The wait is zero if the suitable devices that are free outnumber the tenant's reservations (jobs that are admitted
-// but not yet accepted). A device is free if it is idle, or is only a helper that its group does not need. This
-// shortcut does not apply before a new leader begins to grant, because all devices are then idle however many jobs
-// wait.
+// but not yet accepted). A device is free if the tenant may use it now, and it is idle or is only a helper that its
+// group does not need. This shortcut does not apply before a new leader begins to grant, because devices then stay idle
+// however many jobs wait.
 func (s *Scheduler) predictWait(a AdmissionRequest) time.Duration {
 	j := s.candidateJob(a.job())
 	t := j.tenant
@@ -125,8 +125,8 @@ func (s *Scheduler) addOtherTenantsTurns(t *tenant, c Class, own time.Duration) 
 }
 
 // timeUntilDeviceFree returns the time until the devices have done the given work, so that one of them is free. work is
-// the time that all the devices would need together. Each device starts on it after the tenant's jobs that it already
-// has.
+// the time that all the devices would need together. Each device starts on it after the tenant's jobs, of class c or
+// more urgent, that it already has.
 //
 // For example, three devices are busy for 0, 4 and 20 s, and work is 2 s, or 6 device-seconds. The first device does
 // 5 s of it and the second 1 s, so the result is 5 s. The third device is free too late to contribute.

@@ -203,10 +203,10 @@ func (s *Scheduler) whyNotInGroup(j *job) string {
 	return ""
 }
 
-// whyNoGrant does the work of whyWaiting for a job that fits a single device. It replaces a generic decision (new,
-// in the queue, or queued again) with what the job waits for: devices that are held for a group, or busy devices. It also
-// names a rule that excludes a device, if that device is idle or merely helps another proof, or if there is no busy
-// device to wait for.
+// whyNoGrant does the work of whyWaiting for a job that fits a single device. It replaces a generic decision (new, or
+// in the queue) with what the job waits for: devices that are held for a group, or busy devices. It also names a rule
+// that excludes a device, if that device is idle or merely helps another proof, or if there is no busy device to wait
+// for.
 func (s *Scheduler) whyNoGrant(j *job) explanation {
 	if w := j.decision.wait; w != WaitNew && w != WaitTurn && w != WaitRetry {
 		return j.decision

@@ -97,7 +97,7 @@ func (p *checks) retryUncheckedWitness(j *job, reportedReason, why string) {
 }
 
 // blameFalseInvalidReports is called when the voters have verified and released a job's proof, which shows that its
-// witness was valid. It proposes a quarantine for each device that reported the witness as invalid. A device whose
+// witness was valid. It proposes a quarantine for each known device that reported the witness as invalid. A device whose
 // build matches neither the device that made the proof nor the leader is only drained (given no new work), because the
 // difference in builds may explain its report.
 func (p *checks) blameFalseInvalidReports(j *job) {

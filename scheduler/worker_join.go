@@ -237,8 +237,8 @@ func (s *Scheduler) resumeLease(l *lease, r Resident, reason string) {
 	s.groups.resyncAfterReconnect(l, r)
 }
 
-// adoptionOrder is the sort key for adopting a worker's parts. Parts with progress come first, because a device may be
-// allowed to keep only one part.
+// adoptionOrder is the sort key for adopting a worker's parts. Finished parts, and started parts other than preemptors,
+// come first, because a device may be allowed to keep only one part.
 func (r Resident) adoptionOrder() int {
 	if r.Finished || r.Started && !r.Preempts {
 		return 0

@@ -11,9 +11,9 @@ import (
 )
 
 // An Aggregation combines the proofs of its input jobs in a tree, whose nodes are further jobs. It is live until it
-// ends in one of four ways: its tenant cancels it, the leader fails it, one of its jobs ends without a proof, or the
-// root of its tree is released (its proof is verified and final). Every way leads to endAggregation. The record of a
-// finished aggregation stays until the retention period ends or a limit is exceeded.
+// is cancelled, or fails (for example because one of its jobs ends without a proof), or until the root of its tree is
+// released (its proof is verified and final). Every way leads to endAggregation. The record of a finished aggregation
+// normally stays until the retention period ends or a limit is exceeded.
 //
 // A position is an index into the tree's jobs: the inputs come first, then the nodes, and the root is last.
 
@@ -106,7 +106,8 @@ func (l *AggregationLayout) describeFailure(position int, j *Job) string {
 	return text
 }
 
-// propagateJobEnd releases or fails the live aggregations that contain j, which has just ended.
+// propagateJobEnd handles the end of j. It releases the live aggregations whose root is now released, or fails those
+// that contain j if j has no proof.
 func (t *transition) propagateJobEnd(j *Job) {
 	if !t.isPinned(j.ID) {
 		return // A live aggregation pins all of its jobs (pin.go), so no live aggregation contains j.
@@ -162,7 +163,7 @@ func (t *transition) withdrawFromNode(j *Job, tenant string) {
 }
 
 // trimAggregations forgets finished aggregations until their number, and the total number of their inputs and nodes,
-// are within the limits. In each round, the tenant that uses most of the exceeded limit loses the aggregation that
+// are within the limits. In each round, the tenant that uses most of the exceeded limit loses its aggregation that
 // ended first, so no tenant can displace all others.
 func (t *transition) trimAggregations() {
 	for {

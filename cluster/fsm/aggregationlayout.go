@@ -77,9 +77,9 @@ func (l *AggregationLayout) requestedInputs() []Input {
 	return l.Inputs
 }
 
-// ID returns the ID of the aggregation, which is a digest of the request and does not depend on the tree. The ID of an
-// append to a history leaves out the head and Set, so that a repeated append has the same ID after the head has moved,
-// and after a software upgrade has changed Set.
+// ID returns the ID of the aggregation, which is a digest of the request and does not depend on the tree or on Class.
+// The ID of an append to a history leaves out the head and Set, so that a repeated append has the same ID after the
+// head has moved, and after a software upgrade has changed Set.
 func (l *AggregationLayout) ID() AggregationID {
 	request := AggregationLayout{Tenant: l.Tenant, Seal: l.Seal, History: l.History, Inputs: l.requestedInputs()}
 	if l.History == "" {

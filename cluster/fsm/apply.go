@@ -23,7 +23,7 @@ type Result struct {
 	Count int
 	// Aggregation is the aggregation that the command was about, after the command.
 	Aggregation *Aggregation
-	// Expired is the number of items that an Expire has removed. If it is not zero, another Expire may find more.
+	// Expired is the number of items that an Expire has removed or ended. If it is not zero, another Expire may find more.
 	Expired int
 	// Repeated is true if an earlier attempt of the same API call has already done the work, so the command was not
 	// applied. See Call.

@@ -12,7 +12,7 @@ import (
 const CallsVersion = 8
 
 // Call wraps a command of an API call, so that the command takes effect once and has one audit record, even if the
-// client retries.
+// client retries. This requires an ID that is not zero.
 //
 // An API call may take several commands, each in a Call with the same ID. The state keeps an Outcome for that ID, which
 // records what the attempts have done so far. Once a Final command has completed the call, further Calls with that ID

@@ -11,8 +11,8 @@ import (
 // PutCircuit registers a circuit for a tenant, and evicts other circuits if a quota requires it. The circuit's blobs
 // (the body of its definition, and its preprocessed values) are stored on a quorum of voters before the command is
 // proposed. Registering the same blobs again changes nothing. Registering the same body with different values replaces
-// the registration. This lets a tenant correct values that do not match their commitment, which only a worker can
-// detect.
+// the registration, unless it has live jobs. This lets a tenant correct values that do not match their commitment,
+// which only a worker can detect.
 type PutCircuit struct {
 	Header
 	Tenant string
@@ -37,8 +37,8 @@ func (c *PutCircuit) serialize(w *wire.Coder) {
 	}
 }
 
-// AdmitCircuit returns the error with which the command would be refused in the current state, or nil. The leader calls
-// it before it stores the blobs.
+// AdmitCircuit returns the error with which the command would be refused in the current state, or nil. It omits the
+// check of CheckSize. The leader calls it before it stores the blobs.
 func (s *State) AdmitCircuit(c *PutCircuit) *fault.Error {
 	_, err := c.planEvictions(s)
 	return err

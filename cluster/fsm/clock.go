@@ -55,10 +55,10 @@ type clockJump struct {
 }
 
 // advanceClock moves the replicated clock forward to a command's timestamp. From log version 2 on, a jump of more than
-// maxJumpMS needs two commands, and the clock moves only to the earlier of their timestamps. A single timestamp from a
-// malicious leader or a wrong clock therefore makes nothing expire, and does not stop the clock for later commands. A
-// cluster that was off for months has the right time again after its second command. For example, if the clock is at
-// 10:00:
+// maxJumpMS needs two commands, and the clock moves only to the earlier of their timestamps. A single timestamp that is
+// far ahead, from a malicious leader or a wrong clock, therefore makes nothing expire, and does not stop the clock for
+// later commands. A cluster that was off for months has the right time again after its second command. For example, if
+// the clock is at 10:00:
 //
 //	timestamp   clock afterwards   jump.toMS
 //	15:00       10:00              15:00       unconfirmed
@@ -83,7 +83,7 @@ func (s *State) advanceClock(nowMS int64) {
 
 // WouldJumpClock reports whether a command with this timestamp would advance the clock further than a single
 // command may. If so, the proposer should first advance the clock with other commands, such as Expire.
-// Otherwise the records of the command would get the old time.
+// Otherwise the records of the command would get the old time. It returns false while the clock is still zero.
 func (s *State) WouldJumpClock(nowMS int64) bool {
 	return s.LogVersion() >= 2 && s.nowMS != 0 && nowMS > s.nowMS+maxJumpMS
 }

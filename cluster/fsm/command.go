@@ -278,7 +278,7 @@ func Encode(c Command) ([]byte, error) {
 	return w.Written(), nil
 }
 
-// Decode reads a command that this release can apply. It accepts exactly what Encode writes.
+// Decode reads a command that this release can apply. It accepts only what Encode writes.
 // Its errors wrap ErrUnknownCommand or ErrMalformed.
 func Decode(b []byte) (Command, error) {
 	c, err := decode(b)

@@ -18,7 +18,7 @@ type Configuration struct {
 	JobsPerTenantMax uint32 // the live jobs of one tenant, unless the tenant has a limit of its own
 	LiveJobsMax      uint32 // the live jobs of the whole cluster
 	FinishedJobsMax  uint32 // the finished jobs that are kept; see trimFinished
-	RetentionMS      int64  // how long a finished job and its proof are kept
+	RetentionMS      int64  // how long a finished job and its proof are normally kept
 }
 
 func (c *Configuration) serialize(w *wire.Coder) {

@@ -26,10 +26,12 @@
 //   - The state machine is deterministic. The same state, index and entry give the same new
 //     state on every machine and in every software version. It uses no system clock, no
 //     randomness and no map order. Its time comes from the timestamps that leaders write into
-//     commands. Only a Rewind sets that time back, and no single command can advance it far (clock.go).
+//     commands. Only a Rewind sets that time back. From log version 2 on, no single command can advance it far
+//     (clock.go).
 //   - No decision may depend on a table that later versions extend, such as the codes of package
 //     fault. The text of an error may.
-//   - Every command is idempotent: applying it a second time changes nothing.
+//   - Every command is idempotent: once it has done all its work, repeating it at once changes no record. Some
+//     commands, such as Expire, need several rounds for their work.
 //   - A released job never changes its proof, and has receipts from a quorum of voters.
 //   - A job in the state Accepted has an active subscription. A Cancelled or Quarantined job has none.
 //   - A live job of a registered circuit has one tenant, whose registration of the circuit exists.

@@ -5,9 +5,9 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// Expire removes the records whose lifetime has ended by the state's clock. The leader proposes it periodically,
-// because only a command can advance that clock or change the state. One Expire forgets (removes from the state) at
-// most maxJobsPerCommand expired jobs, so that it never takes long.
+// Expire removes the records whose lifetime has ended by the state's clock, enforces deadlines and merges old usage
+// records. The leader proposes it periodically, because only a command can advance that clock or change the state. One
+// Expire forgets (removes from the state) at most maxJobsPerCommand expired jobs, so that it never takes long.
 type Expire struct{ Header }
 
 func (*Expire) kind() kind { return kindExpire }

@@ -10,7 +10,8 @@ import (
 // The members are the coordinator, which is members[0], and its helpers. A task is a member's work on one request.
 // The host runs the model, and times are durations on its clock.
 
-// resumeSlack is how long a new coordinator waits for its helpers, beyond twice the longest task of a member.
+// resumeSlack is how long a new coordinator waits for its helpers, beyond twice the longest task of the first member
+// that reports results.
 const resumeSlack = 10 * time.Second
 
 // takeover is the state of a coordinator whose members may have results.
