@@ -9,8 +9,8 @@ import (
 // are then forgotten with it (see circuitevict.go). The state records which proofs have been fetched, so that an
 // eviction never removes a proof before its tenant has downloaded it.
 
-// NoteFetched records that a voter has sent the proofs of jobs of registered circuits to their tenants. Such a job no
-// longer protects its circuit from eviction. The command ignores a listed job for which AwaitsFetch is false.
+// NoteFetched records that a voter has sent the proofs of jobs of registered circuits to their tenants. Such a job may
+// then be forgotten with its circuit (see needsCircuit). The command ignores a job for which AwaitsFetch is false.
 type NoteFetched struct {
 	Header
 	Jobs []JobID

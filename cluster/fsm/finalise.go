@@ -20,8 +20,8 @@ func (s *State) LogVersion() uint32 { return max(1, s.version) }
 // apply only from the log version that introduced it.
 func (t *transition) logVersion() uint32 { return t.LogVersion() }
 
-// MinVoterVersion returns the newest log version that every voter has announced support for. It is the newest version
-// that Finalise may enable.
+// MinVoterVersion returns the newest log version that every voter has announced support for. Once the cluster has
+// members, it is the newest version that Finalise may enable.
 func (s *State) MinVoterVersion() uint32 {
 	if len(s.voters) == 0 {
 		return 1

@@ -15,7 +15,7 @@ import (
 // A rule that depends on logVersion was introduced in that version. Older entries must still replay without it.
 
 // CancelJob withdraws the tenant's subscription with that idempotency key or, without a key, all of the tenant's
-// subscriptions to Job. A live job is cancelled when it has no active subscription left.
+// subscriptions to Job. A live job is cancelled when it has no active subscription left. A released job is refused.
 type CancelJob struct {
 	Header
 	Tenant         string
@@ -162,7 +162,7 @@ func (t *transition) finishJob(old, next *Job, state JobState) {
 // bounded, so it may take several calls to reach a lowered limit.
 //
 // From TenantsVersion on, the jobs of a tenant that has at most an equal share of the limit are forgotten last, so that
-// no tenant can displace another tenant's proofs. Every search has to skip those jobs, which is slow. To search less
+// a busier tenant does not displace its proofs. Every search has to skip those jobs, which is slow. To search less
 // often, trimFinished forgets an extra limit/trimBatches jobs of the other tenants.
 func (t *transition) trimFinished() {
 	limit := int(t.config.FinishedJobsMax)

@@ -11,7 +11,7 @@ import (
 // JobState is the replicated state of a job. The numbers are those of the API, which has additional states. Progress is
 // not replicated, so a job that is running is still Accepted here.
 //
-//	Accepted (live) --> Released                         final
+//	Accepted (live) --> Released                         final, unless the proof is lost (FailLost)
 //	Accepted (live) --> Failed, Cancelled, Quarantined   a new submission revives the job: it is Accepted again
 type JobState uint8
 
@@ -19,7 +19,7 @@ type JobState uint8
 const (
 	Accepted    JobState = 1 // the job is waiting or running
 	Released    JobState = 4 // a quorum of voters has stored and verified the proof
-	Failed      JobState = 5 // the job cannot be proved, or has missed its deadline
+	Failed      JobState = 5 // the job cannot be proved, has missed its deadline, or has lost a file
 	Cancelled   JobState = 6 // its last active subscription was cancelled
 	Quarantined JobState = 7 // its last active subscription was withdrawn by a quarantine
 )
@@ -122,8 +122,8 @@ func (d *Demand) serialize(w *wire.Coder) {
 	w.U64(&d.MemoryBytes, "memory bytes")
 }
 
-// Job is the record of a request for one proof. Submissions with equal specs share one job, and each submission adds a
-// Subscription. A record in the state is immutable: a command copies it and passes the copy to replaceJob.
+// Job is the record of a request for one proof. Submissions with equal specs share one job, and each has a
+// Subscription to it. A record in the state is immutable: a command copies it and passes the copy to replaceJob.
 //
 // Invariants:
 //   - ID is the digest of Spec, and the job has at least one subscription.
@@ -150,7 +150,7 @@ type Job struct {
 	PastEndings   []PastEnding // how the job ended before each of its latest revivals, oldest first
 	Subscriptions []Subscription
 	Release       *Release // the digest of the proof, and the voters' receipts
-	// Fetched is true if the tenant of a registered circuit has downloaded the proof since its latest subscription.
+	// Fetched is true if the tenant of a registered circuit has downloaded the proof since it last submitted the job.
 	Fetched bool
 	// Families is set only if the job's proof is an aggregate: a node of an aggregation's tree, or an imported
 	// aggregate. It lists the families of the aggregated proofs, sorted. AggregateFamily stands for the unknown
@@ -180,8 +180,8 @@ const (
 	WithdrawnByDeadline
 )
 
-// Subscription is a tenant's request for the proof of a job. A withdrawn subscription stays with the job, so that the
-// tenant still finds the job and a second withdrawal changes nothing.
+// Subscription is a tenant's request for the proof of a job. A withdrawn subscription normally stays with the job, so
+// that the tenant still finds the job and a second withdrawal changes nothing.
 type Subscription struct {
 	Tenant  string
 	Key     string // the idempotency key, which the tenant chooses

@@ -63,7 +63,7 @@ func (k *Key) serialize(w *wire.Coder) {
 }
 
 // PutKey records a variant's key in the family's current epoch. The first PutKey of an epoch wins. Key derivation is
-// deterministic, so a later PutKey that disagrees indicates a fault and is refused.
+// deterministic, so a later PutKey with another fingerprint, or with other blobs from the same build, is refused.
 type PutKey struct {
 	Header
 	VariantID
@@ -143,7 +143,7 @@ type RotateKeys struct {
 	Header
 	Family       string
 	Epoch        uint64 // the new epoch, which must be the current epoch plus 1
-	GraceUntilMS int64  // the end of the grace period for the existing keys
+	GraceUntilMS int64  // the end of the grace period for the keys that were current
 }
 
 func (*RotateKeys) kind() kind { return kindRotateKeys }

@@ -38,9 +38,9 @@ const (
 	MaxWorkers = 1024
 	// MaxRetired bounds the workers that one RetireWorkers command removes.
 	MaxRetired = 256
-	// MaxFinishedJobs bounds the finished jobs, whatever the retention is.
+	// MaxFinishedJobs bounds the finished jobs that are not pinned (pin.go), whatever the retention is.
 	MaxFinishedJobs = 200_000
-	// MaxRetention bounds how long a finished job is kept.
+	// MaxRetention bounds the retention period of finished jobs.
 	MaxRetention = 366 * 24 * time.Hour
 
 	maxLiveJobs                  = 100_000

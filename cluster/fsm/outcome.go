@@ -9,7 +9,8 @@ import (
 
 // A client may retry an API call, for example after the leader has changed. So that the call takes effect only once,
 // the state remembers an Outcome for each recent call, under the ID that all attempts of the call share. The Call
-// command (call.go) reads and updates these outcomes. An outcome expires outcomeLifetimeMS after its last update.
+// command (call.go) reads and updates these outcomes. An outcome expires outcomeLifetimeMS after its last update, and may
+// be evicted earlier if there are maxOutcomes of them.
 
 const (
 	// MaxAnswerBytes bounds the stored answer of a call.
@@ -22,7 +23,7 @@ const (
 // Outcome records what the attempts of one call have done so far.
 type Outcome struct {
 	FirstLeader NodeID // the leader that proposed the call's first command
-	Count       uint32 // the number of jobs that the call has ended or deleted, or of RevokeVRFRoot revocations
+	Count       uint32 // the sum of Result.Count, the jobs quarantined and the VRF roots revoked by the call
 	Done        bool   // the call is complete, so further attempts are not applied
 	Subject     string // the subject of the call's audit record; set with Done
 	Answer      Answer // set with Done

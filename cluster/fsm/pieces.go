@@ -8,7 +8,7 @@ import (
 )
 
 // A circuit that a tenant registers can have preprocessed values, which are the contents of its fixed columns. Large
-// values are cut into pieces. Each piece is stored as a separate blob, so no voter ever holds all of the values in
+// values are cut into pieces. Each piece is stored as a separate blob, so a voter need not hold all of the values in
 // memory. The state records only the digests of the pieces. For example, 40 MiB of values have pieces of 16, 16 and 8
 // MiB.
 

@@ -106,8 +106,7 @@ func (s *State) PoolSize(pool string) (count int) {
 	return count
 }
 
-// IsRestricted reports whether a member is kept from getting work: it is draining or quarantined, or has a quarantined
-// device.
+// IsRestricted reports whether a member is draining or quarantined, or has a quarantined device.
 func (s *State) IsRestricted(id NodeID) bool {
 	for _, q := range s.quarantine { // map order does not affect the result
 		if q.Node == id && (q.Kind == QuarantinedDevice || q.Kind == QuarantinedNode) {

@@ -88,7 +88,8 @@ func (q *Quarantine) serialize(w *wire.Coder) {
 }
 
 // QuarantineSpec forbids a tenant to submit a spec, and withdraws the tenant's subscriptions to (requests for) the
-// spec's job. A waiting or running job ends as Quarantined if no other tenant has an active subscription to it.
+// spec's job. A waiting or running job ends as Quarantined if no other tenant has an active subscription to it. The
+// command is refused if the job is released.
 type QuarantineSpec struct {
 	Header
 	Tenant string

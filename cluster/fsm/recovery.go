@@ -44,7 +44,7 @@ func (opts *RecoveryOptions) isStored(kind ArtifactKind, d Digest) bool {
 type RecoveryResult struct {
 	Removed []*Member // the former voters, whose certificates are no longer valid
 	// Operators lists the operators whose keys are in the former voters' data directories. They are removed, unless
-	// RecoveryOptions.KeepOperators is set.
+	// RecoveryOptions.KeepOperators is set and Isolated is not.
 	Operators []*Member
 	// OperatorsKnown is false if the backup is too old to record the voters' operators.
 	OperatorsKnown bool

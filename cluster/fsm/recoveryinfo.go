@@ -39,7 +39,7 @@ func (s *State) Roots() []RootKey { return slices.Clone(s.recovery.roots) }
 func (s *State) RecoveredMS() int64 { return s.recovery.recoveredMS }
 
 // RecordRoots records the keys of the cluster's root certificates. The leader proposes it before a
-// backup, so that a recovery can refuse the root of another cluster with the same name.
+// backup if they have changed, so that a recovery can refuse the root of another cluster with the same name.
 type RecordRoots struct {
 	Header
 	Roots []RootKey

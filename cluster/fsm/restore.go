@@ -95,8 +95,8 @@ func (s *State) mergeTenants(present *State) {
 // mergeMembers merges the members and the revocations of both states. Where they differ, the present state wins.
 // recovered is true if either state descends from a recovery (see Recover), which replaces all voters.
 //
-// A member that only the backup knows becomes a member again, unless it is a worker of a pool (pool.go), a recovery
-// has replaced it, or a present member has its name.
+// A member that only the backup knows becomes a member again, unless it is revoked, it is a worker of a pool (pool.go),
+// a recovery has replaced it, or a present member has its name.
 func (s *State) mergeMembers(present *State, recovered bool) *fault.Error {
 	names := map[string]bool{}
 	for _, m := range present.members {

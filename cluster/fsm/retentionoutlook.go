@@ -32,7 +32,7 @@ func (s *State) CountExpiring(retention time.Duration, atMS int64) (jobs, proofs
 
 // RetentionOutlook says how the limit on finished jobs affects the retention.
 type RetentionOutlook struct {
-	// Finished is the number of finished jobs that are not pinned, and Limit is the configured maximum.
+	// Finished is the number of finished jobs minus the number of pinned jobs, and Limit is the configured maximum.
 	Finished, Limit int
 	// SustainableRetention is the longest retention that the limit allows at the average rate of jobs. It is at most
 	// MaxRetention.

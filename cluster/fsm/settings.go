@@ -21,8 +21,8 @@ const SettingsVersion = 9
 // maxSettings bounds the stored settings.
 const maxSettings = 256
 
-// Setting is a cluster setting that is not part of the Configuration. The state machine only stores it, so a later
-// release can add keys without a new log version.
+// Setting is the key and the value of a cluster setting. Unless it is part of the Configuration, the state machine only
+// stores it, so a later release can add keys without a new log version.
 type Setting struct {
 	Key   string
 	Value uint64
@@ -37,7 +37,7 @@ func serializeSettings(w *wire.Coder, list *[]Setting) {
 	})
 }
 
-// Settings returns the stored cluster settings, sorted by key.
+// Settings returns the stored settings that are not part of the Configuration, sorted by key.
 func (s *State) Settings() []Setting { return slices.Clone(s.clusterSettings) }
 
 // Setting returns the value of a cluster setting, whether or not it is part of the Configuration.

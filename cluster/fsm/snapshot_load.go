@@ -6,9 +6,8 @@ import (
 	"slices"
 )
 
-// toState builds a State from a decoded snapshot. It refuses a snapshot that no log can produce: records
-// that are out of order or duplicated, and anything that CheckInvariants would find. It does not check
-// signatures, because that takes longer; see Machine.Restore.
+// toState builds a State from a decoded snapshot. It refuses records that are out of order or duplicated, and anything
+// that checkStructure finds. It does not check signatures, because that takes longer; see Machine.Restore.
 func (snap *Snapshot) toState() (*State, error) {
 	if !snap.isSorted() {
 		return nil, errors.New("records are out of order or duplicated")

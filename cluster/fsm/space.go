@@ -131,8 +131,8 @@ func (s *State) ReservedBytes() uint64 {
 }
 
 // Discarded records a job that was removed before its retention period ended, because its tenant deleted it or its
-// circuit was removed. Voters delete its witness and its proof at once. Both still count against the tenant for
-// discardDelayMS, which gives the voters time to do so.
+// circuit was removed. Voters delete its witness and its proof early, unless another job needs them. Both still count
+// against the tenant for discardDelayMS, which gives the voters time to do so.
 //
 // No command's outcome depends on these records, and snapshots omit them. A voter that lacks a record deletes the
 // artifacts at the usual time.
@@ -168,7 +168,7 @@ func (t *transition) discardJob(j *Job, tenant string) {
 }
 
 // DeleteJobs removes a tenant's subscriptions from jobs that have finished or that the tenant no longer wants. That
-// frees the idempotency keys. A job that no other tenant knows is removed with its proof and witness. The command
+// frees the idempotency keys. A job that no other tenant knows is removed (see Discarded). The command
 // deletes either all of the listed jobs or none of them.
 type DeleteJobs struct {
 	Header
