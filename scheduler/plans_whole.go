@@ -20,7 +20,7 @@ type planChoice struct {
 }
 
 // choosePlan returns the first plan that the device's worker supports and that fits the device. If no plan fits, it
-// returns the plan that needs the least memory.
+// returns the supported CPU plan that needs the least memory.
 func (j *Job) choosePlan(d *device) planChoice {
 	if onGPU, ok := j.choosePlanByFootprint(d); ok {
 		return onGPU
@@ -77,7 +77,7 @@ func (d *device) mayFit(j *job) bool {
 	return d.fits(j) || j.PlansPending && d.hasMemoryAndLevel(0, j.Level)
 }
 
-// leastBytes is the least that bytesOn returns for any CPU device.
+// leastBytes is a lower bound on what bytesOn returns for any CPU device.
 func (j *Job) leastBytes() uint64 {
 	least := uint64(math.MaxUint64)
 	for i := range j.effectivePlans {
@@ -97,7 +97,7 @@ func (d *device) slowdown(j *job) float64 {
 	return 1
 }
 
-// wholePlan returns the plan for a grant of the whole proof. That is the result of choosePlan, unless the device
+// wholePlan returns the plan for a grant of the whole proof. That is the result of choosePlan, unless a CPU device
 // already has the key of another plan that is as fast and needs no more memory. The result of bytesOn therefore
 // suffices in either case.
 func (j *job) wholePlan(d *device) *DevicePlan {

@@ -8,9 +8,9 @@ import (
 )
 
 // Consensus jobs are the most urgent class, and must not wait behind long proofs. A consensus job that finds no device
-// therefore pre-empts a long part (one device's work for a job) of another class, in one of two ways:
+// may therefore pre-empt a long part (one device's work for a job) of another class, in one of two ways:
 //
-//   - If the device has the memory for both, the long part is paused. The paused part remains the device's current
+//   - The long part is paused if possible, which takes the memory for both. It remains the device's current
 //     lease. The consensus part is called its preemptor, and the worker lists the preemptor as waiting.
 //   - Otherwise the long part is killed, and its job is queued again.
 //
@@ -157,8 +157,8 @@ func (p *preemption) isPreemptible(d *device) bool {
 	return pausable || l.isKillable(p.s.now)
 }
 
-// preempt grants a consensus job the device of a long part, unless another device will be free soon enough. It reports
-// whether the job was granted. It may instead kill another job's preemptor, which frees a helper's device for the job
+// preempt tries to grant a consensus job the device of a long part, unless another device will be free soon enough. It
+// reports whether it did. It may instead kill another job's preemptor, which frees a helper's device for the job
 // later, and then reports false.
 func (p *preemption) preempt(j *job) bool {
 	// A job does not pre-empt if it must have a device to itself, is being proved twice, or must first be sent its

@@ -23,8 +23,8 @@ const (
 	shownMax = 0.99
 	// initialSpeedWeight is the fraction of a proof after which the measured speed counts as much as the first guess.
 	initialSpeedWeight = 0.05
-	// An attempt is shown as late if its estimate has stood still for longer than overrunMin, and for longer than
-	// 1/overrunDivisor of its predicted time.
+	// Once its prover has begun, an attempt is shown as late if its estimate has stood still for longer than
+	// overrunMin, and for longer than 1/overrunDivisor of its predicted time.
 	overrunMin     = 10 * time.Second
 	overrunDivisor = 10
 )
@@ -90,7 +90,7 @@ func (e *progressEstimator) advance(w Work, ran, whole time.Duration) {
 	e.ran += elapsed
 }
 
-// updateEstimator applies the heartbeat of a running part. The first heartbeat initialises the estimator.
+// updateEstimator applies the heartbeat of a running attempt. The first heartbeat initialises the estimator.
 func (l *lease) updateEstimator(state DeviceState) {
 	if l.isHelper() {
 		return
@@ -126,7 +126,7 @@ func (l *lease) initialEstimator() (e progressEstimator) {
 }
 
 // adoptedEstimator returns the estimator of a part that was already running when it got this lease, for example after
-// an election. It reconstructs the state at the moment when the part last completed some work.
+// an election. Unless the report is rough, it reconstructs the state when the part last completed some work.
 func (l *lease) adoptedEstimator(w Work, ran time.Duration) progressEstimator {
 	if w.Rough {
 		return progressEstimator{}
@@ -203,7 +203,7 @@ func (l *lease) shownWait(now time.Time) (wait time.Duration) {
 }
 
 // shownLeft returns the remaining time of a part that has begun. Once the prover runs, it agrees with the progress that
-// is shown for the part's job.
+// is shown for the part's attempt.
 func (l *lease) shownLeft(now time.Time) time.Duration {
 	attempt := l
 	if l.isHelper() {

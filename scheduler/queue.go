@@ -13,7 +13,7 @@ import (
 //	  tenantQueue     one for each tenant with queued jobs in that class
 //	    flow          that tenant's jobs with similar demands on a device (flowKey)
 //
-// Because of the flows, a job that no device can take at the moment holds back only similar jobs. For example, a
+// Because of the flows, a job that no device can take at the moment need not hold back other jobs. For example, a
 // tenant's small jobs pass its large job while the only large device is busy. order.go decides which job goes first.
 
 // classQueue is the queue of one class.

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// A helper is a device that assists the coordinator of a split proof. It has that task only because no other job wanted
-// the device, so it gives the device up when a job finds no other. This happens in one of two ways:
+// A helper is a device that assists the coordinator of a split proof. It usually has that task because no other job
+// wanted the device, so it may give the device up when a job finds no other. There are two ways:
 //
 //   - The helper is paused while the other job runs, and then continues. Its group is delayed meanwhile.
 //   - The helper is recalled: its lease is cancelled, and the rest of its group repeats its work. It may join again.
@@ -14,7 +14,7 @@ import (
 // mayPauseHelperFor chooses between them, mainly by which delays the group less (helper_cost.go).
 
 // waitingJobs returns the first job of each flow of similar queued jobs (queue.go), ordered by class and then by the
-// tenants' turns. It returns at most flowsTriedMax jobs.
+// tenants' turns. It returns at most flowsTriedMax jobs, and omits those in Scheduler.blockedQueues.
 func (p *groups) waitingJobs() (jobs []*job) {
 	for _, c := range p.s.classes {
 		queues := slices.Clone(c.tenantQueues.items)
@@ -122,7 +122,7 @@ func (p *groups) displaceHelpers() {
 }
 
 // finishingSoonCount counts the devices that are about to become free, and for which the job should wait instead of
-// displacing a helper. Only a long job waits in this way. A short job pauses a helper at once.
+// displacing a helper. Only a long job waits in this way. A short job may pause a helper at once.
 func (p *groups) finishingSoonCount(j *job) (devices int) {
 	for _, d := range p.s.devices {
 		last := d.preemptor()
@@ -313,8 +313,8 @@ func (p *groups) recallForHedge(helpers []*lease) {
 	}
 }
 
-// recallHelper removes a helper from its group. Its device joins no running proof for joinCooldown, so that it stays
-// free for the other job.
+// recallHelper removes a helper from its group. Its device normally joins no running proof for joinCooldown, so that
+// it stays free for the other job.
 func (p *groups) recallHelper(l *lease, reason string) {
 	p.s.counters.Recalls++
 	p.s.recordDecision(Decision{Kind: "recall", Job: l.job.ID, Device: l.device.id, Fence: l.fence, Reason: reason})

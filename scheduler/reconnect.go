@@ -7,7 +7,8 @@ import "slices"
 // returns later than that, the work that it still has (a part, described by a Resident) may continue as a hedge, which
 // is a second, parallel attempt.
 
-// reconnectWaitFraction is the share of its predicted time for which a long job waits for its earlier worker.
+// reconnectWaitFraction is the share of its predicted time for which a long job waits for its earlier worker, up to
+// Config.JoinGrace.
 const reconnectWaitFraction = 0.1
 
 // isLongOn reports whether repeating the job on the device would take more than a lease period.

@@ -13,9 +13,9 @@ import (
 // that joins even a moment later repeats that work instead of sharing it.
 
 const (
-	// recruitTimeMin is the predicted time from which a job waits for its helpers.
+	// recruitTimeMin is the predicted time from which a job may wait for its helpers.
 	recruitTimeMin = 30 * time.Second
-	// recruitWait is how long the job waits for its helpers, in addition to Config.AheadTime, during which the job's
+	// recruitWait is the longest wait for the helpers, in addition to Config.AheadTime, during which the job's
 	// own device may still be busy.
 	recruitWait = time.Second
 )

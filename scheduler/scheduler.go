@@ -16,7 +16,7 @@ type Scheduler struct {
 	// Before holdOffUntil, nothing is granted, so that workers can first announce the parts that they still have. A
 	// part is one device's work for a job.
 	holdOffUntil time.Time
-	// Before joinGraceUntil, jobs are admitted even without any device, because workers are still reconnecting.
+	// Before joinGraceUntil, jobs may be admitted even without any device, because workers are still reconnecting.
 	joinGraceUntil time.Time
 	// adoptUntil ends the period in which this leader adopts the parts that earlier leaders have granted.
 	adoptUntil time.Time

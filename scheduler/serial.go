@@ -38,8 +38,8 @@ func (j *Job) SerialOn(threads int) Serial {
 	whole := float64(max(j.Cells-min(j.keyCells(), j.Cells), 1))
 	waiting := min(max(threads, 1), threadsMax) // the threads that the serial work holds up
 	messages := cellsPerMember
-	// So small a job is split only if the operator has lowered Config.SplitCells, and thereby accepts some overhead.
-	// The job is therefore not charged for messages, or for the serial work of its first thread.
+	// So small a job is normally split only if the operator has lowered Config.SplitCells, and thereby accepts some
+	// overhead. The job is therefore not charged for messages, or for the serial work of its first thread.
 	if j.Cells < defaultSplitCells {
 		waiting--
 		messages = 0

@@ -24,8 +24,8 @@ const (
 	SplitGain, GrowthGain = 0.3, 0.08
 	// similarSpeedFactor is the factor by which two devices' rates may differ and still count as equal. Rates are
 	// noisy, and a device that is never chosen is never measured again. Even equal cores differ by half if their
-	// sibling threads are busy. If a helper really takes twice as long, another participant steals one of its shards
-	// (units of work).
+	// sibling threads are busy. If a helper really takes twice as long, another participant can steal one of its
+	// shards (units of work).
 	similarSpeedFactor = 2
 )
 
@@ -260,7 +260,7 @@ func rateRatio(d, coordinator *device, j *job) float64 {
 	return 1
 }
 
-// otherJobsWait reports whether a job other than j has yet to begin, and could use a device that is idle now. If no
+// otherJobsWait reports whether a job other than j waits or could move, and could use a device that is idle now. If no
 // device is idle, any such job counts. So does every admitted job that Raft has not committed yet. As a side effect, it
 // removes expired reservations.
 func (p *groups) otherJobsWait(j *job) bool {

@@ -75,8 +75,8 @@ type Cut struct {
 	Time      float64 // as a fraction of the coordinator's time for the whole proof, without the network
 }
 
-// Cut returns the division with which the members finish first. members[0] is the coordinator. ok is false if the
-// members lack the memory for the proof.
+// Cut returns a division with which the members finish early. members[0] is the coordinator. ok is false if it finds
+// no division that fits their memory.
 func (h SplitProfile) Cut(members []Member) (best Cut, ok bool) {
 	// Begin with the smallest power of two that has a shard for each block and for each member.
 	for log := bits.Len(uint(max(h.Blocks, len(members)) - 1)); log <= logShardsMax; log++ {

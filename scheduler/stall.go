@@ -11,7 +11,8 @@ import (
 // while its device process hangs. Each part (one device's work for a job) of an open group (a group that devices may
 // join) therefore reports two counters:
 //
-//   - Pulses grow while the device's process runs at all. A part without a pulse for one lease period is cancelled.
+//   - Pulses grow while the device's process runs at all. A part whose pulses stop for one lease period is
+//     cancelled, unless it is paused.
 //   - Steps grow while the proof makes progress. Only the coordinator's steps are timed, against stepLimit, or against
 //     soloStepLimit if the coordinator works on the step without helpers (a solo step).
 //
@@ -348,7 +349,7 @@ func (p *groups) extendStepAfterHelperLoss(c, helper *lease) {
 	}
 }
 
-// cancelHung cancels a part whose device hangs. The other members of its group continue without it.
+// cancelHung cancels a part whose device hangs. The other members of its group may continue without it.
 func (p *groups) cancelHung(l *lease, reason string) {
 	j, d := l.job, l.device
 	p.s.cancelLease(l, reason)

@@ -8,13 +8,14 @@ import (
 )
 
 // A queued job is stranded if no device or group can prove it, for example because its worker has gone, or because it
-// was accepted before any worker joined. Its decision text says why. It fails after Config.DeviceWait, unless that is
-// zero.
+// was accepted before any worker joined. Its decision text says why. It normally fails after Config.DeviceWait, unless
+// that is zero (see strandedLimit).
 //
-// If there are devices, but they cannot prove the job (see Need), the job is also parked. A parked job keeps the state
-// JobQueued, but is neither in the queue nor in the predicted wait, so it delays no job that those devices can prove.
+// If there are devices, but they cannot prove the job (see Need), the job is normally also parked. A parked job keeps
+// the state JobQueued, but is neither in the queue nor in the predicted wait, so it delays no job that those devices
+// can prove.
 
-// strandedCheckInterval is the longest time between two checks for stranded jobs.
+// strandedCheckInterval is the usual time between two checks for stranded jobs.
 const strandedCheckInterval = 5 * time.Second
 
 // checkStranded marks, parks, requeues and fails jobs according to whether they are stranded. That visits all jobs, so

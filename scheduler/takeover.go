@@ -5,12 +5,12 @@ import (
 	"time"
 )
 
-// This file handles the loss of the coordinator of a split proof. The helpers have most of the results, so they take
+// This file handles the loss of the coordinator of a split proof. The helpers have most of the results, so they can take
 // over: one of them becomes the coordinator of a new group, which resumes the proof. The takeover candidates are the
 // helpers' devices that may still have results, and the successors are the candidates that are chosen.
 //
-// A coordinator whose lease has only expired may still be proving. Its helpers therefore keep their leases for as long
-// as an unsplit job would wait for its worker to reconnect.
+// A coordinator whose lease has only expired may still be proving. Its helpers therefore normally keep their leases
+// for as long as an unsplit job would wait for its worker to reconnect.
 
 // crashesMax is the number of crashed coordinators after which no helper takes over, because the split may be the cause.
 // A hang is more often a wrong prediction or a faulty machine, so its limit is Config.AttemptsMax.
@@ -22,9 +22,9 @@ func (p *groups) mayTakeOver(j *job) bool {
 	return len(j.groupState.takeoverCandidates) > 0 && j.checks.proofsWanted == 1
 }
 
-// holdTakeoverCandidates keeps other jobs off the devices that may take over from a coordinator, for at most the given
-// time. The helpers already have the witness, so meanwhile the job does not need its caller, the client that would
-// otherwise supply it.
+// holdTakeoverCandidates keeps other jobs off the devices that may take over from a coordinator, if that is worthwhile,
+// for at most the given time. The helpers already have the witness, so meanwhile the job does not need its caller, the
+// client that would otherwise supply it.
 func (p *groups) holdTakeoverCandidates(j *job, most time.Duration) {
 	if p.mayTakeOver(j) {
 		p.s.attachments.allowAbsence(j, most)

@@ -190,7 +190,7 @@ func (p *fairness) handleJobChanged(e JobChanged) {
 // TenantView is a snapshot of one tenant's use of the cluster.
 type TenantView struct {
 	Name string
-	// Queued counts its jobs without a lease, Running its jobs with a lease, and Devices the devices of those leases.
+	// Queued counts its jobs in JobQueued, Running those in JobLeased, and Devices the devices of its live leases.
 	Queued, Running, Devices int
 }
 

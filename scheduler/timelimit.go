@@ -77,8 +77,8 @@ func (l *lease) extendIfAdvanced(state DeviceState, now time.Time) {
 // timeLimit returns how long an attempt at the job may run on the device without progress.
 //
 // All tenants' circuits share one measured rate, so other circuits can make the prediction too short for this one. A
-// registered job therefore gets at least the limit for its work at the default rate of one thread. A job that has timed
-// out before gets the longest limit, because its device may only have been slow.
+// registered job therefore gets at least the limit for its work at the default rate of one thread, within the
+// operator's limit. A job that has timed out before gets the longest limit, because its device may only have been slow.
 func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
 	predicted := float64(d.predictRunTime(j))
 	if !j.isRegistered() {

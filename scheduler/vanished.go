@@ -13,9 +13,9 @@ import (
 // isolateAfter is the number of workers that must vanish during a job before the job runs alone.
 const isolateAfter = 2
 
-// handleWorkerVanished ends a lease whose worker has disappeared, and counts that against the job. An announced
-// shutdown does not count. If the device had paused one part (its work for a job) to run another, the preemptor, only
-// the preemptor's job is blamed.
+// handleWorkerVanished ends a lease whose worker has disappeared, and may count that against a job whose attempt was
+// running. An announced shutdown does not count. If the device had paused one part (its work for a job) to run another,
+// the preemptor, only the preemptor's job is blamed.
 func (p *blame) handleWorkerVanished(l *lease, reason string) {
 	j := l.job
 	d := l.device
