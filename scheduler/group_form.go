@@ -21,12 +21,12 @@ import (
 //   - Only one group forms at a time, so two jobs never wait for each other's devices.
 //   - A device counts as free if it only helps a group that can finish without it. That helper is recalled when the
 //     other held devices are empty.
-//   - No device is held while the group would exceed the tenant's limit on devices. The tenant's later jobs must then
-//     leave enough of that limit unused.
+//   - No device is held while the group would exceed the tenant's limit on devices. The tenant's later jobs, except
+//     consensus jobs, must then leave enough of that limit unused.
 //
 // Holds have a second use. The helpers of a long proof are held so that one of them can take over from a lost
-// coordinator: for Config.SilentAfter when a helper loses the coordinator, and for at most two lease periods when the
-// leader loses it. hold.go implements both kinds of hold.
+// coordinator: for Config.SilentAfter when a helper loses the coordinator, and for at most two lease periods when it
+// fails or the leader loses it. hold.go implements both kinds of hold.
 
 // Devices are chosen for a group in the order of these tiers.
 const (
@@ -81,7 +81,7 @@ func (p *groups) chooseCoordinator(j *job, group []*device) {
 	}
 }
 
-// hasRecentlyFailed reports whether the device has recently failed in a group, or with this job.
+// hasRecentlyFailed reports whether the device has recently failed in a group, or this job has failed on its worker.
 func (p *groups) hasRecentlyFailed(j *job, d *device) bool {
 	return p.s.now.Before(d.excludedUntil) || j.blame.avoids(d)
 }
@@ -316,7 +316,7 @@ func (p *groups) placeLaterJob(f *flow, open []*device) bool {
 	return p.s.placeJob(shortest)
 }
 
-// grantOversized grants an oversized job to the devices, and to further idle devices if no other job waits.
+// grantOversized grants an oversized job to the devices, and may add idle devices if no other job waits or is coming.
 func (p *groups) grantOversized(j *job, devices []*device) {
 	g := p.planGroup(j, devices)
 	othersNeedDevices := j.groupState.moreComing || p.otherJobsWait(j)

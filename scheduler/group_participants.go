@@ -23,7 +23,7 @@ type group struct {
 	// confirmed is false while a new leader knows the participants only from the announcements of helpers.
 	confirmed bool
 	// timeFraction is the fraction of the coordinator's time for the whole proof that the present members are predicted
-	// to need. It is 0 if that is not known.
+	// to need. It is 0 if that is not known, and stuckTimeFraction if they cannot finish.
 	timeFraction float64
 	// keyFraction is what the first members add to timeFraction, because some of them lacked the job's proving key.
 	keyFraction float64
@@ -31,12 +31,13 @@ type group struct {
 	// predicted, it is the time fraction on which that prediction was based.
 	predictedFraction float64
 
-	// helperDropouts counts the times that helpers have ended without being asked to. Each time delays mayGrowAt,
-	// before which no device joins. See backOffGrowth.
+	// helperDropouts counts the times that backOffGrowth has delayed mayGrowAt, because a helper ended without being
+	// asked to. No device joins before mayGrowAt, which rebalance also sets.
 	helperDropouts int
 	mayGrowAt      time.Time
 	// wastedTime is the time that recalled helpers (those taken away for other jobs) have wasted beyond their useful
-	// time. A device may join only if it has been free for joinerIdleMin. See recordWastedTime.
+	// time. Unless the group lacks memory, an idle device must have been free for joinerIdleMin to join. See
+	// recordWastedTime.
 	wastedTime, joinerIdleMin time.Duration
 	// rebalancingUntil is the time until which the group waits for the helpers that were recalled from other groups for
 	// it.

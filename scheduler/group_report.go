@@ -9,7 +9,7 @@ import (
 // This file handles the reports with which the participants of a proving group end their work: the coordinator, which
 // leads the proof, and its helpers. After a failure it decides how the job continues:
 //
-//   - If the coordinator has crashed or hung, a helper takes over, and the helpers' results are reused (takeover.go).
+//   - If the coordinator has crashed or hung, a helper may take over and reuse the helpers' results (takeover.go).
 //   - If too many helpers were lost, the job is queued again, and the attempt does not count against it.
 //   - If the group as a whole has failed, the next attempt uses a single device. An oversized job, which fits no single
 //     device, gets a new group instead, and the attempt counts against Config.AttemptsMax.
@@ -137,7 +137,7 @@ func (p *groups) requeueAfterHelperLoss(c *lease, reason string) {
 	}
 }
 
-// handleCoordinatorFailure handles a coordinator that has crashed or hung. The helpers take over, unless that has
+// handleCoordinatorFailure handles a coordinator that has crashed or hung. A helper may take over, unless that has
 // happened too often.
 func (p *groups) handleCoordinatorFailure(l *lease, reason string) {
 	j := l.job
@@ -168,9 +168,9 @@ func (p *groups) handleGroupFailure(l *lease, r Report, reason string) {
 	p.requeueFailedAttempt(l, reason)
 }
 
-// requeueFailedAttempt queues the job of a failed coordinator again, for other devices. The attempt counts only if the
-// job is oversized, and the last allowed attempt fails the job. Any other job is eventually proved on a single device,
-// where the usual limits apply.
+// requeueFailedAttempt queues the job of a failed coordinator again, preferably for other devices. The attempt counts
+// only if the job is oversized, and the last allowed attempt fails the job. Any other job is eventually proved on a
+// single device, where the usual limits apply.
 func (p *groups) requeueFailedAttempt(l *lease, reason string) {
 	j := l.job
 	j.blame.avoid(l.device)

@@ -6,8 +6,8 @@ import (
 )
 
 // handleHeartbeat reconciles the leader's leases with a worker's heartbeat, which lists the running and waiting parts
-// of each device. A part is one device's work on a job, and a fence identifies its lease. Listed leases are renewed. A
-// lease that should be listed but is missing is lost, and its job is queued again.
+// of each device. A part is one device's work on a job, and a fence identifies its lease. Listed leases are normally
+// renewed. A lease that should be listed but is missing is lost, and its job is queued again if necessary.
 func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 	w := s.workers[e.Worker]
 	if w == nil || !w.connected {

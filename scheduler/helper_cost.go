@@ -164,8 +164,8 @@ func (p *groups) isPauseCheaperThanRecall(helper *lease, pause time.Duration) bo
 // warm-up, and the catch-up that the recall causes), and subtracts its useful time. It starts from the value at the
 // helper's join, so helpers that joined together count once.
 //
-// The group then admits only devices that have been free for as long as the wasted time (joinerIdleMin). One recall
-// says little about the next, so the latest increase does not count yet.
+// The group then normally admits only devices that have been free for as long as the wasted time (joinerIdleMin). One
+// recall says little about the next, so the latest increase does not count yet.
 func (p *groups) recordWastedTime(helper *lease) {
 	stay := p.s.now.Sub(helper.grantedAt)
 	useful := max(min(stay, p.s.now.Sub(helper.warmAt))-p.costOfLosing(helper).catchUp, 0)

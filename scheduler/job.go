@@ -44,13 +44,13 @@ type job struct {
 	leases []*lease
 	// pastHolders are the latest holdersMax devices that have had an attempt of the job in this term, oldest first.
 	pastHolders []leaseHolder
-	// strandedSince is the time since which no device has been able to hold the job. It is zero otherwise.
+	// strandedSince is the time since which no device or group has been able to hold the job. It is zero otherwise.
 	strandedSince time.Time
 	parked        bool // No device can hold it, so it is out of the queue and of the unproved work (setParked).
 	// orphanedSince is the time since which a worker without a lease may be proving the job, or zero. A long job waits
 	// a while for that worker to reconnect.
 	orphanedSince time.Time
-	// inherited is set if the job was accepted before this term.
+	// inherited is set if the job is presumed to have been accepted before this term.
 	inherited bool
 	// waitBegan is the start of its queue wait. An inherited job may have run until the election, so its wait begins
 	// there.

@@ -4,8 +4,8 @@ import "slices"
 
 // This file predicts which proving keys a device has cached, and what a missing key costs. For its first job of a
 // circuit, a device downloads the preprocessed values and computes the key. The delay is included in predicted times.
-// It is ignored when the size of a group of devices is chosen, because it occurs once, and the circuit's later jobs gain
-// from the key.
+// It is ignored when the size of a new group of devices is chosen, because it occurs once, and the circuit's later jobs
+// gain from the key.
 //
 // A plan (DevicePlan) is one way to prove a job on a device. Different plans may need different kinds of key. Work is
 // measured in cells, which are the entries of the trace tables.

@@ -19,7 +19,7 @@ type roleKind uint8
 const (
 	asWhole       roleKind = iota // It makes the whole proof, perhaps as the only participant of a group that others may join.
 	asPreemptor                   // It makes the whole proof at once, while the device's running part is paused.
-	asCoordinator                 // It leads a group that has had helpers.
+	asCoordinator                 // It leads a group that has had helpers, or that resumes an earlier group.
 	asHelper                      // It computes shards for a coordinator.
 )
 

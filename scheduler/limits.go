@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// These limits bound the memory and the work of one scheduler. Input beyond a limit is truncated or ignored instead of
-// causing an error, because a correct node does not send that much.
+// These limits bound the memory and the work of one scheduler. An event's input beyond a limit is normally truncated or
+// ignored instead of causing an error.
 const (
 	// jobsMax bounds Config.JobsMax. Admission enforces that limit, so an accepted job is never dropped.
 	jobsMax             = 1_000_000

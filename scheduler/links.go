@@ -8,15 +8,15 @@ import (
 )
 
 // The devices of a proving group exchange data directly between their workers. This file records what the leader learns
-// about those links: which workers could not connect to each other, so that they are kept out of the same group for a
-// while, and how fast each worker sends, so that the time of a split proof can be predicted.
+// about those links: which workers could not connect to each other, so that neither helps the other for a while, and
+// how fast each worker sends, so that the time of a split proof can be predicted.
 
 const (
 	// linkRateTTL is how long the measured speed of a worker's link stays valid. Without an expiry, a link that was
 	// slow once would be avoided, and so would never be measured again.
 	linkRateTTL = time.Hour
-	// Two workers that could not connect share no proof for connectionBackoffMin. Each further failure doubles that
-	// time, up to connectionBackoffMax.
+	// Two workers that could not connect do not help each other for connectionBackoffMin. Each further failure doubles
+	// that time, up to connectionBackoffMax.
 	connectionBackoffMin, connectionBackoffMax = 4 * time.Second, 10 * time.Minute
 	// unreachableShownMin is the least time for which View names two such workers, unless they connect again.
 	unreachableShownMin = time.Minute
@@ -63,7 +63,7 @@ func (p *groups) handleUnreachedHelper(c *lease, rank int) {
 	}
 }
 
-// recordConnectionFailure keeps two workers out of the same group for a while. It also deletes the entries in
+// recordConnectionFailure keeps two workers from helping each other for a while. It also deletes the entries in
 // from.link.backoffs that ended more than connectionBackoffMax ago.
 func (p *groups) recordConnectionFailure(from *worker, to WorkerID) {
 	maps.DeleteFunc(from.link.backoffs, func(_ WorkerID, entry connectionBackoff) bool {

@@ -52,7 +52,7 @@ const (
 	OtherBuild               // a worker's build differs from the leader's, or from the rest of the group
 	TooLittleMemory          // no group of such devices would have enough memory
 	NoDevice                 // no device accepts work
-	// NoConnection is the only obstacle with which a job is accepted and tried, because only a new attempt can show
+	// NoConnection does not keep a job from being accepted and tried, because only a new attempt can show
 	// that the workers can connect again.
 	NoConnection
 	// OtherRule is any other rule of feasible.go that applies to the capacity of a device.

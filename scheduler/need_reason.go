@@ -9,7 +9,7 @@ import (
 // and what the user or the operator can do about it. A job that fits no single device needs a group of devices, which
 // share the proof's blocks (pieces of the extended rows).
 
-// namedMax bounds the workers, or pairs of workers, that one reason names.
+// namedMax bounds the workers, or pairs of workers, that one list in a reason names.
 const namedMax = 4
 
 // ruleTexts has a clause and a remedy for each rule that can prevent a group. A clause is a format for one argument: a

@@ -9,17 +9,17 @@ import (
 // verified and released a proof from a device, the device is untrusted: the scheduler knows only the speed that its
 // worker claims. A device with an exaggerated speed would be chosen first for every job. Therefore:
 //
-//   - An untrusted device holds only one lease (a grant of work), and no job waits for the device while it is busy.
-//   - It loses a short part (its work for one job) when that part is overdue and a trusted device could take it.
+//   - An untrusted device normally holds one lease (a grant of work), and no job waits for the device while it is busy.
+//   - It normally loses a short part (its work for one job) when that is overdue and a trusted device could take it.
 //   - A long part is hedged with a second attempt like any late part, and is cancelled only after its time limit.
 
 // isTrusted reports whether the scheduler believes the device's speed, because a proof from the device has been
 // released or because Config.TrustClaims is set.
 func (s *Scheduler) isTrusted(d *device) bool { return d.verified || s.config.TrustClaims }
 
-// queueDepthOf returns how many leases the device may hold. The parts of attached jobs, whose callers send the witness
-// directly to the worker, may exceed this number up to Config.QueueDepth. That happens when a part overtakes another
-// part that still awaits its witness, or when a new leader adopts the attached parts that the device already has.
+// queueDepthOf returns how many leases the device may hold. The device may exceed this number, for example when a part
+// overtakes another part that still awaits its witness from the job's caller, or when a new leader adopts the parts
+// that the device already has.
 func (s *Scheduler) queueDepthOf(d *device) int {
 	if s.isTrusted(d) {
 		return s.config.QueueDepth

@@ -65,7 +65,7 @@ func (p *fairness) recordOvertake(j *job) {
 
 // classOrderKey returns the key with which a class competes, in Unix nanoseconds. The least key goes first. It is the
 // key of the class's oldest job: the time of acceptance, plus Config.AgeStep for each class below consensus. For
-// example, with an AgeStep of 30 s, a job of class State that has waited for 30 s goes before a new Consensus job.
+// example, with an AgeStep of 30 s, a job of class State that has waited for over 30 s goes before a new Consensus job.
 //
 // Jobs of registered (user-defined) circuits may be queued for days, and would then always win. Their age therefore
 // counts only from the moment when another class went first.

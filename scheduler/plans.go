@@ -28,7 +28,7 @@ type DevicePlan struct {
 	Slowdown float64
 	// KeyCells is the part of Job.Cells (the job's work, in table elements) that a device saves if it already has the
 	// key. The fractions in the job's SplitProfile refer to the remaining work. If SharesKey is set, the participants of
-	// a group divide the making of the key among them.
+	// a group divide the making of the key among them. KeyCells is 0 for a built-in circuit.
 	KeyCells  uint64
 	SharesKey bool
 	// Even is for AsFrugalCoordinator. It says that the work on the quotient and the openings is spread over all

@@ -148,7 +148,7 @@ func (j *Job) frugalPlan(d *device) (plan *DevicePlan, bytes uint64) {
 	return plan, bytes
 }
 
-// leastBytesWithKey is the least memory of a whole proof with one kind of key, or 0 if the list has no such plan.
+// leastBytesWithKey is the least memory of a whole proof on a CPU with one kind of key, or 0 if there is no such plan.
 func (j *Job) leastBytesWithKey(key uint32, d *device) (least uint64) {
 	for i := range j.effectivePlans {
 		if p := &j.effectivePlans[i]; p.Use == OnCPU && p.Name.Key == key {
