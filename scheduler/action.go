@@ -24,14 +24,14 @@ type Grant struct {
 	Alone bool
 	// Preempts is true if the device must pause its running part for this part.
 	Preempts bool
-	// First is true if the job has had no earlier lease in this term. Waited is the time since the job's acceptance, or
-	// since the election if that was later.
+	// First is true if the job has had no earlier lease in this term, and this part is not a helper's. Waited is the
+	// time since the job's acceptance, or since the election if that was later.
 	First  bool
 	Waited time.Duration
 	Reason string
 	Other  JobID // the job for which the placeholder OtherJob in Reason stands, if any
-	// Participants lists the group by rank, coordinator first, if the proof is split. Each participant gets a Grant in
-	// the same step. Resumes is true if they continue from the results that they made for a lost coordinator.
+	// Participants lists the group by rank, coordinator first, if the proof is split or open. Each participant gets a
+	// Grant in the same step. Resumes is true if they continue from the results that they made for a lost coordinator.
 	Participants []Participant
 	Resumes      bool
 	Division     Division
@@ -76,11 +76,11 @@ type Revoke struct {
 	Device      DeviceID
 	Fence       Fence
 	IfUnstarted bool
-	// Recoverable is true if the lease of a long, running part has expired. The leader should then close the worker's
-	// session instead of sending the revocation, so that the worker reconnects and announces the part again.
+	// Recoverable is true if the lease of a long part that may be running has expired. The leader should then close the
+	// worker's session instead of sending the revocation, so that the worker reconnects and announces the part again.
 	Recoverable bool
-	// JobEnded is true if no other grant of the job will follow this helper's part, so that its worker need not keep
-	// the witness.
+	// JobEnded is true if no other grant of the job is expected to follow this helper's part, so that its worker need
+	// not keep the witness.
 	JobEnded bool
 	Reason   string
 }
@@ -91,8 +91,8 @@ type Lost struct {
 	Reason string
 }
 
-// Renew answers a heartbeat. The leases in Fences last for another Config.Lease. Any other lease that the heartbeat
-// listed has ended.
+// Renew answers a heartbeat. The leases in Fences last for another Config.Lease, except those of dismissed helpers (see
+// role). Any other lease that the heartbeat listed has ended or is being revoked.
 type Renew struct {
 	Worker WorkerID
 	Fences []Fence

@@ -20,10 +20,11 @@ type blame struct {
 type jobBlame struct {
 	// attempts counts the failed attempts. It only grows, and the job ends at a failure that reaches Config.AttemptsMax.
 	attempts int
-	// avoided has at most avoidedMax devices on which the job has failed, latest last. The job avoids their whole
-	// workers, unless no other worker is left.
+	// avoided has at most avoidedMax devices on which the job has failed, latest last. The job prefers to avoid their
+	// whole workers.
 	avoided []DeviceID
-	// failedOn has at most failedWorkersMax workers on which the job crashed or ran out of time, each once.
+	// failedOn has at most failedWorkersMax workers on which the job, or a job that ran beside it, crashed or ran out
+	// of time. Each is listed once.
 	failedOn []WorkerID
 	// lostWorkers has an entry for each time that a worker vanished while it ran the job. A process that reconnects
 	// loses its entries, and each report that exceeds furthestProgress removes the oldest entry.

@@ -55,7 +55,7 @@ type callerState struct {
 func (c Config) callerWait() time.Duration { return cmp.Or(c.CallerWait, time.Minute) }
 
 // CallerInterval returns how often the caller of an attached job should show that it is present. After three intervals
-// without that, the job gets no new lease.
+// without that, the job gets no new lease, except for a takeover.
 func (c Config) CallerInterval() time.Duration { return c.callerWait() / 12 }
 
 func (c *callerState) isPresent() bool { return !c.absent && !c.absenceAllowed }

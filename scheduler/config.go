@@ -34,17 +34,17 @@ type Config struct {
 	// QueueDepth is the most leases that a device holds, including the running lease.
 	QueueDepth int
 	// TrustClaims makes the scheduler rely on the speeds that workers report. Otherwise a device is untrusted until the
-	// voters have verified one of its proofs. An untrusted device holds one lease, and no job waits for it.
+	// voters have verified one of its proofs. An untrusted device normally holds one lease, and no job waits for it.
 	TrustClaims bool
 	// AheadTime is how long before a device is predicted to be free it gets its next part. It should be long enough
 	// that the device never idles, and short enough that urgent jobs do not wait behind granted parts.
 	AheadTime time.Duration
 
-	// AttemptsMax is the number of failed attempts that ends a job. Only failures that the job or a device may have
-	// caused are counted.
+	// AttemptsMax is the number of failed attempts that ends a job. Not every failure counts: for example, a worker's
+	// announced shutdown does not.
 	AttemptsMax int
-	// SuspicionsMax is the number of workers on which a job must crash or time out before its spec is quarantined. The
-	// number is lower if the cluster has fewer workers, but it is never less than two.
+	// SuspicionsMax is the number of workers on which a job must crash or time out before its spec is quarantined with
+	// attempts still left. The number is lower if the cluster has fewer workers, but it is never less than two.
 	SuspicionsMax int
 	// If IntakeSpecs specs of one tenant are quarantined within IntakeWindow, the tenant's new jobs are refused for
 	// IntakeClosedFor.
@@ -55,8 +55,8 @@ type Config struct {
 	NodeDevices int
 	// RepeatEvery makes another worker repeat about one in so many GPU proofs, as a check. Zero turns this off.
 	RepeatEvery int
-	// RestMin is how long a device gets no work after a failure that it may have caused. Each further failure doubles
-	// that time, up to RestMax. A successful proof resets the count of failures.
+	// RestMin is the shortest time for which a device gets no work when it backs off after failures. That time doubles
+	// with further failures, up to RestMax. A successful proof resets the count of failures.
 	RestMin, RestMax time.Duration
 
 	// AgeStep is how much older a job must be to overtake a job of the next more urgent class.
@@ -77,7 +77,7 @@ type Config struct {
 	DeviceWait time.Duration
 	// CallerWait applies to attached jobs, whose witness the submitting client (the caller) sends to the worker. It is
 	// how long the caller may be absent before the job fails. Zero means one minute. After a quarter of this time, the
-	// job gets no new lease.
+	// job gets no new lease, unless a helper takes over.
 	CallerWait time.Duration
 
 	// RateDefault is the assumed speed of a device without any calibration, in cells per second and thread.

@@ -8,14 +8,14 @@ import (
 // This file finds the faulty device when two proofs of one job differ, or when the Raft voters reject a proof. A proof
 // is a pure function of the job, so two different digests mean that a device computes wrongly.
 //
-//   - If both devices run the same build, a voter makes a reference proof with the portable CPU kernels. A device whose
-//     proof differs from the reference is quarantined.
+//   - If both devices run the same build, a voter makes a reference proof with the portable CPU kernels, if it can. A
+//     device whose unsplit proof differs from the reference is quarantined.
 //   - If the builds differ, nothing happens to either device until the voters have verified and released one of the
 //     proofs. See compareAcrossBuilds.
 //
-// A job is proved in rounds (see jobChecks). A round wants two proofs after a rejection, or as a sample check, in which
-// another device repeats a GPU's proof. The proof that a round chooses is assembled, which means that it is sent to the
-// voters. They verify it, and either release it to the client or reject it.
+// A job is proved in rounds (see jobChecks). A round may want two proofs after a rejection, or as a sample check, in
+// which another device repeats a GPU's proof. The proof that a round chooses is assembled, which means that it is sent
+// to the voters. They verify it, and either release it to the client or reject it.
 
 // dispute is a disagreement that waits for a voter's reference result. It outlives its job, so that a faulty device is
 // still found after the job has ended.
@@ -25,7 +25,7 @@ type dispute struct {
 }
 
 // compareWithEarlier compares a new result with the job's earlier results, and records it. A different proof from the
-// same build opens a dispute, unless the voters have already rejected the earlier proof.
+// same build may open a dispute, unless the voters have already rejected the earlier proof.
 func (p *checks) compareWithEarlier(j *job, r result) {
 	for _, old := range j.checks.results {
 		if old.digest != r.digest && old.build == r.build && !slices.Contains(j.checks.rejectedDigests, old.digest) {

@@ -70,20 +70,20 @@
 // # Invariants
 //
 //   - A known job is queued, leased, assembled, disputed or ended. Only JobFinished and JobCancelled remove it.
-//   - A job has at most one live attempt. It may have two during a hedge, or while two devices repeat a proof that the
-//     voters rejected. The two attempts are never on the same device.
-//   - A group begins on idle devices, in one step. Further idle devices may join it later (grow.go). A device that a
-//     waiting job could use helps only a job that fits no single device (group_form.go).
+//   - A job has at most one live attempt. It may have two during a hedge, after a worker that was cut off returns, or
+//     while two devices repeat a proof that the voters rejected. The two attempts are never on the same device.
+//   - Except in a takeover, a group begins on idle devices, in one step. Further idle devices may join it later
+//     (grow.go). A device that a waiting job could use helps only a job that fits no single device (group_form.go).
 //   - A report is accepted only with the fence of its lease and from the device of its lease.
 //   - A part that a worker announces is adopted, which gives it a new lease, only if the job was leased to that device
 //     in this term, or if the worker was already a member and is reconnecting after the election.
-//   - An attached job is granted only while its caller is present. It is never hedged, stolen or given to a voter for a
-//     reference proof. The helpers of its group get the witness from each other. It has two attempts only if a worker
-//     that was cut off returns with the witness of a long proof.
+//   - An attached job is granted only while its caller is present, or when a helper takes over. It is never hedged,
+//     stolen or given to a voter for a reference proof. The helpers of its group get the witness from each other. It
+//     has two attempts only if a worker that was cut off returns with the witness of a long proof.
 //   - A device holds at most Config.QueueDepth leases.
-//   - A step costs O(devices + log jobs) for each flow of similar jobs (queue.go) that it tries to place. Only View,
-//     the check every few seconds for jobs that no device can run (stranded.go), and events that add devices iterate
-//     over all jobs.
+//   - A step costs O(devices + log jobs) for each flow of similar jobs (queue.go) that it tries to place. Iteration
+//     over all jobs is kept for infrequent work, such as View, a worker's joining, and the check every few seconds for
+//     jobs that no device can run (stranded.go).
 //   - Leases are needed for efficiency, not for safety. Work that runs twice gives the same bytes, and only the voters
 //     release proofs.
 package scheduler

@@ -246,15 +246,17 @@ type WorkerJoined struct {
 	OutboundOnly bool
 }
 
-// WorkerLost reports that a worker's session has ended. Its leases continue until they expire, so that the worker can
-// reconnect and keep its parts. If Dead is true, the process is known to be gone, and the leases end at once.
+// WorkerLost reports that a worker's session has ended. Its leases normally continue until they expire, so that the
+// worker can reconnect and keep its parts. If Dead is true, the process is known to be gone, and the leases end at
+// once.
 type WorkerLost struct {
 	Worker WorkerID
 	Reason string
 	Dead   bool
 }
 
-// Heartbeat renews the leases that it lists. A part that it does not list is lost.
+// Heartbeat renews the leases that it lists (see Renew). A part that it does not list is lost, unless its grant may
+// still be on its way (Config.DeliveryGrace).
 type Heartbeat struct {
 	Worker   WorkerID
 	Devices  []DeviceState
@@ -265,8 +267,9 @@ type Heartbeat struct {
 	OutboundOnly bool
 }
 
-// Dropped answers Revoke. Started is true if the part had begun. After a Revoke with IfUnstarted, the part then keeps
-// running. After any other Revoke, Started only means that work was discarded.
+// Dropped answers Revoke, or reports that a part was given back unasked. Started is true if the part had begun or,
+// after a Revoke with IfUnstarted, if its witness had begun to arrive. After such a Revoke, a started part continues.
+// Otherwise the part is abandoned, unless it has finished.
 type Dropped struct {
 	Worker  WorkerID
 	Fence   Fence

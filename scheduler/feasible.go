@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// This file is the only definition of where a job may run. Every decision filters the devices by the rules for its
+// This file defines where a job may be placed. A placement decision filters the devices by the rules for its
 // purpose (filter.go), and then only ranks the devices that remain. A rule applies to every purpose that it does not
 // exempt. For example, the rule "responsive" keeps a grant away from a silent device, but exempts forCapacity, so that
 // the device still counts when a job is admitted.

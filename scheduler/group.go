@@ -16,8 +16,8 @@ const (
 
 // groups is the policy that splits a proof over a group of devices. The device with rank 0 is the coordinator, and the
 // other participants are helpers. The policy gives each participant a lease, and the coordinator decides which
-// participant computes which shard (a range of the proof's rows). A failure in a group does not count against a job
-// that one device can prove. A job that fits no single device is called oversized (group_form.go).
+// participant computes which shard (a range of the proof's rows). A failure in a group does not normally count against
+// a job that one device can prove. A job that fits no single device is called oversized (group_form.go).
 //
 // A group is open if none of its workers has WorkerJoined.NoJoins. Idle devices join an open group while it runs
 // (grow.go), and its helpers are recalled when other jobs need their devices (recall.go). A long proof that begins
@@ -35,7 +35,7 @@ const (
 type groups struct {
 	s *Scheduler
 
-	// formingJob is the oversized job for whose group devices are held (kept free of other work), or nil.
+	// formingJob is the oversized job for whose group devices are held (see hold), or nil.
 	// formingReadyAt is when all of those devices should be free.
 	formingJob     *job
 	formingReadyAt time.Time
@@ -78,7 +78,7 @@ type jobGroupState struct {
 	// inherits it.
 	longestStep time.Duration
 
-	splitDisabled   bool // a group has failed, so only an oversized job gets another group
+	splitDisabled   bool // after a failure, the job is split only if it is oversized
 	declined        bool // a coordinator has declined for an unknown reason; the next such decline sets splitDisabled
 	moreComing      bool // see AdmissionRequest.MoreComing
 	hadInvalidProof bool // a group has given an invalid proof; never reset
@@ -160,9 +160,9 @@ func (p *groups) isSplittable(j *job) bool {
 	return divisible && !mustStayWhole && j.checks.proofsWanted == 1
 }
 
-// isJoinable reports whether other devices could join the job if it began on this device alone. That is true for a long
-// job, if the device can hold all its blocks (the units in which extended rows are stored) or can coordinate it in
-// frugal mode, which recomputes rows instead of storing them.
+// isJoinable reports whether other devices could join the job if it began on this device alone. That requires a long,
+// splittable job and a worker that supports joins. The device must be able to hold all its blocks (the units in which
+// extended rows are stored) or to coordinate it in frugal mode, which recomputes rows instead of storing them.
 // A job is long if both its size (in cells of the trace) and its predicted time reach a threshold.
 func (p *groups) isJoinable(j *job, d *device) bool {
 	long := j.Cells >= p.s.config.SplitCells && d.predictRunTime(j) >= joinableTimeMin
@@ -314,7 +314,7 @@ func (p *groups) cancelHelpers(j *job, reason string) {
 	}
 }
 
-// excludeFromGroups keeps the device from being chosen as a helper for groupExclusionTime. An oversized job may still
+// excludeFromGroups keeps the device from being chosen for a group for groupExclusionTime. An oversized job may still
 // use the device as a last resort.
 func (p *groups) excludeFromGroups(id DeviceID) {
 	if d := p.s.deviceByID[id]; d != nil {

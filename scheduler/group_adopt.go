@@ -12,8 +12,8 @@ import (
 // ranks (their indexes in the group) back. Rank 0 is the coordinator, and the others are its helpers. An open group
 // accepts helpers while its proof is running.
 //
-// The same leader still knows the group, and has reserved the rank (keepRankAfterExpiry). A new leader rebuilds the
-// group from the lists of participants that the workers announce, in whichever order they reconnect
+// The same leader still knows the group, and has reserved the rank of a long part (keepRankAfterExpiry). A new leader
+// rebuilds the group from the lists of participants that the workers announce, in whichever order they reconnect
 // (learnParticipants). A group is identified by the fence (the lease ID) of its coordinator's first grant.
 //
 // The record of a participant is in one of three states:
@@ -22,8 +22,8 @@ import (
 //	missing  missingSince is set: the rank is reserved until its worker reconnects
 //	left     Left is true: the rank is no longer in use
 
-// keepRankAfterExpiry reserves the rank of a long part whose lease has expired, because its worker may still be proving
-// and may reconnect.
+// keepRankAfterExpiry reserves the rank of a long part whose lease has expired or was lost in a reconnection, because
+// its worker may still be proving.
 func (p *groups) keepRankAfterExpiry(l *lease) {
 	mayBeWorking := l.group != nil && l.mayBeRunning(p.s.now) && !l.dismissed
 	if mayBeWorking && p.s.mayBeLong(l.job, l.device) {
