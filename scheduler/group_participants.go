@@ -188,7 +188,8 @@ func participantBytes(j *job, d *device, leaseRole role, shards int) uint64 {
 	}
 	blocks = max(min(blocks, d.maxBlocks(j)), 1)
 	bytes := min(j.memberSplitProfile(plan, d).Bytes(blocks, 1), j.allBlocksBytes(plan, d)) // 1 is the thread count
-	if d.usesGPU() { // A GPU extends whole matrices.
+	// A GPU extends whole matrices.
+	if d.usesGPU() {
 		return max(bytes, j.bytesOn(d))
 	}
 	return bytes
