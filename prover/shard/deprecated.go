@@ -49,53 +49,60 @@ type Executor interface {
 
 // Run translates a task into a step, and runs it. A task carries only the latest claims (opened values) or challenge,
 // so Run accumulates them by shard. The participant's caches assume that those inputs are fixed, but a task may change
-// them, so Run first drops what the task invalidates:
-//
-//	Reduce      restarts the shard's FRI: forgets its challenges and codewords, and recomputes its reduced openings
-//	CommitFold  sets the arity of the current folding round, and drops that round's tree
-//	Fold        sets that arity too, and adds the round's challenge, which begins the next round
+// them, so Run first drops what the task invalidates.
 func (p *participant[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
 	if p.taskSeenByShard[t.Shard] == nil || t.Kind == Reduce {
 		p.taskSeenByShard[t.Shard] = &SeenOf[T]{Claims: t.Claims}
 	}
 	seen, id := p.taskSeenByShard[t.Shard], t.Tree
-	switch foldRound := len(seen.Betas); t.Kind {
+	switch t.Kind {
 	case Commit:
 		id = TreeID{Round: t.Round}
 	case Reduce:
-		maps.DeleteFunc(p.codewords, func(k codewordKey, _ []T) bool { return k.shard == t.Shard })
-		for _, h := range p.job.CutHeights() {
-			delete(p.reducedOpenings, codewordKey{h, t.Shard})
-			delete(p.claimsVerified, h)
-			cached := p.reduce(seen, h, t.Shard) // This is the cache's own slice, so later steps see the addends.
-			// reduce may derive another shard's values from this shard's. Prevent that, because each task has its own
-			// claims and addends.
-			delete(p.directlyReducedShard, h)
-			if add := t.Addends[h]; add != nil {
-				p.x.ScaleAddVec(cached, p.x.One(), add)
-			}
-		}
-	case CommitFold, Fold:
-		if foldRound == len(p.arities) {
-			p.arities = append(p.arities, 0)
-		}
-		id, p.arities[foldRound] = TreeID{Folding: true, Index: foldRound}, t.LogArity
-		if t.Kind == Fold {
-			seen.Betas = append(seen.Betas, t.Beta)
-		} else if key := (treeKey{id, t.Shard}); p.trees[key] != nil { // it may be of another codeword or arity
+		p.restartFRI(t, seen)
+	case CommitFold:
+		id = p.setFoldArity(len(seen.Betas), t.LogArity)
+		if key := (treeKey{id, t.Shard}); p.trees[key] != nil { // it may be of another codeword or arity
 			p.trees[key].Release()
 			delete(p.trees, key)
 		}
-		if t.Kind == CommitFold {
-			p.taskTreeIDs[t.Tree] = id
-		}
+		p.taskTreeIDs[t.Tree] = id
+	case Fold:
+		id = p.setFoldArity(len(seen.Betas), t.LogArity)
+		seen.Betas = append(seen.Betas, t.Beta) // This begins the next folding round.
 	case Query:
 		// The caller chose the ID of a folding tree in CommitFold, but the tree is stored under its folding round.
-		if made, ok := p.taskTreeIDs[id]; ok && id.Folding {
-			id = made
+		if storedID, ok := p.taskTreeIDs[id]; ok && id.Folding {
+			id = storedID
 		}
 	}
 	return p.doShard(&StepOf[T]{Kind: t.Kind, Seen: *seen, Tree: id, Rows: t.Rows, Nodes: t.Nodes}, t.Shard)
+}
+
+// restartFRI drops the codewords of a Reduce task's shard, and recomputes its reduced openings from the task's claims
+// and addends.
+func (p *participant[T]) restartFRI(t *TaskOf[T], seen *SeenOf[T]) {
+	maps.DeleteFunc(p.codewords, func(k codewordKey, _ []T) bool { return k.shard == t.Shard })
+	for _, h := range p.job.CutHeights() {
+		delete(p.reducedOpenings, codewordKey{h, t.Shard})
+		delete(p.claimsVerified, h)
+		cached := p.reduce(seen, h, t.Shard) // This is the cache's own slice, so later steps see the addends.
+		// reduce may derive another shard's values from this shard's. Prevent that, because each task has its own
+		// claims and addends.
+		delete(p.directlyReducedShard, h)
+		if add := t.Addends[h]; add != nil {
+			p.x.ScaleAddVec(cached, p.x.One(), add)
+		}
+	}
+}
+
+// setFoldArity sets the arity of a folding round, and returns the ID of that round's tree.
+func (p *participant[T]) setFoldArity(foldRound, logArity int) TreeID {
+	if foldRound == len(p.arities) {
+		p.arities = append(p.arities, 0)
+	}
+	p.arities[foldRound] = logArity
+	return TreeID{Folding: true, Index: foldRound}
 }
 
 // SetChallenges implements Executor.

@@ -2,6 +2,9 @@ package shard
 
 import (
 	"maps"
+	"slices"
+
+	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
@@ -9,9 +12,6 @@ import (
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard/sampling"
 	"rpp-node/prover/system"
-	"slices"
-
-	"rpp-node/prover/device"
 )
 
 // This file implements Plan.Even, under which every shard does an equal part of each quotient and of each opening.
@@ -124,51 +124,58 @@ func orderedValues[T field.Element](j *Job, each tree.For, table int, results []
 }
 
 // chunksFromRemainders sets dst to the coefficients of a table's chunks, from the coefficients of the shards' r_j.
-// For a trace of N rows, the chunk on the coset with the shift s is the quotient modulo X^N - s^N. With Y = X^K, that
-// is Σ (L_j(Y) mod (Y^(N/K) - s^N))·r_j(X).
+// For S shards, dst consists of S runs of K coefficients, and each run is a weighted sum of the r_j.
 func (j *Job) chunksFromRemainders(each tree.For, table int, dst []field.Elem, remainder func(shard int) []field.Elem) {
 	const pieceWords = 1 << 9 // a piece of every remainder stays in the cache
+	f, shards := j.Sys.Ext.Base, j.Shards()
+	runWords := len(dst) / shards
+	weights := j.remainderWeights(each, table)
+	// Writing first saves page faults: a fresh page that is read and then written faults twice.
+	parallel.Blocks(each, len(dst), 4*copyValuesPerTask, func(from, to int) { clear(dst[from:to]) })
+	parallel.Blocks(each, runWords, 2*pieceWords, func(from, to int) {
+		var scratch [pieceWords]field.Elem
+		for ; from < to; from += pieceWords {
+			n := min(pieceWords, to-from)
+			for run := range shards {
+				for shard, weight := range weights.Row(run) {
+					f.MulAddVec(dst[run*runWords+from:][:n], remainder(shard)[from:][:n], weight, scratch[:n])
+				}
+			}
+		}
+	})
+}
+
+// remainderWeights returns the matrix whose entry (i, j) is the factor of r_j in the i-th run of K coefficients of a
+// table's chunks. For a trace of N rows, the chunk on the coset with the shift s is the quotient modulo X^N - s^N. With
+// Y = X^K, that is Σ (L_j(Y) mod (Y^(N/K) - s^N))·r_j(X).
+func (j *Job) remainderWeights(each tree.For, table int) matrix.Matrix {
 	f, shards, logRows := j.Sys.Ext.Base, j.Shards(), j.logCommittedRows(table)
 	set, _ := j.quotientSamples(table)
-	log, words := set.LogLength(), len(dst)/shards
-	// dst consists of S runs of K = 2^log coefficients, and words is the length of a run in dst. A chunk has N/K runs.
-	perChunk := 1 << (j.LogHeights[table] - log)
-	weights := matrix.New(shards, shards) // weights[i][j] is the factor of r_j in the i-th run of K coefficients of dst
-	// Reducing L_j modulo Y^perChunk - wrap, where wrap = s^N, moves its coefficient k to the position k%perChunk and
-	// multiplies it by wrap^(k/perChunk).
-	weigh := func(shard int) {
+	logRunLength := set.LogLength()                           // log K
+	runsPerChunk := 1 << (j.LogHeights[table] - logRunLength) // N/K
+	weights := matrix.New(shards, shards)
+	// Reducing L_j modulo Y^runsPerChunk - wrap, where wrap = s^N, moves its coefficient k to the position
+	// k%runsPerChunk and multiplies it by wrap^(k/runsPerChunk).
+	fillColumn := func(shard int) {
 		basis := set.LagrangeBasis(f, shard)
-		for first := 0; first < shards; first += perChunk {
-			// first is the chunk's first run, so the chunk's shift s is the point of the row first·K.
-			wrap, power := f.Exp2(j.rowPoint(logRows, first<<log), j.LogHeights[table]), f.One()
+		for firstRun := 0; firstRun < shards; firstRun += runsPerChunk {
+			chunkShift := j.rowPoint(logRows, firstRun<<logRunLength)
+			wrap, power := f.Exp2(chunkShift, j.LogHeights[table]), f.One()
 			for k, coefficient := range basis {
-				if k > 0 && k%perChunk == 0 {
+				if k > 0 && k%runsPerChunk == 0 {
 					power = f.Mul(power, wrap)
 				}
-				w := &weights.Row(first + k%perChunk)[shard]
+				w := &weights.Row(firstRun + k%runsPerChunk)[shard]
 				*w = f.Add(*w, f.Mul(coefficient, power))
 			}
 		}
 	}
 	each(shards, func(from, to int) {
 		for shard := from; shard < to; shard++ {
-			weigh(shard)
+			fillColumn(shard)
 		}
 	})
-	// Writing first saves page faults: a fresh page that is read and then written faults twice.
-	parallel.Blocks(each, len(dst), 4*copyValuesPerTask, func(from, to int) { clear(dst[from:to]) })
-	// Each run of dst becomes a weighted sum of the remainders.
-	parallel.Blocks(each, words, 2*pieceWords, func(from, to int) {
-		var scratch [pieceWords]field.Elem
-		for ; from < to; from += pieceWords {
-			n := min(pieceWords, to-from)
-			for part := range shards {
-				for shard, weight := range weights.Row(part) {
-					f.MulAddVec(dst[part*words+from:][:n], remainder(shard)[from:][:n], weight, scratch[:n])
-				}
-			}
-		}
-	})
+	return weights
 }
 
 // openSample returns a shard's term L_j(z^K)·r_j(z) of the openings of a matrix, by point z and column.

@@ -95,23 +95,21 @@ func (p *participant[T]) computePrunedRows(s *StepOf[T], shards []int) map[int]p
 	if !fitsMemory || !prunedIsFaster(plan, p.dev.Workers()) { // An empty plan fits, but is not faster.
 		return nil
 	}
-	j, k, f := p.job, s.Tree.Round, p.job.Sys.Ext.Base
+	j, k := p.job, s.Tree.Round
 	// The lock keeps other goroutines from recovering the traces from their extended rows meanwhile, so that two
 	// extensions do not need scratch memory at once.
 	defer p.lockTraceForms(k)()
 	pruned := map[int]prunedRows{}
 	for _, shard := range shards {
 		n := len(j.Round(k).Mats)
-		pruned[shard] = prunedRows{make([]matrix.Matrix, n), make([][]int, n), make([]matrix.Matrix, n)}
+		pruned[shard] = prunedRows{
+			slotRows:   make([]matrix.Matrix, n),
+			rowIndices: make([][]int, n),
+			values:     make([]matrix.Matrix, n),
+		}
 	}
 	for _, m := range plan {
-		// each divides a loop among only m.workers threads, because each thread needs its own buffer.
-		each := func(n int, body func(from, to int)) {
-			p.dev.For(m.workers, func(from, to int) { body(from*n/m.workers, to*n/m.workers) })
-		}
-		held, _ := p.heldCoset(k, m.index)
-		values := matrix.New(len(m.rows), m.Width)
-		ntt.ExtendRows(f, each, values.Values, m.rows, held.values.Values, m.Width, m.LogHeight, j.Sys.FRI.LogBlowup, held.order, held.shift, f.Generator())
+		values := p.runPrunedNTT(k, m)
 		memory.Shed()
 		for shard, shardRows := range pruned {
 			slotRows := p.slotRows(k, m.index, shard)
@@ -125,6 +123,19 @@ func (p *participant[T]) computePrunedRows(s *StepOf[T], shards []int) map[int]p
 	return pruned
 }
 
+// runPrunedNTT computes the planned rows of one matrix from the coset that is held.
+func (p *participant[T]) runPrunedNTT(k system.RoundKind, m prunedMatrix) matrix.Matrix {
+	j, f := p.job, p.job.Sys.Ext.Base
+	// each divides a loop among only m.workers threads, because each thread needs its own buffer.
+	each := func(n int, body func(from, to int)) {
+		p.dev.For(m.workers, func(from, to int) { body(from*n/m.workers, to*n/m.workers) })
+	}
+	held, _ := p.heldCoset(k, m.index)
+	values := matrix.New(len(m.rows), m.Width)
+	ntt.ExtendRows(f, each, values.Values, m.rows, held.values.Values, m.Width, m.LogHeight, j.Sys.FRI.LogBlowup, held.order, held.shift, f.Generator())
+	return values
+}
+
 // queriedRows lists the rows of a matrix that a Query step reads, in ascending order. These are the opened rows, and
 // the rows below the nodes that a subtree does not keep and therefore hashes again.
 func (p *participant[T]) queriedRows(s *StepOf[T], m *system.Mat) (rows []int) {
@@ -133,11 +144,9 @@ func (p *participant[T]) queriedRows(s *StepOf[T], m *system.Mat) (rows []int) {
 	for _, leaf := range s.Rows {
 		rows = append(rows, leaf/(leaves/height))
 	}
-	// A large subtree drops its lowest levels. The kept nodes are counted from their size, over all shards. Half of them
-	// are in the widest kept level, so a level with more nodes (n.Width) than that was dropped.
-	keptNodes := int(tree.KeptBytes(leaves/j.Shards())/int64(unsafe.Sizeof(merkle.Digest{}))) * j.Shards()
+	keptWidth := j.widestKeptLevel(leaves)
 	for _, n := range s.Nodes {
-		if n.Width > keptNodes/2 {
+		if n.Width > keptWidth {
 			below := height / n.Width
 			for i := range below {
 				rows = append(rows, n.Index*below+i)
@@ -146,6 +155,14 @@ func (p *participant[T]) queriedRows(s *StepOf[T], m *system.Mat) (rows []int) {
 	}
 	slices.Sort(rows)
 	return slices.Compact(rows)
+}
+
+// widestKeptLevel returns the number of nodes, over all shards, in the widest level that the subtrees of a tree keep. A
+// large subtree drops its lowest levels, and the widest remaining level has half of the kept nodes.
+func (j *Job) widestKeptLevel(leaves int) int {
+	const digestBytes = int64(unsafe.Sizeof(merkle.Digest{}))
+	keptNodes := int(tree.KeptBytes(leaves/j.Shards())/digestBytes) * j.Shards()
+	return keptNodes / 2
 }
 
 // assignWorkers gives each matrix as many workers (threads) as fit in memory, and reports whether every matrix has a

@@ -68,28 +68,44 @@ func checkStep[T field.Element](j *Job, s *StepOf[T]) error {
 	case Reduce, Fold, Gather:
 		ok = canFold
 	case Grind:
-		bitsInRange := s.Bits > 0 && s.Bits <= challenger.MaxBits
-		validBits := s.Bits == 0 || j.Plan.Even && bitsInRange
-		ok = validBits && s.Batch >= 0 && s.Batch < j.BatchesOf(s.Bits)
+		ok = isValidGrindStep(j, s)
 	case Confirm:
 		ok = isValidConfirmStep(j, s)
 	case Commit, CommitFold, Query:
-		switch id := s.Tree; id {
-		case TreeID{Round: system.Main}, TreeID{Round: system.Random}, keyTree:
-			ok = true
-		case TreeID{Round: system.Permutation}:
-			ok = seen.Lookups != nil
-		case TreeID{Round: system.Quotient}:
-			ok = seen.Chunks != nil
-		case TreeID{Folding: true, Index: id.Index}: // the tree of any folding round
-			ok = canFold && id.Index >= 0 && id.Index <= len(seen.Betas)
-		}
-		ok = ok && j.acceptsTreeSteps(s.Tree) && isQueryInRange(j, s)
+		hasInputs := hasCommitmentInputs(seen, s.Tree) || canFold && hasFoldingChallenges(seen, s.Tree)
+		ok = hasInputs && j.acceptsTreeSteps(s.Tree) && isQueryInRange(j, s)
 	}
 	if !ok || len(seen.Betas) > j.shardedFoldCount {
 		return fmt.Errorf("%w: the step has kind %d", ErrStep, s.Kind)
 	}
 	return nil
+}
+
+// isValidGrindStep reports whether the job allows the step's difficulty and batch.
+func isValidGrindStep[T field.Element](j *Job, s *StepOf[T]) bool {
+	bitsInRange := s.Bits > 0 && s.Bits <= challenger.MaxBits
+	validBits := s.Bits == 0 || j.Plan.Even && bitsInRange
+	return validBits && s.Batch >= 0 && s.Batch < j.BatchesOf(s.Bits)
+}
+
+// hasCommitmentInputs reports whether id is the tree of a commitment to matrices, and seen has what they depend on.
+func hasCommitmentInputs[T field.Element](seen *SeenOf[T], id TreeID) bool {
+	switch id {
+	case TreeID{Round: system.Main}, TreeID{Round: system.Random}, keyTree:
+		return true
+	case TreeID{Round: system.Permutation}:
+		return seen.Lookups != nil
+	case TreeID{Round: system.Quotient}:
+		return seen.Chunks != nil
+	}
+	return false
+}
+
+// hasFoldingChallenges reports whether id is the tree of a folding round, and seen has the challenges of the rounds
+// before it.
+func hasFoldingChallenges[T field.Element](seen *SeenOf[T], id TreeID) bool {
+	isFoldingTree := id == TreeID{Folding: true, Index: id.Index}
+	return isFoldingTree && id.Index >= 0 && id.Index <= len(seen.Betas)
 }
 
 // isQueryInRange reports whether all queried leaves and nodes exist, and the nodes lie below the crown.
