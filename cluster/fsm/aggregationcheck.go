@@ -92,8 +92,7 @@ func (s *State) checkAggregation(a *Aggregation) error {
 	return nil
 }
 
-// checkLiveAggregation checks the states of the jobs of a live aggregation. If the aggregation appends to a history, it
-// must be the history's append in progress, and must start from the current head.
+// checkLiveAggregation checks the states of the jobs of a live aggregation. It also checks the history, if any.
 func (s *State) checkLiveAggregation(a *Aggregation) error {
 	for position := range a.PositionCount() {
 		id := a.JobAt(position)
@@ -114,6 +113,11 @@ func (s *State) checkLiveAggregation(a *Aggregation) error {
 	if a.History == "" {
 		return nil
 	}
+	return s.checkContinuesHistory(a)
+}
+
+// checkContinuesHistory checks that a is its history's append in progress, and that it starts from the current head.
+func (s *State) checkContinuesHistory(a *Aggregation) error {
 	h, _ := s.History(a.Tenant, a.History)
 	hasHead := h.AppendCount > 0
 	startsAtOtherHead := a.OntoHead && a.Inputs[0].Job != h.Head

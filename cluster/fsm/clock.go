@@ -65,7 +65,7 @@ type clockJump struct {
 //	15:01       15:00              15:01       confirmed up to 15:00
 //	15:02       15:02              zero        an ordinary step
 func (s *State) advanceClock(nowMS int64) {
-	if s.LogVersion() < 2 {
+	if s.LogVersion() < clockJumpsVersion {
 		s.nowMS = max(s.nowMS, nowMS)
 		return
 	}
@@ -85,5 +85,5 @@ func (s *State) advanceClock(nowMS int64) {
 // command may. If so, the proposer should first advance the clock with other commands, such as Expire.
 // Otherwise the records of the command would get the old time. It returns false while the clock is still zero.
 func (s *State) WouldJumpClock(nowMS int64) bool {
-	return s.LogVersion() >= 2 && s.nowMS != 0 && nowMS > s.nowMS+maxJumpMS
+	return s.LogVersion() >= clockJumpsVersion && s.nowMS != 0 && nowMS > s.nowMS+maxJumpMS
 }

@@ -18,7 +18,7 @@
 // index and the clock change. An entry that cannot be decoded changes only the index. Skipping
 // it is safe: every valid entry has a log version that every voter supports, so all voters skip
 // the same entries. If the cluster enables a log version that a node does not support, the node
-// must stop before its state diverges. The Machine then calls OnFatal once and refuses all
+// must stop before its state diverges. The Machine then calls onFatal once and refuses all
 // further entries.
 //
 // # Invariants

@@ -91,7 +91,7 @@ func (t *transition) expireKeys() {
 	for id, list := range t.keys {
 		kept := make([]*Key, 0, len(list))
 		for i, k := range list {
-			needed := t.liveCountByFingerprint[k.Fingerprint] > 0 && t.logVersion() < 2
+			needed := t.liveCountByFingerprint[k.Fingerprint] > 0 && t.logVersion() < keyEpochsVersion
 			isNewest := i == len(list)-1
 			if t.isGraceOver(k) && !needed && !isNewest {
 				expired++

@@ -85,7 +85,7 @@ func (c *FailJob) fail(t *transition, v *Violation) *fault.Error {
 		return fault.New(fault.CodeFinal, "job %s is %s", c.Job, j.State)
 	case c.Code == "":
 		return fault.New(fault.CodeField, "code: must not be empty")
-	case c.Code == fault.CodeKeyEpoch && t.logVersion() >= 2 && t.checkEpochActive(j) == nil:
+	case c.Code == fault.CodeKeyEpoch && t.logVersion() >= keyEpochsVersion && t.checkEpochActive(j) == nil:
 		// The command fails the job because its key epoch (a generation of proving keys) has ended, but the job's
 		// present epoch is active. A resubmission may have moved it to a newer epoch in the meantime.
 		return fault.New(fault.CodeFinal, "job %s continues in key epoch %d", c.Job, j.Epoch)

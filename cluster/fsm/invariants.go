@@ -84,8 +84,9 @@ func (s *State) checkStructure() error {
 		return fmt.Errorf("keyring: version %d, step %d, %d keys", s.keyring.Version, s.keyring.Step, len(s.keyring.KeyDigests))
 	}
 	checks := []func() error{
-		s.checkJobs, s.checkTotals, s.checkKeys, s.checkMembers, s.checkDualControl,
-		s.checkCircuits, s.checkAggregations, s.checkTenants, s.checkSettings, s.checkOtherRecords,
+		s.checkJobs, s.checkTotals, s.checkFamilyRecords, s.checkKeys, s.checkMembers, s.checkDualControl,
+		s.checkCircuits, s.checkAggregations, s.checkTenants, s.checkSettings,
+		s.checkValidatorRecords, s.checkTokenRecords, s.checkIncidentRecords, s.checkQuarantineRecords,
 	}
 	for _, check := range checks {
 		if err := check(); err != nil {
@@ -233,9 +234,8 @@ func (s *State) checkTotals() error {
 	return nil
 }
 
-// checkKeys checks the families of built-in circuits, and the keys of their variants (epoch.go). A variant's keys are
-// in ascending order of epoch, and a key has a grace period exactly if its epoch is earlier than its family's.
-func (s *State) checkKeys() error {
+// checkFamilyRecords checks the families of built-in circuits.
+func (s *State) checkFamilyRecords() error {
 	for name, f := range s.families {
 		nameValid := name != "" && name == f.Name
 		freezeValid := f.Frozen || (f.Reason == "" && f.FrozenMS == 0)
@@ -243,6 +243,12 @@ func (s *State) checkKeys() error {
 			return fmt.Errorf("family %q: %+v", name, *f)
 		}
 	}
+	return nil
+}
+
+// checkKeys checks the keys of the families' variants (epoch.go). A variant's keys are in ascending order of epoch, and
+// a key has a grace period exactly if its epoch is earlier than its family's.
+func (s *State) checkKeys() error {
 	if len(s.keys) > maxVariants {
 		return fmt.Errorf("%d variants", len(s.keys))
 	}
@@ -283,8 +289,7 @@ func (s *State) checkMembers() error {
 	return nil
 }
 
-// checkOtherRecords checks the validators, the join tokens, the incidents and the quarantine.
-func (s *State) checkOtherRecords() error {
+func (s *State) checkValidatorRecords() error {
 	for id, v := range s.validators {
 		if len(v.Registrations) == 0 {
 			return fmt.Errorf("validator %s: no registration", id)
@@ -297,6 +302,10 @@ func (s *State) checkOtherRecords() error {
 			}
 		}
 	}
+	return nil
+}
+
+func (s *State) checkTokenRecords() error {
 	for id, k := range s.tokens {
 		tenantMatchesRole := (k.Role == RoleValidator) == (k.Tenant != "")
 		unexpectedSpender := !k.Spent && (k.SpentBy != NodeID{} || k.SpentMS != 0)
@@ -309,6 +318,10 @@ func (s *State) checkOtherRecords() error {
 			return fmt.Errorf("token %s: pool %q with limit %d", id, k.Pool, k.Limit)
 		}
 	}
+	return nil
+}
+
+func (s *State) checkIncidentRecords() error {
 	for id, i := range s.incidents {
 		unnamed := id == "" || i.Family == ""
 		unexpectedLifter := i.LiftedMS == 0 && i.LiftedBy != ""
@@ -317,6 +330,10 @@ func (s *State) checkOtherRecords() error {
 			return fmt.Errorf("incident %q: %+v", id, *i)
 		}
 	}
+	return nil
+}
+
+func (s *State) checkQuarantineRecords() error {
 	for key, q := range s.quarantine {
 		expiryMatchesKind := (q.Kind == ClosedTenant) == (q.UntilMS != 0)
 		tenantMatchesKind := (q.Kind == QuarantinedSpec) == (q.Tenant != "")

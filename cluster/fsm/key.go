@@ -107,17 +107,11 @@ func (c *PutKey) apply(t *transition) *fault.Error {
 		epoch = f.Epoch
 	}
 	if k := newestKey(list); k != nil && k.Epoch == epoch {
-		// Every build must derive the same fingerprint. The blobs are compared only if the build is the same too.
-		sameBlobs := k.VerifyingBlob == c.VerifyingBlob && k.ProvingBlob == c.ProvingBlob
-		sameBuildDisagrees := k.Build == c.Build && !sameBlobs
-		if k.Fingerprint != c.Fingerprint || sameBuildDisagrees {
-			return fault.New(fault.CodeKeyChanged, "key %s of epoch %d was derived by build %q as %s", c.VariantID, epoch, k.Build, k.Fingerprint)
-		}
-		return nil
+		return c.checkAgreesWith(k)
 	}
 	// Keys whose grace period is over are dropped, so that they do not count against maxEpochs. Log version 1 kept them,
 	// and its entries must still replay with the same result.
-	if t.logVersion() >= 2 {
+	if t.logVersion() >= keyEpochsVersion {
 		list = slices.DeleteFunc(slices.Clone(list), t.isGraceOver)
 	}
 	if len(list) >= maxEpochs {
@@ -127,13 +121,29 @@ func (c *PutKey) apply(t *transition) *fault.Error {
 		t.families[c.Family] = &Family{Name: c.Family, Epoch: epoch}
 	}
 	k := &Key{
-		VariantID: c.VariantID, Epoch: epoch, Fingerprint: c.Fingerprint,
-		VerifyingBlob: c.VerifyingBlob, VerifyingBytes: c.VerifyingBytes,
-		ProvingBlob: c.ProvingBlob, ProvingBytes: c.ProvingBytes,
-		Build: c.Build, PutMS: t.nowMS,
+		VariantID:      c.VariantID,
+		Epoch:          epoch,
+		Fingerprint:    c.Fingerprint,
+		VerifyingBlob:  c.VerifyingBlob,
+		VerifyingBytes: c.VerifyingBytes,
+		ProvingBlob:    c.ProvingBlob,
+		ProvingBytes:   c.ProvingBytes,
+		Build:          c.Build,
+		PutMS:          t.nowMS,
 	}
 	t.keys[c.VariantID] = append(slices.Clone(list), k)
 	t.emit(Event{Kind: KeysChanged})
+	return nil
+}
+
+// checkAgreesWith compares c with k, the key that the variant already has in the current epoch. Every build must derive
+// the same fingerprint. The blobs are compared only if the build is the same too.
+func (c *PutKey) checkAgreesWith(k *Key) *fault.Error {
+	sameBlobs := k.VerifyingBlob == c.VerifyingBlob && k.ProvingBlob == c.ProvingBlob
+	sameBuildDisagrees := k.Build == c.Build && !sameBlobs
+	if k.Fingerprint != c.Fingerprint || sameBuildDisagrees {
+		return fault.New(fault.CodeKeyChanged, "key %s of epoch %d was derived by build %q as %s", c.VariantID, k.Epoch, k.Build, k.Fingerprint)
+	}
 	return nil
 }
 
@@ -176,7 +186,7 @@ func (c *RotateKeys) apply(t *transition) *fault.Error {
 		for i, k := range list {
 			wasCurrent := k.GraceUntilMS == 0
 			// An older key must not remain usable for longer than the key that this rotation replaces.
-			shortensGrace := k.GraceUntilMS > until && t.logVersion() >= 2
+			shortensGrace := k.GraceUntilMS > until && t.logVersion() >= keyEpochsVersion
 			if wasCurrent || shortensGrace {
 				former := *k
 				former.GraceUntilMS = until

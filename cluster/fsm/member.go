@@ -128,27 +128,8 @@ func (t *transition) putMember(c *PutMember, pool string) *fault.Error {
 		return fault.New(fault.CodeRevoked, "node %s is not a member", c.NodeID)
 	}
 	old := t.members[c.NodeID]
-	_, isEd25519 := ed25519Key(c.PublicKey)
-	keyMustMatchID := old == nil || t.logVersion() >= 2
-	changesRole := old != nil && old.Role != c.Role
-	switch {
-	case c.Name == "":
-		return fault.New(fault.CodeField, "name: must not be empty")
-	case (c.Role == RoleValidator) != (c.Tenant != ""):
-		return fault.New(fault.CodeField, "tenant: required for a validator, and not allowed for other roles")
-	case c.Role == RoleVoter && !isEd25519:
-		return fault.New(fault.CodeField, "public key: a voter needs an Ed25519 key")
-	case keyMustMatchID && NodeIDOf(c.PublicKey) != c.NodeID:
-		return fault.New(fault.CodeField, "public key: does not match the ID of node %s", c.NodeID)
-	case changesRole && t.logVersion() >= 4:
-		return fault.New(fault.CodeNameTaken, "the key belongs to the member %s, which is a %s", old.Name, old.Role)
-	case old == nil && !t.HasCapacityFor(c.Role):
-		return fault.New(fault.CodeTooBig, "the limit of %d members is reached: remove some members", maxMembers)
-	}
-	for id, m := range t.members { // map order does not matter, because at most one member has the name
-		if m.Name == c.Name && id != c.NodeID {
-			return fault.New(fault.CodeNameTaken, "the name %q is already used by node %s", c.Name, id)
-		}
+	if err := t.checkPutMember(c, old); err != nil {
+		return err
 	}
 	next := &Member{JoinedMS: t.nowMS, Pool: pool}
 	if old != nil {
@@ -161,6 +142,33 @@ func (t *transition) putMember(c *PutMember, pool string) *fault.Error {
 	if old == nil || !next.equal(old) {
 		t.members[c.NodeID] = next
 		t.emit(Event{Kind: MembersChanged})
+	}
+	return nil
+}
+
+// checkPutMember checks the fields of c against the members. old is the node's present record, or nil if it is new.
+func (t *transition) checkPutMember(c *PutMember, old *Member) *fault.Error {
+	_, isEd25519 := ed25519Key(c.PublicKey)
+	keyMustMatchID := old == nil || t.logVersion() >= nodeIDCheckVersion
+	changesRole := old != nil && old.Role != c.Role
+	switch {
+	case c.Name == "":
+		return fault.New(fault.CodeField, "name: must not be empty")
+	case (c.Role == RoleValidator) != (c.Tenant != ""):
+		return fault.New(fault.CodeField, "tenant: required for a validator, and not allowed for other roles")
+	case c.Role == RoleVoter && !isEd25519:
+		return fault.New(fault.CodeField, "public key: a voter needs an Ed25519 key")
+	case keyMustMatchID && NodeIDOf(c.PublicKey) != c.NodeID:
+		return fault.New(fault.CodeField, "public key: does not match the ID of node %s", c.NodeID)
+	case changesRole && t.logVersion() >= fixedRolesVersion:
+		return fault.New(fault.CodeNameTaken, "the key belongs to the member %s, which is a %s", old.Name, old.Role)
+	case old == nil && !t.HasCapacityFor(c.Role):
+		return fault.New(fault.CodeTooBig, "the limit of %d members is reached: remove some members", maxMembers)
+	}
+	for id, m := range t.members { // map order does not matter, because at most one member has the name
+		if m.Name == c.Name && id != c.NodeID {
+			return fault.New(fault.CodeNameTaken, "the name %q is already used by node %s", c.Name, id)
+		}
 	}
 	return nil
 }
@@ -181,7 +189,7 @@ func (c *UpdateMember) apply(t *transition) *fault.Error {
 // HasCapacityFor reports whether one more member of a role fits. From log version 4 on, workers are counted separately
 // from the other members, so that a large number of workers cannot prevent a voter or a user from joining.
 func (s *State) HasCapacityFor(role Role) bool {
-	if s.LogVersion() < 4 {
+	if s.LogVersion() < poolsVersion {
 		return len(s.members) < maxMembers
 	}
 	workers := s.workerCount()
@@ -202,7 +210,7 @@ func (s *State) workerCount() (count int) {
 
 // membersMax returns the limit on the members of all roles together in a log version.
 func membersMax(version uint32) int {
-	if version < 4 {
+	if version < poolsVersion {
 		return maxMembers
 	}
 	return maxMembers + MaxWorkers
@@ -242,7 +250,7 @@ func (t *transition) removeMember(m *Member) {
 	t.revoked[m.ID] = &Revocation{ID: m.ID, Name: m.Name, By: t.actor, AtMS: t.nowMS}
 	t.result.TrustChanged = true
 	t.emit(Event{Kind: MembersChanged})
-	if t.logVersion() >= 4 {
+	if t.logVersion() >= orphanedTokensVersion {
 		t.dropOrphanedTokens()
 	}
 	if m.Pool != "" { // The next machine of the pool may get the same name, and must not inherit the quarantine.

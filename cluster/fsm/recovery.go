@@ -133,7 +133,21 @@ type Lost struct {
 //
 // FailLost must not be called on a state that is in use.
 func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool) (lost Lost) {
-	incomplete := map[circuitKey]bool{} // the circuits that have lost a blob
+	incomplete, dropped := s.dropIncompleteCircuits(isStored)
+	lost.Circuits = dropped
+	lost.Unfinished = s.failJobsWithLostInput(cause, incomplete, isStored)
+	lost.MissingProof = s.failJobsWithLostProof(cause, isStored)
+	// Pass the failures on to the aggregations that need these jobs.
+	for _, j := range lost.MissingProof {
+		s.transitionOutsideLog().propagateJobEnd(j)
+	}
+	s.failLostAggregations(cause)
+	return lost
+}
+
+// dropIncompleteCircuits finds the circuits that have lost a blob, and drops those of them that have no stored proof.
+func (s *State) dropIncompleteCircuits(isStored func(ArtifactKind, Digest) bool) (incomplete map[circuitKey]bool, dropped []Circuit) {
+	incomplete = map[circuitKey]bool{}
 	for _, c := range s.Circuits("") {
 		lacksBlob := slices.ContainsFunc(c.Files(), func(f File) bool { return !isStored(CircuitArtifact, f.Digest) })
 		if !lacksBlob {
@@ -144,9 +158,14 @@ func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool)
 		// tenant restores the blobs by registering the circuit again.
 		if !s.hasStoredProof(c, isStored) {
 			delete(s.circuits, c.key())
-			lost.Circuits = append(lost.Circuits, c)
+			dropped = append(dropped, c)
 		}
 	}
+	return incomplete, dropped
+}
+
+// failJobsWithLostInput fails the unfinished jobs whose witness or circuit is gone. It returns copies of their records.
+func (s *State) failJobsWithLostInput(cause string, incomplete map[circuitKey]bool, isStored func(ArtifactKind, Digest) bool) (failed []*Job) {
 	for _, j := range s.liveRecords() {
 		// A job without a stored witness has no witness to lose. For example, the witness of an attached job comes from
 		// the submitting program, which may still be running.
@@ -161,29 +180,29 @@ func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool)
 		next := *j
 		next.Code, next.Reason = fault.CodeLost, cause+", and the "+missing+" is gone"
 		s.transitionOutsideLog().finishJob(j, &next, Failed)
-		lost.Unfinished = append(lost.Unfinished, j.clone())
+		failed = append(failed, j.clone())
 	}
+	return failed
+}
+
+// failJobsWithLostProof fails the released jobs whose proof or circuit is gone. It returns copies of their new records.
+func (s *State) failJobsWithLostProof(cause string, isStored func(ArtifactKind, Digest) bool) (failed []*Job) {
 	for j := range s.finishedJobs.jobs() {
 		if j.State == Released && (!isStored(ProofArtifact, j.Release.ProofDigest) || s.lacksCircuit(j)) {
-			lost.MissingProof = append(lost.MissingProof, j)
+			failed = append(failed, j)
 		}
 	}
 	// These jobs have already finished, so they are rewritten in place and moved between the totals.
-	for i, old := range lost.MissingProof {
+	for i, old := range failed {
 		next := *old
 		next.State, next.Release, next.Fetched = Failed, nil, false
 		next.Code, next.Reason = fault.CodeLost, cause+", and the proof is gone"
 		s.replaceJob(old, &next)
 		s.totals.Released--
 		s.totals.Failed++
-		lost.MissingProof[i] = next.clone()
+		failed[i] = next.clone()
 	}
-	// Pass the failures on to the aggregations that need these jobs.
-	for _, j := range lost.MissingProof {
-		s.transitionOutsideLog().propagateJobEnd(j)
-	}
-	s.failLostAggregations(cause)
-	return lost
+	return failed
 }
 
 // hasStoredProof reports whether the proof of any released job of a circuit is still stored.

@@ -88,7 +88,7 @@ func (c *ReleaseJob) apply(t *transition) *fault.Error {
 		key, ok := ed25519Key(m.PublicKey)
 		// A node's ID is derived from its public key. Version 1 of the log did not check that, and its entries must
 		// still replay with the same result.
-		if !ok || t.logVersion() >= 2 && NodeIDOf(m.PublicKey) != m.ID {
+		if !ok || t.logVersion() >= nodeIDCheckVersion && NodeIDOf(m.PublicKey) != m.ID {
 			return fault.New(fault.CodeReceipts, "voter %s has no Ed25519 key that matches its ID", m.Name)
 		}
 		release.Receipts = append(release.Receipts, SignedReceipt{Receipt: r, PublicKey: key})

@@ -45,12 +45,21 @@ func (s *State) MergeForRestore(present *State) *fault.Error {
 		return err
 	}
 	s.mergeValidators(present)
-	if present.LogVersion() >= 2 {
+	if present.LogVersion() >= keyEpochsVersion {
 		for _, f := range present.families {
 			s.mergeEpoch(f)
 		}
 	}
-	// Copy each freeze from the present state, but keep the epoch that s already has.
+	s.mergeFreezes(present)
+	s.mergeIncidents(present)
+	s.mergeSettings(present)
+	s.mergeTenants(present)
+	s.mergeQuarantine(present)
+	return nil
+}
+
+// mergeFreezes copies each freeze from the present state, but keeps the epoch that s already has.
+func (s *State) mergeFreezes(present *State) {
 	for name, f := range present.families {
 		if !f.Frozen {
 			continue
@@ -61,6 +70,10 @@ func (s *State) MergeForRestore(present *State) *fault.Error {
 		}
 		s.families[name] = &next
 	}
+}
+
+// mergeIncidents keeps the present incidents, and adds those that only the backup knows, up to maxIncidents.
+func (s *State) mergeIncidents(present *State) {
 	fromBackup := s.Incidents()
 	s.incidents = maps.Clone(present.incidents)
 	for _, i := range fromBackup {
@@ -68,10 +81,6 @@ func (s *State) MergeForRestore(present *State) *fault.Error {
 			s.incidents[i.ID] = i
 		}
 	}
-	s.mergeSettings(present)
-	s.mergeTenants(present)
-	s.mergeQuarantine(present)
-	return nil
 }
 
 // mergeTenants merges the tenants' settings and usage of both states. Where both have a record, the present record

@@ -225,16 +225,11 @@ func readSnapshot(r io.Reader, limit int64) (*State, error) {
 // serialize writes or reads the snapshot, depending on the direction of c. A field is encoded only from the log version
 // that introduced it. The strings name the fields in error messages.
 func (snap *Snapshot) serialize(c *wire.Coder) {
-	magic := []byte(snapshotMagic)
-	c.Fixed(magic, "magic")
-	c.U32(&snap.version, "version")
-	if string(magic) != snapshotMagic || snap.version < 1 || snap.version > CommandVersion {
-		c.Fail("magic, version", fmt.Sprintf("%q version %d, but this program reads versions 1 to %d", magic, snap.version, CommandVersion))
-	}
+	snap.serializeHeader(c)
 	c.Text(&snap.cluster, maxNameBytes, "cluster")
 	c.U64(&snap.applied, "applied index")
 	c.Millis(&snap.nowMS, "now")
-	if snap.version >= 2 {
+	if snap.version >= clockJumpsVersion {
 		c.Millis(&snap.jump.toMS, "leap")
 		c.Millis(&snap.jump.atMS, "leap at")
 	}
@@ -244,60 +239,33 @@ func (snap *Snapshot) serialize(c *wire.Coder) {
 	snap.keyring.serialize(c)
 	serializeRecords(c, &snap.families, maxFamilies, "families", (*Family).serialize)
 	serializeRecords(c, &snap.keys, maxVariants*maxEpochs, "keys", (*Key).serialize)
-	serializeRecords(c, &snap.validators, maxValidators, "validators", func(v *Validator, c *wire.Coder) {
-		v.serialize(c)
-		for i := range v.Registrations {
-			if r := &v.Registrations[i]; snap.version >= 2 {
-				c.Millis(&r.AtMS, "registered")
-				c.U32(&r.NextLeaf, "next leaf")
-			}
-		}
-	})
+	snap.serializeValidators(c)
 	snap.serializeMembership(c)
 	serializeRecords(c, &snap.quarantine, maxQuarantine, "quarantine", (*Quarantine).serialize)
-	serializeRecords(c, &snap.jobs, maxLiveJobs+MaxFinishedJobs+2*maxPinned, "jobs", func(j *Job, c *wire.Coder) {
-		j.serialize(c, snap.version)
-		if snap.version >= 2 {
-			c.U64(&j.Epoch, "epoch")
-		}
-		if snap.version >= CircuitsVersion && j.IsRegistered() {
-			j.serializeSecurity(c)
-			c.Bool(&j.Attached, "attached")
-			c.Bool(&j.Fetched, "fetched")
-		}
-		if snap.version >= AggregatesVersion && j.IsAggregate() {
-			serializeFamilies(c, &j.Families)
-		}
-	})
-	if snap.version >= 2 {
+	snap.serializeJobs(c)
+	if snap.version >= incidentsVersion {
 		serializeRecords(c, &snap.incidents, maxIncidents, "incidents", (*Incident).serialize)
 		serializeRecords(c, &snap.quarantinedWitnesses, maxQuarantine, "quarantined witnesses", (*Quarantine).serializeWitness)
 	}
-	if snap.version >= 3 {
+	if snap.version >= dualControlVersion {
 		snap.dualControl.serialize(c)
 	}
-	if snap.version >= 4 {
+	if snap.version >= circuitMinimumVersion {
 		c.U32(&snap.minCircuitVersion, "minimum circuit version")
+	}
+	if snap.version >= recoveryInfoVersion {
 		snap.recovery.serialize(c)
+	}
+	if snap.version >= rewindVersion {
 		c.Millis(&snap.clockPeakMS, "peak")
 	}
 	if snap.version >= CircuitsVersion {
 		snap.circuitPolicy.serialize(c)
-		serializeRecords(c, &snap.circuits, MaxCircuits, "circuits", func(circuit *Circuit, c *wire.Coder) {
-			circuit.serialize(c)
-			if snap.version >= HeavyVersion {
-				circuit.Pieces.serialize(c)
-			}
-		})
+		snap.serializeCircuits(c)
 	}
 	if snap.version >= AggregatesVersion {
 		serializeRecords(c, &snap.aggregations, maxLiveAggregations+maxFinishedAggregations, "aggregations", (*Aggregation).serialize)
-		serializeRecords(c, &snap.histories, maxHistories, "histories", func(h *History, c *wire.Coder) {
-			h.serialize(c)
-			if snap.version >= TenantsVersion {
-				wire.List(c, &h.EarlierHeads, MaxEarlierHeads, "earlier heads", func(e *Head) { e.serialize(c) })
-			}
-		})
+		snap.serializeHistories(c)
 	}
 	if snap.version >= TenantsVersion {
 		serializeRecords(c, &snap.tenantSettings, maxTenantSettings, "tenants", (*Tenant).serialize)
@@ -317,18 +285,80 @@ func (snap *Snapshot) serialize(c *wire.Coder) {
 	}
 }
 
+// serializeHeader writes or reads the magic string and the version, and fails c if this program cannot read them.
+func (snap *Snapshot) serializeHeader(c *wire.Coder) {
+	magic := []byte(snapshotMagic)
+	c.Fixed(magic, "magic")
+	c.U32(&snap.version, "version")
+	if string(magic) != snapshotMagic || snap.version < 1 || snap.version > CommandVersion {
+		c.Fail("magic, version", fmt.Sprintf("%q version %d, but this program reads versions 1 to %d", magic, snap.version, CommandVersion))
+	}
+}
+
+// serializeValidators writes or reads the validators and their registrations.
+func (snap *Snapshot) serializeValidators(c *wire.Coder) {
+	serializeRecords(c, &snap.validators, maxValidators, "validators", func(v *Validator, c *wire.Coder) {
+		v.serialize(c)
+		for i := range v.Registrations {
+			if snap.version >= signingLeavesVersion {
+				r := &v.Registrations[i]
+				c.Millis(&r.AtMS, "registered")
+				c.U32(&r.NextLeaf, "next leaf")
+			}
+		}
+	})
+}
+
+// serializeJobs writes or reads the jobs, with the fields that later log versions added.
+func (snap *Snapshot) serializeJobs(c *wire.Coder) {
+	serializeRecords(c, &snap.jobs, maxLiveJobs+MaxFinishedJobs+2*maxPinned, "jobs", func(j *Job, c *wire.Coder) {
+		j.serialize(c, snap.version)
+		if snap.version >= keyEpochsVersion {
+			c.U64(&j.Epoch, "epoch")
+		}
+		if snap.version >= CircuitsVersion && j.IsRegistered() {
+			j.serializeSecurity(c)
+			c.Bool(&j.Attached, "attached")
+			c.Bool(&j.Fetched, "fetched")
+		}
+		if snap.version >= AggregatesVersion && j.IsAggregate() {
+			serializeFamilies(c, &j.Families)
+		}
+	})
+}
+
+// serializeCircuits writes or reads the registered circuits.
+func (snap *Snapshot) serializeCircuits(c *wire.Coder) {
+	serializeRecords(c, &snap.circuits, MaxCircuits, "circuits", func(circuit *Circuit, c *wire.Coder) {
+		circuit.serialize(c)
+		if snap.version >= HeavyVersion {
+			circuit.Pieces.serialize(c)
+		}
+	})
+}
+
+// serializeHistories writes or reads the histories and their earlier heads.
+func (snap *Snapshot) serializeHistories(c *wire.Coder) {
+	serializeRecords(c, &snap.histories, maxHistories, "histories", func(h *History, c *wire.Coder) {
+		h.serialize(c)
+		if snap.version >= TenantsVersion {
+			wire.List(c, &h.EarlierHeads, MaxEarlierHeads, "earlier heads", func(e *Head) { e.serialize(c) })
+		}
+	})
+}
+
 // serializeMembership writes or reads the join tokens, the members and the revocations.
 func (snap *Snapshot) serializeMembership(c *wire.Coder) {
 	serializeRecords(c, &snap.tokens, maxTokens, "tokens", func(k *Token, c *wire.Coder) {
 		k.serialize(c)
-		if snap.version >= 4 {
+		if snap.version >= poolsVersion {
 			c.Text(&k.Pool, maxNameBytes, "pool")
 			c.U32(&k.Limit, "limit")
 		}
 	})
 	serializeRecords(c, &snap.members, membersMax(snap.version), "members", func(m *Member, c *wire.Coder) {
 		m.serialize(c)
-		if snap.version >= 4 {
+		if snap.version >= poolsVersion {
 			c.Text(&m.Pool, maxNameBytes, "pool")
 		}
 		if snap.version >= IssuerVersion && m.Role == RoleVoter {

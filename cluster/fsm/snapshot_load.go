@@ -12,6 +12,28 @@ func (snap *Snapshot) toState() (*State, error) {
 	if !snap.isSorted() {
 		return nil, errors.New("records are out of order or duplicated")
 	}
+	s := snap.stateWithPlainRecords()
+	if err := s.loadJobs(snap.jobs); err != nil {
+		return nil, err
+	}
+	for _, a := range snap.aggregations {
+		if s.aggregations[a.ID] != nil || len(a.Jobs) != len(a.Nodes) {
+			return nil, fmt.Errorf("aggregation %s is listed twice, or does not have one job for each node", a.ID)
+		}
+		s.replaceAggregation(a.ID, a)
+	}
+	for _, h := range snap.histories {
+		s.replaceHistory(h.key(), h)
+	}
+	if err := s.checkStructure(); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// stateWithPlainRecords returns a State with everything but the jobs, the aggregations and the histories, which must
+// also be entered into indexes.
+func (snap *Snapshot) stateWithPlainRecords() *State {
 	s := New(snap.cluster)
 	s.applied, s.nowMS, s.jump, s.config = snap.applied, snap.nowMS, snap.jump, snap.config
 	// A State represents log version 1 as 0, because no Finalise command has enabled a later version yet.
@@ -40,27 +62,20 @@ func (snap *Snapshot) toState() (*State, error) {
 	s.restores = snap.restores
 	s.clusterSettings = snap.clusterSettings
 	s.overrides = snap.overrides
-	for _, j := range snap.jobs {
+	return s
+}
+
+// loadJobs adds the jobs of a snapshot to s and to its indexes.
+func (s *State) loadJobs(jobs []*Job) error {
+	for _, j := range jobs {
 		if s.jobs[j.ID] != nil {
-			return nil, fmt.Errorf("job %s is listed twice", j.ID)
+			return fmt.Errorf("job %s is listed twice", j.ID)
 		}
 		s.replaceJob(nil, j)
 	}
 	// The jobs were added in the order of their acceptance, but finishedJobs must be in the order in which they ended.
 	slices.SortFunc(s.finishedJobs.entries, compareEntries)
-	for _, a := range snap.aggregations {
-		if s.aggregations[a.ID] != nil || len(a.Jobs) != len(a.Nodes) {
-			return nil, fmt.Errorf("aggregation %s is listed twice, or does not have one job for each node", a.ID)
-		}
-		s.replaceAggregation(a.ID, a)
-	}
-	for _, h := range snap.histories {
-		s.replaceHistory(h.key(), h)
-	}
-	if err := s.checkStructure(); err != nil {
-		return nil, err
-	}
-	return s, nil
+	return nil
 }
 
 func addToMap[K comparable, V any](m map[K]V, list []V, key func(V) K) {

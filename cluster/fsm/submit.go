@@ -176,7 +176,7 @@ func (c *SubmitJob) subscribeToJob(t *transition, id JobID, old *Job, families [
 	}
 	if t.isRegistered(c.VariantID) { // Only the keys of built-in circuits are rotated, so this job has no epoch.
 		t.markCircuitUsed(c.Tenant, c.Fingerprint)
-	} else if t.logVersion() >= 2 && j.IsLive() && !t.isAggregate(c.VariantID) {
+	} else if t.logVersion() >= keyEpochsVersion && j.IsLive() && !t.isAggregate(c.VariantID) {
 		// This also updates a job that was already live, because the new subscription wants it in this epoch
 		// (generation) of the circuit's keys.
 		j.Epoch = t.epochOf(c.VariantID, c.Fingerprint)

@@ -84,7 +84,7 @@ func (t *transition) addToken(k *Token) *fault.Error {
 		return fault.New(fault.CodeField, "expires: must be in the future")
 	case len(t.tokens) >= maxTokens:
 		return fault.New(fault.CodeTooBig, "the limit of %d tokens is reached: revoke some tokens", maxTokens)
-	case t.logVersion() >= 4 && t.IsOrphaned(*k):
+	case t.logVersion() >= orphanedTokensVersion && t.IsOrphaned(*k):
 		return fault.New(fault.CodeRevoked, "the creator of the token was removed from the cluster")
 	}
 	t.tokens[k.ID] = k
@@ -126,7 +126,7 @@ func (s *State) UsableToken(id string, secretHash Digest, newcomer NodeID, atMS 
 	switch {
 	case k == nil || subtle.ConstantTimeCompare(k.SecretHash[:], secretHash[:]) != 1:
 		return Token{}, fault.New(fault.CodeToken, "no such token")
-	case s.LogVersion() >= 4 && s.IsOrphaned(*k):
+	case s.LogVersion() >= orphanedTokensVersion && s.IsOrphaned(*k):
 		return Token{}, OrphanedTokenError(id)
 	case s.revoked[newcomer] != nil:
 		return Token{}, fault.New(fault.CodeRevoked, "node %s was removed from the cluster", newcomer)

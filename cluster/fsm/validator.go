@@ -53,7 +53,7 @@ func (v *Validator) clone() *Validator {
 	return &c
 }
 
-// serialize writes or reads the fields of log version 1. Snapshot.serialize adds AtMS and NextLeaf.
+// serialize writes or reads the fields of log version 1. Snapshot.serializeValidators adds AtMS and NextLeaf.
 func (v *Validator) serialize(w *wire.Coder) {
 	w.Fixed(v.ID[:], "validator")
 	wire.List(w, &v.Registrations, maxRegistrations, "registrations", func(r *Registration) {
@@ -101,13 +101,13 @@ func (c *RegisterValidator) apply(t *transition) *fault.Error {
 	if len(c.PublicKey) == 0 {
 		return fault.New(fault.CodeField, "public key: must not be empty")
 	}
-	if t.logVersion() >= 4 {
+	if t.logVersion() >= unusedKeysVersion {
 		if err := c.checkUnused(next.Registrations); err != nil {
 			return err
 		}
 	}
 	r := Registration{Epoch: c.Epoch, PublicKey: bytes.Clone(c.PublicKey), VRFRoot: c.VRFRoot}
-	if t.logVersion() >= 2 {
+	if t.logVersion() >= signingLeavesVersion {
 		if other := t.validatorWithKey(c.PublicKey); other != nil && other.ID != c.ID {
 			return fault.New(fault.CodeField, "public key: validator %s has registered this key and may have used its leaves: move the folder 'validator' away and rotate again", other.ID)
 		}
