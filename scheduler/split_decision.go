@@ -198,7 +198,12 @@ func membersOf(j *job, devices []*device) []Member {
 // the witness. The time for exchanging the quotient is added to it.
 func (p *groups) planWithNetworkTime(j *job, devices []*device, cut Cut, seconds float64) *groupPlan {
 	seconds += p.quotientSeconds(j, devices)
-	return &groupPlan{devices: devices, cut: cut, networkTime: clampDuration(seconds * 1e9), timeFraction: cut.Time + seconds/devices[0].predictRunTime(j).Seconds()}
+	return &groupPlan{
+		devices:      devices,
+		cut:          cut,
+		networkTime:  clampDuration(seconds * 1e9),
+		timeFraction: cut.Time + seconds/devices[0].predictRunTime(j).Seconds(),
+	}
 }
 
 func (g *groupPlan) predictRunTime(j *job) time.Duration {
@@ -268,9 +273,20 @@ func (p *groups) otherJobsWait(j *job) bool {
 	if p.s.reservations.count() > 0 {
 		return true
 	}
-	var idle []*device
-	// others collects the jobs that could move from another device, and then the queued jobs.
-	var others []*job
+	idle, movable := p.idleDevicesAndMovableJobs()
+	others := p.appendQueuedJobs(movable, j)
+	return slices.ContainsFunc(others, func(k *job) bool {
+		// A job whose tenant is at its limit of devices could not start anyway, unless it may replace one of that
+		// tenant's helpers.
+		if k.tenant.remainingDevices() <= 0 && !p.canDisplaceOwnHelper(k) {
+			return false
+		}
+		return len(idle) == 0 || p.isOversized(k) || slices.ContainsFunc(idle, p.s.filter(k, forCapacity).allows)
+	})
+}
+
+// idleDevicesAndMovableJobs returns the usable devices without a lease, and the jobs that could move from their device.
+func (p *groups) idleDevicesAndMovableJobs() (idle []*device, movable []*job) {
 	for _, d := range p.s.devices {
 		if d.leaseCount() == 0 && p.s.isUsable(d) {
 			idle = append(idle, d)
@@ -280,33 +296,31 @@ func (p *groups) otherJobsWait(j *job) bool {
 			tiedToDevice := l.isPreemptor() || l.isHelper() || l.job.isAttached()
 			couldMove := unstarted && !tiedToDevice
 			if couldMove || l == d.currentLease() && p.s.isUntrustedAndLate(l) {
-				others = append(others, l.job)
+				movable = append(movable, l.job)
 			}
 		}
 	}
+	return idle, movable
+}
+
+// appendQueuedJobs appends jobs that represent the queued jobs other than j.
+func (p *groups) appendQueuedJobs(jobs []*job, j *job) []*job {
 	for _, k := range p.waitingJobs() {
 		// waitingJobs returns just the first job of each flow (a queue of similar jobs). If that is j, it stands in for
 		// any jobs behind it.
 		if k != j || k.queuePosition.flow.jobs.len() > 1 {
-			others = append(others, k)
+			jobs = append(jobs, k)
 		}
 	}
 	// waitingJobs omits the tenant queues that the running placement pass has set aside.
 	for _, q := range p.s.blockedQueues {
 		for _, f := range q.flows {
 			if q.tenant.remainingDevices() <= 0 { // It may have been blocked only by that limit.
-				others = append(others, f.jobs.first())
+				jobs = append(jobs, f.jobs.first())
 			}
 		}
 	}
-	return slices.ContainsFunc(others, func(k *job) bool {
-		// A job whose tenant is at its limit of devices could not start anyway, unless it may replace one of that
-		// tenant's helpers.
-		if k.tenant.remainingDevices() <= 0 && !p.canDisplaceOwnHelper(k) {
-			return false
-		}
-		return len(idle) == 0 || p.isOversized(k) || slices.ContainsFunc(idle, p.s.filter(k, forCapacity).allows)
-	})
+	return jobs
 }
 
 // maxBlocks returns how many of the job's blocks (pieces of the extended rows) fit the device's memory.

@@ -68,14 +68,7 @@ func (p *groups) detectStall(l *lease, state DeviceState) {
 	if l.group == nil || l.isCancelled() {
 		return
 	}
-	if l.isHelper() {
-		p.recordHelperReached(l)
-		p.cancelHelpersIfAbandoned(l.job)
-	} else {
-		for _, rank := range state.Unreached {
-			p.handleUnreachedHelper(l, rank)
-		}
-	}
+	p.handleConnectionNews(l, state)
 	if l.isCancelled() {
 		return
 	}
@@ -91,6 +84,25 @@ func (p *groups) detectStall(l *lease, state DeviceState) {
 		tracker.sinceLastPulse = 0
 		return
 	}
+	p.recordCounters(l, state, elapsed)
+	p.enforceStallLimits(l, state.Awaited)
+}
+
+// handleConnectionNews notes that a helper has been reached, or handles the helpers that a coordinator cannot reach.
+func (p *groups) handleConnectionNews(l *lease, state DeviceState) {
+	if l.isHelper() {
+		p.recordHelperReached(l)
+		p.cancelHelpersIfAbandoned(l.job)
+	} else {
+		for _, rank := range state.Unreached {
+			p.handleUnreachedHelper(l, rank)
+		}
+	}
+}
+
+// recordCounters advances a part's stall timers by elapsed, and restarts those whose counters have changed.
+func (p *groups) recordCounters(l *lease, state DeviceState, elapsed time.Duration) {
+	tracker := &l.stall
 	tracker.sinceLastPulse += elapsed
 	p.accountStepWait(l, elapsed)
 	if l.adopted && tracker.pulses == 0 && state.Pulses != 0 {
@@ -105,9 +117,15 @@ func (p *groups) detectStall(l *lease, state DeviceState) {
 	}
 	p.markSoloStep(l)
 	l.job.groupState.longestStep = max(l.job.groupState.longestStep, tracker.longestStep)
+}
+
+// enforceStallLimits acts on a part whose pulses or steps have stopped for too long. awaited is the rank of the helper
+// for which a coordinator is waiting.
+func (p *groups) enforceStallLimits(l *lease, awaited int) {
+	tracker := &l.stall
 	switch {
 	case tracker.pulses == 0: // The device may be loading the key, which can take as long as a whole proof.
-		if l.isCoordinator() && tracker.sinceLastPulse > p.stepLimit(l)+p.s.lateAfter(l.device.predictRunTime(l.job))+l.job.valuesDownloadTime() {
+		if l.isCoordinator() && tracker.sinceLastPulse > p.startLimit(l) {
 			p.cancelHung(l, fmt.Sprintf("the coordinator %s has not begun the proof in %s", l.device.id, roundDuration(tracker.sinceLastPulse)))
 		}
 	case tracker.sinceLastPulse > p.s.config.Lease:
@@ -118,8 +136,13 @@ func (p *groups) detectStall(l *lease, state DeviceState) {
 			p.handleSoloStepOverdue(l)
 		}
 	case tracker.sinceLastStep-tracker.helperWait > p.stepLimit(l):
-		p.handleStepTimeout(l, state.Awaited)
+		p.handleStepTimeout(l, awaited)
 	}
+}
+
+// startLimit returns the longest allowed time until a coordinator's first pulse.
+func (p *groups) startLimit(c *lease) time.Duration {
+	return p.stepLimit(c) + p.s.lateAfter(c.device.predictRunTime(c.job)) + c.job.valuesDownloadTime()
 }
 
 // handleStepTimeout cancels the part that holds up a group. That is normally the coordinator. If the coordinator is

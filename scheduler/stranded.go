@@ -19,15 +19,9 @@ import (
 const strandedCheckInterval = 5 * time.Second
 
 // checkStranded marks, parks, requeues and fails jobs according to whether they are stranded. That visits all jobs, so
-// it runs only when it is due, or when the event may have brought a device for a parked job.
+// it runs only when it is due.
 func (s *Scheduler) checkStranded(e Event) {
-	// Without a DeviceWait, the checks begin only once workers have had time to reconnect to a new leader.
-	due := !s.now.Before(s.strandedCheckAt) && (s.config.DeviceWait > 0 || !s.now.Before(s.joinGraceUntil))
-	switch e.(type) {
-	case WorkerJoined, Drain, DeviceLifted, WorkerLifted, TenantsChanged, PlansKnown:
-		due = due || s.parkedCount > 0
-	}
-	if !due {
+	if !s.isStrandedCheckDue(e) {
 		return
 	}
 	s.strandedCheckAt = s.now.Add(min(cmp.Or(s.config.DeviceWait, strandedCheckInterval), strandedCheckInterval))
@@ -52,6 +46,17 @@ func (s *Scheduler) checkStranded(e Event) {
 			s.failJob(j, code, fmt.Sprintf("the job has waited %s for a worker: %s", wait, lack))
 		}
 	}
+}
+
+// isStrandedCheckDue reports whether it is time for a check, or the event may have brought a device for a parked job.
+func (s *Scheduler) isStrandedCheckDue(e Event) bool {
+	// Without a DeviceWait, the checks begin only once workers have had time to reconnect to a new leader.
+	due := !s.now.Before(s.strandedCheckAt) && (s.config.DeviceWait > 0 || !s.now.Before(s.joinGraceUntil))
+	switch e.(type) {
+	case WorkerJoined, Drain, DeviceLifted, WorkerLifted, TenantsChanged, PlansKnown:
+		due = due || s.parkedCount > 0
+	}
+	return due
 }
 
 // strandedLimit returns how long a job may be stranded, or 0 for no limit, and the code with which it then fails. A job
@@ -82,7 +87,17 @@ func (s *Scheduler) requirementsOf(j *job) requirements {
 	if len(j.Plans) > 0 {
 		plans = &j.Plans[0]
 	}
-	return requirements{j.MemoryBytes, plans, j.witnessBytes(), j.Level, j.Needs, j.SplitProfile, j.DevicesMax, j.Tenant, j.Suspects}
+	return requirements{
+		memory:       j.MemoryBytes,
+		plans:        plans,
+		witness:      j.witnessBytes(),
+		level:        j.Level,
+		needs:        j.Needs,
+		splitProfile: j.SplitProfile,
+		devicesMax:   j.DevicesMax,
+		tenant:       j.Tenant,
+		suspects:     j.Suspects,
+	}
 }
 
 // strandedJobs returns the queued jobs that are stranded, or were at the last check, oldest first. lacks maps the

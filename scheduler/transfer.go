@@ -61,13 +61,14 @@ func (p *groups) transferRate(d *device, j *job) float64 {
 // pipelineRate is the bytes per second that pass through all members of a group, whose coordinator is devices[0]. It is
 // the rate of the slowest member. Each member is rated as a relay, including the two ends of the pipeline.
 func (p *groups) pipelineRate(j *job, devices []*device) float64 {
-	slowest := p.transferRate(devices[0], j)
+	coordinator := devices[0]
+	slowest := p.transferRate(coordinator, j)
 	for _, d := range devices {
 		host := d.host(j)
 		// Measured speeds are noisy, so their minimum would be too pessimistic. Replace d's own cell time with the
 		// coordinator's, multiplied by how many times slower d is. rateRatio returns 1 for a small difference.
-		if first := devices[0]; !d.isGPU && !first.isGPU {
-			host.CellTime = first.cellTime(j.rateIndex) * rateRatio(d, first, j)
+		if !d.isGPU && !coordinator.isGPU {
+			host.CellTime = coordinator.cellTime(j.rateIndex) * rateRatio(d, coordinator, j)
 		}
 		slowest = min(slowest, host.RelayRate(p.bandwidth(d.worker)))
 	}
@@ -103,5 +104,6 @@ func (p *groups) quotientSeconds(j *job, devices []*device) float64 {
 	// WireBytes is the quotient's size. The coordinator already has its own share, and collects only the helpers' shares.
 	helpers, quotient := float64(len(devices)-1), float64(j.SplitProfile.WireBytes)
 	// The conversion rounds the product, which rules out a fused multiply-add, whose result would differ between CPUs.
-	return float64(quotient/p.transferRate(devices[0], j)*(helpers/(helpers+1))) + quotient/p.pipelineRate(j, devices)
+	collectSeconds := float64(quotient / p.transferRate(devices[0], j) * (helpers / (helpers + 1)))
+	return collectSeconds + quotient/p.pipelineRate(j, devices)
 }

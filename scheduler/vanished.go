@@ -19,7 +19,6 @@ const isolateAfter = 2
 func (p *blame) handleWorkerVanished(l *lease, reason string) {
 	j := l.job
 	d := l.device
-	w := l.device.worker
 	// When the running part's lease expires, the next part is presumed to start at that instant. It has not really run.
 	ran := l.isRunning() || l.hasBegun() && l.start.Before(p.s.now)
 	// A paused part and its preemptor end in separate calls of this function. After the first call, the device no
@@ -29,15 +28,20 @@ func (p *blame) handleWorkerVanished(l *lease, reason string) {
 	}
 	wasComputing := (ran || l.wasPreemptor) && !l.wasPaused && !l.finished
 	isLiveAttempt := !l.isCancelled() && !l.isBeingRevoked() && !l.isHelper()
-	excused := w.isLeaving() || j.isSampleCheck() // A job in a sample check has already been proved once.
+	excused := d.worker.isLeaving() || j.isSampleCheck() // A job in a sample check has already been proved once.
 	countsAgainstJob := wasComputing && isLiveAttempt && !excused
 	if l.isHelper() && !l.isCancelled() {
 		p.s.groups.recordHelperVanished(l)
 	}
 	p.s.loseLease(l, reason)
-	if !countsAgainstJob {
-		return
+	if countsAgainstJob {
+		p.blameJobForVanishing(l)
 	}
+}
+
+// blameJobForVanishing counts a lease's vanished worker against its job, and isolates the job if enough have vanished.
+func (p *blame) blameJobForVanishing(l *lease) {
+	j, d, w := l.job, l.device, l.device.worker
 	j.blame.vanishedOnBytes = max(j.blame.vanishedOnBytes, d.memoryBytes)
 	p.countLostWorker(j, workerProcess{w.id, w.process})
 	if len(j.blame.lostWorkers) >= isolateAfter && j.state != JobEnded {

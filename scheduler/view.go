@@ -140,10 +140,35 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 // View copies the present state, as of the last step. It walks over all jobs.
 func (s *Scheduler) View() View {
 	v := View{
-		Term: s.term, Now: s.now, HeldOff: s.now.Before(s.holdOffUntil),
-		Reserved: s.reservations.count(), Leases: len(s.leases), Backlog: s.backlog(classCount - 1),
-		Decisions: s.decisions.newestFirst(), Counters: s.counters, Tenants: s.fairness.view(),
+		Term:      s.term,
+		Now:       s.now,
+		HeldOff:   s.now.Before(s.holdOffUntil),
+		Reserved:  s.reservations.count(),
+		Leases:    len(s.leases),
+		Backlog:   s.backlog(classCount - 1),
+		Decisions: s.decisions.newestFirst(),
+		Counters:  s.counters,
+		Tenants:   s.fairness.view(),
 	}
+	s.viewJobs(&v)
+	v.WaitingWork = s.waitingWork()
+	v.BusyWorkers = s.busyWorkers()
+	v.NeededWorkers = s.groups.neededWorkers(v.BusyWorkers)
+	s.viewClasses(&v)
+	s.viewParked(&v)
+	v.Devices = slices.Grow(v.Devices, len(s.devices))
+	v.Unreachable = s.groups.unreachablePairs()
+	for _, d := range s.devices {
+		v.Devices = append(v.Devices, s.viewDevice(d))
+		if d.unfedLease() != nil {
+			v.Unfed++
+		}
+	}
+	return v
+}
+
+// viewJobs adds to a view the number of jobs in each state, and the ages of the oldest unproved and unserved jobs.
+func (s *Scheduler) viewJobs(v *View) {
 	oldest, unserved := s.now, s.now
 	for _, j := range s.jobs { // Sums and minima do not depend on the map's order.
 		switch j.state {
@@ -174,26 +199,21 @@ func (s *Scheduler) View() View {
 	}
 	v.OldestUnserved = s.now.Sub(unserved)
 	v.OldestUnproven = s.now.Sub(oldest)
-	v.WaitingWork = s.waitingWork()
-	v.BusyWorkers = s.busyWorkers()
-	v.NeededWorkers = s.groups.neededWorkers(v.BusyWorkers)
+}
+
+// viewClasses adds each class's queue length, waits and admission verdict to a view.
+func (s *Scheduler) viewClasses(v *View) {
 	for i, c := range s.classes {
 		q := c.waits.quantiles(0.50, 0.95, 0.99)
 		v.Classes = append(v.Classes, ClassView{
-			Class: Class(i), Queued: c.jobs.len(), WaitP50: q[0], WaitP95: q[1], WaitP99: q[2],
+			Class:     Class(i),
+			Queued:    c.jobs.len(),
+			WaitP50:   q[0],
+			WaitP95:   q[1],
+			WaitP99:   q[2],
 			Admission: s.admissionVerdict(AdmissionRequest{Class: Class(i), Cells: 1}),
 		})
 	}
-	s.viewParked(&v)
-	v.Devices = slices.Grow(v.Devices, len(s.devices))
-	v.Unreachable = s.groups.unreachablePairs()
-	for _, d := range s.devices {
-		v.Devices = append(v.Devices, s.viewDevice(d))
-		if d.unfedLease() != nil {
-			v.Unfed++
-		}
-	}
-	return v
 }
 
 func (s *Scheduler) viewDevice(d *device) DeviceView {

@@ -5,10 +5,10 @@ package scheduler
 // top bit goes only to workers with that bit, which are those that have the leader's set of aggregation programs.
 const LevelAggregates uint32 = 1 << 31
 
-// levelSupports reports whether a worker with the level worker can prove a job that requires the level job. The flag
-// and the number are compared separately.
-func levelSupports(worker, job uint32) bool {
-	return job&LevelAggregates <= worker&LevelAggregates && job&^LevelAggregates <= worker&^LevelAggregates
+// levelSupports reports whether a worker's level meets a job's. The flag and the number are compared separately.
+func levelSupports(workerLevel, jobLevel uint32) bool {
+	hasFlag := jobLevel&LevelAggregates <= workerLevel&LevelAggregates
+	return hasFlag && jobLevel&^LevelAggregates <= workerLevel&^LevelAggregates
 }
 
 // handleWorkAhead records how much work of an aggregation (a tree of recursive proofs) has not become jobs yet, so that

@@ -34,45 +34,14 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 	}
 	s.noteReachable()
 	s.blame.handleWorkerReappeared(workerProcess{w.id, e.Process})
-	w.connected = true
-	w.level = e.Level
-	w.otherRelease = e.OtherRelease
-	w.lastSeen = s.now
-	s.groups.handleWorkerJoined(w, e)
-	w.supportsSplits = !e.NoSplits
-	w.outboundOnly = e.OutboundOnly
-	w.identity = e.Identity
-	w.newcomer = e.Newcomer
-	w.keepsWitness = e.KeepsWitness
-	w.plans = e.Plans
+	s.openSession(w, e)
 	s.updateDevices(w, e)
 
-	kept := map[Fence]bool{}
 	resident := slices.Clone(e.Resident[:min(len(e.Resident), residentsMax)])
 	slices.SortStableFunc(resident, func(a, b Resident) int { return a.adoptionOrder() - b.adoptionOrder() })
-	for _, r := range resident {
-		if l := s.leases[r.Fence]; l != nil && s.canKeepLease(l, w, r) {
-			kept[r.Fence] = true
-		}
-	}
-	// End the leases that are not kept. The loop runs backwards, because ending a lease removes it from the queue.
-	for _, d := range w.devices {
-		for i := len(d.queue) - 1; i >= 0; i-- {
-			const reason = "the worker reconnected without the job"
-			switch l := d.queue[i]; {
-			case kept[l.fence]:
-			case e.Process != w.process: // The worker has restarted, perhaps because of this job.
-				s.blame.handleWorkerVanished(l, reason)
-			case !l.isCancelled() && slices.ContainsFunc(resident, l.hasRankOf):
-				// The worker has the part, but under an old fence, because it missed the Directive with the new one.
-				s.groups.keepRankAfterExpiry(l)
-				s.loseLease(l, "the worker reconnected with an earlier fence")
-			default:
-				s.loseLease(l, reason)
-			}
-		}
-	}
-	// These fields are updated only here, because the loop above needs the values of the previous session.
+	kept := s.fencesToKeep(w, resident)
+	s.endLeasesNotKept(w, e.Process, resident, kept)
+	// These fields are updated only here, because endLeasesNotKept needs the values of the previous session.
 	w.process = e.Process
 	w.draining = e.Draining
 	w.reclaimAt = time.Time{}
@@ -93,6 +62,54 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 	s.evictUnstarted(w)
 }
 
+// openSession marks a worker as connected, and records what it says about itself.
+func (s *Scheduler) openSession(w *worker, e WorkerJoined) {
+	w.connected = true
+	w.level = e.Level
+	w.otherRelease = e.OtherRelease
+	w.lastSeen = s.now
+	s.groups.handleWorkerJoined(w, e)
+	w.supportsSplits = !e.NoSplits
+	w.outboundOnly = e.OutboundOnly
+	w.identity = e.Identity
+	w.newcomer = e.Newcomer
+	w.keepsWitness = e.KeepsWitness
+	w.plans = e.Plans
+}
+
+// fencesToKeep returns the fences of the leases under which resident parts may continue.
+func (s *Scheduler) fencesToKeep(w *worker, resident []Resident) map[Fence]bool {
+	kept := map[Fence]bool{}
+	for _, r := range resident {
+		if l := s.leases[r.Fence]; l != nil && s.canKeepLease(l, w, r) {
+			kept[r.Fence] = true
+		}
+	}
+	return kept
+}
+
+// endLeasesNotKept ends the worker's leases whose fences are not in kept. w.process must still be the process of the
+// previous session.
+func (s *Scheduler) endLeasesNotKept(w *worker, newProcess uint64, resident []Resident, kept map[Fence]bool) {
+	for _, d := range w.devices {
+		// The loop runs backwards, because ending a lease removes it from the queue.
+		for i := len(d.queue) - 1; i >= 0; i-- {
+			const reason = "the worker reconnected without the job"
+			switch l := d.queue[i]; {
+			case kept[l.fence]:
+			case newProcess != w.process: // The worker has restarted, perhaps because of this job.
+				s.blame.handleWorkerVanished(l, reason)
+			case !l.isCancelled() && slices.ContainsFunc(resident, l.hasRankOf):
+				// The worker has the part, but under an old fence, because it missed the Directive with the new one.
+				s.groups.keepRankAfterExpiry(l)
+				s.loseLease(l, "the worker reconnected with an earlier fence")
+			default:
+				s.loseLease(l, reason)
+			}
+		}
+	}
+}
+
 // updateDevices adds, updates and removes the worker's devices to match those that it offers. A device's ID must begin
 // with the worker's name, so that a worker cannot claim another worker's device.
 func (s *Scheduler) updateDevices(w *worker, e WorkerJoined) {
@@ -103,36 +120,7 @@ func (s *Scheduler) updateDevices(w *worker, e WorkerJoined) {
 			continue
 		}
 		offered[o.ID] = true
-		build := o.Build
-		if build == "" {
-			build = e.Build
-		}
-		d := s.deviceByID[o.ID]
-		if d == nil {
-			d = &device{id: o.ID, worker: w, rates: &s.rates}
-			s.addDevice(d)
-		}
-		if d.build != build {
-			d.drained, d.verified = false, false // What was learnt about the old build no longer applies.
-		}
-		if d.uuid != o.UUID || d.gpuSetAside != o.SetAside {
-			d.cellTimes = nil // The rates were measured on other hardware.
-		}
-		if e.Process != w.process {
-			d.keys = nil // A restart has emptied the device's cache of proving keys.
-		}
-		d.kind = o.Kind
-		d.build = build
-		d.threads = o.Threads
-		d.memoryBytes = o.MemoryBytes
-		d.uuid = o.UUID
-		d.gpuSetAside = o.SetAside
-		d.gpuMemory = o.GPU
-		d.failures = 0
-		d.backoffUntil = time.Time{}
-		d.canPause = o.Pauses
-		d.isGPU = IsGPU(o.Kind)
-		s.applyOfferedRates(d, o)
+		s.applyDeviceOffer(w, e, o)
 	}
 	for _, d := range slices.Clone(w.devices) {
 		if !offered[d.id] {
@@ -140,6 +128,40 @@ func (s *Scheduler) updateDevices(w *worker, e WorkerJoined) {
 		}
 	}
 	s.quarantine.refreshJoinedWorker(w)
+}
+
+// applyDeviceOffer creates or updates one offered device, and forgets what no longer applies to it.
+func (s *Scheduler) applyDeviceOffer(w *worker, e WorkerJoined, offer Device) {
+	build := offer.Build
+	if build == "" {
+		build = e.Build
+	}
+	d := s.deviceByID[offer.ID]
+	if d == nil {
+		d = &device{id: offer.ID, worker: w, rates: &s.rates}
+		s.addDevice(d)
+	}
+	if d.build != build {
+		d.drained, d.verified = false, false // What was learnt about the old build no longer applies.
+	}
+	if d.uuid != offer.UUID || d.gpuSetAside != offer.SetAside {
+		d.cellTimes = nil // The rates were measured on other hardware.
+	}
+	if e.Process != w.process {
+		d.keys = nil // A restart has emptied the device's cache of proving keys.
+	}
+	d.kind = offer.Kind
+	d.build = build
+	d.threads = offer.Threads
+	d.memoryBytes = offer.MemoryBytes
+	d.uuid = offer.UUID
+	d.gpuSetAside = offer.SetAside
+	d.gpuMemory = offer.GPU
+	d.failures = 0
+	d.backoffUntil = time.Time{}
+	d.canPause = offer.Pauses
+	d.isGPU = IsGPU(offer.Kind)
+	s.applyOfferedRates(d, offer)
 }
 
 // canKeepLease reports whether a resident part may continue under its existing lease.
@@ -156,12 +178,7 @@ func (s *Scheduler) canKeepLease(l *lease, w *worker, r Resident) bool {
 func (s *Scheduler) keepAdoptOrCancel(w *worker, r Resident, kept map[Fence]bool) bool {
 	if kept[r.Fence] {
 		delete(kept, r.Fence)
-		l := s.leases[r.Fence]
-		s.abandonRevocation(l, "the job had already started")
-		delete(s.leases, l.fence)
-		l.fence = s.nextFence()
-		s.leases[l.fence] = l
-		s.resumeLease(l, r, "the lease is still valid")
+		s.keepLease(s.leases[r.Fence], r)
 		return true
 	}
 	j, d := s.jobs[r.Job], s.deviceByID[r.Device]
@@ -174,6 +191,46 @@ func (s *Scheduler) keepAdoptOrCancel(w *worker, r Resident, kept map[Fence]bool
 		s.suspicion.addSuspects(s.suspicion.failedCheckInResident(w, r))
 		return false
 	}
+	s.adoptResident(j, d, r)
+	return true
+}
+
+// keepLease continues a resident part under its existing lease, which gets a new fence.
+func (s *Scheduler) keepLease(l *lease, r Resident) {
+	s.abandonRevocation(l, "the job had already started")
+	delete(s.leases, l.fence)
+	l.fence = s.nextFence()
+	s.leases[l.fence] = l
+	s.resumeLease(l, r, "the lease is still valid")
+}
+
+// adoptResident continues a resident part under a new lease. Unless the part is a helper, it counts as an attempt.
+func (s *Scheduler) adoptResident(j *job, d *device, r Resident) {
+	l := s.createAdoptedLease(j, d, r)
+	if r.IsHelper {
+		s.resumeLease(l, r, "the device is a helper for a job that has no proof yet")
+		return
+	}
+	s.counters.Adoptions++
+	s.grantedCells += j.Cells
+	if j.leasesNeeded() == 0 {
+		s.dequeue(j)
+	}
+	s.requeueIfNeeded(j, "a second device must repeat the proof") // The job may not have been in the queue.
+	why := "no other device has the job"
+	// If the job now has one attempt too many, the adopted attempt counts as a hedge (a parallel second attempt).
+	if j.leasesNeeded() < 0 {
+		l.isHedge = true
+		why = "this attempt began before the job's other attempt"
+		s.hedgeCount++
+	}
+	j.decision = decisionText("adopted from " + string(d.id))
+	s.recordDecision(Decision{Kind: "adopt", Job: j.ID, Device: d.id, Fence: l.fence, Reason: why})
+	s.resumeLease(l, r, "adopted, because "+why)
+}
+
+// createAdoptedLease creates the lease for a resident part that is being adopted.
+func (s *Scheduler) createAdoptedLease(j *job, d *device, r Resident) *lease {
 	// An attempt that still waits for its witness yields to this part. It is cancelled before the adoption, so that an
 	// adopted coordinator keeps its helpers.
 	if !r.IsHelper && len(j.leases) > 0 && j.leases[0].isUnfed() {
@@ -195,27 +252,7 @@ func (s *Scheduler) keepAdoptOrCancel(w *worker, r Resident, kept map[Fence]bool
 	if r.Started {
 		l.markAgeUnknown()
 	}
-	if r.IsHelper {
-		s.resumeLease(l, r, "the device is a helper for a job that has no proof yet")
-		return true
-	}
-	s.counters.Adoptions++
-	s.grantedCells += j.Cells
-	if j.leasesNeeded() == 0 {
-		s.dequeue(j)
-	}
-	s.requeueIfNeeded(j, "a second device must repeat the proof") // The job may not have been in the queue.
-	why = "no other device has the job"
-	// If the job now has one attempt too many, the adopted attempt counts as a hedge (a parallel second attempt).
-	if j.leasesNeeded() < 0 {
-		l.isHedge = true
-		why = "this attempt began before the job's other attempt"
-		s.hedgeCount++
-	}
-	j.decision = decisionText("adopted from " + string(d.id))
-	s.recordDecision(Decision{Kind: "adopt", Job: j.ID, Device: d.id, Fence: l.fence, Reason: why})
-	s.resumeLease(l, r, "adopted, because "+why)
-	return true
+	return l
 }
 
 // resumeLease renews a kept or adopted lease, copies the resident part's state into it, and orders the worker to

@@ -116,9 +116,7 @@ func (p *Proof) inheritedShards(m *Member) bitSet {
 	return lacking
 }
 
-// shardsToSteal chooses the shards that a helper below its Share is to steal from members above theirs. It prefers
-// shards in blocks that the helper already has or needs, and otherwise takes the last shard of the member with the
-// largest surplus.
+// shardsToSteal chooses the shards that a helper below its Share is to steal from members above theirs.
 func (p *Proof) shardsToSteal(m *Member) (taking bitSet) {
 	shardsCanMove := p.Open && p.step < SettledStep
 	if !shardsCanMove || m == p.members[0] || p.now < m.mayStealAt {
@@ -129,30 +127,38 @@ func (p *Proof) shardsToSteal(m *Member) (taking bitSet) {
 	}
 	promised := p.allWarmingShards()
 	for (m.owned | taking).count() < m.Share {
-		blocks := m.extended[0] | p.Fractions.blocksOf(m.owned|taking)
-		best, bestScore := bitSet(0), 0
-		for _, owner := range p.members {
-			spare := owner.owned &^ promised &^ taking
-			// The score is the owner's surplus over its Share, once the moves that are already planned have happened.
-			score := (spare | owner.warmingShards()).count() - owner.Share
-			if owner == m || score <= 0 {
-				continue
-			}
-			if near := spare & p.Fractions.shardsOf(blocks); near != 0 {
-				spare, score = near, score+shardsMax // The bonus outweighs any surplus.
-			} else if blocks.count() >= m.MaxBlocks {
-				continue
-			}
-			if spare != 0 && score >= bestScore {
-				best, bestScore = 1<<spare.last(), score
-			}
-		}
+		best := p.nextShardToSteal(m, taking, promised)
 		if best == 0 {
 			break
 		}
 		taking |= best
 	}
 	return taking
+}
+
+// nextShardToSteal returns a set with one more shard for m to steal, or the empty set. It skips the shards that m is
+// already taking, and the promised shards. It prefers shards in blocks that m already has or needs, and otherwise takes
+// the last shard of the member with the largest surplus.
+func (p *Proof) nextShardToSteal(m *Member, taking, promised bitSet) bitSet {
+	blocks := m.extended[0] | p.Fractions.blocksOf(m.owned|taking)
+	best, bestScore := bitSet(0), 0
+	for _, owner := range p.members {
+		spare := owner.owned &^ promised &^ taking
+		// The score is the owner's surplus over its Share, once the moves that are already planned have happened.
+		score := (spare | owner.warmingShards()).count() - owner.Share
+		if owner == m || score <= 0 {
+			continue
+		}
+		if near := spare & p.Fractions.shardsOf(blocks); near != 0 {
+			spare, score = near, score+shardsMax // The bonus outweighs any surplus.
+		} else if blocks.count() >= m.MaxBlocks {
+			continue
+		}
+		if spare != 0 && score >= bestScore {
+			best, bestScore = 1<<spare.last(), score
+		}
+	}
+	return best
 }
 
 // allWarmingShards returns the shards for which members are warming up.
