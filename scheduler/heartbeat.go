@@ -35,9 +35,27 @@ func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 // renewed, and returns the result.
 func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fence) []Fence {
 	s.fairness.meterDevice(d) // Account for the device's time so far, before its leases change.
-	// Remove the leases that the worker does not have. Go backwards, because removing the first lease starts the clock
-	// of the next lease, which may be lost too. A lease that was never listed gets Config.DeliveryGrace, because its
-	// grant may still be on the way.
+	s.removeUnlistedLeases(d, state)
+	// Time spent waiting for a GPU that another device shares must not count towards the part's time limit.
+	if l := d.currentLease(); l != nil && l.fence != state.Running && l.waitsForOtherSlot() {
+		l.markBlockedUntil(s.now)
+	}
+	// Record which parts have received a witness that the job's caller sends directly to the worker.
+	s.attachments.updateFeeds(d, state)
+	if l := s.leases[state.Running]; l != nil && l.device == d && !l.isCancelled() {
+		s.updateRunningPart(l, state)
+	}
+	// Two more checks concern parts that are not listed as running: a helper that hangs while it takes over as the
+	// coordinator of a split proof, and a delayed job of the most urgent class, consensus.
+	s.groups.detectSuccessorStall(d, state)
+	s.preemption.revokeDelayedConsensus(d)
+	return s.renewListedLeases(d, state, renewed)
+}
+
+// removeUnlistedLeases removes the device's leases that the worker does not have, and marks the others as listed. A
+// lease that was never listed gets Config.DeliveryGrace, because its grant may still be on the way.
+func (s *Scheduler) removeUnlistedLeases(d *device, state DeviceState) {
+	// Go backwards, because removing the first lease starts the clock of the next lease, which may be lost too.
 	for i := len(d.queue) - 1; i >= 0; i-- {
 		l := d.queue[i]
 		if l.fence == state.Running || slices.Contains(state.Waiting, l.fence) {
@@ -47,32 +65,28 @@ func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fe
 			s.loseLease(l, "the worker no longer lists the lease")
 		}
 	}
-	// Time spent waiting for a GPU that another device shares must not count towards the part's time limit.
-	if l := d.currentLease(); l != nil && l.fence != state.Running && l.waitsForOtherSlot() {
-		l.markBlockedUntil(s.now)
+}
+
+// updateRunningPart records the progress of the running part, and checks whether it has exceeded its time limit or
+// stalled.
+func (s *Scheduler) updateRunningPart(l *lease, state DeviceState) {
+	s.markRunning(l, state.RunningFor)
+	s.abandonRevocation(l, "the job had already started")
+	if l.adopted { // The part was already running under an earlier lease.
+		l.setRanBeforeStart(min(max(state.RunningFor-s.now.Sub(l.start), 0), l.timeLimit))
 	}
-	// Record which parts have received a witness that the job's caller sends directly to the worker.
-	s.attachments.updateFeeds(d, state)
-	// Record the progress of the running part, and check that it has not exceeded its time limit or stalled.
-	if l := s.leases[state.Running]; l != nil && l.device == d && !l.isCancelled() {
-		s.markRunning(l, state.RunningFor)
-		s.abandonRevocation(l, "the job had already started")
-		if l.adopted { // The part was already running under an earlier lease.
-			l.setRanBeforeStart(min(max(state.RunningFor-s.now.Sub(l.start), 0), l.timeLimit))
-		}
-		l.updateEstimator(state)
-		s.blame.recordProgress(l, state.Work)
-		l.extendIfAdvanced(state, s.now)
-		if state.RunningFor > l.timeLimit+s.config.Lease {
-			s.blame.cancelOverdue(l)
-		}
-		s.groups.detectStall(l, state)
+	l.updateEstimator(state)
+	s.blame.recordProgress(l, state.Work)
+	l.extendIfAdvanced(state, s.now)
+	if state.RunningFor > l.timeLimit+s.config.Lease {
+		s.blame.cancelOverdue(l)
 	}
-	// Two more checks concern parts that are not listed as running: a helper that hangs while it takes over as the
-	// coordinator of a split proof, and a delayed job of the most urgent class, consensus.
-	s.groups.detectSuccessorStall(d, state)
-	s.preemption.revokeDelayedConsensus(d)
-	// Correct the parts that were wrongly thought to be running, and renew the leases.
+	s.groups.detectStall(l, state)
+}
+
+// renewListedLeases corrects the parts that were wrongly thought to be running, and renews the device's leases. It
+// appends the fences that the worker may keep to renewed, and returns the result.
+func (s *Scheduler) renewListedLeases(d *device, state DeviceState, renewed []Fence) []Fence {
 	for i, l := range d.queue {
 		if i > 0 && !l.isCancelled() && slices.Contains(state.Waiting, l.fence) {
 			l.markWaiting()

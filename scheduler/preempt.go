@@ -169,78 +169,103 @@ func (p *preemption) preempt(j *job) bool {
 	if !p.s.fairness.isWithinConsensusShare(j.tenant) || !p.s.groups.lacksOnlyDevices(j) {
 		return false
 	}
-	// Find the best victim of each kind, and the job's shortest wait without pre-emption. The end of a long part is
-	// hard to predict, so it counts only toward likelyWait. certainWait is for devices without a long part.
-	//
-	//	the device runs                 what it offers
-	//	a helper                        helperYields; if the helper is paused, preemptorToKill or likelyWait
-	//	no long part                    certainWait
-	//	a long part that is paused      likelyWait
-	//	a long part that is not paused  likelyWait, and perhaps toPause or, if it cannot be paused, toKill
-	//
-	// Among the candidates for a kill, the one that has run for the shortest time is chosen.
-	certainWait, likelyWait := durationMax, durationMax
-	var toPause, toKill, preemptorToKill *lease
-	helperYields := false
-	feasible := p.s.filter(j, forPreempt)
-	for _, d := range p.s.devices {
-		if !feasible.allows(d) {
-			continue
-		}
-		l := p.longRunningLease(d)
-		wait := max(p.s.freeAt(d).Sub(p.s.now), p.s.waitForGPU(d, j))
-		head := d.currentLease()
-		switch {
-		case head != nil && head.isHelper():
-			helperYields = helperYields || p.mayPauseHelperFor(head, j) || p.s.groups.shouldDisplace(j, head)
-			if p.yieldsAfterPreemptor(head, j) {
-				if killable := p.killablePreemptor(d); killable == nil {
-					likelyWait = min(likelyWait, p.preemptorTimeLeft(d))
-				} else if preemptorToKill == nil || killable.grantedAt.After(preemptorToKill.grantedAt) {
-					preemptorToKill = killable
-				}
-			}
-		case l == nil:
-			if p.s.groups.admitsDespiteHold(d, j) {
-				certainWait = min(certainWait, wait)
-			}
-		case d.preemptor() != nil:
-			likelyWait = min(likelyWait, d.preemptor().predictRunTime())
-		case d.leaseCount() >= p.s.config.QueueDepth: // The device cannot take another lease.
-		default:
-			awaitsWorker := p.s.deferForEarlierWorker(j, d)
-			switch {
-			case awaitsWorker: // A worker that is still proving this job may reconnect.
-			case l.canPauseFor(j):
-				if p.mayPause(l) && (toPause == nil || l.isBetterToPause(toPause, j)) {
-					toPause = l
-				}
-			case l.isKillable(p.s.now) && (toKill == nil || l.runTime(p.s.now) < toKill.runTime(p.s.now)):
-				toKill = l
-			}
-		}
-		if l != nil {
-			likelyWait = min(likelyWait, l.timeLeft(p.s.now))
-		}
-	}
+	options := p.findOptions(j)
 	// A pause loses no work, so it comes first. A coordinator, however, is paused only if no helper can give up its
 	// device, which displaceHelpers arranges later in this step. A kill must save more than longPartThreshold.
-	prefersHelper := helperYields && toPause != nil && toPause.isCoordinator()
+	prefersHelper := options.helperYields && options.toPause != nil && options.toPause.isCoordinator()
 	switch {
-	case toPause != nil && certainWait > pauseAfter && !prefersHelper:
-		p.pauseFor(j, toPause)
-	case helperYields || min(certainWait, likelyWait) <= longPartThreshold:
+	case options.toPause != nil && options.certainWait > pauseAfter && !prefersHelper:
+		p.pauseFor(j, options.toPause)
+	case options.helperYields || min(options.certainWait, options.likelyWait) <= longPartThreshold:
 		return false
-	case preemptorToKill != nil:
-		p.killPreemptor(j, preemptorToKill)
+	case options.preemptorToKill != nil:
+		p.killPreemptor(j, options.preemptorToKill)
 		return false
-	case toKill != nil:
-		p.killFor(j, toKill)
+	case options.toKill != nil:
+		p.killFor(j, options.toKill)
 	default:
 		return false
 	}
 	p.s.dequeue(j)
 	return true
+}
+
+// preemptionOptions has a consensus job's best victim of each kind, and its shortest waits without pre-emption.
+type preemptionOptions struct {
+	toPause         *lease // a long part that can be paused
+	toKill          *lease // of the killable long parts that cannot be paused, the one that has run least
+	preemptorToKill *lease // of the killable preemptors on helpers' devices, the latest
+	helperYields    bool   // some helper can be paused or recalled for the job
+
+	// certainWait is the shortest wait for a device that runs neither a long part nor a helper.
+	certainWait time.Duration
+	// likelyWait is the shortest wait for the end of a long part or of a preemptor, which is harder to predict.
+	likelyWait time.Duration
+}
+
+// findOptions collects what the devices offer to a consensus job.
+func (p *preemption) findOptions(j *job) preemptionOptions {
+	options := preemptionOptions{certainWait: durationMax, likelyWait: durationMax}
+	feasible := p.s.filter(j, forPreempt)
+	for _, d := range p.s.devices {
+		if !feasible.allows(d) {
+			continue
+		}
+		long := p.longRunningLease(d)
+		wait := max(p.s.freeAt(d).Sub(p.s.now), p.s.waitForGPU(d, j))
+		current := d.currentLease()
+		switch {
+		case current != nil && current.isHelper():
+			p.considerHelper(&options, j, current)
+		case long != nil:
+			p.considerLongPart(&options, j, long)
+			options.likelyWait = min(options.likelyWait, long.timeLeft(p.s.now))
+		case p.s.groups.admitsDespiteHold(d, j):
+			options.certainWait = min(options.certainWait, wait)
+		}
+	}
+	return options
+}
+
+// considerHelper adds to options what a helper's device offers to the job.
+func (p *preemption) considerHelper(options *preemptionOptions, j *job, helper *lease) {
+	options.helperYields = options.helperYields || p.mayPauseHelperFor(helper, j) || p.s.groups.shouldDisplace(j, helper)
+	if !p.yieldsAfterPreemptor(helper, j) {
+		return
+	}
+	killable := p.killablePreemptor(helper.device)
+	switch {
+	case killable == nil:
+		options.likelyWait = min(options.likelyWait, p.preemptorTimeLeft(helper.device))
+	case options.preemptorToKill == nil || killable.grantedAt.After(options.preemptorToKill.grantedAt):
+		options.preemptorToKill = killable
+	}
+}
+
+// considerLongPart records a long part in options if it is the best so far to pause or to kill for the job. If the part
+// is already paused, it records the wait for its preemptor.
+func (p *preemption) considerLongPart(options *preemptionOptions, j *job, long *lease) {
+	d := long.device
+	if preemptor := d.preemptor(); preemptor != nil {
+		options.likelyWait = min(options.likelyWait, preemptor.predictRunTime())
+		return
+	}
+	if d.leaseCount() >= p.s.config.QueueDepth { // The device cannot take another lease.
+		return
+	}
+	awaitsWorker := p.s.deferForEarlierWorker(j, d)
+	if awaitsWorker { // A worker that is still proving this job may reconnect.
+		return
+	}
+	if long.canPauseFor(j) {
+		if p.mayPause(long) && (options.toPause == nil || long.isBetterToPause(options.toPause, j)) {
+			options.toPause = long
+		}
+		return
+	}
+	if long.isKillable(p.s.now) && (options.toKill == nil || long.runTime(p.s.now) < options.toKill.runTime(p.s.now)) {
+		options.toKill = long
+	}
 }
 
 // isBetterToPause reports whether l should be paused for the job rather than other. It prefers the part whose job has

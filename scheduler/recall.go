@@ -59,17 +59,27 @@ func helperOn(d *device) *lease {
 }
 
 // displaceHelpers runs in each step of the scheduler, after placeQueuedJobs has given out the free devices. It takes
-// devices from helpers for three purposes, in this order:
-//
-//  1. For each flow of queued jobs, it pauses helpers while it can, and then recalls helpers for the remaining jobs.
-//  2. It recalls a helper for a hedge (a second attempt at a late job), unless a spare device is already being freed.
-//  3. It makes room for the queued jobs that need a group of devices.
+// devices from helpers: first for queued jobs, then for a hedge (a second attempt at a late job), and then for the
+// queued jobs that need a group of devices.
 func (p *groups) displaceHelpers() {
 	if p.s.now.Before(p.s.holdOffUntil) { // Nothing is granted until the workers have announced their running work.
 		return
 	}
-	var helpers []*lease
-	var freeing []*device // devices whose helper has been recalled, and on which no waiting job counts yet
+	helpers, freeing := p.helpersAndFreeingDevices()
+	if len(helpers) == 0 {
+		return
+	}
+	for _, j := range p.waitingJobs() {
+		freeing = p.displaceForFlow(j, helpers, freeing)
+	}
+	if len(freeing) == 0 { // Otherwise a spare device is already being freed.
+		p.recallForHedge(helpers)
+	}
+	p.displaceForGroups(helpers)
+}
+
+// helpersAndFreeingDevices returns the helpers on the usable devices, and the devices whose helper has been recalled.
+func (p *groups) helpersAndFreeingDevices() (helpers []*lease, freeing []*device) {
 	for _, d := range p.s.devices {
 		if len(d.queue) == 0 || !p.s.isUsable(d) {
 			continue
@@ -80,32 +90,31 @@ func (p *groups) displaceHelpers() {
 			freeing = append(freeing, d)
 		}
 	}
-	if len(helpers) == 0 {
-		return
+	return helpers, freeing
+}
+
+// displaceForFlow pauses helpers for the jobs of j's flow while it can, beginning with j, and then recalls helpers for
+// the remaining jobs. It returns the devices of freeing on which the flow does not count.
+func (p *groups) displaceForFlow(j *job, helpers []*lease, freeing []*device) []*device {
+	f := j.queuePosition.flow
+	if f.jobs.len() <= p.finishingSoonCount(j) {
+		return freeing
 	}
-	for _, j := range p.waitingJobs() {
-		f := j.queuePosition.flow
-		if f.jobs.len() <= p.finishingSoonCount(j) {
-			continue
+	for {
+		paused := p.tryPauseHelper(j, helpers)
+		if !paused {
+			return p.recallFor(j, f.jobs.len(), helpers, freeing)
 		}
 		// A pause grants the job at once, so continue with the flow's next job.
-		for j != nil {
-			paused := p.tryPauseHelper(j, helpers)
-			if !paused {
-				break
-			}
-			j = nil
-			if f.jobs.len() > 0 {
-				j = f.jobs.first()
-			}
+		if f.jobs.len() == 0 {
+			return freeing
 		}
-		if j != nil {
-			freeing = p.recallFor(j, f.jobs.len(), helpers, freeing)
-		}
+		j = f.jobs.first()
 	}
-	if len(freeing) == 0 {
-		p.recallForHedge(helpers)
-	}
+}
+
+// displaceForGroups makes room for the queued jobs that need a group of devices.
+func (p *groups) displaceForGroups(helpers []*lease) {
 	recalling := slices.ContainsFunc(p.s.devices, p.isBeingFreed)
 	isOptional := func(h *lease) bool { return p.optionalHelper(h.device) != nil }
 	// If no device was available, placeQueuedJobs has not tried a job that fits no single device. Try it here, so that it
@@ -193,17 +202,7 @@ func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device
 		return true
 	})
 	for ; jobs > 0; jobs-- {
-		var best *lease
-		for _, h := range helpers {
-			// Replacing a helper of the same tenant does not raise that tenant's number of devices.
-			withinLimit := spare > 0 || h.job.tenant == j.tenant
-			if !withinLimit || !p.shouldDisplace(j, h) {
-				continue
-			}
-			if best == nil || p.isCheaperToRecall(h, best) {
-				best = h
-			}
-		}
+		best := p.cheapestHelperToRecall(j, helpers, spare)
 		if best == nil || p.prefersToWait(j, best.device) {
 			break
 		}
@@ -214,6 +213,20 @@ func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device
 		p.recallHelper(best, "another job is waiting for the device")
 	}
 	return freeing
+}
+
+// cheapestHelperToRecall returns the helper to recall for the job, or nil. spare is the number of further devices that
+// the job's tenant may use.
+func (p *groups) cheapestHelperToRecall(j *job, helpers []*lease, spare int) *lease {
+	var best *lease
+	for _, h := range helpers {
+		// Replacing a helper of the same tenant does not raise that tenant's number of devices.
+		withinLimit := spare > 0 || h.job.tenant == j.tenant
+		if withinLimit && p.shouldDisplace(j, h) && (best == nil || p.isCheaperToRecall(h, best)) {
+			best = h
+		}
+	}
+	return best
 }
 
 // shouldDisplace reports whether a waiting job should get a helper's device.
@@ -295,22 +308,27 @@ func (p *groups) recallForHedge(helpers []*lease) {
 		if !p.s.needsHedge(l) || !p.s.isWithinHedgeBudget(l.job) || p.s.bestHedgeDevice(l.job) != nil {
 			continue
 		}
-		j := l.job
 		for _, h := range helpers {
-			e := h.device
-			if h.isCancelled() || e.leaseCount() > 1 {
-				continue
-			}
-			endsSoon := h.remainingSinceStart(p.s.now) <= longPartThreshold
-			if endsSoon || !p.canFinishWithout(h, false) {
-				continue
-			}
-			if e.predictRunTime(j) < l.remainingSinceStart(p.s.now) && p.s.allows(forHedge, j, e) && p.wouldTakeDevice(j, e) {
+			if p.shouldYieldToHedge(h, l) {
 				p.recallHelper(h, "a late job needs the device for a second attempt")
 				return
 			}
 		}
 	}
+}
+
+// shouldYieldToHedge reports whether the helper can be spared, and a hedge on its device would finish before the late
+// part does.
+func (p *groups) shouldYieldToHedge(helper, late *lease) bool {
+	j, d := late.job, helper.device
+	if helper.isCancelled() || d.leaseCount() > 1 {
+		return false
+	}
+	endsSoon := helper.remainingSinceStart(p.s.now) <= longPartThreshold
+	if endsSoon || !p.canFinishWithout(helper, false) {
+		return false
+	}
+	return d.predictRunTime(j) < late.remainingSinceStart(p.s.now) && p.s.allows(forHedge, j, d) && p.wouldTakeDevice(j, d)
 }
 
 // recallHelper removes a helper from its group. Its device normally joins no running proof for joinCooldown, so that

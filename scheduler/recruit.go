@@ -20,33 +20,50 @@ const (
 	recruitWait = time.Second
 )
 
-// recruitHelpers is called when a job is about to be granted to first, the device that will coordinate it. It recalls
-// the helpers with which the job should begin, and reports whether the job must wait for devices to become free. It is
+// recruitHelpers is called when a job is about to be granted to the device that will coordinate it. It recalls the
+// helpers with which the job should begin, and reports whether the job must wait for devices to become free. It is
 // called again in each step of that wait.
-func (p *groups) recruitHelpers(j *job, first *device) (wait bool) {
-	triedBefore := len(j.leases)+len(j.groupState.helpers)+len(j.blame.avoided) > 0
-	if first.predictRunTime(j) < recruitTimeMin || !p.isJoinable(j, first) || triedBefore {
+func (p *groups) recruitHelpers(j *job, coordinator *device) (wait bool) {
+	if coordinator.predictRunTime(j) < recruitTimeMin || !p.isJoinable(j, coordinator) || j.wasTriedBefore() {
 		return false
 	}
-	// Recall helpers only if the job has not done so recently, and no other job competes for the devices or is announced
-	// (moreComing). rebalanceGain is a duration, and serves here as the least time between two recalls.
-	if p.s.now.Sub(j.groupState.recruitedAt) > p.s.config.rebalanceGain() {
-		if j.groupState.moreComing || p.otherJobsWait(j) {
+	recruitIntervalMin := p.s.config.rebalanceGain()
+	if p.s.now.Sub(j.groupState.recruitedAt) > recruitIntervalMin {
+		begun := p.beginRecruiting(j, coordinator)
+		if !begun {
 			return false
 		}
-		getsHelpers := p.recallFairShare(j, first)
-		if !getsHelpers {
-			return false
-		}
-		j.groupState.recruitedAt = p.s.now
 	}
-	timedOut := p.s.now.Sub(j.groupState.recruitedAt) > p.s.config.AheadTime+recruitWait
-	// The wait is over when the coordinator's device is empty and every recalled helper has left its device.
-	if timedOut || first.leaseCount() == 0 && !slices.ContainsFunc(p.s.devices, p.isBeingFreed) {
+	if p.isRecruitingOver(j, coordinator) {
 		return false
 	}
 	j.decision = waitingFor(WaitRecruits)
 	return true
+}
+
+// wasTriedBefore reports whether the job has a lease or a helper, or avoids a device because of an earlier attempt.
+func (j *job) wasTriedBefore() bool {
+	return len(j.leases) > 0 || len(j.groupState.helpers) > 0 || len(j.blame.avoided) > 0
+}
+
+// beginRecruiting recalls helpers for the job and starts its wait for them. It reports false if another job competes
+// for the devices or is announced, or if the job would get no helper.
+func (p *groups) beginRecruiting(j *job, coordinator *device) bool {
+	if j.groupState.moreComing || p.otherJobsWait(j) {
+		return false
+	}
+	getsHelpers := p.recallFairShare(j, coordinator)
+	if getsHelpers {
+		j.groupState.recruitedAt = p.s.now
+	}
+	return getsHelpers
+}
+
+// isRecruitingOver reports whether the job's wait has timed out, or else the coordinator's device is empty and no
+// recalled helper is still leaving a device, whichever job it was recalled for.
+func (p *groups) isRecruitingOver(j *job, coordinator *device) bool {
+	timedOut := p.s.now.Sub(j.groupState.recruitedAt) > p.s.config.AheadTime+recruitWait
+	return timedOut || coordinator.leaseCount() == 0 && !slices.ContainsFunc(p.s.devices, p.isBeingFreed)
 }
 
 // isBeingFreed reports whether the device has nothing but a helper that was recalled.
@@ -58,47 +75,53 @@ func (p *groups) isBeingFreed(d *device) bool {
 // recallFairShare recalls helpers for a new job, up to the job's quota of devices. It adds candidates in the order of
 // their cost, and recalls the prefix for which the job's gain exceeds the other groups' loss by most. It reports
 // whether the job will have any helper, whether recalled or idle.
-func (p *groups) recallFairShare(j *job, first *device) bool {
-	idle := p.appendIdleHelpers(j, []*device{first})
-	// without is the best group that the job gets without any recall. It is the baseline for the gain.
-	without := p.bestEnlargement(j, idle, &groupPlan{devices: idle[:1], timeFraction: 1})
-	candidates, quota := p.recallCandidates(j, idle)
+func (p *groups) recallFairShare(j *job, coordinator *device) bool {
+	available := p.appendIdleHelpers(j, []*device{coordinator})
+	alone := &groupPlan{devices: available[:1], timeFraction: 1} // The coordinator alone takes the whole time.
+	planWithoutRecall := p.bestEnlargement(j, available, alone)
+	candidates, quota := p.recallCandidates(j, available)
 	var taken, best []*lease
-	var gainThreshold time.Duration // the net gain of best
-	for len(candidates) > 0 && len(idle)+len(taken) < quota {
+	var bestGain time.Duration
+	for len(candidates) > 0 && len(available)+len(taken) < quota {
 		at := p.cheapestCandidate(j, candidates, taken)
 		taken = append(taken, candidates[at])
 		candidates = slices.Delete(candidates, at, at+1)
-		g := p.planGroup(j, p.appendHelpers(j, slices.Clone(idle), devicesOf(taken)))
-		if g == nil || !p.isWorthEnlarging(j, g, without) {
+		g := p.planGroup(j, p.appendHelpers(j, slices.Clone(available), devicesOf(taken)))
+		if g == nil || !p.isWorthEnlarging(j, g, planWithoutRecall) {
 			continue
 		}
-		if gain := without.predictRunTime(j) - g.predictRunTime(j) - p.costOfMove(taken, j); gain > gainThreshold {
-			best, gainThreshold = taken, gain
+		if gain := planWithoutRecall.predictRunTime(j) - g.predictRunTime(j) - p.costOfMove(taken, j); gain > bestGain {
+			best, bestGain = taken, gain
 		}
 	}
 	for _, h := range best {
 		p.recallHelper(h, "another proof gains more from the device")
 	}
-	return len(best) > 0 || len(without.devices) > 1
+	return len(best) > 0 || len(planWithoutRecall.devices) > 1
 }
 
 // recallCandidates returns the helpers that a new job may take, and its quota, which is its fair number of devices
 // (group_quota.go). It may take the helpers of its own tenant, and those that other tenants have beyond their quotas.
-// idle has the devices that the job gets anyway, beginning with its coordinator.
-func (p *groups) recallCandidates(j *job, idle []*device) (helpers []*lease, quota int) {
+// available has the devices that the job gets anyway, beginning with its coordinator.
+func (p *groups) recallCandidates(j *job, available []*device) (helpers []*lease, quota int) {
 	running, _ := p.growableAndIdle()
+	coordinator, idleHelpers := available[0], available[1:]
 	// Compute the quotas as if the job were already running.
-	hypothetical := &lease{job: j, device: idle[0], leaseClock: leaseClock{start: p.s.now, predicted: idle[0].predictRunTime(j)}}
-	quotas := p.computeQuotas(append(running, hypothetical), len(idle)-1)
+	hypothetical := &lease{
+		job:        j,
+		device:     coordinator,
+		leaseClock: leaseClock{start: p.s.now, predicted: coordinator.predictRunTime(j)},
+	}
+	quotas := p.computeQuotas(append(running, hypothetical), len(idleHelpers))
 	quota = quotas[slices.IndexFunc(quotas, func(c *groupQuota) bool { return c.lease == hypothetical })].quota
+	// Make all helpers of the same tenant count as surplus, by quotas that cover just the coordinators.
 	for _, c := range quotas {
 		if c.job.tenant == j.tenant {
-			c.quota = 1 // This covers just the coordinator, so the group's helpers count as surplus.
+			c.quota = 1
 		}
 	}
 	helpers = slices.DeleteFunc(p.allSurplusHelpers(quotas), func(h *lease) bool {
-		return !p.s.allows(forJoin, j, h.device) || !p.canHelp(idle[0], h.device)
+		return !p.s.allows(forJoin, j, h.device) || !p.canHelp(coordinator, h.device)
 	})
 	return helpers, min(quota, j.tenant.remainingDevices())
 }

@@ -20,6 +20,31 @@ func (s *Scheduler) handleReport(r Report) {
 		s.discardReport(r.Fence, "the lease belongs to another device or job")
 		return
 	}
+	s.endReportedLease(l, r)
+	if l.isCancelled() {
+		if r.Outcome == Proved && !l.isHelper() {
+			s.checks.compareWithEarlier(l.job, resultOf(l, r))
+		}
+		s.discardReport(r.Fence, "late: "+l.cancelReason)
+		return
+	}
+	if l.isHelper() {
+		s.groups.handleHelperReport(l, r)
+		return
+	}
+	s.counters.Reports++
+	if l.isCoordinator() {
+		handled := s.groups.handleCoordinatorReport(l, r)
+		if handled {
+			return
+		}
+	}
+	s.handleOutcome(l, r)
+}
+
+// endReportedLease removes the lease, and records what its report says about the device and the worker. This applies
+// to cancelled leases too.
+func (s *Scheduler) endReportedLease(l *lease, r Report) {
 	j, d := l.job, l.device
 	// The caller of an attached job sends (feeds) the witness to the worker, and the lease is unfed until a heartbeat
 	// confirms its arrival. The part may still have run since the last heartbeat, so the tenant is charged for that time.
@@ -40,24 +65,11 @@ func (s *Scheduler) handleReport(r Report) {
 	if r.Wrong { // A worker that reports its own device as faulty needs no confirmation.
 		s.quarantine.proposeDevice(d.id, d.worker.id, "its worker reports: "+truncateReason(r.Reason))
 	}
-	if l.isCancelled() {
-		if r.Outcome == Proved && !l.isHelper() {
-			s.checks.compareWithEarlier(j, resultOf(l, r))
-		}
-		s.discardReport(r.Fence, "late: "+l.cancelReason)
-		return
-	}
-	if l.isHelper() {
-		s.groups.handleHelperReport(l, r)
-		return
-	}
-	s.counters.Reports++
-	if l.isCoordinator() {
-		handled := s.groups.handleCoordinatorReport(l, r)
-		if handled {
-			return
-		}
-	}
+}
+
+// handleOutcome passes the outcome of an attempt at a job to the policy that is responsible for it.
+func (s *Scheduler) handleOutcome(l *lease, r Report) {
+	j, d := l.job, l.device
 	// A sample check tests a GPU by repeating a proof that the job already has, so its failure does not count against
 	// the job.
 	if j.isSampleCheck() && r.Outcome != Proved {
