@@ -82,7 +82,7 @@ func (s *Scheduler) canReallot(l *lease) bool {
 // decrements the number when it uses one. The result is nil if no allotment covers the job and the device.
 func (s *Scheduler) remainingAllotment(d *device, j *job) *int {
 	if a := s.allotment; a != nil && s.isAllottable(j) {
-		if i, k := slices.Index(a.devices, d), slices.Index(a.jobTypes, jobTypeOf(j)); i >= 0 && k >= 0 {
+		if i, k := slices.Index(a.devices, d), a.typeIndex(j); i >= 0 && k >= 0 {
 			return &a.loads[i].count[k]
 		}
 	}
@@ -96,26 +96,11 @@ func (s *Scheduler) allot() {
 	if s.now.Before(s.holdOffUntil) || len(s.devices) > allotDevicesMax || s.queuedCount() > allotJobsMax {
 		return
 	}
-	a := new(allotment)
-	var queued []*job
-	var movable []*lease
-	for _, d := range s.devices {
-		// A device that cannot take ordinary work now is left out of the plan.
-		if !s.isUsable(d) || s.groups.heldFor(d) != nil || s.isGPUTakenByOtherSlot(d) {
-			continue
-		}
-		speedUnreliable := !s.isTrusted(d) || s.isRunningLate(d)
-		soonUnavailable := d.reservedFor != nil || !d.worker.reclaimAt.IsZero()
-		if speedUnreliable || soonUnavailable {
-			return // No job should wait for a device whose finishing time is unreliable.
-		}
-		a.devices = append(a.devices, d)
-		for _, l := range d.queue {
-			if s.canReallot(l) {
-				movable = append(movable, l)
-			}
-		}
+	devices, movable, reliable := s.allottableDevices()
+	if !reliable {
+		return // No job should wait for a device whose finishing time is unreliable.
 	}
+	var queued []*job
 	for _, c := range s.classes {
 		queued = append(queued, c.jobs.items...)
 	}
@@ -123,79 +108,128 @@ func (s *Scheduler) allot() {
 	if len(queued)+len(movable) < 2 {
 		return
 	}
-	speedsDiffer := s.fillAllotment(a, queued, movable)
-	if !speedsDiffer {
+	a := &allotment{devices: devices}
+	useful := s.fillAllotment(a, queued, movable)
+	if !useful {
 		return
 	}
 	s.allotment = a
-	var counts [allotJobTypesMax]int // the jobs to distribute, by type
-	for _, j := range queued {
-		counts[slices.Index(a.jobTypes, jobTypeOf(j))]++
-	}
-	// unassign takes movable leases off their devices' loads, and adds their jobs to counts. It handles the leases for
-	// which isBeingRevoked equals revoking.
-	unassign := func(loads []deviceLoad, revoking bool) {
-		for _, l := range movable {
-			if k := slices.Index(a.jobTypes, jobTypeOf(l.job)); l.isBeingRevoked() == revoking {
-				loads[slices.Index(a.devices, l.device)].finishTime -= float64(l.device.predictRunTime(l.job))
-				counts[k]++
-			}
-		}
-	}
-	// Compare two plans. The first leaves the leases where they are, except for those that are already being revoked.
-	// The second distributes all movable leases again. balanceLoads fills in the loads, and returns when the last
-	// device finishes.
-	unassign(a.loads, true)
-	rebalanced := slices.Clone(a.loads)
-	end := balanceLoads(a.loads, counts[:len(a.jobTypes)])
-	unassign(rebalanced, false)
-	if len(movable) == 0 {
-		return
-	}
-	rebalancedEnd := balanceLoads(rebalanced, counts[:len(a.jobTypes)])
-	if rebalancedEnd < (1-allotGainMin)*end {
-		a.loads = rebalanced
+	movesLeases := a.distribute(queued, movable)
+	if movesLeases {
 		s.revokeBeyondAllotment(movable)
 	}
 }
 
+// allottableDevices returns the devices that can take ordinary work now, and those of their leases that an allotment may
+// move. reliable is false if the finishing time of one of these devices cannot be relied on.
+func (s *Scheduler) allottableDevices() (devices []*device, movable []*lease, reliable bool) {
+	for _, d := range s.devices {
+		if !s.isUsable(d) || s.groups.heldFor(d) != nil || s.isGPUTakenByOtherSlot(d) {
+			continue
+		}
+		speedUnreliable := !s.isTrusted(d) || s.isRunningLate(d)
+		soonUnavailable := d.reservedFor != nil || !d.worker.reclaimAt.IsZero()
+		if speedUnreliable || soonUnavailable {
+			return nil, nil, false
+		}
+		devices = append(devices, d)
+		for _, l := range d.queue {
+			if s.canReallot(l) {
+				movable = append(movable, l)
+			}
+		}
+	}
+	return devices, movable, true
+}
+
+// distribute compares two plans for a.loads. The first leaves the leases where they are, except for those that are
+// already being revoked. The second distributes all movable leases again, and is chosen if it saves enough time.
+// distribute reports whether it chose the second.
+func (a *allotment) distribute(queued []*job, movable []*lease) (movesLeases bool) {
+	var counts [allotJobTypesMax]int // the jobs to distribute, by type
+	for _, j := range queued {
+		counts[a.typeIndex(j)]++
+	}
+	for _, l := range movable {
+		if l.isBeingRevoked() {
+			a.subtractLease(a.loads, l)
+			counts[a.typeIndex(l.job)]++
+		}
+	}
+	rebalanced := slices.Clone(a.loads) // Both plans start from these loads, and balanceLoads changes its argument.
+	end := balanceLoads(a.loads, counts[:len(a.jobTypes)])
+	if len(movable) == 0 {
+		return false
+	}
+
+	for _, l := range movable {
+		if !l.isBeingRevoked() {
+			a.subtractLease(rebalanced, l)
+			counts[a.typeIndex(l.job)]++
+		}
+	}
+	rebalancedEnd := balanceLoads(rebalanced, counts[:len(a.jobTypes)])
+	if rebalancedEnd < (1-allotGainMin)*end {
+		a.loads = rebalanced
+		return true
+	}
+	return false
+}
+
+// typeIndex returns the index of the job's type in a.jobTypes, or -1.
+func (a *allotment) typeIndex(j *job) int { return slices.Index(a.jobTypes, jobTypeOf(j)) }
+
+// subtractLease takes the lease's run time off its device's entry in loads, which is ordered like a.devices.
+func (a *allotment) subtractLease(loads []deviceLoad, l *lease) {
+	loads[slices.Index(a.devices, l.device)].finishTime -= float64(l.device.predictRunTime(l.job))
+}
+
 // fillAllotment fills in the job types, each device's current finishing time, and its time for each type. It reports
-// whether the speeds differ enough for an allotment. It also returns false if there are too many types, or if no device
-// can prove some type.
-func (s *Scheduler) fillAllotment(a *allotment, jobs []*job, movable []*lease) (speedsDiffer bool) {
+// whether the allotment is useful: the types are not too many, some device can prove each, and the speeds differ enough.
+func (s *Scheduler) fillAllotment(a *allotment, jobs []*job, movable []*lease) (useful bool) {
 	for _, l := range movable {
 		jobs = append(jobs, l.job)
 	}
 	for _, d := range a.devices {
 		a.loads = append(a.loads, deviceLoad{finishTime: float64(s.freeAt(d).Sub(s.now))})
 	}
+	speedsDiffer := false
 	for _, j := range jobs {
 		if slices.Contains(a.jobTypes, jobTypeOf(j)) {
 			continue
-		} else if len(a.jobTypes) == allotJobTypesMax {
+		}
+		if len(a.jobTypes) == allotJobTypesMax {
 			return false
 		}
-		least, most := durationMax, time.Duration(0) // the job's run times on its fastest and its slowest device
-		for _, d := range a.devices {
-			if s.allows(forLater, j, d) {
-				least, most = min(least, d.predictRunTime(j)), max(most, d.predictRunTime(j))
-			}
-		}
+		shortest, longest := s.runTimeRange(j, a.devices)
 		for i, d := range a.devices {
 			runTime := d.predictRunTime(j)
-			tooSlow := j.Class == Consensus && runTime > least+consensusDelayMax
+			tooSlow := j.Class == Consensus && runTime > shortest+consensusDelayMax
 			if !s.allows(forLater, j, d) || tooSlow {
 				runTime = durationMax // This keeps the type off the device.
 			}
 			a.loads[i].timePerJob[len(a.jobTypes)] = float64(runTime)
 		}
-		if most == 0 { // No device can prove the job.
+		if longest == 0 { // No device can prove the job.
 			return false
 		}
 		a.jobTypes = append(a.jobTypes, jobTypeOf(j))
-		speedsDiffer = speedsDiffer || most >= speedRatioMin*least
+		speedsDiffer = speedsDiffer || longest >= speedRatioMin*shortest
 	}
 	return speedsDiffer
+}
+
+// runTimeRange returns the job's run times on the fastest and the slowest of the devices that can prove it. longest is
+// zero if none can.
+func (s *Scheduler) runTimeRange(j *job, devices []*device) (shortest, longest time.Duration) {
+	shortest = durationMax
+	for _, d := range devices {
+		if s.allows(forLater, j, d) {
+			shortest = min(shortest, d.predictRunTime(j))
+			longest = max(longest, d.predictRunTime(j))
+		}
+	}
+	return shortest, longest
 }
 
 // revokeBeyondAllotment counts the movable leases against their devices' allotted numbers, and revokes the excess.

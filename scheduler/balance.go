@@ -42,8 +42,22 @@ const (
 // The optimum is hard to find (Lenstra, Shmoys, Tardos 1990, §4), so this is a heuristic. A greedy pass gives each job,
 // longest type first, to the device that would finish it first. Pairs of devices then swap jobs.
 func balanceLoads(loads []deviceLoad, counts []int) (end float64) {
-	// Order the types by their time summed over all devices, longest first.
-	order, sums := make([]int, len(counts)), make([]float64, len(counts))
+	order := typesLongestFirst(loads, len(counts))
+	for _, k := range order {
+		for range counts[k] {
+			firstToFinish(loads, k).add(k, 1)
+		}
+	}
+	swapBetweenPairs(loads, order)
+	for i := range loads {
+		end = max(end, loads[i].finishTime)
+	}
+	return end
+}
+
+// typesLongestFirst returns the indexes of the job types, ordered by their time summed over all devices.
+func typesLongestFirst(loads []deviceLoad, typeCount int) []int {
+	order, sums := make([]int, typeCount), make([]float64, typeCount)
 	for k := range order {
 		for i := range loads {
 			order[k] = k
@@ -51,17 +65,22 @@ func balanceLoads(loads []deviceLoad, counts []int) (end float64) {
 		}
 	}
 	slices.SortStableFunc(order, func(k, l int) int { return cmp.Compare(sums[l], sums[k]) })
-	for _, k := range order {
-		for range counts[k] {
-			first := &loads[0]
-			for i := range loads {
-				if s := &loads[i]; s.finishTime+s.timePerJob[k] < first.finishTime+first.timePerJob[k] {
-					first = s
-				}
-			}
-			first.add(k, 1)
+	return order
+}
+
+// firstToFinish returns the load of the device that would finish one more job of type k first.
+func firstToFinish(loads []deviceLoad, k int) *deviceLoad {
+	first := &loads[0]
+	for i := range loads {
+		if s := &loads[i]; s.finishTime+s.timePerJob[k] < first.finishTime+first.timePerJob[k] {
+			first = s
 		}
 	}
+	return first
+}
+
+// swapBetweenPairs swaps jobs between all pairs of devices until no swap helps, or for at most balanceRounds passes.
+func swapBetweenPairs(loads []deviceLoad, order []int) {
 	for round, swapped := 0, true; swapped && round < balanceRounds; round++ {
 		swapped = false
 		for i := range loads {
@@ -70,10 +89,6 @@ func balanceLoads(loads []deviceLoad, counts []int) (end float64) {
 			}
 		}
 	}
-	for i := range loads {
-		end = max(end, loads[i].finishTime)
-	}
-	return end
 }
 
 // swapJobs exchanges jobs between two devices if the later device then finishes earlier, and reports whether it has

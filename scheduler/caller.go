@@ -143,17 +143,7 @@ func (p *attachments) checkCallers() {
 				p.s.dequeue(j)
 				j.decision = waitingFor(WaitCaller)
 			}
-			// Cancel a split proof whose coordinator lacks the witness, or all its devices would wait for the caller.
-			hasGroup := len(j.groupState.helpers) > 0 && len(j.leases) > 0
-			if hasGroup && p.isKnownUnfed(j.leases[0]) {
-				l, reason := j.leases[0], "the caller left before it had sent the traces"
-				// Unless the group continues the work of an earlier group, its helpers have no results to take over with.
-				if l.group == nil || !l.group.resumed {
-					j.groupState.resetSplitting()
-				}
-				p.s.cancelLease(l, reason)
-				p.requeueStalled(l, reason)
-			}
+			p.cancelUnfedGroup(j)
 		// The job may still be running on a worker that has lost its lease, and that worker may return with the witness.
 		case j.needsCaller() && p.s.now.Sub(j.orphanedSince) < p.s.config.JoinGrace:
 			p.checkCallerAt(j, j.orphanedSince.Add(p.s.config.JoinGrace))
@@ -167,6 +157,23 @@ func (p *attachments) checkCallers() {
 			p.checkCallerAt(j, p.s.now.Add(p.s.config.CallerInterval()))
 		}
 	}
+}
+
+// cancelUnfedGroup cancels the job's split proof if its coordinator lacks the witness. Otherwise all the group's devices
+// would wait for the absent caller.
+func (p *attachments) cancelUnfedGroup(j *job) {
+	hasGroup := len(j.groupState.helpers) > 0 && len(j.leases) > 0
+	if !hasGroup || !p.isKnownUnfed(j.leases[0]) {
+		return
+	}
+	coordinator := j.leases[0]
+	// Unless the group continues the work of an earlier group, its helpers have no results to take over with.
+	if coordinator.group == nil || !coordinator.group.resumed {
+		j.groupState.resetSplitting()
+	}
+	const reason = "the caller left before it had sent the traces"
+	p.s.cancelLease(coordinator, reason)
+	p.requeueStalled(coordinator, reason)
 }
 
 // isKnownUnfed reports whether the lease's worker is known to lack the witness. A worker that is cut off from the

@@ -132,9 +132,27 @@ func (p *checks) handleReferenceResult(e ReferenceResult) {
 		}
 		return
 	}
+	winner := p.blameDifferingResults(d, e)
+	switch {
+	case !waiting:
+	case winner >= 0:
+		p.concludeRound(j, d.results[winner])
+	default:
+		exhausted := p.s.blame.countAttempt(j)
+		if exhausted {
+			p.s.failJob(j, CodeAttempts, fmt.Sprintf("no device reproduced the reference proof in %s", plural(j.blame.attempts, "attempt")))
+			return
+		}
+		p.newRound(j, 1, "no device reproduced the reference proof")
+	}
+}
+
+// blameDifferingResults acts against the devices whose proofs differ from the reference proof. It returns the index in
+// d.results of a proof that equals the reference proof, or -1.
+func (p *checks) blameDifferingResults(d *dispute, reference ReferenceResult) int {
 	winner := -1
 	for i, r := range d.results {
-		if r.digest == e.ProofDigest {
+		if r.digest == reference.ProofDigest {
 			winner = i
 			continue
 		}
@@ -148,18 +166,7 @@ func (p *checks) handleReferenceResult(e ReferenceResult) {
 		}
 		p.s.quarantine.proposeDevice(r.device, r.worker, "its proof differs from the reference proof of the same build")
 	}
-	switch {
-	case !waiting:
-	case winner >= 0:
-		p.concludeRound(j, d.results[winner])
-	default:
-		exhausted := p.s.blame.countAttempt(j)
-		if exhausted {
-			p.s.failJob(j, CodeAttempts, fmt.Sprintf("no device reproduced the reference proof in %s", plural(j.blame.attempts, "attempt")))
-			return
-		}
-		p.newRound(j, 1, "no device reproduced the reference proof")
-	}
+	return winner
 }
 
 // handleProofRejected handles a proof that the voters have refused. After the first rejection, the job normally runs

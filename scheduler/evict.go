@@ -20,45 +20,49 @@ func (s *Scheduler) handleDrain(e Drain) {
 	s.evictUnstarted(w)
 }
 
-// evictUnstarted revokes the unstarted parts of a worker's devices if the worker or the device is drained, or if the
-// part would not finish before the worker is reclaimed. Running parts continue, except on a quarantined device, which
-// loses all its leases.
+// evictUnstarted takes work away from those of a worker's devices that are leaving service.
 func (s *Scheduler) evictUnstarted(w *worker) {
 	for _, d := range w.devices {
 		if d.quarantined {
 			s.cancelDeviceLeases(d, "the device is quarantined")
+		} else {
+			s.revokeUnstartedParts(w, d)
+		}
+	}
+}
+
+// revokeUnstartedParts revokes a device's unstarted parts if it or its worker is drained, or if the part would not finish
+// before the worker is reclaimed. Running parts continue.
+func (s *Scheduler) revokeUnstartedParts(w *worker, d *device) {
+	drainReason := ""
+	switch {
+	case w.drainedByOperator || w.draining:
+		drainReason = "the worker is draining"
+	case d.drained:
+		drainReason = "the device is drained"
+	}
+	finishAt := s.now // the predicted end of each part in turn, counting the parts that are revoked
+	for _, l := range d.queue {
+		if l.isCancelled() {
 			continue
 		}
-		reason := ""
-		switch {
-		case w.drainedByOperator || w.draining:
-			reason = "the worker is draining"
-		case d.drained:
-			reason = "the device is drained"
+		if l.hasBegun() {
+			finishAt = finishAt.Add(l.remainingSinceStart(s.now))
+		} else {
+			finishAt = finishAt.Add(d.predictRunTime(l.job))
 		}
-		finishAt := s.now // the predicted end of each part in turn
-		for _, l := range d.queue {
-			if l.isCancelled() {
-				continue
-			}
-			if l.hasBegun() {
-				finishAt = finishAt.Add(l.remainingSinceStart(s.now))
-			} else {
-				finishAt = finishAt.Add(d.predictRunTime(l.job))
-			}
-			why := reason
-			if why == "" && !d.isBeforeReclaim(finishAt) {
-				why = "the node will be reclaimed before the job would finish"
-			}
-			// A part also stays if its client's witness is arriving or has arrived, or if the device has paused another
-			// part for it. feedAwaited is also the state of a part whose witness does not come from a client.
-			mustStay := l.isRunning() || l.feed != feedAwaited || l.isPreemptor()
-			if why == "" || mustStay || l.isBeingRevoked() {
-				continue
-			}
-			s.recordDecision(Decision{Kind: "move", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: why})
-			s.revokeIfUnstarted(l, nil, why)
+		reason := drainReason
+		if reason == "" && !d.isBeforeReclaim(finishAt) {
+			reason = "the node will be reclaimed before the job would finish"
 		}
+		// A part also stays if its client's witness is arriving or has arrived, or if the device has paused another
+		// part for it. feedAwaited is also the state of a part whose witness does not come from a client.
+		mustStay := l.isRunning() || l.feed != feedAwaited || l.isPreemptor()
+		if reason == "" || mustStay || l.isBeingRevoked() {
+			continue
+		}
+		s.recordDecision(Decision{Kind: "move", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
+		s.revokeIfUnstarted(l, nil, reason)
 	}
 }
 

@@ -53,26 +53,26 @@ func (r Resident) hasValidRank() bool {
 }
 
 // groupOf returns the group to which a resident part belongs, or nil if that is not the job's latest group.
-func (j *job) groupOf(r Resident) *group {
-	if last := j.groupState.latest; last != nil && len(r.Participants) > 0 && last.participants[0].Fence == r.Participants[0].Fence {
+func (j *job) groupOf(part Resident) *group {
+	if last := j.groupState.latest; last != nil && len(part.Participants) > 0 && last.participants[0].Fence == part.Participants[0].Fence {
 		return last
 	}
 	return nil
 }
 
 // hasRankOf reports whether a resident part has the same job, group and rank as the lease of a coordinator or helper.
-func (l *lease) hasRankOf(r Resident) bool {
-	return l.isSplit() && r.Job == l.job.ID && l.job.groupOf(r) == l.group && r.Rank == l.rank
+func (l *lease) hasRankOf(part Resident) bool {
+	return l.isSplit() && part.Job == l.job.ID && l.job.groupOf(part) == l.group && part.Rank == l.rank
 }
 
-// hasHelpers reports whether the job has live helpers in the group r.
-func (j *job) hasHelpers(r *group) bool {
-	return slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return !l.isCancelled() && l.group == r })
+// hasHelpers reports whether the job has live helpers in the group g.
+func (j *job) hasHelpers(g *group) bool {
+	return slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return !l.isCancelled() && l.group == g })
 }
 
-// hasOtherGroup reports whether the job has live helpers in a group other than r.
-func (j *job) hasOtherGroup(r *group) bool {
-	return slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return !l.isCancelled() && l.group != r })
+// hasOtherGroup reports whether the job has live helpers in a group other than g.
+func (j *job) hasOtherGroup(g *group) bool {
+	return slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return !l.isCancelled() && l.group != g })
 }
 
 // hasConnectedAttempt reports whether a connected worker proves or coordinates the job. An attempt on a disconnected
@@ -82,38 +82,44 @@ func (j *job) hasConnectedAttempt() bool {
 }
 
 // expectsReturnOf reports whether the group has reserved a rank for the resident part.
-func (r *group) expectsReturnOf(part Resident) bool {
-	return part.Rank < len(r.participants) && r.participants[part.Rank].Device == part.Device && !r.participants[part.Rank].missingSince.IsZero()
+func (g *group) expectsReturnOf(part Resident) bool {
+	return part.Rank < len(g.participants) && g.participants[part.Rank].Device == part.Device && !g.participants[part.Rank].missingSince.IsZero()
 }
 
 // whyNotNeeded returns the reason for not adopting a resident part of a group, or "" if there is no such reason.
 // granted says whether this leader or an earlier leader can have granted the part to the device. If not, the part is
 // accepted only if its rank is reserved, and either the list of participants is confirmed (see learnParticipants) or
 // the part's lease expired under this leader.
-func (p *groups) whyNotNeeded(j *job, d *device, r Resident, granted bool) string {
-	known := j.groupOf(r)
-	awaited := known != nil && known.expectsReturnOf(r)
+func (p *groups) whyNotNeeded(j *job, d *device, part Resident, granted bool) string {
+	known := j.groupOf(part)
+	awaited := known != nil && known.expectsReturnOf(part)
 	otherGroup := j.hasOtherGroup(known)
-	rankIsCertain := awaited && (known.confirmed || known.participants[r.Rank].leaseExpiredHere)
+	rankIsCertain := awaited && (known.confirmed || known.participants[part.Rank].leaseExpiredHere)
 	if !granted && !rankIsCertain {
 		return "the job was not granted to this device"
 	}
 	// The helpers of another group are waiting for their own coordinator, or for a takeover.
-	competesWithHelpers := r.IsCoordinator && otherGroup && len(j.leases) == 0
-	if competesWithHelpers && !(r.hasProgress(j) && r.canFinishAlone(j, d)) {
+	competesWithHelpers := part.IsCoordinator && otherGroup && len(j.leases) == 0
+	if competesWithHelpers && !(part.hasProgress(j) && part.canFinishAlone(j, d)) {
 		return "the job has another group"
 	}
-	if !r.IsHelper {
+	if !part.IsHelper {
 		return ""
 	}
 	acceptsHelpers := j.state.isUnproved() && len(j.groupState.helpers) < ParticipantsMax-1 && !otherGroup
 	if !acceptsHelpers || !j.tenant.mayUse(d) {
 		return "the job does not need this helper"
 	}
+	return p.whyHelperCannotRejoin(j, known, part)
+}
+
+// whyHelperCannotRejoin returns the reason why a resident helper cannot have its rank back, or "" if it can. known is
+// the helper's group, or nil if that is not the job's latest group.
+func (p *groups) whyHelperCannotRejoin(j *job, known *group, part Resident) string {
 	if known == nil {
 		superseded := j.groupState.latest != nil || j.hasConnectedAttempt()
 		// A part of this term was granted by this leader, which would still know the group if it were the latest.
-		if superseded || r.Fence.Term == p.s.term {
+		if superseded || part.Fence.Term == p.s.term {
 			return "the helper's group has ended"
 		}
 		return "" // The helper is the first of its group to reconnect after an election.
@@ -122,68 +128,84 @@ func (p *groups) whyNotNeeded(j *job, d *device, r Resident, granted bool) strin
 	case known.participants[0].missingSince.IsZero() && j.coordinator(known) == nil:
 		return "the coordinator is gone"
 	// A helper without a reserved rank is accepted only if it extends a list that is not confirmed yet.
-	case !awaited && (known.confirmed || r.Rank < len(known.participants)):
+	case !known.expectsReturnOf(part) && (known.confirmed || part.Rank < len(known.participants)):
 		return "the helper's rank is no longer kept"
 	}
 	return ""
 }
 
 // adopt gives a resident part of a group a new lease with its former rank.
-func (p *groups) adopt(j *job, d *device, r Resident) *lease {
-	known := j.groupOf(r)
+func (p *groups) adopt(j *job, d *device, part Resident) *lease {
+	known := j.groupOf(part)
 	if known == nil {
-		known = &group{division: r.Division, open: r.Open, frugal: r.Frugal}
+		known = &group{division: part.Division, open: part.Open, frugal: part.Frugal}
 	}
-	p.learnParticipants(known, r)
-	participant := &known.participants[r.Rank]
+	p.learnParticipants(known, part)
+	participant := &known.participants[part.Rank]
 	participant.missingSince = time.Time{}
 	participant.Left = false
 	j.groupState.coordinatorLost = nil
-	if r.IsCoordinator && j.hasOtherGroup(known) { // Another group has the helpers, so it continues alone as a second attempt.
-		for i := 1; i < len(known.participants); i++ {
-			known.participants[i].Left, known.participants[i].missingSince = true, time.Time{}
-		}
-	} else if r.IsCoordinator && j.groupState.latest != known {
+	if part.IsCoordinator && j.hasOtherGroup(known) { // Another group has the helpers, so it continues alone as a second attempt.
+		known.markLeftFrom(1)
+	} else if part.IsCoordinator && j.groupState.latest != known {
 		j.groupState.latest, j.groupState.takeoverCandidates = known, nil
 	}
-	kind := asWhole
-	if r.IsHelper {
-		kind = asHelper
-	} else if r.IsCoordinator || j.groupState.latest == known { // A helper may have joined without the worker's knowledge.
-		kind = asCoordinator
-	}
-	leaseRole := role{roleKind: kind, group: known, rank: r.Rank}
+	leaseRole := role{roleKind: j.adoptedRoleKind(known, part), group: known, rank: part.Rank}
 	leaseRole.peakBytes = participantBytes(j, d, leaseRole, participant.Shards)
 	l := p.s.createLease(j, d, leaseRole)
 	// The members have changed, so the group's time fraction must be computed again. Keep the fraction on which the
 	// present prediction is based, for updatePredictedEnd.
 	known.predictedFraction = cmp.Or(known.predictedFraction, known.timeFraction)
-	if !r.IsHelper { // The new lease predicts the time of the whole proof.
+	if !part.IsHelper { // The new lease predicts the time of the whole proof.
 		known.predictedFraction = 1
 	}
 	known.timeFraction = 0
 	// The coordinator may still be running without a lease. orphanedSince delays a new attempt, so that the coordinator
 	// has time to reconnect.
-	lacksCoordinator := r.IsHelper && !j.hasConnectedAttempt()
+	lacksCoordinator := part.IsHelper && !j.hasConnectedAttempt()
 	if lacksCoordinator && (j.orphanedSince.IsZero() || len(j.leases) > 0) {
 		j.orphanedSince = p.s.now
 	}
-	if !r.IsHelper { // Cancel the helpers that were adopted earlier, but that the coordinator's list contradicts.
-		for _, h := range l.groupLeases()[1:] {
-			if participant := known.participants[h.rank]; participant.Left || participant.Device != h.device.id {
-				p.s.cancelLease(h, "the coordinator does not know this helper")
-			}
-		}
+	if !part.IsHelper {
+		p.cancelUnlistedHelpers(l, known)
 	}
 	return l
+}
+
+// adoptedRoleKind returns the kind of lease that a resident part of the group gets.
+func (j *job) adoptedRoleKind(known *group, part Resident) roleKind {
+	switch {
+	case part.IsHelper:
+		return asHelper
+	case part.IsCoordinator || j.groupState.latest == known: // A helper may have joined without the worker's knowledge.
+		return asCoordinator
+	}
+	return asWhole
+}
+
+// cancelUnlistedHelpers cancels the helpers that were adopted before their coordinator, but that its list contradicts.
+func (p *groups) cancelUnlistedHelpers(coordinator *lease, known *group) {
+	for _, h := range coordinator.groupLeases()[1:] {
+		if participant := known.participants[h.rank]; participant.Left || participant.Device != h.device.id {
+			p.s.cancelLease(h, "the coordinator does not know this helper")
+		}
+	}
+}
+
+// markLeftFrom marks the participants from the given rank on as having left.
+func (g *group) markLeftFrom(rank int) {
+	for i := rank; i < len(g.participants); i++ {
+		g.participants[i].Left = true
+		g.participants[i].missingSince = time.Time{}
+	}
 }
 
 // learnParticipants merges the participants that a worker announces into the group. A helper's list is provisional, and
 // the coordinator's list confirms or corrects it. Participants that the coordinator does not list are kept, but are
 // marked as having left, because their workers may have seen the witness.
-func (p *groups) learnParticipants(known *group, r Resident) {
-	confirms := !known.confirmed && !r.IsHelper
-	for i, announced := range r.Participants {
+func (p *groups) learnParticipants(known *group, part Resident) {
+	confirms := !known.confirmed && !part.IsHelper
+	for i, announced := range part.Participants {
 		record := participantRecord{Participant: announced}
 		// The record is used only for a new rank or a correction. A rank beyond a confirmed list counts as having left.
 		record.Left = announced.Left || known.confirmed
@@ -198,19 +220,17 @@ func (p *groups) learnParticipants(known *group, r Resident) {
 		}
 	}
 	if confirms {
-		for i := len(r.Participants); i < len(known.participants); i++ {
-			known.participants[i].Left, known.participants[i].missingSince = true, time.Time{}
-		}
+		known.markLeftFrom(len(part.Participants))
 		known.confirmed = true
 	}
 }
 
 // resyncAfterReconnect sends the current participants to a member of an open group if its list is out of date, because
 // a Regroup (the message with a new list) may have been lost with the worker's connection.
-func (p *groups) resyncAfterReconnect(l *lease, r Resident) {
+func (p *groups) resyncAfterReconnect(l *lease, part Resident) {
 	l.stall.heartbeatAt = p.s.now
 	sameLeftFlag := func(a, b Participant) bool { return a.Left == b.Left }
-	if l.isInOpenGroup() && l.group.confirmed && !slices.EqualFunc(l.group.copyParticipants(), r.Participants, sameLeftFlag) {
+	if l.isInOpenGroup() && l.group.confirmed && !slices.EqualFunc(l.group.copyParticipants(), part.Participants, sameLeftFlag) {
 		p.sendRegroup(l)
 	}
 }

@@ -17,7 +17,8 @@ import (
 //     that are predicted to end before the last held device is free. So it stays idle no longer than the other held
 //     devices need for their work.
 //   - New jobs cannot delay the group for ever. Once the work from before the hold has ended, a held device accepts
-//     only consensus jobs, and after Config.AgeStep only those that are predicted to end in time.
+//     only consensus jobs, and after Config.AgeStep only those that are predicted to end before the last held
+//     device is free.
 //   - Only one group forms at a time, so two jobs never wait for each other's devices.
 //   - A device counts as free if it only helps a group that can finish without it. That helper is recalled when the
 //     other held devices are empty.
@@ -152,16 +153,10 @@ func (p *groups) needsGroup(j *job) bool {
 }
 
 // placeOversized grants an oversized job to a group, and reports whether it did so. Otherwise it records why the job
-// waits, and holds devices for it if the job lacks only free devices and no other group is forming. The first case that
-// applies decides. A pending job is tried again by formGroups, and keeps a share of its tenant's limit on devices.
+// waits, and holds devices for it if the job lacks only free devices and no other group is forming.
 //
-//	no group is possible, or the job must wait for a retry   end its holds
-//	helpers of its earlier group remain                      cancel those that are not dismissed
-//	it waits for its earlier worker to reconnect             end its holds
-//	the tenant's limit on devices or on witness uploads      make it pending, without holds
-//	the devices are all empty                                grant it
-//	no other group is forming                                make it pending, and hold the devices
-//	another group is forming                                 wait
+// A job that is added to the pending jobs is tried again by formGroups, and keeps a share of its tenant's limit on
+// devices.
 func (p *groups) placeOversized(j *job) bool {
 	devices := p.earliestGroup(j)
 	switch {
@@ -175,13 +170,7 @@ func (p *groups) placeOversized(j *job) bool {
 		return false
 	case len(j.groupState.helpers) > 0:
 		j.decision = waitingFor(WaitOldHelpers)
-		for _, l := range j.groupState.helpers {
-			// A dismissed helper, whose coordinator has already reported, is about to report too. That report has the
-			// record of the helper's steps, which may show which device made the proof invalid.
-			if !l.dismissed {
-				p.s.cancelLease(l, "the job starts again")
-			}
-		}
+		p.cancelOldHelpers(j)
 		return false
 	}
 	mustWait := p.s.deferForEarlierWorker(j, devices[0]) // This also sets j.decision.
@@ -199,12 +188,23 @@ func (p *groups) placeOversized(j *job) bool {
 	case p.formingJob == nil || p.formingJob == j:
 		p.holdDevices(j, devices)
 		p.addPending(j, len(devices))
-		p.freeHeldDevices(devices)
+		p.vacateHeldDevices(devices)
 		j.decision = waitingForGroup(WaitGroup, j, devices)
 	default:
 		j.decision = p.explainBehindForming()
 	}
 	return false
+}
+
+// cancelOldHelpers cancels the helpers that remain from the job's earlier group, unless they are dismissed.
+func (p *groups) cancelOldHelpers(j *job) {
+	for _, l := range j.groupState.helpers {
+		// A dismissed helper, whose coordinator has already reported, is about to report too. That report has the
+		// record of the helper's steps, which may show which device made the proof invalid.
+		if !l.dismissed {
+			p.s.cancelLease(l, "the job starts again")
+		}
+	}
 }
 
 // optionalHelper returns the device's only lease if that is a helper in an open group (one that devices can join), and
@@ -218,10 +218,10 @@ func (p *groups) optionalHelper(d *device) *lease {
 	return nil
 }
 
-// freeHeldDevices frees the devices of a forming group, but only when all their remaining leases can be taken back.
+// vacateHeldDevices takes back the leases on the devices of a forming group, but only if it can take them all.
 // Those are optional helpers, and attached jobs (whose caller sends the witness to the worker) that were granted during
 // the hold and whose witness is overdue.
-func (p *groups) freeHeldDevices(devices []*device) {
+func (p *groups) vacateHeldDevices(devices []*device) {
 	overdue := func(l *lease) bool {
 		return l.isBackfill && l.isUnfed() && p.s.now.Sub(l.grantedAt) > l.job.feedTime()
 	}
@@ -257,63 +257,6 @@ func (p *groups) recallOwnHelpers(j *job, devices int) {
 			p.recallHelper(helperOn(d), "another job of the tenant needs a group")
 		}
 	}
-}
-
-// placeLaterJob tries to place another job of a flow (a tenant's queued jobs that are alike) whose first job stays
-// queued, and reports whether it placed a job. open lists the devices that can take work.
-//
-// It considers only the jobs that fit the idle devices as a group, but fit none of them alone. It tries the earliest
-// such job whose requirements differ from those of the first job, and then the shortest such job that is not oversized.
-func (p *groups) placeLaterJob(f *flow, open []*device) bool {
-	first := f.jobs.first()
-	if f.jobs.len() < 2 || first.tenant.remainingDevices() < 2 {
-		return false
-	}
-	// Leave out the workers that have announced that their process will be taken away.
-	idle := slices.DeleteFunc(slices.Clone(open), func(d *device) bool { return !p.s.isIdle(d) || !d.worker.reclaimAt.IsZero() })
-	// holdsAll reports whether the device alone could prove every job of the flow. Each needs less than 2^memoryBits bytes.
-	holdsAll := func(d *device) bool {
-		return d.memoryBytes >= 1<<min(f.memoryBits, 63) && levelSupports(d.worker.level, f.level)
-	}
-	if len(idle) < 2 || slices.ContainsFunc(idle, holdsAll) {
-		return false
-	}
-	// Jobs with equal requirements have the same feasibility, so it is computed once for all of them.
-	type feasibility struct{ grouped, oversized bool }
-	byRequirements := map[requirements]feasibility{}
-	var next, shortest *job
-	for _, j := range f.jobs.items {
-		if j == first || j.SplitProfile.Blocks < 2 || j.DevicesMax == 1 {
-			continue
-		}
-		key := p.s.requirementsOf(j)
-		jobFeasibility, known := byRequirements[key]
-		if !known {
-			fits := func(d *device) bool { return d.fits(j) }
-			jobFeasibility.grouped = !slices.ContainsFunc(idle, fits) && p.firstGroupThatFits(&j.Job, idle, min(p.sizeLimit(&j.Job), j.tenant.remainingDevices())) != nil
-			jobFeasibility.oversized = p.isOversized(j)
-			byRequirements[key] = jobFeasibility
-		}
-		if !jobFeasibility.grouped || !jobFeasibility.oversized && !p.isSplittable(j) {
-			continue
-		}
-		if (next == nil || j.precedes(next)) && key != p.s.requirementsOf(first) {
-			next = j
-		}
-		if !jobFeasibility.oversized && (shortest == nil || j.shorterThan(shortest)) {
-			shortest = j
-		}
-	}
-	if next != nil {
-		placed := p.s.placeJob(next)
-		if placed {
-			return true
-		}
-	}
-	if shortest == nil || shortest == next {
-		return false
-	}
-	return p.s.placeJob(shortest)
 }
 
 // grantOversized grants an oversized job to the devices, and may add idle devices if no other job waits or is coming.

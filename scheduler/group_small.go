@@ -17,11 +17,11 @@ func (p *groups) mayUseSmallDevices(j *job) bool {
 }
 
 // planOnSmallDevices plans a group from the first candidates that are too small alone, but together have the memory for
-// the job. most limits the group's size. It returns nil if no such group can start now. It modifies candidates.
-func (p *groups) planOnSmallDevices(j *job, candidates []*device, most int) *groupPlan {
+// the job. sizeMax limits the group's size. It returns nil if no such group can start now. It modifies candidates.
+func (p *groups) planOnSmallDevices(j *job, candidates []*device, sizeMax int) *groupPlan {
 	candidates = slices.DeleteFunc(candidates, func(d *device) bool { return d.fits(j) || j.blame.avoids(d) })
 	spreadOverWorkers(nil, candidates)
-	devices := p.firstGroupThatFits(&j.Job, candidates, min(p.sizeLimit(&j.Job), most))
+	devices := p.firstGroupThatFits(&j.Job, candidates, min(p.sizeLimit(&j.Job), sizeMax))
 	// Move the coordinator to devices[0].
 	p.chooseCoordinator(j, devices)
 	if devices == nil || !p.allReachCoordinator(devices) {
@@ -75,28 +75,7 @@ func (p *groups) recallSmallDevices(j *job, helpers []*lease) bool {
 	if !p.mayUseSmallDevices(j) || p.isOversized(j) || !p.lacksOnlyDevices(j) {
 		return false
 	}
-	// The candidates are the empty devices, followed by the devices of the helpers that can be recalled.
-	feasible := p.s.filter(j, forJoin)
-	candidates := slices.DeleteFunc(feasible.allowedDevices(p.s.devices), func(d *device) bool { return d.leaseCount() > 0 })
-	// spare is how much memory each group can still give up without lacking any for its own proof. It is counted in
-	// blocks, the units in which a proof's extended rows are stored.
-	spare := map[*group]int{}
-	for _, h := range helpers {
-		d, c := h.device, h.job.coordinator(h.group)
-		// The device must be too small for j alone, and its present group must be able to finish without it.
-		recallable := c != nil && !d.fits(j) && p.optionalHelper(d) == h
-		if !recallable || !feasible.allows(d) {
-			continue
-		}
-		if _, known := spare[h.group]; !known {
-			spare[h.group] = c.spareBlocks()
-		}
-		if maxBlocks := d.maxBlocks(h.job); maxBlocks <= spare[h.group] && p.isWorthInterrupting(h, j) {
-			spare[h.group] -= maxBlocks
-			candidates = append(candidates, d)
-		}
-	}
-	g := p.planOnSmallDevices(j, candidates, j.tenant.remainingDevices())
+	g := p.planOnSmallDevices(j, p.emptyOrRecallableDevices(j, helpers), j.tenant.remainingDevices())
 	// recruitWait allows for the time that the recalled helpers need to leave.
 	if g == nil || !p.beatsWaiting(j, g.predictRunTime(j)+recruitWait) {
 		return false
@@ -107,4 +86,30 @@ func (p *groups) recallSmallDevices(j *job, helpers []*lease) bool {
 		}
 	}
 	return true
+}
+
+// emptyOrRecallableDevices returns the empty devices that the job may use, followed by the devices of those helpers that
+// can be recalled for it.
+func (p *groups) emptyOrRecallableDevices(j *job, helpers []*lease) []*device {
+	feasible := p.s.filter(j, forJoin)
+	candidates := slices.DeleteFunc(feasible.allowedDevices(p.s.devices), func(d *device) bool { return d.leaseCount() > 0 })
+	// spare is how much memory each group can still give up without lacking any for its own proof. It is counted in
+	// blocks, the units in which a proof's extended rows are stored.
+	spare := map[*group]int{}
+	for _, h := range helpers {
+		d, coordinator := h.device, h.job.coordinator(h.group)
+		// The device must be too small for j alone, and its present group must be able to finish without it.
+		recallable := coordinator != nil && !d.fits(j) && p.optionalHelper(d) == h
+		if !recallable || !feasible.allows(d) {
+			continue
+		}
+		if _, known := spare[h.group]; !known {
+			spare[h.group] = coordinator.spareBlocks()
+		}
+		if maxBlocks := d.maxBlocks(h.job); maxBlocks <= spare[h.group] && p.isWorthInterrupting(h, j) {
+			spare[h.group] -= maxBlocks
+			candidates = append(candidates, d)
+		}
+	}
+	return candidates
 }
