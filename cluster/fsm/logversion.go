@@ -15,7 +15,7 @@ const (
 	poolsVersion          = 4 // pools of workers, and a separate limit on workers (pool.go)
 	fixedRolesVersion     = 4 // a member's role cannot change
 	orphanedTokensVersion = 4 // removing a member invalidates the join tokens that it created
-	unusedKeysVersion     = 4 // a validator cannot register a key again
+	unusedKeysVersion     = 4 // a validator cannot reuse a key or VRF root of its recorded registrations
 	recoveryInfoVersion   = 4 // the state has a recoveryInfo (recoveryinfo.go)
 	circuitMinimumVersion = 4 // the cluster can require a minimum circuit version (minversion.go)
 	rewindVersion         = 4 // the clock can be set back (rewind.go)

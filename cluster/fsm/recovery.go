@@ -164,7 +164,8 @@ func (s *State) dropIncompleteCircuits(isStored func(ArtifactKind, Digest) bool)
 	return incomplete, dropped
 }
 
-// failJobsWithLostInput fails the unfinished jobs whose witness or circuit is gone. It returns copies of their records.
+// failJobsWithLostInput fails the unfinished jobs whose witness or circuit is gone. It returns copies of their
+// records from before the failure.
 func (s *State) failJobsWithLostInput(cause string, incomplete map[circuitKey]bool, isStored func(ArtifactKind, Digest) bool) (failed []*Job) {
 	for _, j := range s.liveRecords() {
 		// A job without a stored witness has no witness to lose. For example, the witness of an attached job comes from
