@@ -25,26 +25,29 @@ type Dimensions struct {
 	// zero value stands for KeyOrdinary. Unless CountsValues is set, Footprint and ParticipantMemory predict an
 	// ordinary key for every kind but KeyDivided.
 	Keys KeyKind
-	// CountsValues says that OtherBytes includes the preprocessed values and the making of the key, as it does for a
+	// CountsValues says that OtherBytes includes the preprocessed values and the building of the key, as it does for a
 	// cluster's job. The footprint of each plan is then exactly the result of Footprint.
 	CountsValues bool
 	// BuiltIn says that the circuit is part of this program (a circuit family, or a node of an aggregate) and not a user's.
 	// Its traces are generated outside the Go heap from a small witness, and its proof is small. Only the heights of the
 	// statement are read.
 	BuiltIn bool
-
-	extraKeyBytes int64 // the memory of a plan's key that package footprint omits; see KeyMemory.BeyondFootprint
 }
 
 // footprintInput converts the dimensions to the input of package footprint.
 func (s Dimensions) footprintInput() footprint.Proof {
+	input := footprint.Proof{
+		Sys:        s.Sys,
+		LogHeights: s.Statement.LogHeights,
+		Workers:    s.Workers,
+		DividedKey: s.Keys == KeyDivided,
+	}
+	// Without CountsValues, Dimensions.plan makes this correction instead, and for every kind of key.
 	keyIsUnmodelled := s.Keys.Name() != "" && !s.Keys.Traits().InFootprint
 	if keyIsUnmodelled && s.CountsValues {
-		s.extraKeyBytes = PlanKey(s.Sys, s.Keys).Memory(s.Workers).BeyondFootprint(s.Keys)
+		input.MoreKeyBytes = PlanKey(s.Sys, s.Keys).Memory(s.Workers).BeyondFootprint(s.Keys)
 	}
-	return footprint.Proof{
-		Sys: s.Sys, LogHeights: s.Statement.LogHeights, Workers: s.Workers, DividedKey: s.Keys == KeyDivided, MoreKeyBytes: s.extraKeyBytes,
-	}
+	return input
 }
 
 // KeyBytes is the part of a mode's footprint that the extended rows of a divided key (see NewDividedKey) may take.
@@ -61,11 +64,17 @@ func (s Dimensions) KeyBytes(m Mode) int64 {
 
 // Footprint predicts the memory of the process. Unlike the proofs of built-in circuits, a user's proof
 // can have long periodic columns, and can itself be large.
-func (s Dimensions) Footprint(m Mode) stark.Footprint {
+func (s Dimensions) Footprint(m Mode) stark.Footprint { return s.correctedFootprint(m, 0) }
+
+// correctedFootprint is Footprint for a key that is keyCorrection bytes larger than Footprint assumes, or smaller if
+// that is negative. The model of a split takes no correction.
+func (s Dimensions) correctedFootprint(m Mode, keyCorrection int64) stark.Footprint {
 	if m.Split {
 		return participantFootprint(m, s.ParticipantMemory(m.LogShards))
 	}
-	f := baseFootprint(s.footprintInput(), m)
+	input := s.footprintInput()
+	input.MoreKeyBytes += keyCorrection
+	f := baseFootprint(input, m)
 	if s.BuiltIn {
 		f.Peak += builtInWitnessBytes + s.OtherBytes
 		return f

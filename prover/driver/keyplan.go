@@ -141,3 +141,24 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 	}
 	return m
 }
+
+// DeviceValuesBytes is the memory of the copies of the preprocessed values that a worker's device keeps beside a key of
+// this kind. The footprint of a proof omits them, so a caller adds them to Dimensions.OtherBytes.
+func DeviceValuesBytes(s *system.System, kind KeyKind) int64 {
+	return kind.Traits().ValuesCopies * definition.ValuesBytes(s)
+}
+
+// DeviceKeyBytes predicts the memory that a worker's device holds for a finished key, and the memory that it needs
+// while it builds the key. whileBuilding includes held.
+func DeviceKeyBytes(s *system.System, kind KeyKind, workers int) (held, whileBuilding int64) {
+	key, traits := PlanKey(s, kind).Memory(workers), kind.Traits()
+	held = key.Heap + key.Tree
+	whileBuilding = held
+	if traits.ValuesCopies > 0 { // One copy counts here, as the input of the build. DeviceValuesBytes counts all copies.
+		whileBuilding += definition.ValuesBytes(s)
+	}
+	if !traits.InFootprint { // For the other kinds, the footprint of a proof covers the build's scratch memory.
+		whileBuilding += key.Building
+	}
+	return held, whileBuilding
+}

@@ -28,14 +28,7 @@ func (c *Coordinator) Compare() (differ bool) {
 	}
 	repeatTimeout := c.repeatTimeout()
 	for _, s := range c.finishedSteps {
-		firstMismatch, _ := c.repeatStep(s, repeatTimeout, func(m *member) (shards []int) {
-			for i, by := range s.computedBy {
-				if c.nextMember(by) == m {
-					shards = append(shards, i)
-				}
-			}
-			return shards
-		})
+		firstMismatch, _ := c.repeatStep(s, repeatTimeout, func(m *member) []int { return c.shardsToRecheck(s, m) })
 		if firstMismatch < 0 {
 			continue
 		}
@@ -49,6 +42,16 @@ func (c *Coordinator) Compare() (differ bool) {
 		return true
 	}
 	return false
+}
+
+// shardsToRecheck returns the shards of a finished step that m computes again: those of the member before it in rank.
+func (c *Coordinator) shardsToRecheck(s *step, m *member) (shards []int) {
+	for i, by := range s.computedBy {
+		if c.nextMember(by) == m {
+			shards = append(shards, i)
+		}
+	}
+	return shards
 }
 
 // UsedNoHelper reports whether the group is open to joiners, but no result of a helper has been used. An invalid proof

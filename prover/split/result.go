@@ -128,20 +128,26 @@ func blankResult[T field.Element](j *shard.Job, s *shard.StepOf[T], i int) shard
 				r.Values[h] = make([]T, 1<<h/j.Shards())
 			}
 		}
-	case shard.Query: // A shard returns the queried nodes and leaves that lie in it.
-		for _, n := range s.Nodes {
-			if j.Owner(n) == i {
-				r.Digests = append(r.Digests, merkle.Digest{})
-			}
-		}
-		leaves := 1 << j.LogLeaves(s.Tree)
-		for _, leaf := range s.Rows {
-			if j.Owner(tree.Node{Width: leaves, Index: leaf}) == i {
-				r.Opened = append(r.Opened, blankRows(j, s.Tree))
-			}
-		}
+	case shard.Query:
+		r.Digests, r.Opened = blankQuery(j, s, i)
 	}
 	return r
+}
+
+// blankQuery returns a zeroed digest for each queried node that lies in shard i, and zeroed rows for each such leaf.
+func blankQuery[T field.Element](j *shard.Job, s *shard.StepOf[T], i int) (nodes []merkle.Digest, opened [][][]field.Elem) {
+	for _, n := range s.Nodes {
+		if j.Owner(n) == i {
+			nodes = append(nodes, merkle.Digest{})
+		}
+	}
+	leaves := 1 << j.LogLeaves(s.Tree)
+	for _, leaf := range s.Rows {
+		if j.Owner(tree.Node{Width: leaves, Index: leaf}) == i {
+			opened = append(opened, blankRows(j, s.Tree))
+		}
+	}
+	return nodes, opened
 }
 
 // blankSums returns the zeroed partial sums that shard i contributes to the openings. spread is the step's
