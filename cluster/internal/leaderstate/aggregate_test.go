@@ -64,7 +64,7 @@ func (r *rig) proved(id fsm.JobID) {
 	r.t.Helper()
 	c := &fsm.ReleaseJob{Job: id, ProofDigest: fsm.Digest(id)}
 	for _, name := range []string{"v0", "v1"} {
-		c.Receipts = append(c.Receipts, fsm.SignReceipt(keyOf(name), idOf(name), release.Claim("c", r.job(id), c.ProofDigest, "build")))
+		c.Receipts = append(c.Receipts, fsm.SignReceipt(keyOf(name), idOf(name), release.Claim("c", r.replicatedJob(id), c.ProofDigest, "build")))
 	}
 	r.commit(c)
 }

@@ -15,7 +15,7 @@ import (
 // CallerPresent records that a caller of an attached job is present, and lets that caller feed the job's next lease. It
 // does nothing for other jobs. Presence is not replicated, because callers repeat the call to every leader.
 func (t *Term) CallerPresent(id fsm.JobID, caller fsm.NodeID) {
-	if j := t.job(id); j == nil || jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromCaller {
+	if j := t.replicatedJob(id); j == nil || jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromCaller {
 		return
 	}
 	// The caller can learn of the job's acceptance before StateChanged reports it to this term.

@@ -64,7 +64,7 @@ func TestNewLeaderKeepsTheFeed(t *testing.T) {
 
 func TestAttachedJobFailsWithoutItsCallerAndIsRevived(t *testing.T) {
 	r, _, id := attachedJob(t)
-	job := r.job(id)
+	job := r.replicatedJob(id)
 	r.wait(time.Hour) // The time in which the leader is suspended does not count.
 	for range 59 {
 		r.wait(time.Second)

@@ -44,10 +44,10 @@ func (t *Term) Attempts(id fsm.JobID) int {
 	return t.attempts.values[id]
 }
 
-// recordViolation remembers where a worker found a job's witness invalid, such as the table, row and constraint. The
-// latest report wins, as it does for the job's failure reason. A location is dropped if its names are longer than any
-// circuit allows. A report is ignored if its job is no longer active (in t.acceptIndexes).
-func (t *Term) recordViolation(id fsm.JobID, r *internalv1.PartReport) {
+// recordWitnessViolation remembers where a worker found a job's witness invalid, such as the table, row and constraint.
+// The latest report wins, as it does for the job's failure reason. A location is dropped if its names are longer than
+// any circuit allows. A report is ignored if its job is no longer active (in t.acceptIndexes).
+func (t *Term) recordWitnessViolation(id fsm.JobID, r *internalv1.PartReport) {
 	if r.Outcome != internalv1.Outcome_OUTCOME_INVALID_WITNESS || t.acceptIndexes[id] == 0 {
 		return
 	}

@@ -48,7 +48,7 @@ func TestViolationOfALeaseHolderIsKept(t *testing.T) {
 		}
 		r.commit(&fsm.Finalise{Version: fsm.TenantsVersion})
 		r.commit(r.withViolation(verdict))
-		got, want := r.job(verdict.Job).Violation, fsm.Violation{Table: "t", Row: 3, Constraint: 2, Unbalanced: true, Bus: "b"}
+		got, want := r.replicatedJob(verdict.Job).Violation, fsm.Violation{Table: "t", Row: 3, Constraint: 2, Unbalanced: true, Bus: "b"}
 		if (got != nil) != (name == "kept") || got != nil && *got != want {
 			t.Errorf("%s: %v", name, got)
 		}

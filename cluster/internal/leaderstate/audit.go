@@ -69,7 +69,7 @@ func (t *Term) recordJournal(p *part, journal *internalv1.Journal) {
 		t.audits[p.job] = a
 	}
 	a.journals[p.device] = &participantJournal{Journal: journal, worker: p.worker, build: build, attempt: attemptOf(p.group)}
-	if j := t.job(p.job); j != nil && journal.Spoiled && p.group.Seat == 0 {
+	if j := t.replicatedJob(p.job); j != nil && journal.Spoiled && p.group.Seat == 0 {
 		a.group = p.group
 		t.cfg.Log.Error("a split proof is invalid: its steps are compared to find the faulty participant", append(t.proofLogAttrs(p.job), "conductor", p.device)...)
 		leaderHasWitness := jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromCaller
@@ -90,40 +90,52 @@ func (t *Term) compareJournals(job fsm.JobID) {
 	if a == nil || a.group == nil {
 		return
 	}
-	type voteKey struct {
-		shardStep
-		build string
+	votes := resultVotes{}
+	for _, j := range a.journals { // The order does not affect the counts.
+		votes.add(j)
 	}
-	votes := map[voteKey]map[string][]scheduler.WorkerID{} // for each step, the workers that computed each result
-	for _, j := range a.journals {                         // The order does not affect the counts.
-		for e := range j.ownEntries() {
-			key := voteKey{shardStep{string(e.Step), e.Shard}, j.build}
-			if votes[key] == nil {
-				votes[key] = map[string][]scheduler.WorkerID{}
-			}
-			if workers := votes[key][string(e.Result)]; !slices.Contains(workers, j.worker) {
-				votes[key][string(e.Result)] = append(workers, j.worker)
-			}
-		}
-	}
-	outvoted := func(j *participantJournal) bool {
-		for e := range j.ownEntries() {
-			results := votes[voteKey{shardStep{string(e.Step), e.Shard}, j.build}]
-			ownVotes := len(results[string(e.Result)])
-			for _, workers := range results { // The order does not affect the answer.
-				// A worker whose devices disagree must not vote against itself.
-				otherVotes := len(workers) - votesOf(workers, j.worker)
-				if otherVotes >= 2 && otherVotes > ownVotes {
-					return true
-				}
-			}
-		}
-		return false
-	}
-	audited := a.blame(outvoted)
+	audited := a.blame(votes.isOutvoted)
 	if len(audited.Faulty) > 0 {
 		t.step(audited)
 	}
+}
+
+// resultVotes lists, for each step of a shard, the workers that computed each result.
+type resultVotes map[voteKey]map[string][]scheduler.WorkerID
+
+// voteKey identifies the results that are compared: those of one step of one shard, from one build of the software.
+type voteKey struct {
+	shardStep
+	build string
+}
+
+// add counts the results in a journal as votes of its worker.
+func (votes resultVotes) add(j *participantJournal) {
+	for e := range j.ownEntries() {
+		key := voteKey{shardStep{string(e.Step), e.Shard}, j.build}
+		if votes[key] == nil {
+			votes[key] = map[string][]scheduler.WorkerID{}
+		}
+		if workers := votes[key][string(e.Result)]; !slices.Contains(workers, j.worker) {
+			votes[key][string(e.Result)] = append(workers, j.worker)
+		}
+	}
+}
+
+// isOutvoted reports whether a result in the journal has lost to a result of at least two other workers.
+func (votes resultVotes) isOutvoted(j *participantJournal) bool {
+	for e := range j.ownEntries() {
+		results := votes[voteKey{shardStep{string(e.Step), e.Shard}, j.build}]
+		ownVotes := len(results[string(e.Result)])
+		for _, workers := range results { // The order does not affect the answer.
+			// A worker whose devices disagree must not vote against itself.
+			otherVotes := len(workers) - votesOf(workers, j.worker)
+			if otherVotes >= 2 && otherVotes > ownVotes {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // votesOf returns 1 if w is among workers, and otherwise 0.

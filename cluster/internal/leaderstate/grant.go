@@ -41,7 +41,7 @@ type part struct {
 
 // sendGrant records a lease that the scheduler has granted, and sends the grant to the worker if the job can start.
 func (t *Term) sendGrant(a scheduler.Grant) {
-	j := t.job(fsm.JobID(a.Job))
+	j := t.replicatedJob(fsm.JobID(a.Job))
 	// The job was put on hold (its family is frozen or its witness is quarantined) during an earlier attempt, and this
 	// grant is a retry, which must not start. The job leaves the scheduler until the hold ends.
 	if j != nil && t.isHeld(j) && !t.isRunning(j.ID) {
@@ -185,37 +185,37 @@ func (t *Term) sendRenewal(a scheduler.Renew) {
 
 // addDirective applies the scheduler's decision about a part that a joining worker has announced in its Hello, and adds
 // the decision to the session's Welcome message. Only a part that the scheduler keeps is tracked, under the fence
-// a.Renewed; the worker's claim alone is not enough.
+// decision.Renewed; the worker's claim alone is not enough.
 //
 // A part that this term did not grant gives no access to the witness. A worker that really got the part from an earlier
 // leader already has the witness, or else hands the part back.
-func (t *Term) addDirective(a scheduler.Directive) {
-	s := t.sessions[a.Worker]
+func (t *Term) addDirective(decision scheduler.Directive) {
+	s := t.sessions[decision.Worker]
 	if s == nil {
 		return
 	}
-	d := &internalv1.Directive{Order: orders[a.Order]}
-	if a.Order != scheduler.Idle {
-		d.Fence = protoFence(a.Fence)
+	d := &internalv1.Directive{Order: orders[decision.Order]}
+	if decision.Order != scheduler.Idle {
+		d.Fence = protoFence(decision.Fence)
 	}
-	// s.resident has a new record for each part in the Hello. If this term already tracks the part, the new record r
-	// inherits the state of the old record p, which is removed.
-	if p := t.parts[a.Fence]; p != nil && p.worker == a.Worker {
-		if r := s.resident[a.Fence]; r != nil && r.job == p.job {
-			r.span, r.resultObserved = p.span, p.resultObserved
-			if r.span != nil && !p.reported && a.Order == scheduler.KeepComputing {
-				r.span.Outcome = "" // Reopen the span, which may have been ended as lost.
+	// s.resident has a new record for each part in the Hello. If this term already tracks the part, the new record
+	// inherits the state of the old record, which is removed.
+	if old := t.parts[decision.Fence]; old != nil && old.worker == decision.Worker {
+		if announced := s.resident[decision.Fence]; announced != nil && announced.job == old.job {
+			announced.span, announced.resultObserved = old.span, old.resultObserved
+			if announced.span != nil && !old.reported && decision.Order == scheduler.KeepComputing {
+				announced.span.Outcome = "" // Reopen the span, which may have been ended as lost.
 			}
-			if t.witnessLeases[a.Fence] != nil && a.Order == scheduler.KeepComputing {
-				t.witnessLeases[a.Renewed] = r
+			if t.witnessLeases[decision.Fence] != nil && decision.Order == scheduler.KeepComputing {
+				t.witnessLeases[decision.Renewed] = announced
 			}
 		}
-		t.removePart(a.Fence)
+		t.removePart(decision.Fence)
 	}
-	if a.Order == scheduler.KeepComputing {
-		d.Renewed = protoFence(a.Renewed)
-		t.parts[a.Renewed] = s.resident[a.Fence]
-		t.beginLeaseSpan(s.resident[a.Fence], a.Reason, scheduler.JobID{})
+	if decision.Order == scheduler.KeepComputing {
+		d.Renewed = protoFence(decision.Renewed)
+		t.parts[decision.Renewed] = s.resident[decision.Fence]
+		t.beginLeaseSpan(s.resident[decision.Fence], decision.Reason, scheduler.JobID{})
 	}
 	s.directives = append(s.directives, d)
 }

@@ -133,7 +133,7 @@ func (t *Term) failJob(a scheduler.Fail) {
 	c := &fsm.FailJob{Job: fsm.JobID(a.Job), AcceptIndex: t.acceptIndexes[fsm.JobID(a.Job)], Code: failureCode(a.Code), Reason: a.Reason}
 	if a.Code == scheduler.CodeInvalidWitness {
 		what := "witness"
-		if j := t.job(c.Job); j != nil && jobspec.KindOfJob(&j.Statement).Recursive {
+		if j := t.replicatedJob(c.Job); j != nil && jobspec.KindOfJob(&j.Statement).Recursive {
 			what, c.Code = "child", fault.CodeVerifiersDisagree
 			c.Reason = fsm.TruncateReason(fmt.Sprintf("program %s refuses a proof that the cluster has verified: %s", j.Variant, a.Reason))
 		}

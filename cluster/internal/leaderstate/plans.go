@@ -89,7 +89,7 @@ func (t *Term) PlansListed(e ListPlans, plans scheduler.Plans, err error) {
 	}
 	known := scheduler.PlansKnown{Plans: plans}
 	for _, id := range waiting {
-		switch j := t.job(id); {
+		switch j := t.replicatedJob(id); {
 		case j == nil:
 		case err != nil:
 			t.requestPlans(j)

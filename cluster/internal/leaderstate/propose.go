@@ -56,7 +56,7 @@ func (t *Term) commandAccepted(c fsm.Command) {
 	// A spec (the description of a job, whose digest is the job's ID) is quarantined for one tenant only. If another
 	// tenant has submitted the same spec, the job stays live in the replicated state although the scheduler has ended
 	// it. The job must then be given to the scheduler again.
-	j := t.job(fsm.JobID(q.Spec))
+	j := t.replicatedJob(fsm.JobID(q.Spec))
 	if j == nil || !j.IsLive() || t.acceptIndexes[j.ID] != j.AcceptIndex {
 		return
 	}

@@ -19,7 +19,7 @@ var ErrTooHeavy = errors.New("the job is too heavy for a voter")
 // startReference emits the effect that runs the reference prover. If the job no longer exists, it reports that to the
 // scheduler instead.
 func (t *Term) startReference(a scheduler.RunReference) {
-	if j := t.job(fsm.JobID(a.Job)); j != nil {
+	if j := t.replicatedJob(fsm.JobID(a.Job)); j != nil {
 		t.emit(RunReference{Job: j})
 	} else {
 		t.step(scheduler.ReferenceResult{Job: a.Job, Err: "the job no longer exists"})

@@ -61,24 +61,24 @@ func (t *Term) requestReceipts() {
 	now := t.cfg.Now()
 	t.receiptRetryAt = time.Time{}
 	for _, id := range sortedJobIDs(t.pendingReleases) {
-		a := t.pendingReleases[id]
-		// a is nil if a verdict in an earlier iteration has removed the entry.
-		if a == nil || a.proposing {
+		pending := t.pendingReleases[id]
+		// pending is nil if a verdict in an earlier iteration has removed the entry.
+		if pending == nil || pending.proposing {
 			continue
 		}
-		if !a.retryAt.After(now) {
+		if !pending.retryAt.After(now) {
 			var due []release.Asking
-			due, a.retryAt = a.gather.Next(now)
-			if a.proposalRefused {
-				a.proposalRefused = false
-				t.applyVerdict(a, a.gather.Verdict())
+			due, pending.retryAt = pending.gather.Next(now)
+			if pending.proposalRefused {
+				pending.proposalRefused = false
+				t.applyVerdict(pending, pending.gather.Verdict())
 			}
 			for _, q := range due {
-				t.emit(RequestReceipt{q.Voter, release.ReceiptRequest{Job: a.job, File: a.file, Digest: a.digest}, a})
+				t.emit(RequestReceipt{q.Voter, release.ReceiptRequest{Job: pending.job, File: pending.file, Digest: pending.digest}, pending})
 			}
 		}
-		if !a.retryAt.IsZero() && (t.receiptRetryAt.IsZero() || a.retryAt.Before(t.receiptRetryAt)) {
-			t.receiptRetryAt = a.retryAt
+		if !pending.retryAt.IsZero() && (t.receiptRetryAt.IsZero() || pending.retryAt.Before(t.receiptRetryAt)) {
+			t.receiptRetryAt = pending.retryAt
 		}
 	}
 }
@@ -108,7 +108,7 @@ func (t *Term) ReceiptAnswered(q RequestReceipt, r fsm.Receipt, err error) {
 // proofLogAttrs returns the leading attributes of a log line about a job's proof.
 func (t *Term) proofLogAttrs(id fsm.JobID) []any {
 	attrs := []any{"target", "plonky3", "job", id}
-	if j := t.job(id); j != nil {
+	if j := t.replicatedJob(id); j != nil {
 		attrs = append(attrs, "family", j.Family, "epoch", j.Epoch)
 	}
 	return attrs
@@ -134,7 +134,7 @@ func (t *Term) applyVerdict(a *pendingRelease, v release.Verdict) {
 
 // observeRefusedInput reports that a job's data has failed a check. Observer.Refused lists the values of what.
 func (t *Term) observeRefusedInput(what string, id fsm.JobID) {
-	t.cfg.Observer.Refused(what, t.job(id))
+	t.cfg.Observer.Refused(what, t.replicatedJob(id))
 }
 
 // ackReportsOfJob acknowledges all reports of a job, so that the workers can discard them. A report is the outcome of

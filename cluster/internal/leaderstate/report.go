@@ -40,115 +40,142 @@ type receivedProof struct {
 // handleReport checks a worker's report, records it, and passes it to the scheduler. Most failures are acknowledged at
 // once. A usable proof is acknowledged only when its job leaves the scheduler or the proof is discarded or rejected, so
 // that the job need not be proved again if this leader fails before the release.
-func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
-	r := m.raw.GetReport()
-	epoch, file := r.Epoch, r.ProofFile
-	// A corrupt proof file ends the attempt but not the session, because the worker would only repeat the same report
-	// in its next session.
+func (t *Term) handleReport(s *Session, report scheduler.Report, m Message) {
+	id, wire := fsm.JobID(report.Job), m.raw.GetReport()
 	if m.proofErr != nil {
-		t.cfg.Log.Error("refused a worker's report of a proof", "target", "plonky3", "worker", s.worker, "job", fsm.JobID(e.Job), "epoch", epoch, "fence", e.Fence, "error", m.proofErr)
-		t.cfg.Observer.Refused("worker", nil)
-		e.Outcome, e.Code, e.Reason = scheduler.Unavailable, string(m.proofErr.Code), m.proofErr.Error()
+		t.refuseCorruptProof(s, &report, wire.Epoch, m.proofErr)
 	}
-	id := fsm.JobID(e.Job)
-	j, p := t.job(id), t.parts[e.Fence]
-	// The epoch is the generation of the circuit's keys. An older worker omits it, and uses the epoch of its lease.
-	if epoch == 0 && p != nil {
-		epoch = p.epoch
-	}
-	if e.Outcome == scheduler.Proved && t.isEpochOver(j, epoch) {
-		err := fault.New(fault.CodeKeyEpoch, "the lease uses key epoch %d of the family, which has ended", epoch)
-		t.cfg.Log.Warn("report refused", "target", "plonky3", "worker", s.worker, "job", id, "fence", e.Fence, "epoch", epoch, "error", err)
-		e.Outcome, e.Code, e.Reason = scheduler.Unavailable, string(err.Code), err.Error()
-	}
+	job, p := t.replicatedJob(id), t.parts[report.Fence]
+	t.refuseIfEpochOver(s, &report, job, reportedEpoch(wire, p))
 	if p != nil && p.worker != s.worker {
-		t.cfg.Log.Warn("a worker reported a part that another worker holds", "worker", s.worker, "fence", e.Fence, "holder", p.worker)
+		t.cfg.Log.Warn("a worker reported a part that another worker holds", "worker", s.worker, "fence", report.Fence, "holder", p.worker)
 		// Acknowledge the report, so that the sender stops repeating it, but leave the real holder's record alone.
-		t.send(s.worker, takenMessage(e.Fence))
+		t.send(s.worker, takenMessage(report.Fence))
 		return
 	}
+
 	// A proof file is kept only if it comes from a lease on this job. Otherwise any worker could displace the real
 	// proof from receivedProofs with garbage.
-	mayDeliverProof := p != nil && p.job == id && p.group.GetSeat() == 0
-	// acceptIndexes is non-zero for the jobs that the scheduler has.
-	proved := e.Outcome == scheduler.Proved && t.acceptIndexes[id] != 0 && mayDeliverProof
-	if p != nil && !p.reported && p.job == id {
-		t.recordViolation(id, r)
-		t.observeAttempt(p, j, e, r)
+	isKnownLease := p != nil
+	mayDeliverProof := isKnownLease && p.job == id && p.group.GetSeat() == 0
+	keepsProof := report.Outcome == scheduler.Proved && t.schedulerHas(id) && mayDeliverProof
+	if !isKnownLease { // Track it so that the report can be acknowledged. The scheduler decides what it means.
+		p = &part{job: id, worker: s.worker, device: report.Device}
+		t.parts[report.Fence] = p
 	}
-	// The lease is unknown. It is tracked so that the report can be acknowledged; the scheduler decides what it means.
-	if p == nil {
-		p = &part{job: id, worker: s.worker, device: e.Device}
-		t.parts[e.Fence] = p
-	}
+
+	// A repeated report, or one that names another job than its lease does, stays out of the job's history.
 	if !p.reported && p.job == id {
-		t.recordReport(p, e, r)
-		t.recordJournal(p, r.Journal)
-	}
-	// Translate the ranks that the device could not connect to into device IDs.
-	for i, participant := range p.group.GetSeats() {
-		if slices.Contains(r.Unreached, uint32(i)) {
-			e.Unreached = append(e.Unreached, scheduler.DeviceID(participant.Device))
+		if isKnownLease {
+			t.recordWitnessViolation(id, wire)
+			t.observeAttempt(p, job, report, wire)
 		}
+		t.recordReport(p, report, wire)
+		t.recordJournal(p, wire.Journal)
 	}
-	p.reported = true
-	delete(t.witnessLeases, e.Fence)
-	if !p.grantedAt.IsZero() {
-		t.traceSpan(id, SpanLease, p.grantedAt, "device", string(p.device), "outcome", e.Outcome.String())
+	t.markReported(p, report)
+	if keepsProof {
+		t.keepProof(id, &receivedProof{node: s.node, file: wire.ProofFile, digest: report.ProofDigest})
 	}
-	if proved {
-		t.keepProof(id, &receivedProof{node: s.node, file: file, digest: e.ProofDigest})
-	}
-	t.step(e) // This runs the scheduler.
+
+	report.Unreached = append(report.Unreached, p.devicesAtRanks(wire.Unreached)...)
+	t.step(report) // This runs the scheduler.
 	// A journal lists the digests of a participant's results, and is evidence on who made a split proof invalid.
-	if r.Journal != nil {
+	if wire.Journal != nil {
 		t.compareJournals(id)
 	}
-	// awaitsCommit is set if the acknowledgement must wait until the job's suspected workers are in the Raft log.
-	if !proved && !p.awaitsCommit {
-		t.ackReport(e.Fence)
+	// If the scheduler now suspects a worker, the acknowledgement may have to wait until that is in the Raft log. The
+	// step has then set awaitsCommit (see suspects.go).
+	if !keepsProof && !p.awaitsCommit {
+		t.ackReport(report.Fence)
 	}
+}
+
+// refuseCorruptProof turns a report with a corrupt proof file into a failure. That ends the attempt but not the
+// session, because the worker would only repeat the same report in its next session.
+func (t *Term) refuseCorruptProof(s *Session, report *scheduler.Report, epoch uint64, err *fault.Error) {
+	t.cfg.Log.Error("refused a worker's report of a proof", "target", "plonky3", "worker", s.worker, "job", fsm.JobID(report.Job), "epoch", epoch, "fence", report.Fence, "error", err)
+	t.cfg.Observer.Refused("worker", nil)
+	report.Outcome, report.Code, report.Reason = scheduler.Unavailable, string(err.Code), err.Error()
+}
+
+// reportedEpoch returns the generation of the circuit's keys that a worker has used. An older worker omits it, and uses
+// the epoch of its lease. p is nil if the lease is unknown.
+func reportedEpoch(wire *internalv1.PartReport, p *part) uint64 {
+	if wire.Epoch == 0 && p != nil {
+		return p.epoch
+	}
+	return wire.Epoch
+}
+
+// refuseIfEpochOver turns a report of a proof into a failure if the proof was made with keys that have expired.
+func (t *Term) refuseIfEpochOver(s *Session, report *scheduler.Report, job *fsm.Job, epoch uint64) {
+	if report.Outcome != scheduler.Proved || !t.isEpochOver(job, epoch) {
+		return
+	}
+	err := fault.New(fault.CodeKeyEpoch, "the lease uses key epoch %d of the family, which has ended", epoch)
+	t.cfg.Log.Warn("report refused", "target", "plonky3", "worker", s.worker, "job", fsm.JobID(report.Job), "fence", report.Fence, "epoch", epoch, "error", err)
+	report.Outcome, report.Code, report.Reason = scheduler.Unavailable, string(err.Code), err.Error()
+}
+
+// markReported notes that a part has ended, withdraws its access to the witness, and traces its lease.
+func (t *Term) markReported(p *part, report scheduler.Report) {
+	p.reported = true
+	delete(t.witnessLeases, report.Fence)
+	if !p.grantedAt.IsZero() {
+		t.traceSpan(fsm.JobID(report.Job), SpanLease, p.grantedAt, "device", string(p.device), "outcome", report.Outcome.String())
+	}
+}
+
+// devicesAtRanks returns the devices that have the given ranks in the part's group. It ignores unknown ranks.
+func (p *part) devicesAtRanks(ranks []uint32) (devices []scheduler.DeviceID) {
+	for rank, participant := range p.group.GetSeats() {
+		if slices.Contains(ranks, uint32(rank)) {
+			devices = append(devices, scheduler.DeviceID(participant.Device))
+		}
+	}
+	return devices
 }
 
 // observeAttempt passes the result of an attempt to the Observer, at most once for each part. Like the worker's own
 // metrics, it leaves out the failures that another participant of a group may have caused, and the grants that a worker
 // declines without an attempt.
-func (t *Term) observeAttempt(p *part, j *fsm.Job, e scheduler.Report, r *internalv1.PartReport) {
-	if j == nil || p.resultObserved {
+func (t *Term) observeAttempt(p *part, job *fsm.Job, report scheduler.Report, wire *internalv1.PartReport) {
+	if job == nil || p.resultObserved {
 		return
 	}
 	p.resultObserved = true
 	isHelper := p.group.GetSeat() != 0
 	failed := false
-	switch e.Outcome {
+	switch report.Outcome {
 	case scheduler.Proved:
 		if !isHelper {
-			t.cfg.Observer.Proved(j.Family, max(e.Wall, 0), len(r.ProofFile))
+			t.cfg.Observer.Proved(job.Family, max(report.Wall, 0), len(wire.ProofFile))
 		}
 	case scheduler.InvalidWitness, scheduler.Crashed, scheduler.OutOfMemory:
 		failed = true
 	case scheduler.TimeLimit:
 		failed = !isHelper
 	case scheduler.Declined:
-		failed = e.Wall > 0
+		failed = report.Wall > 0
 	case scheduler.Unavailable: // Count only the worker's own outcome, not a proof that handleReport has refused.
-		failed = r.Outcome == internalv1.Outcome_OUTCOME_UNAVAILABLE
+		failed = wire.Outcome == internalv1.Outcome_OUTCOME_UNAVAILABLE
 	}
-	if failed && !e.InvalidProof { // Any participant may have caused a group's invalid proof.
-		t.cfg.Observer.Failed(j.Family, e.Outcome)
+	if failed && !report.InvalidProof { // Any participant may have caused a group's invalid proof.
+		t.cfg.Observer.Failed(job.Family, report.Outcome)
 	}
 }
 
 // keepProof stores a proof until the scheduler chooses which proof of the job to release. It ignores a duplicate.
-func (t *Term) keepProof(id fsm.JobID, a *receivedProof) {
+func (t *Term) keepProof(id fsm.JobID, proof *receivedProof) {
 	list := t.receivedProofs[id]
-	for _, b := range list {
-		if b.digest == a.digest {
+	for _, kept := range list {
+		if kept.digest == proof.digest {
 			return
 		}
 	}
 	if len(list) == receivedProofsMax { // Drop the oldest proof, which the scheduler evaluated long ago.
 		list = slices.Delete(list, 0, 1)
 	}
-	t.receivedProofs[id] = append(list, a)
+	t.receivedProofs[id] = append(list, proof)
 }

@@ -179,7 +179,7 @@ func (t *Term) Join(s *Session) {
 	}
 	// Work with circuit keys that have expired is useless, so the scheduler must not adopt it.
 	e.Resident = slices.DeleteFunc(e.Resident, func(r scheduler.Resident) bool {
-		return t.isEpochOver(t.job(fsm.JobID(r.Job)), s.resident[r.Fence].epoch)
+		return t.isEpochOver(t.replicatedJob(fsm.JobID(r.Job)), s.resident[r.Fence].epoch)
 	})
 	// A drained worker gets no new work. e.Draining prevents grants during the join itself. The scheduler ignores
 	// Drain for an unknown worker, so the operator's Drain is repeated once the worker has joined.

@@ -15,9 +15,6 @@ import (
 // This file keeps the scheduler consistent with the replicated state. An event from the state machine only says what
 // has changed. Each sync function reads the current state and compares it with the term's copy, so repeating a sync is
 // harmless, and syncAll recovers from missed events.
-//
-// t.acceptIndexes has the jobs that were given to the scheduler, each with the log index of its acceptance. Zero
-// therefore means that the scheduler does not have the job.
 
 // syncAll brings the term and the scheduler up to date with the whole replicated state.
 func (t *Term) syncAll() {
@@ -54,16 +51,20 @@ func (t *Term) StateChanged(e fsm.Event) {
 	case fsm.MembersChanged:
 		t.syncMembers()
 	case fsm.VotersChanged:
-		// The quorum has changed, so count the receipts of each unreleased proof again.
-		for _, id := range sortedJobIDs(t.pendingReleases) {
-			pending := t.pendingReleases[id]
-			if pending == nil { // The IDs were listed in advance, and applyVerdict can delete entries.
-				continue
-			}
-			pending.gather.SetVoters(t.cfg.Voters()) // gather collects the voters' receipts for the proof.
-			pending.retryAt = time.Time{}
-			t.applyVerdict(pending, pending.gather.Verdict())
+		t.recountReceipts()
+	}
+}
+
+// recountReceipts counts the receipts of each unreleased proof again, after the quorum has changed.
+func (t *Term) recountReceipts() {
+	for _, id := range sortedJobIDs(t.pendingReleases) {
+		pending := t.pendingReleases[id]
+		if pending == nil { // The IDs were listed in advance, and applyVerdict can delete entries.
+			continue
 		}
+		pending.gather.SetVoters(t.cfg.Voters()) // gather collects the voters' receipts for the proof.
+		pending.retryAt = time.Time{}
+		t.applyVerdict(pending, pending.gather.Verdict())
 	}
 }
 
@@ -74,8 +75,8 @@ func (t *Term) traceSpan(job fsm.JobID, what Span, from time.Time, details ...st
 	}
 }
 
-// job returns a job from the replicated state, or nil if there is no such job.
-func (t *Term) job(id fsm.JobID) (j *fsm.Job) {
+// replicatedJob returns a job from the replicated state, or nil if there is no such job.
+func (t *Term) replicatedJob(id fsm.JobID) (j *fsm.Job) {
 	t.cfg.State.View(func(s *fsm.State) { j, _ = s.Job(id) })
 	return j
 }
@@ -103,14 +104,14 @@ func (t *Term) syncJobs() {
 	}
 	for _, id := range sortedJobIDs(t.acceptIndexes) {
 		if !live[id] {
-			t.removeJob(id, t.job(id))
+			t.removeJob(id, t.replicatedJob(id))
 		}
 	}
 }
 
 // syncJob does the work of syncJobs for one job.
 func (t *Term) syncJob(id fsm.JobID) {
-	j := t.job(id)
+	j := t.replicatedJob(id)
 	live := j != nil && j.IsLive()
 	if live && (!t.isHeld(j) || t.hasStarted(id)) {
 		if t.acceptIndexes[id] != j.AcceptIndex { // The job is new, or it ended and was submitted again.
@@ -124,7 +125,7 @@ func (t *Term) syncJob(id fsm.JobID) {
 
 // addJob gives a job to the scheduler. If the scheduler already has the job, addJob only updates its settings.
 func (t *Term) addJob(j *fsm.Job) {
-	if t.acceptIndexes[j.ID] != 0 {
+	if t.schedulerHas(j.ID) {
 		t.syncSubscriptions(j)
 		return
 	}
@@ -136,10 +137,13 @@ func (t *Term) addJob(j *fsm.Job) {
 	t.step(scheduler.JobAccepted{Job: job, Reservation: t.takeReservation(j.ID)})
 }
 
+// schedulerHas reports whether a job has been given to the scheduler, and has not been removed since.
+func (t *Term) schedulerHas(id fsm.JobID) bool { return t.acceptIndexes[id] != 0 }
+
 // hasStarted reports whether the scheduler has the job and the job is not queued, as when it is running or proved.
 func (t *Term) hasStarted(id fsm.JobID) bool {
 	v, ok := t.scheduler.Job(scheduler.JobID(id))
-	return ok && t.acceptIndexes[id] != 0 && v.State != scheduler.JobQueued
+	return ok && t.schedulerHas(id) && v.State != scheduler.JobQueued
 }
 
 // isHeld reports whether a live job is on hold, because its circuit family is frozen or its witness is quarantined. A
@@ -167,7 +171,7 @@ func (t *Term) frozenFamilies() map[string]bool {
 // job's replicated record, which says how the job ended. It may be nil if the record is gone, or if the job is removed
 // only to be added again later.
 func (t *Term) removeJob(id fsm.JobID, j *fsm.Job) {
-	if t.acceptIndexes[id] == 0 {
+	if !t.schedulerHas(id) {
 		return
 	}
 	delete(t.acceptIndexes, id)
@@ -262,7 +266,7 @@ func (t *Term) applyQuarantine(q fsm.Quarantine) {
 // another tenant. If the scheduler still has such a job under the quarantined tenant, it would fail the job. The job is
 // therefore removed first, and then added again under the other tenant.
 func (t *Term) applySpecQuarantine(q fsm.Quarantine, spec [32]byte) {
-	replicated := t.job(spec)
+	replicated := t.replicatedJob(spec)
 	scheduled, _ := t.Job(spec)
 	changesTenant := scheduled.Tenant == q.Tenant && replicated != nil && replicated.IsLive()
 	if changesTenant {

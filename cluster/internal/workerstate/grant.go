@@ -49,36 +49,14 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 	if !supportsPlan(g.Plan) {
 		return nil, fault.CodeField, "this version does not know the plan in the grant"
 	}
-	kind := jobspec.KindOf(sp)
-	if kind.Recursive {
+	if jobspec.KindOf(sp).Recursive {
 		if code, reason := s.checkAggregateNode(sp, g); code != "" {
 			return nil, code, reason
 		}
 	}
-	// The cost of a job with a registered (user-defined) circuit follows from that circuit, which has not been fetched
-	// yet. The device declines such a job if it does not fit.
-	var cost proving.Cost
-	if kind.Key != jobspec.RegisteredKey {
-		cost, err = s.cfg.Cost(sp, d.Threads)
-		if err != nil {
-			return nil, fault.CodeFamily, err.Error()
-		}
-	}
-	// A plan says how to make the proof (see plan.go). Config.Cost assumes the device's default plan, so for any other
-	// plan only the grant's PeakBytes applies.
-	if isExplicitPlan(g.Plan) {
-		cost.PeakBytes = 0
-	}
-	if c := g.Crew; c != nil {
-		if !s.canJoinGroup(c) || c.LogShards > driver.MaxLogShards {
-			return nil, fault.CodeField, "this worker cannot take that position in a proving group"
-		}
-		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells) // for a participant that holds all shards
-		// Helpers can still join an open group. Only the leader knows this participant's share, so the local figure
-		// is dropped. The part gets the larger of that figure and the grant's.
-		if c.Open {
-			cost.PeakBytes = 0
-		}
+	cost, code, reason := s.predictCost(g, sp, d)
+	if code != "" {
+		return nil, code, reason
 	}
 	// The memory check is left to the device in two cases. A participant of a group holds as many shards as fit, and
 	// its device declines if no shard fits. With a plan, the device declines if none of the leader's plans fits.
@@ -117,6 +95,37 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 		fence:          FenceOf(g.Fence),
 		grantedAt:      s.cfg.Now(),
 	}, "", ""
+}
+
+// predictCost returns this worker's own prediction of a grant's cost, or the code and reason for declining the grant.
+// PeakBytes is zero if the worker cannot predict it.
+func (s *State) predictCost(g *internalv1.Grant, sp *spec.Spec, d *Device) (cost proving.Cost, _ fault.Code, reason string) {
+	// The cost of a job with a registered (user-defined) circuit follows from that circuit, which has not been fetched
+	// yet. The device declines such a job if it does not fit.
+	if jobspec.KindOf(sp).Key != jobspec.RegisteredKey {
+		var err error
+		cost, err = s.cfg.Cost(sp, d.Threads)
+		if err != nil {
+			return proving.Cost{}, fault.CodeFamily, err.Error()
+		}
+	}
+	// A plan says how to make the proof (see plan.go). Config.Cost assumes the device's default plan, so for any other
+	// plan only the grant's PeakBytes applies.
+	if isExplicitPlan(g.Plan) {
+		cost.PeakBytes = 0
+	}
+	if group := g.Crew; group != nil {
+		if !s.canJoinGroup(group) || group.LogShards > driver.MaxLogShards {
+			return proving.Cost{}, fault.CodeField, "this worker cannot take that position in a proving group"
+		}
+		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells) // for a participant that holds all shards
+		// Helpers can still join an open group. Only the leader knows this participant's share, so the local figure
+		// is dropped. The part gets the larger of that figure and the grant's.
+		if group.Open {
+			cost.PeakBytes = 0
+		}
+	}
+	return cost, "", ""
 }
 
 // checkAggregateNode returns why the grant for a node of an aggregate (a recursive proof) is declined, or an empty
@@ -172,18 +181,8 @@ func (s *State) admitOrMove(g *internalv1.Grant, d *Device, lease time.Duration)
 		if p.fence.Compare(f) > 0 {
 			return fault.CodeStaleFence, "the device already has the job with a newer fence"
 		}
-		if p.Group != nil || g.Crew != nil { // A participant's work is valid only in its own group.
+		if !s.canReuseWork(p, g) {
 			s.abandon(p)
-			break
-		}
-		// The epoch counts rotations of circuit keys. A proof made with earlier keys may no longer be accepted.
-		if p.epoch != 0 && p.epoch < g.Epoch {
-			s.cfg.Log.Info("part abandoned: it belongs to an earlier key epoch", "fence", p.fence, "epoch", p.epoch, "wanted", g.Epoch)
-			s.abandon(p)
-			break
-		}
-		if p.report != nil && p.report.Outcome != internalv1.Outcome_OUTCOME_PROVED {
-			s.abandon(p) // The grant is a retry, and the leader would count the repeated report as a second failure.
 			break
 		}
 		p.deadline = s.cfg.Now().Add(lease)
@@ -193,6 +192,26 @@ func (s *State) admitOrMove(g *internalv1.Grant, d *Device, lease time.Duration)
 		}
 		return "", ""
 	}
+	return s.checkDeviceAccepts(d)
+}
+
+// canReuseWork reports whether a part's work also serves a newer grant of the same job. It logs a change of keys.
+func (s *State) canReuseWork(p *Part, g *internalv1.Grant) bool {
+	if p.Group != nil || g.Crew != nil { // A participant's work is valid only in its own group.
+		return false
+	}
+	// The epoch counts rotations of circuit keys. A proof made with earlier keys may no longer be accepted.
+	if p.epoch != 0 && p.epoch < g.Epoch {
+		s.cfg.Log.Info("part abandoned: it belongs to an earlier key epoch", "fence", p.fence, "epoch", p.epoch, "wanted", g.Epoch)
+		return false
+	}
+	// After a failure the grant is a retry, and the leader would count the repeated report as a second failure.
+	hasFailed := p.report != nil && p.report.Outcome != internalv1.Outcome_OUTCOME_PROVED
+	return !hasFailed
+}
+
+// checkDeviceAccepts returns why a device cannot queue another part, or an empty code.
+func (s *State) checkDeviceAccepts(d *Device) (fault.Code, string) {
 	isAlone := func(p *Part) bool { return p.Alone }
 	switch {
 	case d.stuck:
@@ -211,8 +230,13 @@ func (s *State) admitOrMove(g *internalv1.Grant, d *Device, lease time.Duration)
 // next session's Hello omits the part from its list, which has the same effect.
 func declinedMessage(g *internalv1.Grant, code fault.Code, reason string) *internalv1.WorkerMessage {
 	return reportMessage(&internalv1.PartReport{
-		Job: g.Job, Fence: g.Fence, Device: g.Device,
-		Epoch: g.Epoch, Outcome: internalv1.Outcome_OUTCOME_DECLINED, Code: string(code), Reason: sanitizeReason(reason),
+		Job:     g.Job,
+		Fence:   g.Fence,
+		Device:  g.Device,
+		Epoch:   g.Epoch,
+		Outcome: internalv1.Outcome_OUTCOME_DECLINED,
+		Code:    string(code),
+		Reason:  sanitizeReason(reason),
 	})
 }
 

@@ -41,37 +41,42 @@ type deviceSnapshot struct {
 func (s *State) snapshot() *snapshot {
 	snap := &snapshot{draining: s.draining, reclaimAt: s.reclaimAt}
 	for _, dev := range s.Devices {
-		d := deviceSnapshot{Device: dev}
-		for _, p := range [...]*Part{dev.running, dev.preemptor} {
-			if p == nil || p.abandoned {
-				continue
-			}
-			f := p.fence
-			snap.parts = append(snap.parts, fencedPart{p, f})
-			if d.runningFence == nil {
-				d.runningFence, d.part = &f, p
-				d.runClock, d.unreached = p.runClock, p.unreached
-			} else { // A heartbeat can list only one running part for a device (see preemptor.go).
-				d.waiting = append(d.waiting, f)
-			}
-			if p.hasWitness() {
-				d.fed = append(d.fed, f)
-			}
-		}
-		for _, p := range dev.queue {
-			snap.parts = append(snap.parts, fencedPart{p, p.fence})
-			if p.takesOverStoppedHelper() {
-				d.stopping = dev.running
-			}
-			d.queued = append(d.queued, fencedPart{p, p.fence})
-			d.waiting = append(d.waiting, p.fence)
-			if p.hasWitness() {
-				d.fed = append(d.fed, p.fence)
-			}
-		}
-		snap.devices = append(snap.devices, d)
+		snap.addDevice(dev)
 	}
 	return snap
+}
+
+// addDevice adds a device and its parts to a snapshot that is not published yet.
+func (s *snapshot) addDevice(dev *Device) {
+	d := deviceSnapshot{Device: dev}
+	for _, p := range [...]*Part{dev.running, dev.preemptor} {
+		if p == nil || p.abandoned {
+			continue
+		}
+		f := p.fence
+		s.parts = append(s.parts, fencedPart{p, f})
+		if d.runningFence == nil {
+			d.runningFence, d.part = &f, p
+			d.runClock, d.unreached = p.runClock, p.unreached
+		} else { // A heartbeat can list only one running part for a device (see preemptor.go).
+			d.waiting = append(d.waiting, f)
+		}
+		if p.hasWitness() {
+			d.fed = append(d.fed, f)
+		}
+	}
+	for _, p := range dev.queue {
+		s.parts = append(s.parts, fencedPart{p, p.fence})
+		if p.takesOverStoppedHelper() {
+			d.stopping = dev.running
+		}
+		d.queued = append(d.queued, fencedPart{p, p.fence})
+		d.waiting = append(d.waiting, p.fence)
+		if p.hasWitness() {
+			d.fed = append(d.fed, p.fence)
+		}
+	}
+	s.devices = append(s.devices, d)
 }
 
 // fences returns the leases that a heartbeat from this snapshot lists.
@@ -93,37 +98,42 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 		h.ReclaimMs = s.reclaimAt.UnixMilli()
 	}
 	for _, d := range s.devices {
-		m := &internalv1.DeviceState{Name: d.Name, ResidentBytes: uint64(max(d.ResidentBytes.Load(), 0))}
-		if d.runningFence != nil {
-			m.Running = d.runningFence.Message()
-			m.RunningMs = d.elapsed(now).Milliseconds()
-			if d.part.Group.GetOpen() { // An open group is one that helpers can join. Pulses counts signs of life.
-				m.Pulses = d.part.Pulses.Load()
-			}
-			m.Awaited = d.part.AwaitedRank.Load()
-			m.Unreached = d.unreached
-			d.part.describeStep(m, d.runClock, now)
-			if stage := d.Stage.Load(); stage != nil {
-				m.Stage = *stage
-			}
-			m.Work = d.part.proofProgress.Load().message(now)
-			m.Key = d.part.keyProgress.Load().message(now)
-		} else if d.stopping != nil {
-			// The waiting part will inherit this work, so report its progress although no part is listed as running.
-			m.Key, m.Steps = d.stopping.keyProgress.Load().message(now), d.stopping.Steps()
-		}
-		for _, p := range d.queued {
-			p.describeWitness(m)
-		}
-		for _, f := range d.waiting {
-			m.Waiting = append(m.Waiting, f.Message())
-		}
-		for _, f := range d.fed {
-			m.Fed = append(m.Fed, f.Message())
-		}
-		h.Devices = append(h.Devices, m)
+		h.Devices = append(h.Devices, d.message(now))
 	}
 	return &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Heartbeat{Heartbeat: h}}
+}
+
+// message builds the device's entry in a heartbeat.
+func (d *deviceSnapshot) message(now time.Time) *internalv1.DeviceState {
+	m := &internalv1.DeviceState{Name: d.Name, ResidentBytes: uint64(max(d.ResidentBytes.Load(), 0))}
+	if d.runningFence != nil {
+		m.Running = d.runningFence.Message()
+		m.RunningMs = d.elapsed(now).Milliseconds()
+		if d.part.Group.GetOpen() { // An open group is one that helpers can join. Pulses counts signs of life.
+			m.Pulses = d.part.Pulses.Load()
+		}
+		m.Awaited = d.part.AwaitedRank.Load()
+		m.Unreached = d.unreached
+		d.part.describeStep(m, d.runClock, now)
+		if stage := d.Stage.Load(); stage != nil {
+			m.Stage = *stage
+		}
+		m.Work = d.part.proofProgress.Load().message(now)
+		m.Key = d.part.keyProgress.Load().message(now)
+	} else if d.stopping != nil {
+		// The waiting part will inherit this work, so report its progress although no part is listed as running.
+		m.Key, m.Steps = d.stopping.keyProgress.Load().message(now), d.stopping.Steps()
+	}
+	for _, p := range d.queued {
+		p.describeWitness(m)
+	}
+	for _, f := range d.waiting {
+		m.Waiting = append(m.Waiting, f.Message())
+	}
+	for _, f := range d.fed {
+		m.Fed = append(m.Fed, f.Message())
+	}
+	return m
 }
 
 // sentHeartbeat remembers a heartbeat until the leader answers it.

@@ -11,16 +11,8 @@ import (
 // The leader renews leases in its answers to heartbeats, and can revoke them. This file handles those messages, and the
 // expiry of leases when no answer comes.
 
-// handleRevoke handles the leader's request to give up a part. Despite its name, the answer Dropped is sent in every
-// case. After IfUnstarted, its field Started tells the leader that the worker has kept the part.
-//
-//	part                                    plain Revoke  with IfUnstarted  Dropped.Started
-//	waiting                                 abandoned     abandoned         false
-//	waiting, its client has begun to feed   abandoned     kept              only with IfUnstarted
-//	running                                 abandoned     kept              true
-//	finished, its report not acknowledged   kept          kept              true
-//
-// To feed a part is to send its witness directly to the worker. Such a witness is called attached.
+// handleRevoke handles the leader's request to give up a part. A finished part is kept until its report is acknowledged.
+// The answer is a Dropped message even if the part is kept; after IfUnstarted, its field Started tells the leader so.
 func (s *State) handleRevoke(m *internalv1.Revoke) {
 	f := FenceOf(m.Fence)
 	if m.JobEnded {
@@ -31,9 +23,12 @@ func (s *State) handleRevoke(m *internalv1.Revoke) {
 		s.send(droppedMessage(f, false))
 		return
 	}
-	started := p.phase != waiting || (m.IfUnstarted && p.isFedOrFeeding())
-	exempt := started && m.IfUnstarted
-	if p.phase != finished && !exempt {
+	started := p.phase != waiting
+	if m.IfUnstarted && p.isFedOrFeeding() { // Its client has begun to send the witness directly to this worker.
+		started = true
+	}
+	keep := p.phase == finished || (m.IfUnstarted && started)
+	if !keep {
 		s.cfg.Log.Info("part revoked", "fence", f, "started", started, "reason", m.Reason)
 		s.abandon(p)
 	}
@@ -117,31 +112,33 @@ func (s *State) NextDeadline() (next time.Time, ok bool) {
 func (p *Part) outlivesLease() bool { return p.phase == running || p.hasWitness() }
 
 // abandonTime returns when a part must be abandoned, because its lease expires or a spot instance is about to be
-// reclaimed (see Reclaim), whichever comes first. ok is false if there is no such time, as for every finished part.
-// For other parts, the result is as follows, where the reclaim time is ReclaimMargin before s.reclaimAt:
-//
-//	outlivesLease  s.reclaimAt is zero  a reclaim is announced
-//	no             p.deadline           the earlier of p.deadline and the reclaim time
-//	yes            none                 the reclaim time
+// reclaimed (see Reclaim), whichever comes first. ok is false if there is no such time.
 func (s *State) abandonTime(p *Part) (at time.Time, ok bool) {
-	at = s.reclaimAt.Add(-ReclaimMargin) // meaningless if s.reclaimAt is zero
-	if !p.outlivesLease() && (s.reclaimAt.IsZero() || p.deadline.Before(at)) {
-		return p.deadline, p.phase != finished
+	if p.phase == finished {
+		return time.Time{}, false
 	}
-	return at, p.phase != finished && !s.reclaimAt.IsZero()
+	if s.reclaimAt.IsZero() { // No reclaim has been announced.
+		return p.deadline, !p.outlivesLease()
+	}
+	handBackAt := s.reclaimAt.Add(-ReclaimMargin)
+	if !p.outlivesLease() && p.deadline.Before(handBackAt) {
+		return p.deadline, true
+	}
+	return handBackAt, true
 }
 
 // Expire abandons every part whose abandonTime has passed. If the cause is a reclaim, it also notifies the leader.
 func (s *State) Expire() {
 	now := s.cfg.Now()
 	for _, p := range s.Parts() {
-		switch at, ends := s.abandonTime(p); {
-		case !ends || now.Before(at): // The part continues.
-		case p.outlivesLease() || now.Before(p.deadline): // The cause is not the lease, so it is a reclaim.
-			s.handBack(p, "the machine is being reclaimed")
-		default:
+		if at, ends := s.abandonTime(p); !ends || now.Before(at) {
+			continue
+		}
+		if leaseExpired := !p.outlivesLease() && !now.Before(p.deadline); leaseExpired {
 			s.cfg.Log.Warn("part abandoned: its lease has expired", "fence", p.fence)
 			s.abandon(p)
+		} else {
+			s.handBack(p, "the machine is being reclaimed")
 		}
 	}
 }

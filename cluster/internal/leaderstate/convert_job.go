@@ -1,0 +1,102 @@
+package leaderstate
+
+import (
+	"cmp"
+	"time"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/capability"
+	"rpp-node/prover/proving"
+	"rpp-node/prover/soundness"
+	"rpp-node/scheduler"
+)
+
+// This file converts the jobs of the replicated state to the scheduler's types.
+
+// schedulerJob converts a job of the replicated state to the scheduler's description of it.
+func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
+	job := scheduler.Job{
+		ID:          scheduler.JobID(j.ID),
+		Tenant:      tenantOf(j),
+		Spec:        j.ID, // a job's ID is the digest of its spec
+		RateKey:     rateKey(&j.Statement),
+		Class:       scheduler.Class(j.Class),
+		Cells:       j.Cells,
+		MemoryBytes: j.MemoryBytes,
+		Accepted:    time.UnixMilli(j.AcceptedMS),
+		OrderedAt:   t.orderedAt(j),
+		Revived:     j.RevivalCount,
+		Priority:    j.UrgencyFor(tenantOf(j)).Priority,
+		DevicesMax:  int(j.WorkersMax()),
+	}
+	job.SplitProfile, job.Needs = t.splitProfileOf(j)
+	job.Hides = job.Needs&uint64(capability.Hiding) != 0
+	job.Suspects = suspectsOf(j)
+	job.Level = t.jobLevel(j)
+	switch kind := jobspec.KindOfJob(&j.Statement); {
+	case kind.Witness == jobspec.FromCaller:
+		job.AttachedBytes = max(j.WitnessBytes, 1) // zero would mean that the witness is not attached
+	case kind.Key == jobspec.RegisteredKey:
+		job.InputBytes = j.WitnessBytes
+	}
+	circuit := t.circuitOf(j)
+	if circuit.Pieces != "" { // The preprocessed values are large, and are stored and downloaded in pieces.
+		job.ValuesBytes = circuit.ValuesBytes
+	}
+	if circuit.ValuesBytes > 0 {
+		job.Key = scheduler.Key{Circuit: circuit.Fingerprint, Bytes: circuit.ValuesBytes}
+	}
+	job.Plans, job.PlansPending = t.plansOf(j)
+	return job
+}
+
+// splitProfileOf returns how a job can be divided among devices, and the capability bits that those devices need. The
+// zero profile means that the job is not split. If the log records no profile for a splittable job with a stored
+// witness, a profile is estimated from the job's size.
+func (t *Term) splitProfileOf(j *fsm.Job) (_ scheduler.SplitProfile, needs uint64) {
+	kind, circuit := jobspec.KindOfJob(&j.Statement), t.circuitOf(j)
+	switch {
+	case j.SplitProfile != fsm.StoredSplitProfile{}:
+		return jobspec.SchedulerSplitProfile(j.SplitProfile), circuit.Needs
+	// Without a recorded profile, an attached job (whose caller sends the witness directly to a worker) is not split,
+	// because its caller could not limit the number of workers.
+	case !kind.Splittable || kind.Witness == jobspec.FromCaller:
+		return scheduler.SplitProfile{}, circuit.Needs
+	}
+	profile, _ := soundness.ProfileByName(j.Profile) // the job's security parameters; zero if unknown, which gives one block
+	// Devices divide the low-degree extension by blocks. Unless the circuit records their number, each coset is a block.
+	blocks := cmp.Or(int(circuit.Shards), 1<<profile.LogBlowup)
+	return scheduler.AssumedSplitProfile(blocks, uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)), j.Cells), circuit.Needs
+}
+
+// variantLevel returns the level that a worker needs for a variant of a built-in circuit. A level is the log version
+// that the worker's software supports, plus the bit LevelAggregates for the recursion programs of aggregations.
+func (t *Term) variantLevel(k fsm.VariantID) (level uint32) {
+	if t.cfg.VariantVersion != nil {
+		level = t.cfg.VariantVersion(k)
+	}
+	if jobspec.KindOfFamily(k.Family).Recursive {
+		level |= scheduler.LevelAggregates
+	}
+	return level
+}
+
+// jobLevel returns the level (see variantLevel) that a worker needs for a job. An older worker could not read a circuit
+// with later features or download a large circuit, and it would report the witness of a very large job as invalid.
+func (t *Term) jobLevel(j *fsm.Job) uint32 {
+	circuit := t.circuitOf(j)
+	// LevelAggregates is the top bit, so the maximum keeps it.
+	return max(t.variantLevel(j.VariantID), jobspec.VersionOfNeeds(circuit.Needs), circuit.RequiredLogVersion(), jobspec.VersionOfJob(j))
+}
+
+// tenantOf returns the tenant under which a job is scheduled: the first tenant with an active subscription to the
+// job. It returns "" if there is no such tenant.
+func tenantOf(j *fsm.Job) string {
+	for _, s := range j.Subscriptions {
+		if s.Status == fsm.Active {
+			return s.Tenant
+		}
+	}
+	return ""
+}
