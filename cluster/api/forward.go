@@ -141,14 +141,7 @@ func (s *Server) forward(w *responseWriter, r *http.Request, rt *route, c Caller
 	if len(chain) == 0 && rt.action != identity.Join {
 		return fault.New(fault.CodeUnauthenticated, "the connection has no client certificate to forward")
 	}
-	// After a change of leader, the client can repeat most calls at the new leader. For the other calls, the former
-	// leader gets time to answer.
-	var grace time.Duration
-	hardToRepeat := rt.safety == dedupedByRequestID || rt.safety == unrepeatable
-	if hardToRepeat && rt.class != classStream {
-		grace = formerLeaderGrace
-	}
-	ctx, cancel := s.cancelOnLeaderChange(r.Context(), address, grace)
+	ctx, cancel := s.cancelOnLeaderChange(r.Context(), address, rt.leaderChangeGrace())
 	defer cancel()
 	r = r.WithContext(ctx)
 	target := &url.URL{Scheme: "https", Host: address}
@@ -176,6 +169,16 @@ func (s *Server) forward(w *responseWriter, r *http.Request, rt *route, c Caller
 	}
 	proxy.ServeHTTP(w, r)
 	return nil
+}
+
+// leaderChangeGrace returns how long a forwarded call still waits for the former leader's answer after a change of
+// leader. Most calls do not wait, because the client can repeat them at the new leader.
+func (r *route) leaderChangeGrace() time.Duration {
+	hardToRepeat := r.safety == dedupedByRequestID || r.safety == unrepeatable
+	if hardToRepeat && r.class != classStream {
+		return formerLeaderGrace
+	}
+	return 0
 }
 
 // redirectToLeader returns an error that tells the caller to call the leader at address. It replaces the usual remedy

@@ -57,25 +57,15 @@ func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 		return err
 	}
 	c.caller = caller
-	// The handshake checks the dates too, but the connection may be much older than the request.
-	if err := caller.CheckRenewalPeriod(s.Now()); err != nil {
+	if err := s.checkCertificateDates(caller, rt); err != nil {
 		return err
-	}
-	// A certificate outside its period of validity is good for one action, its own renewal.
-	if caller.Premature && rt.action != identity.PeerRenew {
-		return fault.New(fault.CodeUnauthenticated, "the certificate is not valid yet, because the issuer's clock was ahead or this node's clock is behind: it"+
-			" can only be used for renewal ('rpp-node renew')")
-	}
-	if caller.Ended(s.Now()) && rt.action != identity.PeerRenew {
-		return fault.New(fault.CodeUnauthenticated, "the certificate expired at %s: it can only be used for renewal ('rpp-node renew')", caller.NotAfter.Format(time.RFC3339))
 	}
 	// A role without any right to the action is refused here, and Allow builds the error. The handler checks the tenant
 	// later, when the message has been decoded.
 	if identity.ScopeOf(caller.Role, rt.action) == identity.None {
 		return identity.Allow(caller.Identity, rt.action, "")
 	}
-	who := caller.Identity
-	permit, err := s.admission.acquire(rt.class, who)
+	permit, err := s.admission.acquire(rt.class, caller.Identity)
 	if err != nil {
 		return err
 	}
@@ -95,18 +85,31 @@ func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 		return err
 	}
 	if mustForward {
-		if limit := rt.bodyLimit(r.Header.Get("Content-Type")); rt.class != classStream {
-			if r.ContentLength > limit {
-				return tooBigError(limit)
-			}
-			r.Body = &limitedBody{ReadCloser: r.Body, remainingBytes: limit, limitBytes: limit}
-			var stop func()
-			r, stop = withForwardingTimeout(w, r, rt.timeout)
-			defer stop()
-		}
-		c.forwardedToLeader, w.forwarded = true, true
-		return s.forward(w, r, rt, caller, address)
+		return s.serveByForwarding(w, r, c, address)
 	}
+	return s.serveLocally(w, r, c, permit)
+}
+
+// serveByForwarding bounds the size and the duration of a call that is not a stream, and forwards the call to the leader
+// at address.
+func (s *Server) serveByForwarding(w *responseWriter, r *http.Request, c *call, address string) error {
+	rt := c.route
+	if limit := rt.bodyLimit(r.Header.Get("Content-Type")); rt.class != classStream {
+		if r.ContentLength > limit {
+			return tooBigError(limit)
+		}
+		r.Body = &limitedBody{ReadCloser: r.Body, remainingBytes: limit, limitBytes: limit}
+		var stop func()
+		r, stop = withForwardingTimeout(w, r, rt.timeout)
+		defer stop()
+	}
+	c.forwardedToLeader, w.forwarded = true, true
+	return s.forward(w, r, rt, c.caller, address)
+}
+
+// serveLocally runs the handler of an admitted call on this node. It returns an error if it refuses the call first.
+func (s *Server) serveLocally(w *responseWriter, r *http.Request, c *call, permit *permit) error {
+	rt, caller := c.route, c.caller
 	// The header tells the forwarding voter that the answer is already filtered for the caller (see filterForwarded).
 	if caller.Forwarded {
 		w.Header().Set(redact.Header, "1")
@@ -121,7 +124,7 @@ func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 		}
 	}
 	// Cheap calls that add a record to the audit log are rate-limited, so that they cannot fill the disk.
-	refund, err := s.auditLimiter.charge(rt.action, who, s.Now())
+	refund, err := s.auditLimiter.charge(rt.action, caller.Identity, s.Now())
 	if err != nil {
 		return err
 	}
@@ -147,6 +150,23 @@ func (s *Server) authenticate(r *http.Request, rt *route) (Caller, error) {
 		return Caller{}, err
 	}
 	return Caller{Identity: id, Origin: parseOrigin(r.RemoteAddr)}, nil
+}
+
+// checkCertificateDates returns an error if the dates of the caller's certificate do not allow a call of rt. The
+// handshake checks the dates too, but the connection may be much older than the request.
+func (s *Server) checkCertificateDates(caller Caller, rt *route) error {
+	if err := caller.CheckRenewalPeriod(s.Now()); err != nil {
+		return err
+	}
+	// A certificate outside its period of validity is good for one action, its own renewal.
+	if caller.Premature && rt.action != identity.PeerRenew {
+		return fault.New(fault.CodeUnauthenticated, "the certificate is not valid yet, because the issuer's clock was ahead or this node's clock is behind: it"+
+			" can only be used for renewal ('rpp-node renew')")
+	}
+	if caller.Ended(s.Now()) && rt.action != identity.PeerRenew {
+		return fault.New(fault.CodeUnauthenticated, "the certificate expired at %s: it can only be used for renewal ('rpp-node renew')", caller.NotAfter.Format(time.RFC3339))
+	}
+	return nil
 }
 
 // checkAccess returns an error if id has lost its access since the TLS handshake of its connection.

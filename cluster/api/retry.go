@@ -104,17 +104,15 @@ func (c *Client) newRetryState(procedure string) *retryState {
 // retries: r.retryFor, the StallLimit, the deadline of a submitted job, and ctx.
 func (r *retryState) run(ctx context.Context, try func(context.Context) error) error {
 	c := r.client
-	backoff := backoffMin
-	budget := newStallBudget(stallLimitOf(ctx))
-	var firstFailure time.Time // the time from which r.retryFor counts
-	began := time.Now()        // the time from which notifyRetry's quickRetryPeriod counts
+	pacing := retryPacing{budget: newStallBudget(stallLimitOf(ctx)), backoff: backoffMin}
+	quickPeriodStart := time.Now() // see quickRetryPeriod
 	for failures := 1; ; failures++ {
 		sent := time.Now()
 		a := attempt{
 			address:   c.Address(),
 			requestID: r.requestID,
 			resent:    r.uncertainErr != nil && r.safety == dedupedByRequestID,
-			timeout:   budget.timeout(),
+			timeout:   pacing.budget.timeout(),
 			traffic:   new(attemptTraffic),
 		}
 		err := try(context.WithValue(ctx, attemptKey{}, a))
@@ -127,8 +125,8 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 		}
 		// cause is the error to return if this attempt is the last.
 		cause := r.withUncertainty(r.lastRefusal.recordAndExplain(e, err, failures, c.addressCount()))
-		advanced := budget.recordAttempt(a.traffic)
-		if budget.everConnected {
+		advanced := pacing.budget.recordAttempt(a.traffic)
+		if pacing.budget.everConnected {
 			cause = withReachedRemedy(cause)
 		}
 		stalled := errors.As(err, new(*stallError))
@@ -141,38 +139,54 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 		// r.retryFor counts from the end of the first attempt, or from its start if it was spent trying to connect.
 		switch {
 		case failures == 1 && wasNeverSent(err):
-			firstFailure = sent
+			pacing.retryForStart = sent
 		// The period of r.retryFor also starts again after an attempt that made progress, or that lasted so long that a
 		// node must have worked on it.
 		case failures == 1, advanced, time.Since(sent) > stallLimitDefault:
-			firstFailure = time.Now()
+			pacing.retryForStart = time.Now()
 		}
 		if r.isWatch { // A watch may have worked for a long time before this failure, which is not time spent retrying.
-			began = time.Now()
+			quickPeriodStart = time.Now()
 		}
 		if e.Kind == fault.Unavailable {
 			c.Avoid(a.address, LeaderIn(err)) // Try another node next: the leader, if the error names it.
 		}
-		c.notifyRetry(e, failures, time.Since(began))
-		wait := max(e.RetryAfter, backoff)
-		jittered := c.jitter(wait)
-		if r.retryFor > 0 && time.Since(firstFailure)+wait > r.retryFor {
-			return withLimitMessage(cause, StallLimit{After: r.retryFor, Name: c.stallLimit.Name})
+		c.notifyRetry(e, failures, time.Since(quickPeriodStart))
+		if finalErr := r.waitBeforeRetry(ctx, &pacing, e, cause); finalErr != nil {
+			return finalErr
 		}
-		budgetSpent := budget.chargeWait(jittered, isBusy(e))
-		if budgetSpent {
-			return withLimitMessage(cause, budget.limit)
-		}
-		if r.deadline.endsWithin(wait) {
-			return cause
-		}
-		slept := sleep(ctx, jittered)
-		if !slept {
-			return cause
-		}
-		r.deadline.update()
-		backoff = min(2*backoff, backoffMax)
 	}
+}
+
+// retryPacing is the state that decides how long a call waits between attempts, and for how long it retries.
+type retryPacing struct {
+	budget        stallBudget
+	backoff       time.Duration // the next wait, before jitter, unless the error recommends a longer one
+	retryForStart time.Time     // the time from which retryState.retryFor counts
+}
+
+// waitBeforeRetry waits after an attempt that has failed with e, and returns nil. If a limit allows no further attempt,
+// it returns the call's final error, which it derives from cause.
+func (r *retryState) waitBeforeRetry(ctx context.Context, pacing *retryPacing, e, cause *fault.Error) error {
+	wait := max(e.RetryAfter, pacing.backoff)
+	jittered := r.client.jitter(wait)
+	if r.retryFor > 0 && time.Since(pacing.retryForStart)+wait > r.retryFor {
+		return withLimitMessage(cause, StallLimit{After: r.retryFor, Name: r.client.stallLimit.Name})
+	}
+	budgetSpent := pacing.budget.chargeWait(jittered, isBusy(e))
+	if budgetSpent {
+		return withLimitMessage(cause, pacing.budget.limit)
+	}
+	if r.deadline.endsWithin(wait) {
+		return cause
+	}
+	slept := sleep(ctx, jittered)
+	if !slept {
+		return cause
+	}
+	r.deadline.update()
+	pacing.backoff = min(2*pacing.backoff, backoffMax)
+	return nil
 }
 
 // withLimitMessage adds the limit that has ended the retries to their last error, if the user can change that limit.

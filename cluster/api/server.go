@@ -137,7 +137,50 @@ func New(c Config) (*Server, error) {
 	for _, f := range c.Families {
 		s.families[f] = true
 	}
-	handlers := append([]connect.HandlerOption{
+	s.errorWriter = connect.NewErrorWriter()
+	s.mountServices()
+	return s, nil
+}
+
+// mountServices registers the handler of each service that has a backend.
+func (s *Server) mountServices() {
+	options := connect.WithHandlerOptions(s.handlerOptions()...)
+	s.mux.Handle(rppv1connect.NewJobServiceHandler(jobService{s}, options))
+	s.mux.Handle(rppv1connect.NewClusterServiceHandler(clusterService{s}, options))
+	s.mux.Handle(rppv1connect.NewKeyServiceHandler(keyService{s}, options))
+	if s.Circuits != nil {
+		s.mux.Handle(rppv1connect.NewCircuitServiceHandler(circuitService{s}, options))
+	}
+	if s.Aggregates != nil {
+		s.mux.Handle(rppv1connect.NewAggregateServiceHandler(aggregateService{s}, options))
+	}
+	if s.Tenants != nil {
+		s.mux.Handle(rppv1connect.NewTenantServiceHandler(tenantService{s}, options))
+	}
+	if s.Incidents != nil {
+		s.mux.Handle(rppv1connect.NewIncidentServiceHandler(incidentService{s}, options))
+	}
+	if s.Control != nil {
+		s.mux.Handle(rppv1connect.NewControlServiceHandler(controlService{s}, options))
+	}
+	if s.Capacity != nil {
+		s.mux.Handle(rppv1connect.NewCapacityServiceHandler(capacityService{s}, options))
+	}
+	if s.Audit != nil {
+		s.mux.Handle(rppv1connect.NewAuditServiceHandler(auditService{s}, options))
+	}
+	s.mux.Handle(internalv1connect.NewJoinServiceHandler(joinService{s}, options))
+	s.mux.Handle(internalv1connect.NewPeerServiceHandler(peerService{s}, options))
+	s.mux.Handle(internalv1connect.NewWorkerServiceHandler(workerService{s}, options))
+	if s.Shards != nil {
+		s.mux.Handle(internalv1connect.NewShardServiceHandler(shardService{s}, options))
+	}
+	s.mux.Handle(grpchealth.NewHandler(s.Health, options))
+}
+
+// handlerOptions returns the options that the handlers of all services share.
+func (s *Server) handlerOptions() []connect.HandlerOption {
+	return append([]connect.HandlerOption{
 		connect.WithConditionalHandlerOptions(readLimitOptions),
 		connect.WithRecover(s.handlePanic),
 		connect.WithInterceptors(connect.UnaryInterceptorFunc(withHandlerTimeout), connect.UnaryInterceptorFunc(decodeBulk)),
@@ -145,40 +188,6 @@ func New(c Config) (*Server, error) {
 		// bytes that admission has counted.
 		connect.WithCompression("gzip", nil, nil),
 	}, jsonCodecs...)
-	s.errorWriter = connect.NewErrorWriter()
-	all := connect.WithHandlerOptions(handlers...)
-	s.mux.Handle(rppv1connect.NewJobServiceHandler(jobService{s}, all))
-	s.mux.Handle(rppv1connect.NewClusterServiceHandler(clusterService{s}, all))
-	s.mux.Handle(rppv1connect.NewKeyServiceHandler(keyService{s}, all))
-	if c.Circuits != nil {
-		s.mux.Handle(rppv1connect.NewCircuitServiceHandler(circuitService{s}, all))
-	}
-	if c.Aggregates != nil {
-		s.mux.Handle(rppv1connect.NewAggregateServiceHandler(aggregateService{s}, all))
-	}
-	if c.Tenants != nil {
-		s.mux.Handle(rppv1connect.NewTenantServiceHandler(tenantService{s}, all))
-	}
-	if c.Incidents != nil {
-		s.mux.Handle(rppv1connect.NewIncidentServiceHandler(incidentService{s}, all))
-	}
-	if c.Control != nil {
-		s.mux.Handle(rppv1connect.NewControlServiceHandler(controlService{s}, all))
-	}
-	if c.Capacity != nil {
-		s.mux.Handle(rppv1connect.NewCapacityServiceHandler(capacityService{s}, all))
-	}
-	if c.Audit != nil {
-		s.mux.Handle(rppv1connect.NewAuditServiceHandler(auditService{s}, all))
-	}
-	s.mux.Handle(internalv1connect.NewJoinServiceHandler(joinService{s}, all))
-	s.mux.Handle(internalv1connect.NewPeerServiceHandler(peerService{s}, all))
-	s.mux.Handle(internalv1connect.NewWorkerServiceHandler(workerService{s}, all))
-	if c.Shards != nil {
-		s.mux.Handle(internalv1connect.NewShardServiceHandler(shardService{s}, all))
-	}
-	s.mux.Handle(grpchealth.NewHandler(c.Health, all))
-	return s, nil
 }
 
 // BodyBytesHeld returns how many bytes of request bodies the calls in progress have received.

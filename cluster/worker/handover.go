@@ -44,22 +44,11 @@ func (w *Worker) handOverWitness(p *part, owned OwnedWitness) {
 // so the pulls of a part take turns, each for a whole panel.
 func (s *witnessSender) sendFromDevice(ctx context.Context, owned OwnedWitness, size int64) error {
 	for s.panelOffset < size {
-		// Acquire panelLock. No piece is fetched here; withKeepAlive only keeps the receiver from timing out during the
-		// wait. If it returns an error, the lock is not held: either it was not acquired, or the undo function has
-		// released it. Otherwise it is released after the panel.
-		_, err := s.withKeepAlive(ctx, func(ctx context.Context) (handover.Piece, error) {
-			select {
-			case s.part.panelLock <- struct{}{}:
-				return handover.Piece{}, nil
-			case <-ctx.Done():
-				return handover.Piece{}, ctx.Err()
-			}
-		}, func() { <-s.part.panelLock })
-		if err != nil {
+		if err := s.lockPanel(ctx); err != nil {
 			return err
 		}
-		err = s.sendPanelFromDevice(ctx, owned, size)
-		<-s.part.panelLock
+		err := s.sendPanelFromDevice(ctx, owned, size)
+		s.unlockPanel()
 		if err != nil {
 			return err
 		}
@@ -67,21 +56,27 @@ func (s *witnessSender) sendFromDevice(ctx context.Context, owned OwnedWitness, 
 	return s.to.Send(&internalv1.Piece{Last: true})
 }
 
+// lockPanel waits for this pull's turn, and keeps the receiver from timing out meanwhile. If it returns an error, the
+// lock is not held.
+func (s *witnessSender) lockPanel(ctx context.Context) error {
+	acquire := func(ctx context.Context) (noPiece handover.Piece, err error) {
+		select {
+		case s.part.panelLock <- struct{}{}:
+			return noPiece, nil
+		case <-ctx.Done():
+			return noPiece, ctx.Err()
+		}
+	}
+	_, err := s.withKeepAlive(ctx, acquire, s.unlockPanel)
+	return err
+}
+
+func (s *witnessSender) unlockPanel() { <-s.part.panelLock }
+
 // sendPanelFromDevice sends the rest of one panel. If it returns an error, the receiver turns to another participant.
-//
-// A device cannot answer while it extends a matrix, so the wait for a piece has no fixed timeout. It fails if the device
-// is paused or lost, or if the device's Pulses (periodic signs of life) stop for peerTimeout.
 func (s *witnessSender) sendPanelFromDevice(ctx context.Context, owned OwnedWitness, size int64) error {
 	for continues := true; continues; {
-		piece, err := s.withKeepAlive(ctx, func(ctx context.Context) (handover.Piece, error) {
-			ctx, cancel := untilStalled(ctx, &s.part.Pulses, s.part.peerTimeout)
-			defer cancel()
-			return owned.Recover(ctx, s.panelOffset)
-		}, func() {})
-		// Check the device's answer. sendPanels needs whole runs within the witness, each of which fits one message.
-		if (err == nil && !piece.Fits(len(piece.Data), size)) || piece.Run > device.MaxPieceBytes {
-			err = errors.New("its answer lies outside the witness")
-		}
+		piece, err := s.recoverPiece(ctx, owned, size)
 		if err != nil {
 			return fmt.Errorf("the device does not give the witness: %w", err)
 		}
@@ -93,6 +88,23 @@ func (s *witnessSender) sendPanelFromDevice(ctx context.Context, owned OwnedWitn
 		continues = piece.Continues
 	}
 	return nil
+}
+
+// recoverPiece asks the device for the piece at s.panelOffset, and checks the answer.
+//
+// A device cannot answer while it extends a matrix, so the wait for a piece has no fixed timeout. It fails if the device
+// is paused or lost, or if the device's Pulses (periodic signs of life) stop for peerTimeout.
+func (s *witnessSender) recoverPiece(ctx context.Context, owned OwnedWitness, size int64) (handover.Piece, error) {
+	piece, err := s.withKeepAlive(ctx, func(ctx context.Context) (handover.Piece, error) {
+		ctx, cancel := untilStalled(ctx, &s.part.Pulses, s.part.peerTimeout)
+		defer cancel()
+		return owned.Recover(ctx, s.panelOffset)
+	}, func() {})
+	// sendPanels needs whole runs within the witness, each of which fits one message.
+	if (err == nil && !piece.Fits(len(piece.Data), size)) || piece.Run > device.MaxPieceBytes {
+		return piece, errors.New("its answer lies outside the witness")
+	}
+	return piece, err
 }
 
 // withKeepAlive calls get, and meanwhile sends empty pieces so that the receiver does not time out. If such a send
@@ -126,9 +138,10 @@ func (s *witnessSender) withKeepAlive(ctx context.Context, get func(context.Cont
 // sendPanels sends the next bytes in panel order, in pieces of whole runs. A run is one row of a panel: p.Run
 // bytes, which must be between 1 and device.MaxPieceBytes. In the file, successive runs begin p.Stride bytes apart.
 func (s *witnessSender) sendPanels(p handover.Piece) error {
-	// The size of a message is MaxPieceBytes, rounded down to a multiple of the run.
-	for data := range slices.Chunk(p.Data, int(device.MaxPieceBytes/p.Run*p.Run)) {
-		if err := s.to.Send(&internalv1.Piece{Data: data, Extent: &internalv1.Extent{Offset: p.Offset, Run: p.Run, Stride: p.Stride}}); err != nil {
+	runsPerMessage := device.MaxPieceBytes / p.Run
+	for data := range slices.Chunk(p.Data, int(runsPerMessage*p.Run)) {
+		extent := &internalv1.Extent{Offset: p.Offset, Run: p.Run, Stride: p.Stride}
+		if err := s.to.Send(&internalv1.Piece{Data: data, Extent: extent}); err != nil {
 			return err
 		}
 		p.Extent = p.Skip(int64(len(data))) // Advance Offset to the next run's place in the file.

@@ -221,51 +221,58 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 		}
 		return t.Needed
 	}
-	var m device.Message
+	var reply device.Message
 	cancelled, err := d.runExchange(limited, p, needed, func() (err error) {
-		m, err = d.runTask(ctx, p, t, onStage, clock)
+		reply, err = d.runTask(ctx, p, t, onStage, clock)
 		if err != nil {
 			return err
 		}
-		keyMissing := p.recordIfKeyMissing(t, m)
+		keyMissing := p.recordIfKeyMissing(t, reply)
 		if keyMissing { // The second call loads the key again.
-			m, err = d.runTask(ctx, p, t, onStage, clock)
+			reply, err = d.runTask(ctx, p, t, onStage, clock)
 		}
 		return err
 	})
 	p.clearAwaited(t)
-	p.updateWitnessAfterTask(m)
+	p.updateWitnessAfterTask(reply)
 	usage := p.unreportedUsage()
 	if err == nil {
-		r, err := d.resultFromReply(p, t, m)
-		f, failed := errors.AsType[*device.Error](err)
+		result, err := d.resultFromReply(p, t, reply)
+		failure, failed := errors.AsType[*device.Error](err)
 		// After a cancellation, a failure such as a lost link may be only its consequence, and is therefore ignored. A
 		// wrong result cannot be such a consequence.
-		if !cancelled || !failed || f.Code == fault.CodeWrongResult {
-			return r, err
+		if !cancelled || !failed || failure.Code == fault.CodeWrongResult {
+			return result, err
 		}
-		usage = device.Usage{CPU: f.Usage.CPU, PeakBytes: f.Usage.PeakBytes}
+		usage = device.Usage{CPU: failure.Usage.CPU, PeakBytes: failure.Usage.PeakBytes}
 	}
-	// There is no usable reply. Rule out the other causes before blaming a time limit or a crash.
+	return nil, d.explainMissingReply(ctx, limited, p, t, usage, err)
+}
+
+// explainMissingReply returns the error of a task that has no usable reply. ctx is the caller's context, limited is the
+// context that also has the task's time limits, and err is the error of the exchange, if any. The caller must hold the
+// device lock.
+func (d *Device) explainMissingReply(ctx, limited context.Context, p *process, t *worker.Task, usage device.Usage, err error) error {
+	// Rule out the other causes before blaming a time limit or a crash.
 	switch {
 	case ctx.Err() != nil:
-		return nil, ctx.Err()
+		return ctx.Err()
 	case d.ctx.Err() != nil:
-		return nil, ErrClosed
+		return ErrClosed
 	case errors.Is(err, errStaleTask):
-		return nil, err
+		return err
 	case d.current != p && !p.hasExited(): // The process was killed, but has not exited.
-		return nil, errStuck()
+		return errStuck()
 	}
-	var f *device.Error
+	var failure *device.Error
 	// ctx is still live, so it was the task's clock that ended limited, if anything did.
 	if limited.Err() != nil {
-		f = &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Usage: usage, Reason: context.Cause(limited).Error()}
+		failure = &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Usage: usage, Reason: context.Cause(limited).Error()}
 	} else {
-		f = d.handleCrash(p, err)
+		failure = d.handleCrash(p, err)
 	}
-	d.handleGPUFault(p, t.Spec.Family, p.effectiveRole(t), f.Usage, f)
-	return nil, f
+	d.handleGPUFault(p, t.Spec.Family, p.effectiveRole(t), failure.Usage, failure)
+	return failure
 }
 
 // handleCrash returns the task's error for a process that has been reaped after an exchange failed with err. It also

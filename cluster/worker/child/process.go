@@ -70,9 +70,32 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 	if o.SharedGPU != nil && !onGPU {
 		o.Command, o.ProofPeakBytesMax = o.CPUCommand, 0
 	}
+	p := d.newProcess(o, onGPU)
+	began, err := p.startCommand(o)
+	if err != nil {
+		return nil, err
+	}
+	d.cpuMeter.add(p)
+	go func() {
+		p.cmd.Wait() // The error is ignored, because ProcessState has more detail.
+		p.state = p.cmd.ProcessState
+		close(p.done)
+	}()
+	if err := d.awaitReady(ctx, p, o, began); err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+// newProcess returns a process whose command is configured, but not started.
+func (d *Device) newProcess(o Options, onGPU bool) *process {
 	p := &process{
-		stderr: &stderrLog{log: o.Log}, onGPU: onGPU, device: d,
-		done: make(chan struct{}), abandoned: make(chan struct{}), oomKillsAtStart: oomKillCount(),
+		stderr:          &stderrLog{log: o.Log},
+		onGPU:           onGPU,
+		device:          d,
+		done:            make(chan struct{}),
+		abandoned:       make(chan struct{}),
+		oomKillsAtStart: oomKillCount(),
 	}
 	p.keyTracker = &d.keyTracker
 	p.cmd = exec.Command(o.Command[0], o.Command[1:]...)
@@ -83,29 +106,34 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 	if p.usesGPU() {
 		haltWithParent(p.cmd.SysProcAttr)
 	}
+	return p
+}
+
+// startCommand creates the pipes and sockets of the process, starts it, and returns the time of the start.
+func (p *process) startCommand(o Options) (began time.Time, err error) {
 	// The slots of a GPU take turns by locking this file. Without a GPU it is nil, and the child's descriptor is closed.
 	var turnLockFile *os.File
-	if onGPU {
+	if p.onGPU {
 		turnLockFile, err = o.SharedGPU.turnFile()
 		if err != nil {
-			return nil, err
+			return time.Time{}, err
 		}
 	}
 	childStdin, in, err := os.Pipe()
 	if err != nil {
-		return nil, err
+		return time.Time{}, err
 	}
 	out, childStdout, err := os.Pipe()
 	if err != nil {
-		return nil, errors.Join(err, childStdin.Close(), in.Close())
+		return time.Time{}, errors.Join(err, childStdin.Close(), in.Close())
 	}
 	files, childFiles, err := socketPair()
 	if err != nil {
-		return nil, errors.Join(err, childStdin.Close(), in.Close(), out.Close(), childStdout.Close())
+		return time.Time{}, errors.Join(err, childStdin.Close(), in.Close(), out.Close(), childStdout.Close())
 	}
 	profiles, childProfiles, err := socketPair()
 	if err != nil {
-		return nil, errors.Join(err, childStdin.Close(), in.Close(), out.Close(), childStdout.Close(), files.Close(), childFiles.Close())
+		return time.Time{}, errors.Join(err, childStdin.Close(), in.Close(), out.Close(), childStdout.Close(), files.Close(), childFiles.Close())
 	}
 	p.profiles.Socket = profiles
 	enlargePipe(in)
@@ -114,21 +142,21 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 	// The child expects the extra files in this order, as its descriptors 3, 4 and 5.
 	p.cmd.Stdin, p.cmd.Stdout, p.cmd.ExtraFiles = childStdin, childStdout, []*os.File{childFiles, turnLockFile, childProfiles}
 	setChildStackLimit()
-	began := time.Now()
+	began = time.Now()
 	err = p.cmd.Start()
 	childStdin.Close()
 	childStdout.Close()
 	childFiles.Close()
 	childProfiles.Close()
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("child: starting %s: %w", o.Command[0], err), p.stdin.Close(), p.stdout.Close(), p.fileSocket.Close(), profiles.Close())
+		return time.Time{}, errors.Join(fmt.Errorf("child: starting %s: %w", o.Command[0], err), p.stdin.Close(), p.stdout.Close(), p.fileSocket.Close(), profiles.Close())
 	}
-	d.cpuMeter.add(p)
-	go func() {
-		p.cmd.Wait() // The error is ignored, because ProcessState has more detail.
-		p.state = p.cmd.ProcessState
-		close(p.done)
-	}()
+	return began, nil
+}
+
+// awaitReady performs the handshake under a time limit, and records how long the process has taken since began. If the
+// handshake fails, it kills the process.
+func (d *Device) awaitReady(ctx context.Context, p *process, o Options, began time.Time) error {
 	timeout := &d.watchdogs.start
 	if o.ProofPeakBytesMax > 0 { // This is set for a GPU device, which compiles its kernels when it starts.
 		timeout = &d.watchdogs.gpuStart
@@ -141,10 +169,10 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 		if stderrTail := p.stderr.tailText(); stderrTail != "" {
 			err = fmt.Errorf("%w: %s", err, stderrTail)
 		}
-		return nil, fmt.Errorf("child: %s did not become ready: %w", o.Command[0], err)
+		return fmt.Errorf("child: %s did not become ready: %w", o.Command[0], err)
 	}
 	p.startDuration = time.Since(began)
-	return p, nil
+	return nil
 }
 
 // startWithRetries starts a process, and tries again for as long as the start fails by exceeding its time limit. That

@@ -24,28 +24,9 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 	var m Message
 	switch k {
 	case KindLoad, KindPreload, KindPreloadEvicting:
-		l := &Load{IsPreload: k != KindLoad}
-		if k == KindPreloadEvicting {
-			l.Evictable = r.keyIDs()
-			r.require(len(l.Evictable) > 0)
-		}
-		l.KeyID, l.Family, l.Variant = r.keyID(), r.name(), r.name()
-		l.Blob = r.rest(MaxKeyBytes)
-		m = l
+		m = r.load(k)
 	case KindCircuit, KindMapped, KindPlannedCircuit, KindPlannedMapped:
-		// The "mapped" kinds have the preprocessed values in a file instead of the frame. The "planned" kinds begin with
-		// the kind of proving key to build.
-		l := &LoadCircuit{ValuesInFile: k == KindMapped || k == KindPlannedMapped}
-		if k == KindPlannedCircuit || k == KindPlannedMapped {
-			l.KeyKind = driver.KeyKind(r.u8())
-			r.require(l.KeyKind.Name() != "")
-		}
-		l.Fingerprint = [32]byte(r.take(32))
-		l.Body = r.take(r.count(r.u32(), min(registered.MaxBodyBytes, len(b))))
-		if !l.ValuesInFile {
-			l.Values = r.rest(maxInlineValuesBytes)
-		}
-		m = l
+		m = r.loadCircuit(k, len(b))
 	case KindPiece:
 		m = &Piece{ID: r.u64(), Link: r.u8(), Data: r.rest(MaxPieceBytes)}
 	case KindJoin:
@@ -72,40 +53,7 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 	case KindJournal:
 		m = &Journal{r.rest(maxJournalBytes)}
 	case KindTask, KindGroupTask, KindCutGroupTask, KindAttached, KindKept:
-		// A task is a whole proof, or one device's share of a proof that a group of devices splits (a group task):
-		//
-		// 	kind              proof  witness
-		// 	KindTask          whole  in the frame
-		// 	KindAttached      whole  in a memory file
-		// 	KindKept          whole  kept from the device's last task
-		// 	KindGroupTask     split  in the frame
-		// 	KindCutGroupTask  split  any of the three; also has a Cut, which says how the proof is divided into shards
-		t := &Task{ID: r.u64(), WitnessInFile: k == KindAttached, UsesKeptWitness: k == KindKept}
-		if k == KindGroupTask || k == KindCutGroupTask {
-			t.Role, t.LinkCount = Role(r.u8()), r.u8()
-		}
-		if k == KindCutGroupTask {
-			// The witness is in the frame (0), in a memory file (1), or kept from the device's last task (2).
-			source := r.count(uint32(r.u8()), 2)
-			t.WitnessInFile, t.UsesKeptWitness = source == 1, source == 2
-			t.Cut = Cut{LogShards: r.u8(), Accelerated: r.flag(), Relayed: r.flag()}
-			t.Cut.Shares = append(t.Cut.Shares, r.take(int(r.u8()))...)
-			r.require(t.kind() == k) // A task that fits KindGroupTask must use that kind.
-		}
-		if k == KindGroupTask || k == KindCutGroupTask {
-			// A helper has one link, to the coordinator, and a coordinator has any number. Either may also have a link to a
-			// relay. Resumes is a flag for both roles, and AcceptsHelpers is a flag for a coordinator.
-			role := t.Role &^ Resumes
-			peerLinks := int(t.LinkCount) - int(boolByte(t.Cut.Relayed)) // the links other than the relay
-			validCoordinator := role&^AcceptsHelpers == Coordinates && peerLinks >= 0
-			validHelper := role == Helps && peerLinks == 1
-			r.require(validCoordinator || validHelper)
-		}
-		t.Spec = r.take(r.count(r.u32(), spec.MaxBytes))
-		if !t.WitnessInFile && !t.UsesKeptWitness {
-			t.Witness = r.rest(circuit.MaxWitnessBytes)
-		}
-		m = t
+		m = r.task(k)
 	case KindGPUWork:
 		m = &GPUWork{ID: r.u64(), Tasks: r.u32(), Busy: r.duration(), Failure: string(r.rest(MaxReasonBytes))}
 	case KindCalibrate:
@@ -135,14 +83,7 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 		p.File = r.rest(container.MaxRegisteredBytes)
 		m = p
 	case KindFailed:
-		f := &Failed{ID: r.u64(), Outcome: Outcome(r.u8()), Usage: r.usage(), Code: r.name()}
-		f.Reason = string(r.take(r.count(uint32(r.u16()), MaxReasonBytes)))
-		if r.Left() > 0 {
-			f.Violation = r.rest(maxViolationBytes)
-		}
-		// The number between Unavailable and Orphaned stands for a helper's success, which is not a failure.
-		r.require(f.Outcome >= InvalidWitness && (f.Outcome <= Unavailable || f.Outcome == Orphaned))
-		m = f
+		m = r.failed()
 	case KindMeasured:
 		m = &Measured{Usage: r.usage()}
 	default:
@@ -153,6 +94,93 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 		return nil, fmt.Errorf("%w: kind %d: malformed or non-canonical encoding", ErrFrame, k)
 	}
 	return m, nil
+}
+
+// load reads a request to load or preload a key.
+func (r *reader) load(k Kind) *Load {
+	load := &Load{IsPreload: k != KindLoad}
+	if k == KindPreloadEvicting {
+		load.Evictable = r.keyIDs()
+		r.require(len(load.Evictable) > 0)
+	}
+	load.KeyID, load.Family, load.Variant = r.keyID(), r.name(), r.name()
+	load.Blob = r.rest(MaxKeyBytes)
+	return load
+}
+
+// loadCircuit reads a request to load a registered circuit.
+//
+// The "mapped" kinds have the preprocessed values in a file instead of the frame. The "planned" kinds begin with
+// the kind of proving key to build.
+func (r *reader) loadCircuit(k Kind, payloadBytes int) *LoadCircuit {
+	load := &LoadCircuit{ValuesInFile: k == KindMapped || k == KindPlannedMapped}
+	if k == KindPlannedCircuit || k == KindPlannedMapped {
+		load.KeyKind = driver.KeyKind(r.u8())
+		r.require(load.KeyKind.Name() != "")
+	}
+	load.Fingerprint = [32]byte(r.take(32))
+	load.Body = r.take(r.count(r.u32(), min(registered.MaxBodyBytes, payloadBytes)))
+	if !load.ValuesInFile {
+		load.Values = r.rest(maxInlineValuesBytes)
+	}
+	return load
+}
+
+// task reads a Task.
+//
+// A task is a whole proof, or one device's share of a proof that a group of devices splits (a group task):
+//
+//	kind              proof  witness
+//	KindTask          whole  in the frame
+//	KindAttached      whole  in a memory file
+//	KindKept          whole  kept from the device's last task
+//	KindGroupTask     split  in the frame
+//	KindCutGroupTask  split  any of the three; also has a Cut, which says how the proof is divided into shards
+func (r *reader) task(k Kind) *Task {
+	t := &Task{ID: r.u64(), WitnessInFile: k == KindAttached, UsesKeptWitness: k == KindKept}
+	isGroupTask := k == KindGroupTask || k == KindCutGroupTask
+	if isGroupTask {
+		t.Role, t.LinkCount = Role(r.u8()), r.u8()
+	}
+	if k == KindCutGroupTask {
+		// The witness is in the frame (0), in a memory file (1), or kept from the device's last task (2).
+		source := r.count(uint32(r.u8()), 2)
+		t.WitnessInFile, t.UsesKeptWitness = source == 1, source == 2
+		t.Cut = Cut{LogShards: r.u8(), Accelerated: r.flag(), Relayed: r.flag()}
+		t.Cut.Shares = append(t.Cut.Shares, r.take(int(r.u8()))...)
+		r.require(t.kind() == k) // A task that fits KindGroupTask must use that kind.
+	}
+	if isGroupTask {
+		r.require(hasValidGroupRole(t))
+	}
+	t.Spec = r.take(r.count(r.u32(), spec.MaxBytes))
+	if !t.WitnessInFile && !t.UsesKeptWitness {
+		t.Witness = r.rest(circuit.MaxWitnessBytes)
+	}
+	return t
+}
+
+// hasValidGroupRole reports whether the role of a group task is valid, and fits its number of links. A helper has one
+// link, to the coordinator, and a coordinator has any number. Either may also have a link to a relay. Resumes is a flag
+// for both roles, and AcceptsHelpers is a flag for a coordinator.
+func hasValidGroupRole(t *Task) bool {
+	role := t.Role &^ Resumes
+	peerLinks := int(t.LinkCount) - int(boolByte(t.Cut.Relayed)) // the links other than the relay
+	validCoordinator := role&^AcceptsHelpers == Coordinates && peerLinks >= 0
+	validHelper := role == Helps && peerLinks == 1
+	return validCoordinator || validHelper
+}
+
+// failed reads the answer to a request that has failed.
+func (r *reader) failed() *Failed {
+	f := &Failed{ID: r.u64(), Outcome: Outcome(r.u8()), Usage: r.usage(), Code: r.name()}
+	f.Reason = string(r.take(r.count(uint32(r.u16()), MaxReasonBytes)))
+	if r.Left() > 0 {
+		f.Violation = r.rest(maxViolationBytes)
+	}
+	// The number between Unavailable and Orphaned stands for a helper's success, which is not a failure.
+	r.require(f.Outcome >= InvalidWitness && (f.Outcome <= Unavailable || f.Outcome == Orphaned))
+	return f
 }
 
 // reader adds the field types of frames to a wire.Coder. After a field that is missing or out of

@@ -54,6 +54,22 @@ func (b *inbox) newLinks(t *Task) *taskLinks {
 	return l
 }
 
+// deliver queues the data of a piece, unless the piece belongs to another task or to an unknown link.
+func (l *taskLinks) deliver(m *Piece) {
+	if q := l.byLink[m.Link]; m.ID == l.taskID && q != nil {
+		q.Put(m.Data)
+	}
+}
+
+// addHelper opens the link to a joining helper, unless the Join belongs to another task or the link exists. A helper's
+// rank (its index in the group) is also the number of its link.
+func (l *taskLinks) addHelper(m *Join, quotientBytes int64) {
+	if m.ID == l.taskID && l.byLink != nil && l.byLink[m.Rank] == nil {
+		l.byLink[m.Rank] = NewQueue(quotientBytes)
+		l.joins <- pendingJoin{m, l.byLink[m.Rank]} // This cannot block: the channel has space for every rank.
+	}
+}
+
 // closeAll ends all incoming streams, so that the task's reads fail instead of blocking.
 func (l *taskLinks) closeAll() {
 	for _, q := range l.byLink {
@@ -72,15 +88,10 @@ func (b *inbox) readLoop(in io.Reader) {
 		}
 		switch m := m.(type) {
 		case *Piece:
-			if q := latest.byLink[m.Link]; m.ID == latest.taskID && q != nil {
-				q.Put(m.Data)
-			}
+			latest.deliver(m)
 			continue
-		case *Join: // A helper's rank (its index in the group) is also the number of its link.
-			if m.ID == latest.taskID && latest.byLink != nil && latest.byLink[m.Rank] == nil {
-				latest.byLink[m.Rank] = NewQueue(b.quotientBytes)
-				latest.joins <- pendingJoin{m, latest.byLink[m.Rank]} // This cannot block: the channel has space for every rank.
-			}
+		case *Join:
+			latest.addHelper(m, b.quotientBytes)
 			continue
 		case *Cancel: // It stops all earlier requests. It is also queued, to be answered after them.
 			latest.closeAll()

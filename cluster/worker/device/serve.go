@@ -69,14 +69,8 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 		s.gpu, kind = &timedGPU{GPU: o.GPU, now: o.Now}, o.GPU.Kind()
 	}
 	defer s.releaseState()
-	if err := WriteMagic(out); err != nil {
+	if err := s.handshake(in, kind); err != nil {
 		return err
-	}
-	if err := Write(out, &Ready{Threads: uint32(s.cpu.Workers()), Kernels: kind}); err != nil {
-		return err
-	}
-	if err := ReadMagic(in); err != nil {
-		return fmt.Errorf("device: %w", err)
 	}
 	s.witnessOwner.yielded = make(chan uint64, 1)
 	// The inbox queues the requests, and also receives the quotient of a split proof. No quotient that the device can hold
@@ -86,6 +80,25 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 		defer close(s.witnessOwner.yielded)
 		incoming.readLoop(in)
 	}()
+	return s.serveRequests(&incoming)
+}
+
+// handshake announces the device and its kernels to the worker, and reads the header that precedes the requests.
+func (s *server) handshake(in io.Reader, kernels string) error {
+	if err := WriteMagic(s.out); err != nil {
+		return err
+	}
+	if err := Write(s.out, &Ready{Threads: uint32(s.cpu.Workers()), Kernels: kernels}); err != nil {
+		return err
+	}
+	if err := ReadMagic(in); err != nil {
+		return fmt.Errorf("device: %w", err)
+	}
+	return nil
+}
+
+// serveRequests handles the queued requests until the input ends, and gives memory back while the device is idle.
+func (s *server) serveRequests(incoming *inbox) error {
 	// The idle timer fires up to twice after the last request: first to wipe the buffers, and then to free them.
 	idle, wiped := time.NewTimer(idleAfter), false
 	for {
@@ -274,34 +287,9 @@ func (s *server) runProver(t *Task, links *taskLinks, reports *reporter, o engin
 	}
 	if jobspec.KindOf(sp).Key == jobspec.RegisteredKey {
 		o.Device = s.circuitCPU()
-		begin := o.Begin
-		o.Begin = func(stage stark.Stage) {
-			// The buffers of a larger, earlier job have just been freed, and must not count as this task's peak.
-			if stage == stark.StagePrepare {
-				resetPeak()
-			}
-			begin(stage)
-		}
+		o.Begin = withPeakReset(o.Begin)
 	}
-	// A coordinator that begins alone holds the data of all shards, so the witness adds little. If the memory suffices,
-	// the device does not take the witness over (see Claim). The worker can then send the witness to a joining helper
-	// while this process is busy.
-	workerKeepsWitness := t.Role == Coordinates|AcceptsHelpers && len(t.Cut.Shares) == 1
-	if s.o.MemoryLimit > 0 {
-		needBytes, witnessBytes := k.PeakBytes(t.Witness, o.Device.Workers()), int64(len(t.Witness))
-		workerKeepsWitness = workerKeepsWitness && needBytes+witnessBytes <= s.o.MemoryLimit
-		if workerKeepsWitness {
-			needBytes += witnessBytes
-		}
-		// Cached keys are evicted to make space for the proof. If it does not fit in normal mode, it may run in a mode that
-		// needs less, so the evictions wait until the engine has chosen the mode. lookUpKey has moved the task's own key to
-		// the end of s.keys, where freeMemory leaves it.
-		if t.Role == Whole && needBytes > s.o.MemoryLimit {
-			o.FreeMemory = s.freeMemoryForMode
-		} else {
-			s.freeMemory(needBytes, 1) // 1 key is in use.
-		}
-	}
+	workerKeepsWitness := s.planMemory(t, k, &o)
 	if s.o.OnTaskStart != nil {
 		s.o.OnTaskStart(t.Witness)
 	}
@@ -318,6 +306,43 @@ func (s *server) runProver(t *Task, links *taskLinks, reports *reporter, o engin
 		return s.proveInGroup(t, links, reports, k, sp, o)
 	}
 	return k.Make(sp, t.Witness, o)
+}
+
+// withPeakReset wraps a stage hook so that the peak memory is reset when StagePrepare begins. The buffers of a larger,
+// earlier job have just been freed then, and must not count as this task's peak.
+func withPeakReset(begin func(stark.Stage)) func(stark.Stage) {
+	return func(stage stark.Stage) {
+		if stage == stark.StagePrepare {
+			resetPeak()
+		}
+		begin(stage)
+	}
+}
+
+// planMemory frees memory for a task's proof, or sets o.FreeMemory so that the engine does. It reports whether the
+// witness is to stay with the worker.
+func (s *server) planMemory(t *Task, key prover, o *engine.Options) (workerKeepsWitness bool) {
+	// A coordinator that begins alone holds the data of all shards, so the witness adds little. If the memory suffices,
+	// the device does not take the witness over (see Claim). The worker can then send the witness to a joining helper
+	// while this process is busy.
+	workerKeepsWitness = t.Role == Coordinates|AcceptsHelpers && len(t.Cut.Shares) == 1
+	if s.o.MemoryLimit <= 0 {
+		return workerKeepsWitness
+	}
+	needBytes, witnessBytes := key.PeakBytes(t.Witness, o.Device.Workers()), int64(len(t.Witness))
+	workerKeepsWitness = workerKeepsWitness && needBytes+witnessBytes <= s.o.MemoryLimit
+	if workerKeepsWitness {
+		needBytes += witnessBytes
+	}
+	// Cached keys are evicted to make space for the proof. If it does not fit in normal mode, it may run in a mode that
+	// needs less, so the evictions wait until the engine has chosen the mode. lookUpKey has moved the task's own key to
+	// the end of s.keys, where freeMemory leaves it.
+	if t.Role == Whole && needBytes > s.o.MemoryLimit {
+		o.FreeMemory = s.freeMemoryForMode
+	} else {
+		s.freeMemory(needBytes, 1) // 1 key is in use.
+	}
+	return workerKeepsWitness
 }
 
 // CircuitThreads is the number of threads for which registered.Prepare predicts the memory of a job.
