@@ -14,9 +14,9 @@
 //
 // A Participant holds one device's data for one job: the traces, and the rows, subtrees and
 // codewords of the shards that it has worked on. The result of a Step is a pure function of the
-// job, the step and the shard. Every participant returns the same bytes, regardless of how often
-// and in which order steps are requested. A participant computes any missing intermediate data from
-// the traces.
+// job, the step and the shard. Unless Step.Keep is set, every participant returns the same bytes, regardless of how
+// often and in which order steps are requested. A participant computes any missing intermediate data from the traces
+// and the step.
 //
 // In a hiding proof, a participant masks each matrix before it extends it (masks.go), and derives the
 // salts of the Merkle trees as it hashes them (salts.go). A second participant confirms the masks that only the

@@ -7,7 +7,7 @@ import "errors"
 // The width:any directive above says that this file does not depend on the width of a field element, so the generator
 // of prover/goldilocks (the prover for a 64-bit field) does not copy it.
 
-// ErrWrong means that a check on the CPU contradicts a result of the accelerator. The accelerator's earlier results
+// ErrWrong means that a check contradicts a result of the accelerator. The accelerator's earlier results
 // cannot be trusted either, so the proof ends.
 var ErrWrong = errors.New("the GPU computed a wrong result")
 

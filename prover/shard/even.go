@@ -14,7 +14,7 @@ import (
 	"rpp-node/prover/system"
 )
 
-// This file implements Plan.Even, under which every shard does an equal part of each quotient and of each opening.
+// This file implements Plan.Even, which gives the shards equal parts of the quotients and openings where it can.
 // A shard is a range of consecutive committed rows, in bit-reversed order. Without Plan.Even, only the shards that hold
 // the quotient domain or the opened coset would have work.
 //

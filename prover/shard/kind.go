@@ -11,7 +11,7 @@ import "rpp-node/prover/system"
 // the committed rows. A participant computes the results of its shards, and the coordinator combines them.
 type Kind int
 
-// The kinds of step, in the order of a proof's stages. The shard's result follows the arrow.
+// The kinds of step, roughly in the order of a proof's stages. The shard's result follows the arrow.
 const (
 	Commit     Kind = iota // rows and subtree of one commitment → digests
 	Evaluate               // constraints on the shard's quotient rows → values

@@ -18,7 +18,7 @@ type Plan struct {
 	LogShards int // 2^LogShards shards
 	LogCrown  int // the coordinator computes all Merkle levels of at most 2^LogCrown nodes
 	LogGather int // the coordinator folds FRI codewords of at most 2^LogGather values
-	// Even gives every shard an equal part of each quotient, each opening and each long proof of work. The
+	// Even divides the quotients, the openings and the long proofs of work equally, where their sizes allow it. The
 	// shards' intermediate results then differ from those without Even, although the proof is the same. With Even, the
 	// shortcut for a participant that does every shard (Part.Alone) is not taken, and an Accelerator, such as a GPU, is
 	// used only if it supports this division.
