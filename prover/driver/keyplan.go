@@ -107,12 +107,12 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 	// InFootprint has a factor of 6/5, which is the allowance that package footprint makes for garbage.
 	if p.divided {
 		values := definition.ValuesBytes(s)
-		return KeyMemory{Heap: values, InFootprint: values * 6 / 5, Building: CommitKeyBytes(s, workers)}
+		return KeyMemory{Heap: values, FootprintShare: values * 6 / 5, Building: CommitKeyBytes(s, workers)}
 	}
 	for _, t := range p.tables() {
 		values, salts := t.bytes(t.logHeight-s.LogMasking()), field.WordBytes*s.PrepSaltElements(t.index)
 		m.Heap += t.bytes(t.logStored) + salts
-		m.InFootprint += (t.bytes(t.logLDE) + salts) * 6 / 5
+		m.FootprintShare += (t.bytes(t.logLDE) + salts) * 6 / 5
 		m.Omitted += t.bytes(t.logLDE) - t.bytes(t.logStored)
 		if t.dropsValues {
 			m.Dropped += t.bytes(t.logHeight)
@@ -135,7 +135,7 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 	whole := p.newWalk(0).memory(workers)
 	m.Building += whole.transforms
 	m.Tree = whole.subtree
-	m.InFootprint += m.Tree
+	m.FootprintShare += m.Tree
 	if p.Compact != nil {
 		m.Tree = p.newWalk(b).memory(workers).subtree << b
 	}
@@ -157,7 +157,7 @@ func DeviceKeyBytes(s *system.System, kind KeyKind, workers int) (held, whileBui
 	if traits.ValuesCopies > 0 { // One copy counts here, as the input of the build. DeviceValuesBytes counts all copies.
 		whileBuilding += definition.ValuesBytes(s)
 	}
-	if !traits.InFootprint { // For the other kinds, the footprint of a proof covers the build's scratch memory.
+	if !traits.ModelledByFootprint { // For the other kinds, the footprint of a proof covers the build's scratch memory.
 		whileBuilding += key.Building
 	}
 	return held, whileBuilding

@@ -96,16 +96,16 @@ func (s Dimensions) plan(m Mode, key KeyPlan) ProvingPlan {
 	s.Keys = key.Kind() // Predict for this kind alone.
 	plan := ProvingPlan{Mode: m, Key: key.Kind(), KeyMemory: key.Memory(s.Workers)}
 	// If there are no preprocessed values, or s.OtherBytes counts them and the building of the key, nothing is left to add.
-	if s.CountsValues || !s.Sys.HasPreprocessed() {
+	if s.KeySetupInOtherBytes || !s.Sys.HasPreprocessed() {
 		plan.Footprint = s.Footprint(m)
 		return plan
 	}
 
 	// Package footprint assumes a size for the key, which may differ from the size of this key. The difference belongs
 	// both to the footprint and to the key's share of it.
-	correction := plan.KeyMemory.BeyondFootprint(plan.Key)
+	correction := plan.KeyMemory.FootprintCorrection(plan.Key)
 	plan.Footprint = s.correctedFootprint(m, correction)
-	plan.KeyMemory.InFootprint += correction
+	plan.KeyMemory.FootprintShare += correction
 
 	// The process goes through three phases, and needs the memory of the largest. In each phase it holds
 	// s.OtherBytes and the program itself, which takes LoadedBytes at first and ProcessBytes once its unused parts are freed.

@@ -41,8 +41,8 @@ type KeyTraits struct {
 	ReadsAllRows bool
 	// Shared says that each participant of a split makes only its own part of the key.
 	Shared bool
-	// InFootprint says that package footprint predicts the key. Only KeyPlan.Memory predicts any other key.
-	InFootprint bool
+	// ModelledByFootprint says that package footprint predicts the key. Only KeyPlan.Memory predicts any other key.
+	ModelledByFootprint bool
 	// ValuesCopies counts the copies of the preprocessed values that a worker's device has beside that prediction.
 	ValuesCopies int64
 	// Streamed says that a worker's device reads the values from a stream into the key, so that no other copy exists.
@@ -50,9 +50,9 @@ type KeyTraits struct {
 }
 
 var traitsOfKeys = map[KeyKind]KeyTraits{
-	KeyOrdinary: {Name: "ordinary", ReadsAllRows: true, InFootprint: true, ValuesCopies: 2},
+	KeyOrdinary: {Name: "ordinary", ReadsAllRows: true, ModelledByFootprint: true, ValuesCopies: 2},
 	KeyCompact:  {Name: "compact", Streamed: true},
-	KeyDivided:  {Name: "divided", ReadsAllRows: true, Shared: true, InFootprint: true},
+	KeyDivided:  {Name: "divided", ReadsAllRows: true, Shared: true, ModelledByFootprint: true},
 }
 
 // Traits is zero unless k is a single, known kind.

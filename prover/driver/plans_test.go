@@ -212,7 +212,7 @@ func describePredictions(out io.Writer, base driver.Dimensions) {
 		}
 	}
 	fmt.Fprintf(out, "  in a cluster: built-in participant %+v\n", driver.BuiltInDimensions(base.Sys, base.Statement.LogHeights, base.Workers).ParticipantMemory(3))
-	base.OtherBytes, base.CountsValues = 1<<20, true
+	base.OtherBytes, base.KeySetupInOtherBytes = 1<<20, true
 	for _, m := range []driver.Mode{{}, {Frugal: true}, {GPU: true}, {Split: true, LogShards: 3, Blocks: 1}, {Split: true, Frugal: true, LogShards: 3}} {
 		builtIn := driver.BuiltInDimensions(base.Sys, base.Statement.LogHeights, base.Workers).Footprint(m)
 		fmt.Fprintf(out, "  %+v: built-in peak %d, blocks of the key %d\n", m, builtIn.Peak, base.KeyBytes(m))

@@ -24,22 +24,22 @@ type KeyMemory struct {
 	Querying   int64 // further memory in each proof
 	Omitted    int64 // the part of the low-degree extension (LDE) that a compact key recomputes instead of storing
 	Dropped    int64 // the preprocessed values that the key does not keep (see CompactKey.WithValues)
-	// InFootprint is the part of a proof's footprint (its predicted memory) that stands for the key.
+	// FootprintShare is the part of a proof's footprint (its predicted memory) that stands for the key.
 	// Parallel proofs need it only once.
-	InFootprint int64
+	FootprintShare int64
 }
 
 // Bytes is the memory that a process needs for holding the key. It adds 1/16 of the heap for the garbage collector.
 func (m KeyMemory) Bytes() int64 { return m.Heap + m.Heap/16 + m.Tree }
 
-// BeyondFootprint returns the correction to add to the prediction of package footprint, for a key of this kind:
+// FootprintCorrection returns the correction to add to the prediction of package footprint, for a key of this kind:
 //
-//   - If that package models the kind (KeyTraits.InFootprint), the correction covers what it omits, such as the values
+//   - If that package models the kind (KeyTraits.ModelledByFootprint), the correction covers what it omits, such as the values
 //     that an ordinary key keeps beside their LDE, and is not negative.
 //   - Otherwise that package assumes an ordinary key, so the correction is negative if this key stores less.
-func (m KeyMemory) BeyondFootprint(kind KeyKind) int64 {
-	bytes := m.Bytes() + m.Querying - m.InFootprint
-	if kind.Traits().InFootprint {
+func (m KeyMemory) FootprintCorrection(kind KeyKind) int64 {
+	bytes := m.Bytes() + m.Querying - m.FootprintShare
+	if kind.Traits().ModelledByFootprint {
 		return max(0, bytes)
 	}
 	return bytes

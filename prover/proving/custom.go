@@ -53,7 +53,7 @@ func CustomFootprint(s *system.System, st *verifier.Statement, workers int, frug
 // memory. The process needs otherBytes beside CustomFootprint, and the returned footprint includes
 // them. A limit of 0 is no limit.
 func ChooseMode(s *system.System, st *verifier.Statement, workers int, otherBytes, limit int64) (f stark.Footprint, frugal bool) {
-	c := driver.Dimensions{Sys: s, Statement: st, Workers: workers, OtherBytes: otherBytes, CountsValues: true}.Plans(driver.Mode{}).Choose(limit)
+	c := driver.Dimensions{Sys: s, Statement: st, Workers: workers, OtherBytes: otherBytes, KeySetupInOtherBytes: true}.Plans(driver.Mode{}).Choose(limit)
 	return c.Footprint, c.Frugal
 }
 

@@ -94,7 +94,7 @@ func previousBytes(witnessBytes int64) int64 { return min(witnessBytes, MaxWitne
 // that it may lie in the heap.
 func dimensionsOf(s *system.System, in *outline, workers int, key driver.KeyKind) driver.Dimensions {
 	dims := driver.Dimensions{
-		Sys: s, Statement: in.statement, Workers: workers, Keys: key, CountsValues: true,
+		Sys: s, Statement: in.statement, Workers: workers, Keys: key, KeySetupInOtherBytes: true,
 		Traces: driver.TraceMemory{HeldBytes: in.witnessBytes}, OtherBytes: driver.DeviceValuesBytes(s, key),
 	}
 	if in.witnessBytes <= MaxInlineBytes {

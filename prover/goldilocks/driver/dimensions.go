@@ -21,24 +21,24 @@ type Dimensions struct {
 	OtherBytes int64 // the memory that the process needs beside the proof
 	Traces     TraceMemory
 	// Keys is the set of kinds of key that Plans may use. If the key already exists, the set has only its kind. The
-	// zero value stands for KeyOrdinary. Unless CountsValues is set, Footprint and ParticipantMemory predict an
+	// zero value stands for KeyOrdinary. Unless KeySetupInOtherBytes is set, Footprint and ParticipantMemory predict an
 	// ordinary key for every kind but KeyDivided.
 	Keys KeyKind
-	// CountsValues says that OtherBytes includes the preprocessed values and the making of the key, as it does for a
+	// KeySetupInOtherBytes says that OtherBytes includes the preprocessed values and the making of the key, as it does for a
 	// cluster's job. The footprint of each plan is then exactly the result of Footprint.
-	CountsValues bool
+	KeySetupInOtherBytes bool
 	// BuiltIn says that the circuit is a family's or an aggregate's. Its traces are generated outside the Go heap from a small
 	// witness, and its proof is small. Only the heights of the statement are read.
 	BuiltIn bool
 
-	extraKeyBytes int64 // the memory of a plan's key that package footprint omits; see KeyMemory.BeyondFootprint
+	extraKeyBytes int64 // the memory of a plan's key that package footprint omits; see KeyMemory.FootprintCorrection
 }
 
 // footprintInput converts the dimensions to the input of package footprint.
 func (s Dimensions) footprintInput() footprint.Proof {
-	keyIsUnmodelled := s.Keys.Name() != "" && !s.Keys.Traits().InFootprint
-	if keyIsUnmodelled && s.CountsValues {
-		s.extraKeyBytes = PlanKey(s.Sys, s.Keys).Memory(s.Workers).BeyondFootprint(s.Keys)
+	keyIsUnmodelled := s.Keys.Name() != "" && !s.Keys.Traits().ModelledByFootprint
+	if keyIsUnmodelled && s.KeySetupInOtherBytes {
+		s.extraKeyBytes = PlanKey(s.Sys, s.Keys).Memory(s.Workers).FootprintCorrection(s.Keys)
 	}
 	return footprint.Proof{
 		Sys: s.Sys, LogHeights: s.Statement.LogHeights, Workers: s.Workers, DividedKey: s.Keys == KeyDivided, MoreKeyBytes: s.extraKeyBytes,
@@ -173,7 +173,7 @@ const builtInWitnessBytes = 22 << 20
 
 // BuiltInDimensions returns the dimensions of a family's or an aggregate's proof.
 func BuiltInDimensions(s *system.System, logHeights []int, workers int) Dimensions {
-	return Dimensions{Sys: s, Statement: &verifier.Statement{LogHeights: logHeights}, Workers: workers, CountsValues: true, BuiltIn: true}
+	return Dimensions{Sys: s, Statement: &verifier.Statement{LogHeights: logHeights}, Workers: workers, KeySetupInOtherBytes: true, BuiltIn: true}
 }
 
 // baseFootprint predicts the memory that the proof of any circuit takes without a split.

@@ -106,12 +106,12 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 	// InFootprint has a factor of 6/5, which is the allowance that package footprint makes for garbage.
 	if p.divided {
 		values := definition.ValuesBytes(s)
-		return KeyMemory{Heap: values, InFootprint: values * 6 / 5, Building: CommitKeyBytes(s, workers)}
+		return KeyMemory{Heap: values, FootprintShare: values * 6 / 5, Building: CommitKeyBytes(s, workers)}
 	}
 	for _, t := range p.tables() {
 		values, salts := t.bytes(t.logHeight-s.LogMasking()), field.WordBytes*s.PrepSaltElements(t.index)
 		m.Heap += t.bytes(t.logStored) + salts
-		m.InFootprint += (t.bytes(t.logLDE) + salts) * 6 / 5
+		m.FootprintShare += (t.bytes(t.logLDE) + salts) * 6 / 5
 		m.Omitted += t.bytes(t.logLDE) - t.bytes(t.logStored)
 		if t.dropsValues {
 			m.Dropped += t.bytes(t.logHeight)
@@ -132,7 +132,7 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 	whole := p.newWalk(0).memory(workers)
 	m.Building += whole.transforms
 	m.Tree = whole.subtree
-	m.InFootprint += m.Tree
+	m.FootprintShare += m.Tree
 	if p.Compact != nil {
 		m.Tree = p.newWalk(b).memory(workers).subtree << b
 	}

@@ -98,14 +98,14 @@ func (s Dimensions) plan(m Mode, key KeyPlan) ProvingPlan {
 	s.Keys = key.Kind()
 	k := key.Memory(s.Workers)
 	// The footprint needs no correction if the caller has counted the key's values and its making in s.OtherBytes
-	// (CountsValues), or if there are no preprocessed columns.
-	if s.CountsValues || !s.Sys.HasPreprocessed() {
+	// (KeySetupInOtherBytes), or if there are no preprocessed columns.
+	if s.KeySetupInOtherBytes || !s.Sys.HasPreprocessed() {
 		return ProvingPlan{Mode: m, Key: s.Keys, Footprint: s.Footprint(m), KeyMemory: k}
 	}
 	// Package footprint models the key only in part. Footprint adds the difference, which it reads from this copy of
 	// s. k.InFootprint, the bytes of the footprint that stand for the key, changes by the same amount.
-	s.extraKeyBytes = k.BeyondFootprint(s.Keys)
-	k.InFootprint += s.extraKeyBytes
+	s.extraKeyBytes = k.FootprintCorrection(s.Keys)
+	k.FootprintShare += s.extraKeyBytes
 	f := s.Footprint(m)
 	// The process loads the values, builds the key and then proves, so its peak is the largest of these three phases.
 	loading := footprint.LoadedBytes + definition.ValuesBytes(s.Sys)
@@ -122,7 +122,7 @@ func DeviceValuesBytes(s *system.System, kind KeyKind) int64 {
 
 // DeviceKeyBytes predicts the memory that a worker's device holds for a key, and the most that it needs while it makes
 // the key. making omits the scratch memory if package footprint models this kind of key (the flag
-// KeyTraits.InFootprint), because the footprint of a proof then covers it.
+// KeyTraits.ModelledByFootprint), because the footprint of a proof then covers it.
 func DeviceKeyBytes(s *system.System, kind KeyKind, workers int) (held, making int64) {
 	m := PlanKey(s, kind).Memory(workers)
 	held = m.Heap + m.Tree
@@ -130,7 +130,7 @@ func DeviceKeyBytes(s *system.System, kind KeyKind, workers int) (held, making i
 	if kind.Traits().ValuesCopies > 0 {
 		making += definition.ValuesBytes(s)
 	}
-	if !kind.Traits().InFootprint {
+	if !kind.Traits().ModelledByFootprint {
 		making += m.Building
 	}
 	return held, making

@@ -178,7 +178,7 @@ func (r *Order) planningJob(o *Options) *driver.Job {
 func (r *Order) addPlanning(job *driver.Job, workers int, o *Options) {
 	dims := &driver.Dimensions{
 		Sys: r.Key.Sys, Statement: r.Statement, Workers: workers, Keys: r.Key.Kind(),
-		Traces: r.Traces.Memory(), OtherBytes: r.OtherBytes, CountsValues: true, BuiltIn: r.BuiltIn,
+		Traces: r.Traces.Memory(), OtherBytes: r.OtherBytes, KeySetupInOtherBytes: true, BuiltIn: r.BuiltIn,
 	}
 	job.Dimensions, job.ParticipantMemory, job.MemoryLimit = dims, dims.ParticipantMemory, o.MemoryLimit
 	job.Admit = func(m driver.Mode) (driver.StageHook, error) { return r.admit(m, dims, o) }

@@ -169,7 +169,7 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	k.Programs.Compile()
 	keyMS := output.MillisSince(start)
 	heights := b.LogHeights(c.LogRows)
-	dims := driver.Dimensions{Sys: s, Statement: &verifier.Statement{LogHeights: heights}, Workers: dev.Workers(), CountsValues: true}
+	dims := driver.Dimensions{Sys: s, Statement: &verifier.Statement{LogHeights: heights}, Workers: dev.Workers(), KeySetupInOtherBytes: true}
 	mode, err := memorylimit.ChoosePlan(dims.Plans(driver.Mode{Frugal: c.Frugal, GPU: e.GPU != nil}), c.Memory, 0, e.Err)
 	if err != nil {
 		return err

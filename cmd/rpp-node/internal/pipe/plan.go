@@ -158,7 +158,7 @@ func systemLimit(plans driver.ProvingPlans) (int64, error) {
 // workingBytes is the memory of a proof, without the process and the key.
 func workingBytes(p driver.ProvingPlan) int64 {
 	f := p.Footprint
-	working := f.Peak - baseBytes - p.KeyMemory.InFootprint
+	working := f.Peak - baseBytes - p.KeyMemory.FootprintShare
 	if f.Stage != stark.StagePrepare || p.GPU {
 		return working
 	}
