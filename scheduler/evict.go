@@ -17,11 +17,11 @@ func (s *Scheduler) handleDrain(e Drain) {
 	w.drainedByOperator = e.On
 	s.groups.scheduleGrowthNow()
 	s.rates.capacityStale = true
-	s.evictUnstarted(w)
+	s.evictFromLeavingDevices(w)
 }
 
-// evictUnstarted takes work away from those of a worker's devices that are leaving service.
-func (s *Scheduler) evictUnstarted(w *worker) {
+// evictFromLeavingDevices takes work away from those of a worker's devices that are leaving service.
+func (s *Scheduler) evictFromLeavingDevices(w *worker) {
 	for _, d := range w.devices {
 		if d.quarantined {
 			s.cancelDeviceLeases(d, "the device is quarantined")

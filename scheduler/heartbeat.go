@@ -28,7 +28,7 @@ func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 		renewed = s.handleDeviceState(d, state, renewed)
 	}
 	s.emit(Renew{Worker: w.id, Fences: renewed, Reason: "heartbeat"})
-	s.evictUnstarted(w) // The worker may have announced that it is draining, or that its machine will be reclaimed.
+	s.evictFromLeavingDevices(w) // The worker may have announced that it is draining, or that its machine will be reclaimed.
 }
 
 // handleDeviceState applies a heartbeat to the leases of one device. It appends the fences that the worker may keep to

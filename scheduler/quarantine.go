@@ -193,7 +193,7 @@ func (p *quarantine) drainDevice(r result, reason string) {
 	p.s.rates.capacityStale = true
 	p.s.recordDecision(Decision{Kind: "drain-device", Device: d.id, Reason: reason})
 	p.s.emit(DrainDevice{Device: d.id, Worker: d.worker.id, Reason: reason})
-	p.s.evictUnstarted(d.worker)
+	p.s.evictFromLeavingDevices(d.worker)
 }
 
 // addSpec fails the jobs of a quarantined spec, and closes the tenant's intake if several of its specs were quarantined

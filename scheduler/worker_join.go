@@ -59,7 +59,7 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 	if idle {
 		s.emit(Directive{Worker: w.id, Order: Idle, Reason: "none of the worker's current work is needed"})
 	}
-	s.evictUnstarted(w)
+	s.evictFromLeavingDevices(w)
 }
 
 // openSession marks a worker as connected, and records what it says about itself.
