@@ -161,11 +161,11 @@ func (p *groups) placeOversized(j *job) bool {
 	devices := p.earliestGroup(j)
 	switch {
 	case devices == nil:
-		p.endHolds(j)
+		p.stopFormingGroup(j)
 		j.decision = p.whyNoGroup(j)
 		return false
 	case p.s.now.Before(j.groupState.retryAt):
-		p.endHolds(j)
+		p.stopFormingGroup(j)
 		j.decision = waitingFor(WaitGroupRetry)
 		return false
 	case len(j.groupState.helpers) > 0:
@@ -176,9 +176,9 @@ func (p *groups) placeOversized(j *job) bool {
 	mustWait := p.s.deferForEarlierWorker(j, devices[0]) // This also sets j.decision.
 	switch {
 	case mustWait:
-		p.endHolds(j)
+		p.stopFormingGroup(j)
 	case !j.tenant.mayUseAll(devices) || j.isAttached() && !p.s.attachments.mayFeed(j):
-		p.releaseDevices(j)
+		p.releaseHolds(j)
 		p.addPending(j, len(devices))
 		p.recallOwnHelpers(j, len(devices))
 		j.decision = waitingForGroup(WaitGroupLimit, j, devices)
@@ -284,7 +284,7 @@ func (p *groups) formGroups() {
 		if p.needsGroup(j) && len(j.groupState.helpers) == 0 {
 			p.placeOversized(j)
 		} else {
-			p.endHolds(j)
+			p.stopFormingGroup(j)
 		}
 	}
 }

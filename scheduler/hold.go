@@ -102,8 +102,8 @@ func (p *groups) emptyAt(d *device) time.Time {
 	return at
 }
 
-// releaseDevices frees the devices that are held for the job.
-func (p *groups) releaseDevices(j *job) {
+// releaseHolds frees the devices that are held for the job.
+func (p *groups) releaseHolds(j *job) {
 	if !j.groupState.holdsDevices {
 		return
 	}
@@ -118,10 +118,10 @@ func (p *groups) releaseDevices(j *job) {
 	}
 }
 
-// endHolds frees the devices that are held for the job. It also removes the job from pendingJobs, which frees the part
+// stopFormingGroup frees the devices that are held for the job. It also removes the job from pendingJobs, which frees the part
 // of its tenant's limit on devices that was kept for it.
-func (p *groups) endHolds(j *job) {
-	p.releaseDevices(j)
+func (p *groups) stopFormingGroup(j *job) {
+	p.releaseHolds(j)
 	if j.groupState.devicesNeeded > 0 {
 		j.groupState.devicesNeeded = 0
 		p.pendingJobs = slices.DeleteFunc(p.pendingJobs, func(k *job) bool { return k == j })

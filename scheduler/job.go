@@ -139,7 +139,7 @@ func (s *Scheduler) setState(j *job, state JobState) {
 		s.setParked(j, false)
 	}
 	if !state.isUnproved() {
-		s.groups.endHolds(j)
+		s.groups.stopFormingGroup(j)
 	}
 	if was, is := j.state.isUnproved(), state.isUnproved(); was != is {
 		s.accountJob(j, is)

@@ -148,7 +148,7 @@ func (s *Scheduler) dequeue(j *job) {
 		j.reservedDevice.reservedFor = nil
 		j.reservedDevice = nil
 	}
-	s.groups.endHolds(j)
+	s.groups.stopFormingGroup(j)
 	if !j.queued {
 		return
 	}

@@ -148,7 +148,7 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 	if successors == nil {
 		j.groupState.takeoverCandidates = nil // The helpers would drop their results before the next chance.
 		if p.formingJob != j {
-			p.releaseDevices(j)
+			p.releaseHolds(j)
 		}
 		return false, false
 	}
