@@ -32,23 +32,13 @@ func indicatesInvalidProof(err error) bool {
 // GPU, a helper or this machine. If the witness is suspect, blame first checks it row by row (see diagnose). If the
 // attempt used a GPU without helpers, or if the policy is Tenant, blame then repeats the proof on this CPU alone where
 // that is possible, and compares the outcomes.
-//
-// It returns a proof only if the policy is Local and the CPU produces the same bytes as the GPU.
 func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	if m.Split && o.Stop != nil { // A caller that stops a split also ends its links, which may be why the attempt failed.
 		if err := o.Stop(); err != nil {
 			return nil, err
 		}
 	}
-	// Take the traces back before the participant's buffers are freed, because those may hold the only copy.
-	if m.Split {
-		j.Traces.Reclaim()
-		j.Group.State.freeBuffers()
-	}
-	if cache := KeyCache(j.Key); cache != nil {
-		j.Traces.Reclaim()
-		cache.Shrink() // The fault may lie in rows that an earlier proof has made.
-	}
+	j.discardExtendedRows(m)
 	if errors.Is(first.proofErr, divided.ErrCommitment) {
 		return nil, j.blameKey(m, o)
 	}
@@ -69,6 +59,7 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	last := first
 	gpuAlone := m.GPU && !m.Split
 	if gpuAlone || j.Policy == Tenant {
+		// A Local repetition is not verified, because the CPU's proof is final under that policy.
 		last, err = j.attempt(j.chooseMode(Mode{Frugal: o.Frugal}), o, j.Policy != Local)
 		if err == nil && !satisfied {
 			satisfied, err = j.diagnose(last.proofErr)
@@ -77,6 +68,13 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 			return nil, err
 		}
 	}
+	return j.verdict(m, first, last, satisfied)
+}
+
+// verdict returns the result of blame if the row check has found no cause. m is the mode of the first attempt. last is
+// the repetition if there was one, and otherwise the first attempt. satisfied says that all rows were found valid.
+func (j *Job) verdict(m Mode, first, last outcome, satisfied bool) ([]byte, error) {
+	gpuAlone := m.GPU && !m.Split
 	switch failed := last.proofErr != nil; {
 	case failed && j.Policy == Tenant: // Proving is deterministic, so two failures point to the circuit.
 		return nil, fmt.Errorf("%w: %v", ErrUnprovable, last.proofErr)
@@ -88,6 +86,19 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 		return last.proof, nil
 	}
 	return nil, BlameGPU(first.proofErr)
+}
+
+// discardExtendedRows frees the rows that a failed attempt in mode m has left in the participant's buffers or in the
+// key's cache. It takes the traces back first, because the buffers may hold the only copy.
+func (j *Job) discardExtendedRows(m Mode) {
+	if m.Split {
+		j.Traces.Reclaim()
+		j.Group.State.freeBuffers()
+	}
+	if cache := KeyCache(j.Key); cache != nil { // The key keeps extended rows from one proof to the next.
+		j.Traces.Reclaim()
+		cache.Shrink() // The fault may lie in rows that an earlier proof has made.
+	}
 }
 
 // blameKey handles a divided key (see NewDividedKey) that did not match its commitment during a proof. It computes the

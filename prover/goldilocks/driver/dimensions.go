@@ -14,6 +14,9 @@ import (
 // Dimensions holds everything on which the memory of a proof depends. Its methods predict that memory for each Mode.
 // Package footprint models the prover's own buffers, and this file adds what depends on the caller and on a user's
 // circuit: the witness, the periodic columns and the encoded proof. All sizes are in bytes.
+//
+// A plan is a mode together with a kind of proving key. A split is a proof that several processes (participants) share.
+// Each holds some blocks, which are ranges of the extended rows. A frugal proof recomputes rows instead of storing them.
 type Dimensions struct {
 	Sys        *system.System
 	Statement  *verifier.Statement
@@ -24,25 +27,29 @@ type Dimensions struct {
 	// zero value stands for KeyOrdinary. Unless KeySetupInOtherBytes is set, Footprint and ParticipantMemory predict an
 	// ordinary key for every kind but KeyDivided.
 	Keys KeyKind
-	// KeySetupInOtherBytes says that OtherBytes includes the preprocessed values and the making of the key, as it does for a
+	// KeySetupInOtherBytes says that OtherBytes includes the preprocessed values and the building of the key, as it does for a
 	// cluster's job. The footprint of each plan is then exactly the result of Footprint.
 	KeySetupInOtherBytes bool
-	// BuiltIn says that the circuit is a family's or an aggregate's. Its traces are generated outside the Go heap from a small
-	// witness, and its proof is small. Only the heights of the statement are read.
+	// BuiltIn says that the circuit is part of this program (a circuit family, or a node of an aggregate) and not a user's.
+	// Its traces are generated outside the Go heap from a small witness, and its proof is small. Only the heights of the
+	// statement are read.
 	BuiltIn bool
-
-	extraKeyBytes int64 // the memory of a plan's key that package footprint omits; see KeyMemory.FootprintCorrection
 }
 
 // footprintInput converts the dimensions to the input of package footprint.
 func (s Dimensions) footprintInput() footprint.Proof {
+	input := footprint.Proof{
+		Sys:        s.Sys,
+		LogHeights: s.Statement.LogHeights,
+		Workers:    s.Workers,
+		DividedKey: s.Keys == KeyDivided,
+	}
+	// Without KeySetupInOtherBytes, Dimensions.plan makes this correction instead, and for every kind of key.
 	keyIsUnmodelled := s.Keys.Name() != "" && !s.Keys.Traits().ModelledByFootprint
 	if keyIsUnmodelled && s.KeySetupInOtherBytes {
-		s.extraKeyBytes = PlanKey(s.Sys, s.Keys).Memory(s.Workers).FootprintCorrection(s.Keys)
+		input.MoreKeyBytes = PlanKey(s.Sys, s.Keys).Memory(s.Workers).FootprintCorrection(s.Keys)
 	}
-	return footprint.Proof{
-		Sys: s.Sys, LogHeights: s.Statement.LogHeights, Workers: s.Workers, DividedKey: s.Keys == KeyDivided, MoreKeyBytes: s.extraKeyBytes,
-	}
+	return input
 }
 
 // KeyBytes is the part of a mode's footprint that the extended rows of a divided key (see NewDividedKey) may take.
@@ -50,20 +57,26 @@ func (s Dimensions) KeyBytes(m Mode) int64 {
 	switch p := s.footprintInput(); {
 	case m.Split && m.Blocks > 0:
 		return p.KeyBytes(m.LogShards, m.Blocks)
-	case m.Frugal:
+	case m.Frugal: // one coset at a time
 		return p.KeyBytes(s.Sys.FRI.LogBlowup, 1)
-	default:
+	default: // all rows, as a single block
 		return p.KeyBytes(0, 1)
 	}
 }
 
 // Footprint predicts the memory of the process. Unlike the proofs of built-in circuits, a user's proof
 // can have long periodic columns, and can itself be large.
-func (s Dimensions) Footprint(m Mode) stark.Footprint {
+func (s Dimensions) Footprint(m Mode) stark.Footprint { return s.correctedFootprint(m, 0) }
+
+// correctedFootprint is Footprint for a key that is keyCorrection bytes larger than Footprint assumes, or smaller if
+// that is negative. The model of a split takes no correction.
+func (s Dimensions) correctedFootprint(m Mode, keyCorrection int64) stark.Footprint {
 	if m.Split {
 		return participantFootprint(m, s.ParticipantMemory(m.LogShards))
 	}
-	f := baseFootprint(s.footprintInput(), m)
+	input := s.footprintInput()
+	input.MoreKeyBytes += keyCorrection
+	f := baseFootprint(input, m)
 	if s.BuiltIn {
 		f.Peak += builtInWitnessBytes + s.OtherBytes
 		return f
@@ -73,6 +86,7 @@ func (s Dimensions) Footprint(m Mode) stark.Footprint {
 	f.Buffers += extended
 	f.Heap += heap
 	if m.Frugal {
+		// A frugal proof frees the witness as it moves the traces out, so the witness counts only during that move.
 		f.Peak = max(f.Peak, s.loadingBytes())
 	} else {
 		f.Peak += s.Traces.HeldBytes
@@ -97,11 +111,12 @@ func (s Dimensions) ParticipantMemory(logShards int) ParticipantMemory {
 	}
 	extended, heap := s.extraBytes(true)
 	z.Other += extended + heap + s.OtherBytes
-	if s.Traces.InPlace {
+	if s.Traces.InPlace { // OtherBytes already includes the traces.
 		z.Traces = 0
 	}
 	z.Mapped += s.panelBytes()
-	// Even with a single block, the prediction must cover the peak while the witness is loaded.
+	// Even with a single block, the prediction must cover the peak while the witness is loaded, so any shortfall is
+	// added. Relayed lies outside this process, so it does not help to cover that peak.
 	surplus := z.WithoutOverlap().Bytes(1) - z.Relayed - s.loadingBytes()
 	z.Traces += max(0, -surplus)
 	z.Overlap = min(z.Overlap, max(0, surplus))
@@ -167,7 +182,7 @@ func (s Dimensions) cpuFallbackBytes() (n int64) {
 	return n
 }
 
-// builtInWitnessBytes is the memory for the witness of a built-in circuit: its encoded form, its decoded form, and the
+// builtInWitnessBytes is an allowance for the witness of a built-in circuit: its encoded form, its decoded form, and the
 // data from which the traces are generated.
 const builtInWitnessBytes = 22 << 20
 
@@ -178,18 +193,19 @@ func BuiltInDimensions(s *system.System, logHeights []int, workers int) Dimensio
 
 // baseFootprint predicts the memory that the proof of any circuit takes without a split.
 func baseFootprint(p footprint.Proof, m Mode) stark.Footprint {
-	f := p.Whole(true, true)
+	f := p.Whole(true, true) // The proof may consume the traces, and they lie outside the Go heap.
 	if m.Frugal {
 		f = p.Frugal()
 	}
-	if m.GPU { // this CPU may have to take over
-		var cells int64
+	// If the GPU fails, this CPU finishes the proof, which is bounded like a participant that holds all shards.
+	if m.GPU {
+		var cells int64 // the field elements of all traces
 		for i, h := range p.LogHeights {
 			cells += int64(p.Sys.Circuit.Tables[i].Width) << h
 		}
 		f.Peak = ParticipantBytes(f.Peak, uint64(cells))
 		for stage := range f.Mapped {
-			f.Mapped[stage] += 6 * cells // traces, lookup columns and the quotient's chunks
+			f.Mapped[stage] += 6 * cells // estimated bytes per cell for traces, lookup columns and the quotient's chunks
 		}
 	}
 	return f

@@ -39,7 +39,7 @@ func NewDividedKey(s *system.System, dev device.Device) *stark.Key {
 		return k
 	}
 	k.Prep = new(shard.Preprocessed)
-	hidden.Set(k.Prep, new(divided.Cache))
+	hidden.Set(k.Prep, new(divided.Cache)) // This attaches the cache without an exported field; see KeyCache.
 	if s.PrepCap == nil {
 		s.PrepCap = CommitKey(k, dev)
 	}
@@ -64,7 +64,7 @@ func CommitKey(k *stark.Key, dev device.Device) []merkle.Digest {
 	if w.logLeaves() <= logCrown { // The whole tree lies in the crown.
 		return w.commitValues(dev, cosetSink{})
 	}
-	n := 1 << (logCrown - w.logCosets)
+	n := 1 << (logCrown - w.logCosets) // the nodes of the crown's lowest level that belong to one coset
 	return w.commitValues(dev, cosetSink{takeSubtree: func(coset int, t *tree.Tree) {
 		cache.PutDigests(1<<logCrown, coset*n, divided.CrownNodes(s.Suite(), t, n, 0, n))
 		t.Release()
@@ -85,12 +85,14 @@ func CommitKeyBytes(s *system.System, workers int) int64 {
 	return dividedWalk(s).memory(workers).total()
 }
 
-// dividedWalk returns a walk with as many cosets as the blow-up factor, but no more than the largest number of shards.
+// dividedWalk returns a cosetWalk, which commits to the preprocessed values one coset at a time. It has as many cosets
+// as the blow-up factor, but no more than the largest number of shards.
 func dividedWalk(s *system.System) cosetWalk {
 	return KeyPlan{Sys: s}.newWalk(min(s.FRI.LogBlowup, shard.MaxLogShards))
 }
 
-// commitValues returns the commitment. It holds one coset, and leaves the system's values as they are. The sink must not fail.
+// commitValues returns the commitment. It holds one coset in memory, and leaves the system's values as they are. The
+// sink must not fail, because the walk's error is ignored.
 func (w cosetWalk) commitValues(dev device.Device, sink cosetSink) []merkle.Digest {
 	if dev == nil {
 		dev = new(device.CPU)
@@ -98,6 +100,7 @@ func (w cosetWalk) commitValues(dev device.Device, sink cosetSink) []merkle.Dige
 	var buffers []matrix.Matrix
 	for _, t := range w.tables {
 		height := 1 << w.logRows(t)
+		// Grow cannot fail, because CopyValues reserves the capacity for height rows.
 		rows, _ := divided.CopyValues(w.sys, t.index, height, dev.For).Grow(height)
 		defer rows.Put()
 		buffers = append(buffers, rows)

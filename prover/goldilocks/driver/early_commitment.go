@@ -26,8 +26,8 @@ import (
 //
 // EarlyCommitment implements Traces for a key whose system satisfies Matches. Like OwnedTraces, it serves only one
 // attempt on a CPU. It is in one of three states:
-//   - Pending: participant is set, and fallback.supplied is not. An attempt in normal mode with the default plan
-//     continues from the commitment. Any other attempt, and Inspect, abandon the commitment.
+//   - Pending: participant is set, and fallback.supplied is not. An attempt with the zero Mode and with
+//     shard.DefaultPlan (one shard) continues from the commitment. Any other attempt, and Inspect, abandon it.
 //   - Used: participant and fallback.supplied are set. Supply and Inspect return ErrTracesConsumed.
 //   - Abandoned or released: participant is nil, and fallback handles all calls.
 //
@@ -151,8 +151,8 @@ func (e *EarlyCommitment) Release() {
 	e.fallback.Release()
 }
 
-// Reclaim has nothing to do, because the participant never enters a SplitState. Memory adds nothing, because the
-// participant needs no more memory than that of any other proof.
+// Reclaim and Memory implement Traces. There is nothing to reclaim, because the participant is never handed to a split
+// proof. There is no extra memory to report, because the participant needs no more than that of any other proof.
 func (*EarlyCommitment) Reclaim()            {}
 func (*EarlyCommitment) Memory() TraceMemory { return TraceMemory{} }
 
@@ -160,7 +160,7 @@ func (*EarlyCommitment) Memory() TraceMemory { return TraceMemory{} }
 func (e *EarlyCommitment) prove(k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
 	if o.Plan != e.plan {
 		e.abandon()
-		supplied, _ := e.fallback.Supply(Mode{}) // No attempt has used them.
+		supplied, _ := e.fallback.Supply(Mode{}) // This cannot fail, because no attempt has used the traces.
 		w.Traces, o.Consume = supplied.Traces, true
 		return ProveUnchecked(k, w, o)
 	}
@@ -178,7 +178,7 @@ func proveEarly[T field.Element](e *EarlyCommitment, k *stark.Key, w *stark.Witn
 	adopt := sync.OnceFunc(func() {
 		e.wait()
 		hidden.Of(e.participant).(earlyParticipant).Adopt(shardJob(k, w, o))
-		e.fallback.traces = nil
+		e.fallback.traces = nil // The participant now owns the traces, and frees them.
 	})
 	stop := o.Stop
 	o.Stop = func() error {

@@ -9,7 +9,8 @@ import (
 	"rpp-node/prover/goldilocks/matrix"
 )
 
-// ExportCommitment streams the commitment to the preprocessed columns to an auditor, without building a key. It holds
+// ExportCommitment streams the commitment to the preprocessed columns to an auditor, without building a key. It serves
+// the light set-up, in which the engine's client keeps the commitment but not the low-degree extensions (LDEs). It holds
 // only one coset of each LDE at a time, and overwrites the system's preprocessed values.
 //
 // The output streams (parts) are those of KeyExchange.Write: the LDEs, and then the levels of the Merkle tree. However,
@@ -45,13 +46,13 @@ func (p KeyPlan) ExportCommitment(dev device.Device, auditor Auditor) error {
 
 // ExportMemory predicts the memory of ExportCommitment, for a device with that many threads.
 func (p KeyPlan) ExportMemory(workers int) KeyMemory {
-	const levelsBytes = 64 // for each leaf of a tree that has all its levels
+	const levelsBytes = 64 // for each leaf: a tree has two 32-byte digests per leaf, over all its levels
 	w := p.newWalk(p.Sys.LogCosets())
 	if len(w.tables) == 0 { // The circuit has no preprocessed columns.
 		return KeyMemory{}
 	}
-	leaves := int64(1) << (w.logLeaves() - w.logCosets)
-	levels := levelsBytes * leaves                   // The subtree is built whole, and then copied.
-	audit := field.WordBytes * (leaves + batchCells) // The audit has sums and sampled rows.
+	leaves := int64(1) << (w.logLeaves() - w.logCosets) // in the subtree of one coset
+	levels := levelsBytes * leaves                      // The subtree is built whole, and then copied.
+	audit := field.WordBytes * (leaves + batchCells)    // The audit has sums and sampled rows.
 	return KeyMemory{Heap: definition.ValuesBytes(p.Sys), Building: w.memory(workers).total() + levels + audit}
 }

@@ -31,12 +31,13 @@ type Group struct {
 }
 
 // SplitState is the data that a participant holds of one proof. It outlives an attempt, so that a later attempt with
-// the same plan can continue with it. The zero value is empty. The state is loaded while Job is not nil.
+// the same plan (division into shards) can continue with it. The zero value is empty. The state is loaded while its
+// field Job, which is a shard.Job and not this package's Job, is not nil.
 type SplitState struct {
 	split.ParticipantState
 	// Listener, if set, admits helpers to the next proof that this participant coordinates. Release keeps it.
 	Listener *Listener
-	witness  *stark.Witness // the participant uses its traces up, so only their widths and heights are valid
+	witness  *stark.Witness // the participant consumes the traces, so rely only on their widths and heights
 }
 
 // Listener and Joiner let helpers join a running proof.
@@ -75,8 +76,8 @@ func (j *Job) LoadState(o stark.Options) (*stark.Witness, error) {
 		s.Job.Progress = o.Progress
 		return s.witness, nil
 	}
+	// The old participant may hold the only copy of the traces, so take them back before releasing it.
 	j.Traces.Reclaim()
-	// The release must follow Reclaim, because the old participant may hold the only copy of the traces.
 	s.Release()
 	supplied, w, err := j.supplyWitness(Mode{GPU: o.Accelerator != nil, Split: true}, o.Device)
 	if err != nil {
@@ -98,6 +99,7 @@ func (j *Job) LoadState(o stark.Options) (*stark.Witness, error) {
 	blocks := j.splitMode(Mode{Frugal: o.Frugal}, o.Plan).Blocks
 	s.Load(shardJob(k, w, o), w.Traces, o.Device, shard.Part{Consume: supplied.Consume, Frugal: o.Frugal, Blocks: blocks, Accelerator: o.Accelerator})
 	if supplied.onStateLoaded != nil {
+		// Give the traces' owner the participant's internal methods, with which it can take the traces back.
 		supplied.onStateLoaded(hidden.Of(s.Participant.(hidden.Carrier)).(traceHolder))
 	}
 	return w, nil
@@ -111,7 +113,9 @@ func (j *Job) splitMode(m Mode, p shard.Plan) Mode {
 	m.LogShards = p.LogShards
 	if j.ParticipantMemory != nil && j.MemoryLimit != 0 {
 		m.Blocks = j.ParticipantMemory(p.LogShards).MaxBlocks(j.MemoryLimit)
-		if m.Frugal { // The remaining memory lets an urgent job pause this proof instead of killing it.
+		// In frugal mode, hold one block even if more would fit. The remaining memory lets an urgent job pause this proof
+		// instead of killing it.
+		if m.Frugal {
 			m.Blocks = 1
 		}
 	}
@@ -139,15 +143,16 @@ func (j *Job) shouldStartFrugal(p shard.Plan) bool {
 // the cosets.
 func (j *Job) planShards(o *stark.Options) error {
 	helpers := len(j.Group.Helpers)
-	if o.Frugal {
+	if o.Frugal { // The caller may not ask for it, although the coordinator may choose it (shouldStartFrugal).
 		return errors.New("proving: Frugal cannot be combined with Helpers or a Seat")
 	}
 	if o.Plan.LogShards == 0 {
 		o.Plan.LogShards = max(min(j.Key.Sys.FRI.LogBlowup, MaxLogShards), bits.Len(uint(helpers)))
 		o.Plan.Even = o.Accelerator == nil
 	}
-	// A frugal coordinator may have chosen a plan that is not even (see shard.Plan.Even). Keep that choice, because a
-	// loaded state is reused only for the same plan.
+	// An even plan gives each shard an equal part of the quotient and the openings. In an earlier attempt, a frugal
+	// coordinator may have chosen a plan that is not even. Keep that choice, because a loaded state is reused only for
+	// the same plan.
 	if held := j.Group.State.Job; held != nil && held.Plan.LogShards == o.Plan.LogShards {
 		o.Plan.Even = o.Plan.Even && held.Plan.Even
 	}
@@ -192,11 +197,15 @@ func (j *Job) Help(stream io.ReadWriteCloser, o stark.Options) error {
 		return err
 	}
 	o.Plan.LogShards, o.Plan.Even = in.Plan.LogShards, in.Plan.Even
-	if in.Plan != o.Plan { // The other fields must match, because the memory prediction assumes our LogCrown.
+	// The other fields must match, because the memory prediction assumes our LogCrown, which says how many of the top
+	// Merkle levels the coordinator computes.
+	if in.Plan != o.Plan {
 		return fmt.Errorf("%w: the coordinator's plan is %v, want %v", shard.ErrPlan, in.Plan, o.Plan)
 	}
+	// chooseMode may fall back on another mode. Keep only its choice between GPU and CPU, because a helper cannot prove
+	// alone. If the split does not fit into memory, admitAndLoadState refuses it.
 	mode := j.chooseMode(j.splitMode(Mode{GPU: o.Accelerator != nil, Split: true}, o.Plan))
-	mode = j.splitMode(Mode{GPU: mode.GPU, Split: true}, o.Plan) // A helper cannot prove alone. Admit refuses a split that does not fit.
+	mode = j.splitMode(Mode{GPU: mode.GPU, Split: true}, o.Plan)
 	_, onStage, err := j.admitAndLoadState(mode, optionsForMode(mode, o))
 	if err != nil {
 		return err

@@ -36,6 +36,8 @@ type keyProgressDevice struct {
 // report whenever the work has advanced, with two fractions of the work: done is finished, and started is finished or
 // under way. During an extension, the calls repeat the same fractions, and only show that the work goes on.
 func WithKeyProgress(s *system.System, dev device.Device, report func(done, started float64)) device.Device {
+	// Divide the key's predicted cost into extending, hashing and compiling the constraints. A cell is one value of the
+	// extended preprocessed columns, and w describes those columns as a single coset.
 	w := KeyPlan{Sys: s}.newWalk(0)
 	var cells float64
 	for _, t := range w.tables {
@@ -56,8 +58,9 @@ func (d *keyProgressDevice) advance(done, underWay float64) {
 	d.report(d.done, d.started)
 }
 
-// Extend implements device.Device. It extends on a CPU from device.NewRecorded, which passes each of its loops to Run
-// as a list of tasks. That CPU divides its loops only if it has at least two threads.
+// Extend implements device.Device. To report during the extension, it uses a CPU device from device.NewRecorded, which
+// hands each of its parallel loops to d.Run as a list of tasks. That device is given at least two threads, because it
+// would not divide its loops otherwise.
 func (d *keyProgressDevice) Extend(f *field.Field, list []device.Extension) {
 	var share float64
 	for _, e := range list {
@@ -78,7 +81,8 @@ func (d *keyProgressDevice) Run(n int, task func(i int)) {
 	})
 }
 
-// Tree implements device.Device. Its first loop hashes the rows, which is usually most of its work.
+// Tree implements device.Device. The first parallel loop of tree.Build hashes the rows, which is usually most of the
+// work, so the tree's whole share of the progress is credited to that loop.
 func (d *keyProgressDevice) Tree(s merkle.Suite, base []merkle.Digest, mats []matrix.Matrix, stop int) *tree.Tree {
 	share := d.perLeaf * float64(maxHeight(mats))
 	var loops atomic.Int32
@@ -98,7 +102,7 @@ func (d *keyProgressDevice) Tree(s merkle.Suite, base []merkle.Digest, mats []ma
 	}
 	t := tree.Build(s, loop, base, mats, stop)
 	d.leavesLeft -= maxHeight(mats)
-	if d.leavesLeft == 0 { // The constraints are compiled next.
+	if d.leavesLeft == 0 { // All remaining work, the compilation of the constraints, counts as under way.
 		d.advance(0, 1)
 	}
 	return t

@@ -45,6 +45,8 @@ func PlanKey(s *system.System, kind KeyKind) KeyPlan {
 	const logHeightMin = 10 // each coset has its own subtree, which must be worth its overhead
 	ordinary, compact := KeyPlan{Sys: s}, KeyPlan{Sys: s, Compact: make([]bool, len(s.Circuit.Tables))}
 	for _, t := range ordinary.tables() {
+		// A table is compact if it is wide enough for one recomputing thread, high enough for its subtrees, and higher
+		// than the crown, so that its rows are divided among the subtrees.
 		compact.Compact[t.index] = ntt.Panels(t.width) >= panelsPerWorker && t.logHeight >= logHeightMin &&
 			t.logLDE > defaultCrownLog(s)
 	}
@@ -84,8 +86,9 @@ func (p KeyPlan) tables() (list []keyTable) {
 		t := keyTable{index: i, width: table.PrepWidth, logHeight: log + s.LogMasking(), logLDE: log + s.LogCosets()}
 		t.logStored = t.logLDE
 		if p.Compact != nil && p.Compact[i] {
+			// Store the quotient domain, but at least one coset and at most the LDE.
 			t.logStored = min(max(log+layout.LogChunks, t.logHeight), t.logLDE)
-			t.dropsValues = layout.Width() == 0
+			t.dropsValues = layout.Width() == 0 // The table has no lookup columns.
 		}
 		list = append(list, t)
 	}
@@ -118,6 +121,7 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 		} else {
 			m.Heap += values
 		}
+		// While the key is built, it also holds the values that it then drops, or a hiding circuit's padded copy.
 		if t.dropsValues && !p.reusesValues(t) {
 			m.Building += values
 		} else if p.Compact == nil && s.Hides() {
@@ -127,8 +131,9 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 			m.Querying = max(m.Querying, int64(rowsScratchBytes(t.width, t.logHeight, b, min(workers, t.queryWorkers()))))
 		}
 	}
-	// The NTTs of a compact key are predicted like those of the whole extension, although it is built coset by coset. Its
-	// rows enlarge the Go heap, so the collector may leave the NTT constants of all cosets there.
+	// newWalk(n) describes committing to the LDE in 2^n pieces, each with its own subtree. A compact key is built coset by
+	// coset, but its NTTs are predicted as for one piece: the key's rows enlarge the Go heap, so the garbage collector may
+	// not run before the NTT constants of all cosets have accumulated.
 	whole := p.newWalk(0).memory(workers)
 	m.Building += whole.transforms
 	m.Tree = whole.subtree
@@ -137,4 +142,25 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 		m.Tree = p.newWalk(b).memory(workers).subtree << b
 	}
 	return m
+}
+
+// DeviceValuesBytes is the memory of the copies of the preprocessed values that a worker's device keeps beside a key of
+// this kind. The footprint of a proof omits them, so a caller adds them to Dimensions.OtherBytes.
+func DeviceValuesBytes(s *system.System, kind KeyKind) int64 {
+	return kind.Traits().ValuesCopies * definition.ValuesBytes(s)
+}
+
+// DeviceKeyBytes predicts the memory that a worker's device holds for a finished key, and the memory that it needs
+// while it builds the key. whileBuilding includes held.
+func DeviceKeyBytes(s *system.System, kind KeyKind, workers int) (held, whileBuilding int64) {
+	key, traits := PlanKey(s, kind).Memory(workers), kind.Traits()
+	held = key.Heap + key.Tree
+	whileBuilding = held
+	if traits.ValuesCopies > 0 { // One copy counts here, as the input of the build. DeviceValuesBytes counts all copies.
+		whileBuilding += definition.ValuesBytes(s)
+	}
+	if !traits.ModelledByFootprint { // For the other kinds, the footprint of a proof covers the build's scratch memory.
+		whileBuilding += key.Building
+	}
+	return held, whileBuilding
 }

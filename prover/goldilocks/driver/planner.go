@@ -8,7 +8,6 @@ import (
 	"rpp-node/prover/goldilocks/capability"
 	"rpp-node/prover/goldilocks/definition"
 	"rpp-node/prover/goldilocks/stark/footprint"
-	"rpp-node/prover/goldilocks/system"
 )
 
 // A plan is one way to make a proof: a Mode, a kind of proving key, and the predicted memory (footprint) of the two.
@@ -26,6 +25,7 @@ import (
 // If want is frugal (see Mode) and not split, the list has only the frugal plan that needs the least memory.
 func (s Dimensions) Plans(want Mode) ProvingPlans {
 	keys := s.keyPlans()
+	fastestKey := keys[0]
 	var plans ProvingPlans
 	var notice string
 	if want.GPU {
@@ -35,10 +35,10 @@ func (s Dimensions) Plans(want Mode) ProvingPlans {
 		}
 	}
 	if want.Split {
-		plans = append(plans, s.plan(want, keys[0]))
+		plans = append(plans, s.plan(want, fastestKey))
 	}
-	if want.GPU && keys[0].Kind().Traits().ReadsAllRows {
-		plans = append(plans, s.plan(Mode{GPU: true}, keys[0]))
+	if want.GPU && fastestKey.Kind().Traits().ReadsAllRows {
+		plans = append(plans, s.plan(Mode{GPU: true}, fastestKey))
 	}
 	alone := s.cpuPlans(keys)
 	frugal := slices.DeleteFunc(slices.Clone(alone), func(p ProvingPlan) bool { return !p.Frugal })
@@ -93,45 +93,27 @@ func (s Dimensions) keyPlans() (keys []KeyPlan) {
 	return keys
 }
 
-// plan predicts the memory of a mode with a key.
+// plan predicts the memory of a process that proves in mode m with the key.
 func (s Dimensions) plan(m Mode, key KeyPlan) ProvingPlan {
-	s.Keys = key.Kind()
-	k := key.Memory(s.Workers)
-	// The footprint needs no correction if the caller has counted the key's values and its making in s.OtherBytes
-	// (KeySetupInOtherBytes), or if there are no preprocessed columns.
+	s.Keys = key.Kind() // Predict for this kind alone.
+	plan := ProvingPlan{Mode: m, Key: key.Kind(), KeyMemory: key.Memory(s.Workers)}
+	// If there are no preprocessed values, or s.OtherBytes counts them and the building of the key, nothing is left to add.
 	if s.KeySetupInOtherBytes || !s.Sys.HasPreprocessed() {
-		return ProvingPlan{Mode: m, Key: s.Keys, Footprint: s.Footprint(m), KeyMemory: k}
+		plan.Footprint = s.Footprint(m)
+		return plan
 	}
-	// Package footprint models the key only in part. Footprint adds the difference, which it reads from this copy of
-	// s. k.InFootprint, the bytes of the footprint that stand for the key, changes by the same amount.
-	s.extraKeyBytes = k.FootprintCorrection(s.Keys)
-	k.FootprintShare += s.extraKeyBytes
-	f := s.Footprint(m)
-	// The process loads the values, builds the key and then proves, so its peak is the largest of these three phases.
-	loading := footprint.LoadedBytes + definition.ValuesBytes(s.Sys)
-	building := footprint.ProcessBytes + k.Bytes() + k.Building
-	f.Peak = max(f.Peak, s.OtherBytes+max(loading, building))
-	return ProvingPlan{Mode: m, Key: s.Keys, Footprint: f, KeyMemory: k}
-}
 
-// DeviceValuesBytes is the memory of the preprocessed values that a worker's device has in addition to the
-// predicted memory of a proof.
-func DeviceValuesBytes(s *system.System, kind KeyKind) int64 {
-	return kind.Traits().ValuesCopies * definition.ValuesBytes(s)
-}
+	// Package footprint assumes a size for the key, which may differ from the size of this key. The difference belongs
+	// both to the footprint and to the key's share of it.
+	correction := plan.KeyMemory.FootprintCorrection(plan.Key)
+	plan.Footprint = s.correctedFootprint(m, correction)
+	plan.KeyMemory.FootprintShare += correction
 
-// DeviceKeyBytes predicts the memory that a worker's device holds for a key, and the most that it needs while it makes
-// the key. making omits the scratch memory if package footprint models this kind of key (the flag
-// KeyTraits.ModelledByFootprint), because the footprint of a proof then covers it.
-func DeviceKeyBytes(s *system.System, kind KeyKind, workers int) (held, making int64) {
-	m := PlanKey(s, kind).Memory(workers)
-	held = m.Heap + m.Tree
-	making = held
-	if kind.Traits().ValuesCopies > 0 {
-		making += definition.ValuesBytes(s)
-	}
-	if !kind.Traits().ModelledByFootprint {
-		making += m.Building
-	}
-	return held, making
+	// The process goes through three phases, and needs the memory of the largest. In each phase it holds
+	// s.OtherBytes and the program itself, which takes LoadedBytes at first and ProcessBytes once its unused parts are freed.
+	loadingValues := s.OtherBytes + footprint.LoadedBytes + definition.ValuesBytes(s.Sys)
+	buildingKey := s.OtherBytes + footprint.ProcessBytes + plan.KeyMemory.Bytes() + plan.KeyMemory.Building
+	proving := plan.Footprint.Peak // s.OtherBytes, the program, the key and the proof's buffers
+	plan.Footprint.Peak = max(loadingValues, buildingKey, proving)
+	return plan
 }

@@ -11,22 +11,29 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// These costs apply only to a participant of a split proof. Their unit is that of the costs in cost.go.
+// This file gives the scheduler its model of a split proof. A shard is a range of the committed rows, and the unit of
+// work. A block is a run of shards whose low-degree extension is computed as a whole.
+
+// These costs apply only to a participant of a split proof. Like those in cost.go, they are estimates in nanoseconds of
+// one AVX2 core.
 const (
-	// blockCellCost is the part of extendCost that a participant pays for a whole block, even if it has only some of the shards.
+	// blockCellCost is the part of extendCost that a participant pays for each cell of a block, even if it has only
+	// some of the block's shards.
 	blockCellCost = 4.5 * cellFactor
 	// wireByteCost is for encoding, hashing and copying a byte of the quotient, at both ends.
 	wireByteCost = 4
 )
 
 // SplitOf predicts the memory and the time of a proof that is split among devices. size predicts all memory of a
-// participant.
+// participant that has the given number of threads (workers), in a proof with 2^logShards shards.
 //
 // The work falls into three classes. Every participant repeats, or waits for, the work on the traces and the lookups,
 // the small matrices, and the encoding of the proof (Split.Repeated). The extension is divided by blocks of rows
 // (Split.Extension). The remainder is divided by shards.
 func SplitOf(s *system.System, logHeights []int, size func(workers, logShards int) ParticipantMemory) Split {
 	z := size(1, MaxLogShards).WithoutOverlap() // the smallest shards have the most memory in their trees
+	// z.Bytes(0) is the memory without any block. A participant may own Overload times as many blocks as it stores rows
+	// for, and recomputes the other rows. Each stored block is therefore charged with the trees of Overload blocks.
 	m := Split{Blocks: z.Blocks, SeatBytes: z.Bytes(0), BlockBytes: z.Rows + split.Overload*z.Trees}
 	m.ThreadBytes = size(2, MaxLogShards).WithoutOverlap().Bytes(0) - m.SeatBytes // No further thread adds more than the second.
 	h, d := hashCostsOf(s), float64(s.Ext.D)
@@ -44,7 +51,7 @@ func SplitOf(s *system.System, logHeights []int, size func(workers, logShards in
 				continue
 			}
 			extension += blockCellCost * cells
-			if s.Hides() {
+			if s.Hides() { // A zero-knowledge proof doubles the height, so half of the rows are masks.
 				repeated += math.Ldexp(maskedCellCost*float64(mat.Width), mat.LogHeight-1)
 			}
 		}
@@ -56,10 +63,11 @@ func SplitOf(s *system.System, logHeights []int, size func(workers, logShards in
 			row += fractionCost * d * d * float64(len(l.Tuples))
 		}
 		repeated += math.Ldexp(row, logHeight)
+		// WireBytes is the size of the quotient: one extension element for each row of each chunk.
 		m.WireBytes += int64(field.WordBytes*s.Ext.D) << (logHeight + s.Layout.Tables[i].LogChunks)
 	}
 	if m.WireBytes > MaxWireBytes {
-		return Split{Blocks: 1}
+		return Split{Blocks: 1} // This forbids a split.
 	}
 	whole := CellCost*float64(Cells(s, logHeights)) - RepeatedKeyCost(s)
 	m.Repeated = min((repeated+wireByteCost*float64(m.WireBytes))/whole, 1)
@@ -70,6 +78,9 @@ func SplitOf(s *system.System, logHeights []int, size func(workers, logShards in
 // RepeatedKeyCost returns the work on the key that a Split omits, because a device does it only for its first proof of
 // a circuit. A participant with an ordinary key does all of that work, and participants with divided keys share it. The
 // result is 0 if DefaultClusterKey is divided, because the Split then includes the key.
+//
+// An ordinary key stores the extension and the Merkle tree of the preprocessed columns. A divided key stores just their
+// values.
 func RepeatedKeyCost(s *system.System) float64 {
 	if DefaultClusterKey(s) == KeyDivided {
 		return 0

@@ -14,6 +14,10 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
+// This file makes the proving keys that store extended rows of the preprocessed columns. An ordinary key stores the
+// whole low-degree extension (LDE), and a compact key stores a part of it (see KeyKind). A KeyPlan says which rows a key
+// stores, and its walk extends and hashes the columns, one coset at a time.
+
 // KeyExchange shares the work on an ordinary or compact key with a client that needs the same commitment to the preprocessed
 // columns. Write exports the commitment to the client, and Nodes imports hashes from it. At most one field is set.
 type KeyExchange struct {
@@ -31,7 +35,8 @@ type KeyExchange struct {
 	Nodes []merkle.Digest
 }
 
-// ImportedNodes is the length of KeyExchange.Nodes, or 0 if the key's Merkle tree has no such level.
+// ImportedNodes is the length of KeyExchange.Nodes, or 0 if the key's Merkle tree has no such level. The level is
+// logLeafGroup levels above the leaves.
 func (p KeyPlan) ImportedNodes() int { return 1 << p.newWalk(0).logLeaves() >> logLeafGroup }
 
 // NewOrdinaryKey is stark.NewKey, but exports or imports the commitment as x specifies.
@@ -40,6 +45,7 @@ func NewOrdinaryKey(s *system.System, dev device.Device, x KeyExchange) *stark.K
 	if !exchanges || !s.HasPreprocessed() {
 		return stark.NewKey(s, dev)
 	}
+	// With a single coset, whole[0] is the whole tree.
 	ldes, whole, top := KeyPlan{Sys: s}.commitAndStore(dev, 0, x)
 	defer top.Release()
 	s.PrepCap = slices.Clone(top.Top())

@@ -19,7 +19,7 @@ type Traces interface {
 	// Supply returns the traces for an attempt in a mode. If an earlier attempt has used them up, the error is ErrTracesConsumed.
 	Supply(Mode) (AttemptTraces, error)
 	// Reclaim takes the traces back from the participant that holds them, if they are the only copy. A job calls it
-	// before it releases a SplitState.
+	// before it releases a SplitState, the data that this process holds of a proof that several processes share.
 	Reclaim()
 	// Inspect lets check read the traces, and returns its error. It may also return ErrTracesConsumed.
 	Inspect(check func([]matrix.Matrix) error) error

@@ -13,6 +13,9 @@ import (
 	"rpp-node/prover/internal/hidden"
 )
 
+// A participant is the object that computes the steps of a proof from the traces, and stores their extended rows (the
+// LDE). To save memory it may overwrite the traces, which must then be recovered for a second attempt or a diagnosis.
+
 // witnessOwner tracks the only copy of a job's traces, after HandoverTraces has moved them out of the witness. It
 // implements handover.Holder. The traces are in one of three places:
 //   - In holder, during an attempt and after it. The holder is the attempt's shard.ParticipantOf, which can recover the
@@ -83,8 +86,10 @@ func (c *witnessOwner) prove(k *stark.Key, w *stark.Witness, o stark.Options) ([
 	return proveKeepingTraces[field.E](c, k, w, o)
 }
 
+// proveKeepingTraces is prove for the type T of the extension field's elements.
 func proveKeepingTraces[T field.Element](c *witnessOwner, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
 	part := shard.Part{Alone: o.Accelerator == nil, Consume: true, Frugal: o.Frugal, Accelerator: o.Accelerator}
+	// An even plan, which gives each shard an equal share of the work, would make the participant ignore part.Alone.
 	o.Plan.Even = false
 	o.Consume = false              // The participant owns the traces.
 	if part.Alone && part.Frugal { // A frugal participant holds one coset at a time, so each coset is a shard.
@@ -99,7 +104,7 @@ func proveKeepingTraces[T field.Element](c *witnessOwner, k *stark.Key, w *stark
 	return codec.EncodeOf(k.Sys.Codec(), nil, p), nil
 }
 
-// shardJob returns the job of a witness whose heights have been checked.
+// shardJob describes the proof of w for a participant. The heights of the traces must have been checked.
 func shardJob(k *stark.Key, w *stark.Witness, o stark.Options) *shard.Job {
 	job := shard.NewJob(k.Sys, k.Prep, k.Programs, LogHeights(w.Traces), w.Publics, o.Plan)
 	job.Periodic, job.Masks = w.Periodic, w.Masks

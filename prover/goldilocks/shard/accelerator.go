@@ -14,15 +14,16 @@ import (
 )
 
 // Accelerator is a device with separate memory, such as a GPU, which does the steps of a participant. The crown (the
-// tree tops and the short matrices, which are not sharded) stays on the CPU. Under Plan.Even, an accelerator is used
-// only if it has a method TakesEvenPlans() bool that returns true.
+// tree tops and the short matrices, which are not sharded) stays on the CPU. If Plan.Even is set, which spreads
+// more of the work evenly over the shards, an accelerator is used only if it has a method TakesEvenPlans() bool that
+// returns true.
 type Accelerator interface {
 	// Take begins a job. The traces must stay unchanged until the returned job is released.
 	Take(j *Job, traces []matrix.Matrix) AcceleratedOf[field.E]
 }
 
-// AcceleratedOf is a job on an Accelerator. After any error except ErrDenominator and ErrWrong it is released,
-// and the CPU does that step and all later ones.
+// AcceleratedOf is a job on an Accelerator. ErrDenominator and ErrWrong end the proof. After any other error, the job
+// is released, and the CPU does that step and all later ones.
 type AcceleratedOf[T field.Element] interface {
 	// Terminal returns the total of the lookup fractions of a sharded table.
 	Terminal(c *system.Challenges[T], table int) (T, error)
@@ -31,8 +32,8 @@ type AcceleratedOf[T field.Element] interface {
 	Release()
 }
 
-// StarterOf is implemented by an AcceleratedOf that can work while the host goes on. It then needs to be
-// waited for only once for all shards of a step, or for several steps.
+// StarterOf is implemented by an AcceleratedOf that can work while the host goes on. The host then waits only once
+// for all shards of a step, or for several steps.
 type StarterOf[T field.Element] interface {
 	// Start begins a step that has been checked, and returns without waiting for it. Do, with the same
 	// pointer, returns a shard's result or the error. To start a step again before that has no effect.
@@ -64,9 +65,10 @@ func (p *participant[T]) fallBackToCPU(err error) bool {
 	return true
 }
 
-// runsOnAccelerator reports whether the accelerator does a step. The accelerator does not grind for a hiding proof: if
-// it missed the smallest nonce, the proof would still be valid, and another attempt would open the same masks at other
-// rows. Steps for the preprocessed tree and Confirm steps also run on the CPU.
+// runsOnAccelerator reports whether the accelerator does a step. Steps for the preprocessed tree and Confirm steps
+// run on the CPU. So does grinding for a hiding (zero-knowledge) proof, whose attempts must all choose the same queries.
+// A faulty accelerator that missed the smallest nonce would go unnoticed, because the proof would still be valid.
+// Another attempt would then reveal further rows under the same masks.
 func (p *participant[T]) runsOnAccelerator(s *StepOf[T]) bool {
 	if p.accel == nil {
 		return false

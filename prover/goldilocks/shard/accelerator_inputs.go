@@ -11,8 +11,8 @@ import (
 	"rpp-node/prover/internal/parallel"
 )
 
-// This file gives an accelerator the inputs that it needs for a user's circuit besides the traces: the compiled
-// constraint programs, and the random masks and Merkle salts of a hiding proof.
+// This file gives an accelerator (such as a GPU) the inputs that it needs for a user's circuit besides the traces: the
+// compiled constraint programs, and the random masks and Merkle salts of a hiding (zero-knowledge) proof.
 
 // Mask returns the beginning of a stream of masks for one matrix of a commitment. The caller frees it with Put.
 //

@@ -14,7 +14,10 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// FRI finds a lost mask only if two participants have masked the same matrix. In a hiding proof, only the coordinator
+// A hiding (zero-knowledge) proof adds random masks to its matrices and random salts to its Merkle leaves, both drawn
+// from seeded streams. If a fault omits a mask, the proof may leak the witness and still be valid.
+//
+// FRI finds such a lost mask only if two participants have masked the same matrix. However, only the coordinator
 // masks the matrices and salts the trees that are too small to be sharded. A second participant therefore confirms
 // those masks by a checksum, in Confirm steps:
 //
@@ -24,7 +27,7 @@ import (
 //
 // The verifier ties the salts that a proof reveals to its trees, so the salts need not be hashed again.
 
-// StreamsTree is the Tree of the Confirm step for the streams.
+// StreamsTree is the value of Step.Tree that marks the Confirm step for the streams.
 var StreamsTree = TreeID{Folding: true}
 
 // streamSampleLength is the number of elements of each stream that are compared.
@@ -39,7 +42,7 @@ func (j *Job) HasUncut(k system.RoundKind) bool {
 // isValidConfirmStep reports whether a Confirm step names masks that the job has, and carries the challenges or chunks
 // on which the masked matrices depend.
 func isValidConfirmStep[T field.Element](j *Job, s *StepOf[T]) bool {
-	known := false
+	known := false // whether the step has all that the commitment's matrices depend on
 	switch s.Tree {
 	case StreamsTree:
 		return j.Sys.Hides()

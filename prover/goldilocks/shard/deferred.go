@@ -38,7 +38,7 @@ func (j *Job) Given(table int) (given matrix.Matrix, deferred bool) {
 // completeTraces writes the cells of all deferred traces.
 func (j *Job) completeTraces(traces []matrix.Matrix, dev device.Device) {
 	for table, d := range j.Deferred {
-		d.Complete(traces[table], dev.For)
+		d.Complete(traces[table], dev.For) // d is nil for a trace that is not deferred, and Complete then does nothing.
 	}
 }
 

@@ -11,7 +11,8 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// Evaluation is a program over the rows of a table, and its public values.
+// Evaluation is a compiled program that runs on each row of a table, together with its inputs other than the rows. It
+// computes either the table's quotient or its lookup (LogUp) columns.
 type Evaluation struct {
 	Program *packet.Program
 	Publics []field.Elem
@@ -25,7 +26,7 @@ type Evaluation struct {
 func constraintEvaluation[T field.Element](j *Job, table int, c *system.Challenges[T], terminal *T) Evaluation {
 	s := j.Sys
 	e := Evaluation{Program: j.Programs.quotient[table](), Publics: j.Publics[table], Coefficients: constraintWeights(j, table, c.Alpha)}
-	if s.Layout.Tables[table].Width() > 0 {
+	if s.Layout.Tables[table].Width() > 0 { // The table has lookup columns.
 		e.Publics = slices.Concat(e.Publics, lookupPublicValues(field.Over[T](j.Sys.Ext), s.Layout, c.Lookups, *terminal))
 	}
 	return e
@@ -35,7 +36,7 @@ func constraintEvaluation[T field.Element](j *Job, table int, c *system.Challeng
 // lookups. lookupGraph.addFractionOutputs describes the outputs.
 func fractionEvaluation[T field.Element](j *Job, table int, c *system.Challenges[T]) Evaluation {
 	x := field.Over[T](j.Sys.Ext)
-	values := lookupPublicValues(x, j.Sys.Layout, c.Lookups, x.Zero())
+	values := lookupPublicValues(x, j.Sys.Layout, c.Lookups, x.Zero()) // The terminal is not known yet.
 	return Evaluation{Program: j.Programs.fractions[table](), Publics: slices.Concat(j.Publics[table], values)}
 }
 
@@ -70,7 +71,7 @@ func constraintWeights[T field.Element](j *Job, table int, alpha T) [][]field.El
 }
 
 // lookupPublicValues returns the public values that a table's lookups add, in the order of newLookupGraph: the powers
-// of β, the prefix of each bus, and the terminal.
+// of the challenge β, the prefix of each bus (the constant term of its LogUp denominators), and the terminal.
 func lookupPublicValues[T field.Element](x field.Arithmetic[T], l *lookup.Layout, ch *lookup.ChallengesOf[T], terminal T) []field.Elem {
 	var out []field.Elem
 	put := func(values ...T) {

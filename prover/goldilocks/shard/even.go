@@ -4,6 +4,9 @@ package shard
 
 import (
 	"maps"
+	"slices"
+
+	"rpp-node/prover/goldilocks/device"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/merkle/tree"
@@ -11,20 +14,19 @@ import (
 	"rpp-node/prover/goldilocks/shard/sampling"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/internal/parallel"
-	"slices"
-
-	"rpp-node/prover/goldilocks/device"
 )
 
 // This file implements Plan.Even, under which every shard does an equal part of each quotient and of each opening.
-// Otherwise, only the shards that hold the quotient domain or the opened coset would have work.
+// A shard is a range of consecutive committed rows, in bit-reversed order. Without Plan.Even, only the shards that hold
+// the quotient domain or the opened coset would have work.
 //
 // For S shards and a polynomial f of degree below S·K, each shard j uses its first K rows, called its sample. They form
 // a coset, on which f agrees with a remainder r_j of degree below K. Then f(X) = Σ L_j(X^K)·r_j(X), for Lagrange
 // polynomials L_j. Package sampling has the details and an example.
 //
-// If a quotient is sampled, each shard returns the coefficients of its r_j, and the table's chunks in Seen are
-// coefficients too. Each chunk is a linear combination of the r_j, so the coordinator needs no NTT.
+// If a quotient is sampled, each shard returns the coefficients of its r_j. The coordinator, which collects the shards'
+// results, then stores the quotient's chunks (Seen.Chunks) as coefficients too. Each chunk is a linear combination of
+// the r_j, so the coordinator needs no NTT.
 
 // rowRange is a range of rows of a quotient domain, or of committed rows.
 type rowRange struct{ from, to int }
@@ -61,7 +63,7 @@ func (j *Job) logEvaluatedCosets(table int) int {
 
 // evaluatedRows returns the rows on which a shard evaluates a table's constraints. If the quotient domain is larger
 // than the committed domain, it is divided into parts of the committed size, and the shard has the same range within
-// each part.
+// each part. If it is smaller and is not sampled, the shards that lie beyond its end get no rows.
 func (j *Job) evaluatedRows(table, shard int) (rows []rowRange) {
 	if !j.EvaluatedByShards(table) {
 		return nil
@@ -124,48 +126,58 @@ func orderedValues[T field.Element](j *Job, each tree.For, table int, results []
 }
 
 // chunksFromRemainders sets dst to the coefficients of a table's chunks, from the coefficients of the shards' r_j.
-// For a trace of N rows, the chunk on the coset with the shift s is the quotient modulo X^N - s^N. With Y = X^K, that
-// is Σ (L_j(Y) mod (Y^(N/K) - s^N))·r_j(X).
+// For S shards, dst consists of S runs of K coefficients, and each run is a weighted sum of the r_j.
 func (j *Job) chunksFromRemainders(each tree.For, table int, dst []field.Elem, remainder func(shard int) []field.Elem) {
 	const pieceWords = 1 << 9 // a piece of every remainder stays in the cache
+	f, shards := j.Sys.Ext.Base, j.Shards()
+	runWords := len(dst) / shards
+	weights := j.remainderWeights(each, table)
+	// Writing first saves page faults: a fresh page that is read and then written faults twice.
+	parallel.Blocks(each, len(dst), 4*copyValuesPerTask, func(from, to int) { clear(dst[from:to]) })
+	parallel.Blocks(each, runWords, 2*pieceWords, func(from, to int) {
+		var scratch [pieceWords]field.Elem
+		for ; from < to; from += pieceWords {
+			n := min(pieceWords, to-from)
+			for run := range shards {
+				for shard, weight := range weights.Row(run) {
+					f.MulAddVec(dst[run*runWords+from:][:n], remainder(shard)[from:][:n], weight, scratch[:n])
+				}
+			}
+		}
+	})
+}
+
+// remainderWeights returns the matrix whose entry (i, j) is the factor of r_j in the i-th run of K coefficients of a
+// table's chunks. For a trace of N rows, the chunk on the coset with the shift s is the quotient modulo X^N - s^N. With
+// Y = X^K, that is Σ (L_j(Y) mod (Y^(N/K) - s^N))·r_j(X).
+func (j *Job) remainderWeights(each tree.For, table int) matrix.Matrix {
 	f, shards, logRows := j.Sys.Ext.Base, j.Shards(), j.logCommittedRows(table)
 	set, _ := j.quotientSamples(table)
-	log, words := set.LogLength(), len(dst)/shards
-	perChunk := 1 << (j.LogHeights[table] - log)
-	weights := matrix.New(shards, shards) // weights[i][j] is the factor of r_j in the i-th run of K coefficients of dst
-	// Reducing L_j modulo Y^perChunk - wrap, where wrap = s^N, moves its coefficient k to the position k%perChunk and
-	// multiplies it by wrap^(k/perChunk).
-	weigh := func(shard int) {
+	logRunLength := set.LogLength()                           // log K
+	runsPerChunk := 1 << (j.LogHeights[table] - logRunLength) // N/K
+	weights := matrix.New(shards, shards)
+	// Reducing L_j modulo Y^runsPerChunk - wrap, where wrap = s^N, moves its coefficient k to the position
+	// k%runsPerChunk and multiplies it by wrap^(k/runsPerChunk).
+	fillColumn := func(shard int) {
 		basis := set.LagrangeBasis(f, shard)
-		for first := 0; first < shards; first += perChunk {
-			wrap, power := f.Exp2(j.rowPoint(logRows, first<<log), j.LogHeights[table]), f.One()
+		for firstRun := 0; firstRun < shards; firstRun += runsPerChunk {
+			chunkShift := j.rowPoint(logRows, firstRun<<logRunLength)
+			wrap, power := f.Exp2(chunkShift, j.LogHeights[table]), f.One()
 			for k, coefficient := range basis {
-				if k > 0 && k%perChunk == 0 {
+				if k > 0 && k%runsPerChunk == 0 {
 					power = f.Mul(power, wrap)
 				}
-				w := &weights.Row(first + k%perChunk)[shard]
+				w := &weights.Row(firstRun + k%runsPerChunk)[shard]
 				*w = f.Add(*w, f.Mul(coefficient, power))
 			}
 		}
 	}
 	each(shards, func(from, to int) {
 		for shard := from; shard < to; shard++ {
-			weigh(shard)
+			fillColumn(shard)
 		}
 	})
-	// Writing first saves page faults: a fresh page that is read and then written faults twice.
-	parallel.Blocks(each, len(dst), 4*copyValuesPerTask, func(from, to int) { clear(dst[from:to]) })
-	parallel.Blocks(each, words, 2*pieceWords, func(from, to int) {
-		var scratch [pieceWords]field.Elem
-		for ; from < to; from += pieceWords {
-			n := min(pieceWords, to-from)
-			for part := range shards {
-				for shard, weight := range weights.Row(part) {
-					f.MulAddVec(dst[part*words+from:][:n], remainder(shard)[from:][:n], weight, scratch[:n])
-				}
-			}
-		}
-	})
+	return weights
 }
 
 // openSample returns a shard's term L_j(z^K)·r_j(z) of the openings of a matrix, by point z and column.

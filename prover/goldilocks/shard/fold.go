@@ -76,11 +76,12 @@ const copyValuesPerTask = 1 << 13
 type codewordKey struct{ logHeight, shard int }
 
 // codeword returns a shard's part of the codeword after the given number of rounds, and computes it if necessary. It
-// includes the input of the same height if the matrices of that height are sharded.
+// includes the input of the same height if the matrices of that height are sharded (Job.CutHeights lists those heights).
+// seen has the values of the transcript so far, such as each round's folding challenge β.
 func (p *participant[T]) codeword(seen *SeenOf[T], rounds, shard int) []T {
 	key := codewordKey{p.job.logFolded(p.arities[:rounds]), shard}
 	switch {
-	case p.codewords[key] != nil:
+	case p.codewords[key] != nil: // already computed
 	case rounds == 0:
 		p.codewords[key] = p.reduce(seen, key.logHeight, shard)
 		memory.Shed() // Free the reduction's buffers before the folding trees are allocated.
@@ -102,13 +103,14 @@ func (p *participant[T]) fold(seen *SeenOf[T], rounds int, shards []int) {
 		}
 	}
 	device.Each(p.dev, len(shards), func(i int) {
+		// a is the round's log arity. inputs[i] is empty if nothing is rolled in at this height.
 		folded := FoldWordOf(p.dev, p.x, codewords[i], log+a, a, shards[i]*(len(codewords[i])>>a), beta)
 		parallel.Blocks(p.dev.For, len(inputs[i]), copyValuesPerTask, func(from, to int) { RollInOf(p.x, folded[from:to], inputs[i][from:to], a, beta) })
 		codewords[i] = folded
 	})
 	for i, shard := range shards {
 		p.codewords[codewordKey{log, shard}] = codewords[i]
-		delete(p.reducedOpenings, codewordKey{log, shard}) // Only a repeated step would need it.
+		delete(p.reducedOpenings, codewordKey{log, shard}) // The input is rolled in, and can be recomputed.
 	}
 }
 

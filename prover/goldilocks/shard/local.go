@@ -4,8 +4,8 @@ package shard
 
 import "rpp-node/prover/goldilocks/field"
 
-// InProcess is the Runner of one process: participants that share a device. With n participants, shard i goes to
-// participant i mod n. They run one after the other, each on all of the device's workers.
+// InProcess is a Runner whose participants share one process and one device. With n participants, shard i (a range of
+// the committed rows) goes to participant i mod n. They run one after the other, each on all of the device's threads.
 type InProcess[T field.Element] struct{ participants []*ParticipantOf[T] }
 
 // NewInProcess returns a runner over one or more participants of the same job.

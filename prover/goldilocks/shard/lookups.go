@@ -82,46 +82,68 @@ func (p *participant[T]) makePermutationTrace(table int) (matrix.Matrix, T, erro
 	}
 	p.completeTrace(table)
 	s := p.job.Sys
-	x, l := p.x, &s.Layout.Tables[table]
-	log, d := p.job.LogHeights[table], s.Ext.D
-	columns := matrix.GetWithin(1<<log, p.rowCapacity(log), l.Width()*d)
+	logHeight := p.job.LogHeights[table]
+	columns := matrix.GetWithin(1<<logHeight, p.rowCapacity(logHeight), s.Layout.Tables[table].Width()*s.Ext.D)
 	memory.ReadyOn(p.dev.For, field.Words(columns.Values))
-	e := fractionEvaluation(p.job, table, &p.challenges)
+	// Column 0 is a parallel prefix sum: first within each block of rows, and then across the blocks.
+	blockSums := make([]T, (1<<logHeight+fractionRowsPerTask-1)/fractionRowsPerTask)
+	ok := p.fillFractions(table, columns, blockSums)
+	if !ok {
+		columns.Put()
+		return matrix.Matrix{}, p.x.Zero(), ErrDenominator
+	}
+	terminal := p.addEarlierBlocks(columns, blockSums)
+	return columns, terminal, nil
+}
+
+// fractionBlock returns block b of the rows of a permutation trace.
+func fractionBlock(columns matrix.Matrix, b int) matrix.Matrix {
+	return columns.Rows(b*fractionRowsPerTask, min((b+1)*fractionRowsPerTask, columns.Height()))
+}
+
+// fillFractions computes a table's fraction columns. It sets column 0 to the running sum within each block of rows, and
+// blockSums to the blocks' totals. It returns false if a message with a non-zero count has a zero denominator.
+func (p *participant[T]) fillFractions(table int, columns matrix.Matrix, blockSums []T) bool {
+	eval := fractionEvaluation(p.job, table, &p.challenges)
 	periodic := p.job.PeriodicMatrix(table)
 	var failed atomic.Bool
-	sums := make([]T, (1<<log+fractionRowsPerTask-1)/fractionRowsPerTask) // of each block of rows
-	block := func(b int) matrix.Matrix {
-		return columns.Rows(b*fractionRowsPerTask, min((b+1)*fractionRowsPerTask, 1<<log))
-	}
-	// The running sum is a parallel prefix sum. The first pass computes the fractions, and the running sum within each
-	// block of rows. fillRows leaves the sum of a row's own fractions in column 0, and fails if a message with a
-	// non-zero count has a zero denominator.
-	machines := scratchPool[*packet.Machine]{newValue: func() *packet.Machine { return e.Program.NewMachine(e.Publics) }}
-	p.dev.For(len(sums), func(from, to int) {
-		w := &fractionWorker[T]{p: p, table: table, program: e.Program, machine: machines.take(), columns: columns, periodic: periodic}
+	machines := scratchPool[*packet.Machine]{newValue: func() *packet.Machine { return eval.Program.NewMachine(eval.Publics) }}
+	p.dev.For(len(blockSums), func(from, to int) {
+		w := &fractionWorker[T]{
+			p:        p,
+			table:    table,
+			program:  eval.Program,
+			machine:  machines.take(),
+			columns:  columns,
+			periodic: periodic,
+		}
 		defer machines.put(w.machine)
 		for b := from; b < to; b++ {
-			ok := w.fillRows(b*fractionRowsPerTask, b*fractionRowsPerTask+block(b).Height())
+			rows, firstRow := fractionBlock(columns, b), b*fractionRowsPerTask
+			ok := w.fillRows(firstRow, firstRow+rows.Height()) // This leaves the sum of a row's own fractions in column 0.
 			if !ok {
 				failed.Store(true)
 				return
 			}
-			sums[b] = runningSum(x, block(b))
+			blockSums[b] = runningSum(p.x, rows)
 		}
 	})
-	if failed.Load() {
-		columns.Put()
-		return matrix.Matrix{}, x.Zero(), ErrDenominator
-	}
+	return !failed.Load()
+}
+
+// addEarlierBlocks adds the sum of all earlier blocks to column 0 of each block, and returns the sum of all blocks. It
+// overwrites blockSums.
+func (p *participant[T]) addEarlierBlocks(columns matrix.Matrix, blockSums []T) T {
+	x, d := p.x, p.job.Sys.Ext.D
 	var total T
-	// Replace each block's sum by the sum of all earlier blocks, which the second pass adds to the block's column 0.
-	for b, sum := range sums {
-		sums[b], total = total, x.Add(total, sum)
+	// Replace each block's sum by the sum of all earlier blocks.
+	for b, sum := range blockSums {
+		blockSums[b], total = total, x.Add(total, sum)
 	}
-	const together = 16 // blocks in one task, because little is left to do for each
-	p.dev.For((len(sums)+together-1)/together, func(from, to int) {
-		for b := max(1, from*together); b < min(to*together, len(sums)); b++ {
-			rows, before := block(b), field.Parts(&sums[b])[:d]
+	const blocksPerTask = 16 // because little is left to do for each
+	p.dev.For((len(blockSums)+blocksPerTask-1)/blocksPerTask, func(from, to int) {
+		for b := max(1, from*blocksPerTask); b < min(to*blocksPerTask, len(blockSums)); b++ {
+			rows, before := fractionBlock(columns, b), field.Parts(&blockSums[b])[:d]
 			for at := 0; at < len(rows.Values); at += rows.Width {
 				for k, v := range before {
 					rows.Values[at+k] = x.Base.Add(rows.Values[at+k], v)
@@ -129,7 +151,7 @@ func (p *participant[T]) makePermutationTrace(table int) (matrix.Matrix, T, erro
 			}
 		}
 	})
-	return columns, total, nil
+	return total
 }
 
 // runningSum replaces the element in column 0 of each row by the sum of those in the rows before, and
@@ -144,7 +166,7 @@ func runningSum[T field.Element](x field.Arithmetic[T], rows matrix.Matrix) (tot
 	return total
 }
 
-// fractionRowsPerTask is the number of rows in a block of the first pass. It is a multiple of every packet's size.
+// fractionRowsPerTask is the number of rows in a block (fractionBlock). It is a multiple of every packet's size.
 const fractionRowsPerTask = 1 << 8
 
 // loadRows gives the machine n rows of the table and their successors. The program's matrices are the trace (0), the

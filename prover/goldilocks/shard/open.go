@@ -14,8 +14,9 @@ import (
 //
 //	f(z) = Σ w_x·f(x) over x in s·H,   w_x = ((z/s)^N - 1)/N · x/(z - x)
 //
-// Each shard sums over its rows of the coset, and the coordinator adds the partial sums. Under Plan.Even, every shard
-// uses a smaller coset instead, called its sample (even.go).
+// Each shard sums over its rows of the coset, and the coordinator adds the partial sums. The committed rows are in
+// bit-reversed order, so each aligned run of N rows is such a coset. Under Plan.Even, which gives the shards equal work,
+// every shard uses a smaller coset instead, called its sample (even.go).
 
 // opening is one shard's rows of one matrix, which begin at the committed row from.
 type opening struct {
@@ -53,7 +54,7 @@ func (p *participant[T]) openings(s *StepOf[T], shard int, out *ResultOf[T]) map
 			from, to := p.job.openedRows(s.Spread, m, shard)
 			return from < to && s.Seen.includesRound(r.Kind)
 		}
-		p.extendSelected(r.Kind, isOpened, shard)
+		p.extendSelected(r.Kind, isOpened, shard) // Compute the shard's committed rows if they are missing.
 		for i := range r.Mats {
 			m := &r.Mats[i]
 			if !isOpened(m) {
@@ -69,6 +70,7 @@ func (p *participant[T]) openings(s *StepOf[T], shard int, out *ResultOf[T]) map
 	return byHeight
 }
 
+// openPart returns the sums of one opening, by opening point and column.
 func (o *OpenerOf[T]) openPart(part opening, shard int) [][]T {
 	if set, ok := o.j.matrixSamples(part.mat); ok {
 		return o.openSample(part.mat, set, part.rows, shard)
@@ -90,6 +92,8 @@ func (j *Job) openedRows(spread bool, m *system.Mat, shard int) (from, to int) {
 	}
 	coset := 0
 	if spread {
+		// There are 2^LogBlowup cosets. The tallest matrices use coset 0, those of half that height use coset 1, and so
+		// on cyclically, so that the work falls on different shards.
 		coset = (j.LogMax() - j.LDELog(m)) % (1 << j.Sys.FRI.LogBlowup)
 	}
 	from, to = j.Among(m, j.LDELog(m), shard)
@@ -106,6 +110,8 @@ type OpenerOf[T field.Element] struct {
 	weights map[weightsKey][]T
 }
 
+// weightsKey identifies the weights of the committed rows [from, from+n), in a coset of 2^log points, for matrices with
+// 2^logHeight trace rows. next selects the next row's point instead of ζ.
 type weightsKey struct {
 	logHeight, log, from, n int
 	next                    bool
@@ -181,7 +187,7 @@ const openRowsPerTask = 256
 // in the base field, which is drawn only with negligible probability.
 func (o *OpenerOf[T]) rowWeights(logRows, log, from, n int, z T) []T {
 	x, f := field.Over[T](o.j.Sys.Ext), o.j.Sys.Ext.Base
-	shift := o.j.rowPoint(logRows, from>>log<<log)
+	shift := o.j.rowPoint(logRows, from>>log<<log) // The point of the coset's first row is its shift.
 	from %= 1 << log
 	w := make([]T, n)
 	o.each((n+reduceRowsPerTask-1)/reduceRowsPerTask, func(a, b int) {

@@ -16,6 +16,11 @@ import (
 	"rpp-node/prover/memory"
 )
 
+// A proof is a sequence of steps, which a coordinator asks participants to run on shards (equal ranges of the extended
+// rows). The coordinator itself computes the crown, which includes the tops of the Merkle trees; "crown nodes" are the
+// digests that a shard contributes to it. A participant extends rows in blocks of one or more shards, and keeps each
+// block in a buffer called a slot. If there are too few slots, several blocks take turns in one shared slot.
+
 // participant implements ParticipantOf, which documents the exported methods. It computes rows, subtrees and codewords
 // on demand, and caches them. A step's result never depends on the contents of these caches. One goroutine at a time
 // uses a participant; only forms has a lock.
@@ -34,11 +39,11 @@ type participant[T field.Element] struct {
 
 	accel             AcceleratedOf[T]            // nil without an accelerator, or after its failure
 	accelShards       []int                       // the shards for which the accelerator has done a Commit step
-	accelKeptQuotient bool                        // the accelerator has kept some quotient values, so chunks lacks them
+	accelKeptQuotient bool                        // the accelerator has kept some quotient values, so buffers.chunks lacks them
 	accelCrownNodes   map[treeKey][]merkle.Digest // the top level of each of the accelerator's subtrees, in a hiding proof
 
 	buffers
-	forms traceForms
+	forms traceForms // the traces in their present form, for TraceColumns
 
 	// These lie in the Go heap, and are computed when they are first needed.
 	terminals            []*T                    // the total of the lookup fractions, by table; nil until makeLookups
@@ -75,7 +80,7 @@ type Part struct {
 	// coset of the traces' height if that is larger. The participant computes the rows of further shards again in every step.
 	Blocks int
 	// Accelerator, if set, does the steps, and Alone is then ignored. It is not used for an extension field that needs
-	// field.EWide, or for an even plan that it does not support.
+	// field.EWide, or if Plan.Even is set and it does not support that.
 	Accelerator Accelerator
 }
 
@@ -83,6 +88,8 @@ func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.
 	if j.Plan.Even {
 		part.Accelerator, part.Alone = acceleratorFor(j.Plan, part.Accelerator), false
 	}
+	// Some traces may have cells that are not computed yet (Job.Deferred). Compute them now, unless the accelerator can
+	// do that and the proof is not hiding (zero-knowledge).
 	if j.Sys.Hides() || !FillsPermutations(part.Accelerator, j.Sys.Ext.Base) {
 		j.completeTraces(traces, dev)
 	}
@@ -99,7 +106,12 @@ func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.
 		part.Blocks = 0
 	}
 	p := &participant[T]{
-		job: j, x: field.Over[T](j.Sys.Ext), dev: dev, accel: accel, alone: part.Alone && !frugal, frugal: frugal,
+		job:                  j,
+		x:                    field.Over[T](j.Sys.Ext),
+		dev:                  dev,
+		accel:                accel,
+		alone:                part.Alone && !frugal,
+		frugal:               frugal,
 		buffers:              newBuffers(traces, part.Consume, part.Blocks),
 		arities:              slices.Clone(j.Arities),
 		accelCrownNodes:      map[treeKey][]merkle.Digest{},
@@ -169,6 +181,7 @@ func (p *participant[T]) canExtend(k system.RoundKind) bool {
 	return false
 }
 
+// SetChallenges also computes the lookup columns, the first time that c has their challenges.
 func (p *participant[T]) SetChallenges(c *system.Challenges[T]) error {
 	p.challenges = *c
 	if c.Lookups == nil || p.terminals != nil {
@@ -183,6 +196,7 @@ func (p *participant[T]) SetChallenges(c *system.Challenges[T]) error {
 		p.dropLookups()
 		return err
 	}
+	// The lookup columns have now been made from the traces, so traces that have been extended can be freed.
 	if p.alone {
 		p.extendAll(system.Main) // This does nothing unless the steps have come out of order.
 		p.dropExtendedTraces()
@@ -201,12 +215,7 @@ func (p *participant[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) 
 	if err := p.SetChallenges(&s.Seen.Challenges); err != nil {
 		return nil, err
 	}
-	if p.chunks == nil {
-		p.chunks = slices.Clone(s.Seen.Chunks)
-	}
-	if p.accelKeptQuotient && p.accel == nil && p.chunks != nil {
-		p.restoreChunks()
-	}
+	p.setChunks(s.Seen.Chunks)
 	if s.Kind == Reduce {
 		p.reduceShardCount = len(shards)
 	}
@@ -218,6 +227,23 @@ func (p *participant[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) 
 			return results, nil
 		}
 	}
+	return p.doEachShard(s, shards, order)
+}
+
+// setChunks keeps the quotient's chunks from the first step that has them, and restores those that are lost.
+func (p *participant[T]) setChunks(chunks []matrix.Matrix) {
+	if p.chunks == nil {
+		p.chunks = slices.Clone(chunks)
+	}
+	// If the accelerator has failed, the chunks of the quotient that it kept are lost.
+	if p.accelKeptQuotient && p.accel == nil && p.chunks != nil {
+		p.restoreChunks()
+	}
+}
+
+// doEachShard runs a step for one shard after another. order lists the indices into shards. If the accelerator fails,
+// the whole step starts again on the CPU.
+func (p *participant[T]) doEachShard(s *StepOf[T], shards, order []int) ([]ResultOf[T], error) {
 	defer clear(p.prunedByShard)
 	out := make([]ResultOf[T], len(shards))
 	for k, i := range order {
@@ -254,7 +280,7 @@ func (p *participant[T]) doBatch(s *StepOf[T], shards []int, first int) []Result
 		p.prunedByShard = p.computePrunedRows(s, shards)
 	case s.Kind == Commit && !s.Tree.Folding: // The blocks share an interpolation.
 		p.extendShards(s.Tree.Round, slices.Concat(shards[first:], shards[:first])...)
-		if s.Tree == keyTree {
+		if s.Tree == keyTree { // For the preprocessed columns, doShard gets the digests.
 			return nil
 		}
 		allFit := p.assignSlots(shards)

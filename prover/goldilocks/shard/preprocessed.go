@@ -19,12 +19,14 @@ import (
 type Preprocessed struct {
 	LDE  []matrix.Matrix // by matrix of the commitment; whole, bit-reversed
 	Tree *tree.Tree
-	// Open is nil unless the key is compact. A sharded matrix may then end after the quotient domain,
-	// Tree has only the top levels, and the participant must be Part.Alone, with one shard or with Part.Frugal. Open
-	// returns the rows at the given leaves, by leaf and matrix, and the digests of nodes on their authentication paths.
+	// Open is nil unless the key is compact. In a compact key, the LDE of a sharded matrix may have only the rows of the
+	// quotient domain, and Tree has only the top levels. Open supplies the rest for the queries: it returns the rows at
+	// the given leaves, by leaf and matrix, and the digests of nodes on their authentication paths.
+	//
+	// A participant with a compact key must prove alone (Part.Alone), with one shard or with Part.Frugal.
 	Open func(dev device.Device, leaves []int, nodes []tree.Node) (map[int][][]field.Elem, []merkle.Digest)
 
-	// Package divided finds the cache of a divided key here. The other fields of such a key are empty.
+	// hiddenValue holds the cache of a divided key, without exporting it. The other fields of such a key are empty.
 	//lint:ignore U1000 The package hidden reaches it through a promoted method.
 	hiddenValue
 }
@@ -51,7 +53,7 @@ func Preprocess(s *system.System, dev device.Device) *Preprocessed {
 		log := ntt.Log(t.PrepHeight()) + s.LogCosets()
 		lde := matrix.New(1<<log, t.PrepWidth)
 		values := matrix.Matrix{Width: t.PrepWidth, Values: t.Prep}
-		if s.Hides() {
+		if s.Hides() { // The copy interleaves rows of zeros, to reach the height of the masked trace.
 			values = divided.CopyValues(s, i, 0, dev.For)
 			copies = append(copies, values)
 		}

@@ -18,7 +18,8 @@ import (
 // A participant with limited memory holds only some blocks (ranges of committed rows) of each matrix: several blocks
 // take turns in one buffer, the shared slot (see buffers). The queries read a few rows of every block, and loading each
 // block in turn would take a full NTT. A pruned NTT instead computes only the queried rows of the absent blocks. It
-// takes only memory that the proof has used before, so the peak does not rise.
+// takes only memory that the proof has used before, so the peak does not rise. That budget is p.unusedBytes, which
+// either Discard or reserveForQueries provides.
 //
 // computePrunedRows plans and runs these NTTs once for a Query step. overlayPrunedRows then swaps a shard's rows into
 // the slot while the shard's queries are answered.
@@ -40,7 +41,8 @@ type prunedMatrix struct {
 }
 
 // Discard frees the rows and subtrees of a commitment whose queries have been answered, if the participant is frugal
-// and consumes its witness. The traces stay, because they may still be recovered. Package stark calls it.
+// (saves memory by recomputing rows) and owns its traces. The freed bytes are added to p.unusedBytes. The traces stay,
+// because the caller may still recover them for a retry. Package stark calls it.
 func (p *participant[T]) Discard(k system.RoundKind) {
 	discardable := k != system.Main && k != system.Preprocessed
 	if p.frugal && p.ownsTraces && discardable {
@@ -49,9 +51,9 @@ func (p *participant[T]) Discard(k system.RoundKind) {
 	}
 }
 
-// reserveForQueries allows the pruned NTTs an eighth of one block of each matrix. It replaces Discard for a
-// coordinator that saves memory (Part.Frugal) but shares the proof with other participants, so that its steps may be
-// repeated. Package footprint counts this memory.
+// reserveForQueries adds a fixed allowance, an eighth of one block of each matrix, to p.unusedBytes. It replaces
+// Discard for a frugal coordinator that shares the proof with other participants, which cannot discard anything because
+// its steps may be repeated. Package footprint counts this memory.
 func (p *participant[T]) reserveForQueries() {
 	for _, r := range p.job.Rounds {
 		for _, mat := range p.job.shardedMatrices(r.Kind) {
@@ -92,23 +94,24 @@ func (p *participant[T]) computePrunedRows(s *StepOf[T], shards []int) map[int]p
 	}
 	plan := p.planPruning(s, shards)
 	fitsMemory := p.assignWorkers(plan)
-	if !fitsMemory || !prunedIsFaster(plan, p.dev.Workers()) {
+	if !fitsMemory || !prunedIsFaster(plan, p.dev.Workers()) { // An empty plan fits, but is not faster.
 		return nil
 	}
-	j, k, f := p.job, s.Tree.Round, p.job.Sys.Ext.Base
+	j, k := p.job, s.Tree.Round
+	// The lock keeps other goroutines from recovering the traces from their extended rows meanwhile, so that two
+	// extensions do not need scratch memory at once.
 	defer p.lockTraceForms(k)()
 	pruned := map[int]prunedRows{}
 	for _, shard := range shards {
 		n := len(j.Round(k).Mats)
-		pruned[shard] = prunedRows{make([]matrix.Matrix, n), make([][]int, n), make([]matrix.Matrix, n)}
+		pruned[shard] = prunedRows{
+			slotRows:   make([]matrix.Matrix, n),
+			rowIndices: make([][]int, n),
+			values:     make([]matrix.Matrix, n),
+		}
 	}
 	for _, m := range plan {
-		each := func(n int, body func(from, to int)) {
-			p.dev.For(m.workers, func(from, to int) { body(from*n/m.workers, to*n/m.workers) })
-		}
-		held, _ := p.heldCoset(k, m.index)
-		values := matrix.New(len(m.rows), m.Width)
-		ntt.ExtendRows(f, each, values.Values, m.rows, held.values.Values, m.Width, m.LogHeight, j.Sys.FRI.LogBlowup, held.order, held.shift, f.Generator())
+		values := p.runPrunedNTT(k, m)
 		memory.Shed()
 		for shard, shardRows := range pruned {
 			slotRows := p.slotRows(k, m.index, shard)
@@ -122,6 +125,19 @@ func (p *participant[T]) computePrunedRows(s *StepOf[T], shards []int) map[int]p
 	return pruned
 }
 
+// runPrunedNTT computes the planned rows of one matrix from the coset that is held.
+func (p *participant[T]) runPrunedNTT(k system.RoundKind, m prunedMatrix) matrix.Matrix {
+	j, f := p.job, p.job.Sys.Ext.Base
+	// each divides a loop among only m.workers threads, because each thread needs its own buffer.
+	each := func(n int, body func(from, to int)) {
+		p.dev.For(m.workers, func(from, to int) { body(from*n/m.workers, to*n/m.workers) })
+	}
+	held, _ := p.heldCoset(k, m.index)
+	values := matrix.New(len(m.rows), m.Width)
+	ntt.ExtendRows(f, each, values.Values, m.rows, held.values.Values, m.Width, m.LogHeight, j.Sys.FRI.LogBlowup, held.order, held.shift, f.Generator())
+	return values
+}
+
 // queriedRows lists the rows of a matrix that a Query step reads, in ascending order. These are the opened rows, and
 // the rows below the nodes that a subtree does not keep and therefore hashes again.
 func (p *participant[T]) queriedRows(s *StepOf[T], m *system.Mat) (rows []int) {
@@ -130,9 +146,9 @@ func (p *participant[T]) queriedRows(s *StepOf[T], m *system.Mat) (rows []int) {
 	for _, leaf := range s.Rows {
 		rows = append(rows, leaf/(leaves/height))
 	}
-	keptNodes := int(tree.KeptBytes(leaves/j.Shards())/int64(unsafe.Sizeof(merkle.Digest{}))) * j.Shards()
+	keptWidth := j.widestKeptLevel(leaves)
 	for _, n := range s.Nodes {
-		if n.Width > keptNodes/2 { // Half of the nodes are in the widest level.
+		if n.Width > keptWidth {
 			below := height / n.Width
 			for i := range below {
 				rows = append(rows, n.Index*below+i)
@@ -143,8 +159,20 @@ func (p *participant[T]) queriedRows(s *StepOf[T], m *system.Mat) (rows []int) {
 	return slices.Compact(rows)
 }
 
-// assignWorkers gives each matrix as many workers as fit in the unused bytes and in the scratch memory that a whole
-// block would take. It reports whether every matrix has a worker.
+// widestKeptLevel returns the number of nodes, over all shards, in the widest level that the subtrees of a tree keep. A
+// large subtree drops its lowest levels, and the widest remaining level has half of the kept nodes.
+func (j *Job) widestKeptLevel(leaves int) int {
+	const digestBytes = int64(unsafe.Sizeof(merkle.Digest{}))
+	keptNodes := int(tree.KeptBytes(leaves/j.Shards())/digestBytes) * j.Shards()
+	return keptNodes / 2
+}
+
+// assignWorkers gives each matrix as many workers (threads) as fit in memory, and reports whether every matrix has a
+// worker. The budget for the workers' buffers is:
+//
+//	  unusedBytes
+//	+ scratch  what extending whole blocks would take instead; a maximum, because the matrices take turns
+//	- heap     the computed rows and the NTT constants; a sum, because they stay in memory together
 func (p *participant[T]) assignWorkers(plan []prunedMatrix) bool {
 	workers := p.dev.Workers()
 	var scratch, heap int64
@@ -171,7 +199,8 @@ func (p *participant[T]) assignWorkers(plan []prunedMatrix) bool {
 func prunedIsFaster(plan []prunedMatrix, workers int) bool {
 	const (
 		panelBytes = 64 // of one row, including the padding of a narrow panel
-		// With equal workers, pruning takes 0.2 to 0.5 of the time at blow-up 8, 0.4 to 0.65 at 4, and 0.9 to 1.15 at 2.
+		// These are estimates. With equal workers and 7, 3 or 1 missing blocks (blow-up 8, 4 or 2), they make pruning take
+		// 0.41, 0.55 or 1.05 times as long as holding. The measured ratios are 0.2 to 0.5, 0.4 to 0.65 and 0.9 to 1.15.
 		inverseCost, cosetCost = 1.5, 0.6
 	)
 	var pruned, holding float64
@@ -184,7 +213,9 @@ func prunedIsFaster(plan []prunedMatrix, workers int) bool {
 }
 
 // overlayPrunedRows swaps the pruned rows into the positions that they would have if their shard were held, where the
-// shard's subtree finds them. The returned function restores the shard that is held. No trace is recovered in between.
+// shard's subtree finds them. The returned function restores the shard that is held.
+//
+// Until then the slot mixes the rows of two blocks, so the lock keeps other goroutines from recovering traces from it.
 func (p *participant[T]) overlayPrunedRows(pruned prunedRows) (restore func()) {
 	swap := func() {
 		for mat, slotRows := range pruned.slotRows {

@@ -12,9 +12,10 @@ import (
 )
 
 // This file evaluates a table's quotient Σ α^(n-1-k)·C_k(x)/Z(x), for its n constraints C_k and the vanishing
-// polynomial Z of the trace domain. The shards are processed one block at a time, where a block is the range of rows
-// that the participant stores as a unit (see buffers). A quotientEvaluator collects the rows of one table, and its
-// quotientWorkers run the compiled constraints on packets, which are small batches of rows.
+// polynomial Z of the trace domain. A participant (one of the provers that share a proof) does so for its shards, which
+// are ranges of the committed rows. It processes them one block at a time, where a block is the range of rows that it
+// stores as a unit (see buffers). A quotientEvaluator collects the rows of one table, and its quotientWorkers run the
+// compiled constraints on packets, which are small batches of rows.
 
 // evaluate computes the shards' values of the quotient of each table for which Job.EvaluatedByShards holds.
 func (p *participant[T]) evaluate(shards []int) []ResultOf[T] {
@@ -38,6 +39,7 @@ func (p *participant[T]) evaluate(shards []int) []ResultOf[T] {
 		}
 		block = nil
 	}
+	// For a quotient that is evaluated on samples (even.go), a shard returns coefficients instead of values.
 	device.Each(p.dev, len(shards)*len(j.LogHeights), func(task int) {
 		table, i := task/len(shards), task%len(shards)
 		if j.isQuotientSampled(table) {
@@ -58,6 +60,7 @@ type shardValues[T field.Element] struct {
 func (p *participant[T]) evaluateBlock(table int, block []shardValues[T]) {
 	j := p.job
 	block = slices.DeleteFunc(slices.Clone(block), func(s shardValues[T]) bool { return j.Evaluates(table, s.shard) == 0 })
+	// Such a quotient domain is divided into parts of the committed size, and a shard has one range in each part.
 	var parts []rowRange // each covers all shards' rows in one part of the quotient domain
 	for _, s := range block {
 		for k, rows := range j.evaluatedRows(table, s.shard) {
@@ -85,6 +88,7 @@ func (p *participant[T]) evaluateBlock(table int, block []shardValues[T]) {
 	}
 }
 
+// Quotient implements ParticipantOf.Quotient.
 func (p *participant[T]) Quotient(table, from, to int) []T {
 	q := p.newQuotientEvaluator(table, rowRange{from, to})
 	defer q.close()
@@ -96,7 +100,7 @@ func (p *participant[T]) Quotient(table, from, to int) []T {
 func (q *quotientEvaluator[T]) evaluate(from, to int) []T {
 	out := make([]T, to-from)
 	workers := &q.workers
-	one := workers.take()
+	one := workers.take() // only to learn the size of a packet
 	size := min(one.packetRows, to-from)
 	workers.put(one)
 	q.p.dev.For((to-from)/size, func(first, last int) {
@@ -114,7 +118,7 @@ type quotientEvaluator[T field.Element] struct {
 	p        *participant[T]
 	domain   *quotientDomain
 	prog     *packet.Program
-	publics  []field.Elem   // the table's public values, then the lookup challenges and the terminal
+	publics  []field.Elem   // the table's public values, the lookup challenges, and the total of its lookup fractions
 	coefs    [][]field.Elem // Evaluation.Coefficients
 	main     *rowSource[T]
 	perm     *rowSource[T]
@@ -162,8 +166,8 @@ func quotientProgram(s *system.System, table int) *packet.Program {
 	return packet.Compile(s.Ext.Base, &all, t.Width, all.Width-t.Width)
 }
 
-// prefetch makes every shard available that holds rows [from, to) or their successors: a
-// shard is a coset, so all rows of one have their successors in one other.
+// prefetch makes every shard available that holds rows [from, to) or their successors (the constraints' "next" rows).
+// A shard is a coset, so the successors of its rows lie in a single shard, and one row of each shard is enough.
 func (q *quotientEvaluator[T]) prefetch(from, to int) {
 	stride := to - from
 	if q.main.sharded {
@@ -232,7 +236,8 @@ func (w *quotientWorker[T]) evaluatePacket(from int, out []T) {
 		}
 	}
 	if w.periodic.Width > 0 {
-		// The program counts the preprocessed matrix even where the table has none.
+		// The periodic columns follow the main, permutation and preprocessed matrices. The program counts the
+		// preprocessed matrix even where the table has none, but the permutation matrix only if it exists.
 		matrix := 2
 		if w.perm != nil {
 			matrix++
@@ -240,6 +245,7 @@ func (w *quotientWorker[T]) evaluatePacket(from int, out []T) {
 		w.periodic.fill(w.machine.Rows(matrix, 0), from, len(out))
 	}
 	w.setSelectors(from, len(out))
+	// Combine the constraints with the coefficients of this coset. folded has one slice for each of the d coordinates.
 	d := w.p.job.Sys.Ext.D
 	folded := w.machine.FoldWide(len(out), d, w.coefs[from>>w.domain.logTrace])
 	for e := range d {

@@ -7,10 +7,11 @@ import (
 	"rpp-node/prover/goldilocks/field"
 )
 
-// quotientDomain is the coset on which a table of N rows is evaluated. Row r is the point g·w^rev(r), where w has order
-// B·N and B is the blow-up. Each run of N rows is a coset of the trace domain, on which the vanishing polynomial Z =
-// X^N - 1 is constant. If the quotient has more chunks than the blow-up, B is the number of chunks, and the committed
-// rows are the first rows of the domain.
+// quotientDomain is the coset on which the constraints of a table of N rows are evaluated. Row r is the point
+// g·w^rev(r), where g is the field's generator, rev reverses the bits, w has order B·N, and B is the blow-up. Each run
+// of N rows is a coset of the trace domain, on which the vanishing polynomial Z = X^N - 1 is constant.
+// If the quotient has more chunks than the blow-up, B is the number of chunks, and the committed rows are
+// the first rows of the domain.
 //
 // The next trace row is at the point times w^B. For N = 4 and B = 2:
 //

@@ -27,7 +27,6 @@ type rowSource[T field.Element] struct {
 }
 
 // newRowSource returns the rows of a table in a commitment, or nil if it has none there.
-// Shards are fetched by prefetch, before workers start.
 func (p *participant[T]) newRowSource(k system.RoundKind, table int, rows rowRange) *rowSource[T] {
 	r := p.job.Round(k)
 	if r == nil {
@@ -58,10 +57,10 @@ func (s *rowSource[T]) extendExtraRows(m *system.Mat, rows rowRange) {
 	defer e.reusable.Put()
 	e.Rows, e.Shift = s.extraRows, j.rowPoint(j.LogQuotient(m.Table), s.extraRowsStart)
 	s.p.dev.Extend(j.Sys.Ext.Base, []device.Extension{e.Extension})
-	s.sharded, s.byShard[allRows] = false, s.extraRows
+	s.sharded, s.byShard[allRows] = false, s.extraRows // From now on, all rows are read from extraRows.
 }
 
-// prefetch makes the shard of a row available.
+// prefetch makes the shard that contains row available to fill and fillNext.
 func (s *rowSource[T]) prefetch(row int) {
 	shard, _ := s.locate(row)
 	if _, ok := s.byShard[shard]; !ok {
@@ -77,7 +76,7 @@ func (s *rowSource[T]) locate(row int) (shard, at int) {
 	return row >> s.logShardRows, row & (1<<s.logShardRows - 1)
 }
 
-// fill sets rows to n committed rows of one shard.
+// fill points rows[:n] at the n rows that begin at from, which must lie in one shard. It does nothing if rows is nil.
 func (s *rowSource[T]) fill(rows [][]field.Elem, from, n int) {
 	if rows == nil {
 		return

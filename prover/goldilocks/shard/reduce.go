@@ -140,33 +140,33 @@ func (p *participant[T]) extendsCodeword(logHeight int) bool {
 // coset. If it returns false, the contents of codeword are unspecified, and the caller must reduce the rows directly.
 func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight, shard int) bool {
 	j := p.job
-	f, b := j.Sys.Ext.Base, j.Sys.FRI.LogBlowup
-	n, size := 1<<(logHeight-b), 1<<(logHeight-j.Plan.LogShards) // the rows of a coset, and of a shard
-	from := shard * size
-	if len(codeword) < n || n < 2 || !p.extendsCodeword(logHeight) {
+	f, logBlowup := j.Sys.Ext.Base, j.Sys.FRI.LogBlowup
+	cosetRows, shardRows := 1<<(logHeight-logBlowup), 1<<(logHeight-j.Plan.LogShards)
+	from := shard * shardRows
+	if len(codeword) < cosetRows || cosetRows < 2 || !p.extendsCodeword(logHeight) {
 		return false
 	}
 	source, ok := p.directlyReducedShard[logHeight]
 	known := p.reducedOpenings[codewordKey{logHeight, source}]
-	// known may be shorter than a coset, but its capacity covers its whole batch (see reduce), so known[:n] is the source
-	// coset. If no whole coset has been reduced yet, this shard's first coset becomes the source.
-	if !ok || cap(known) < n {
+	// known may be shorter than a coset, but its capacity covers its whole batch (see reduce), so known[:cosetRows] is the
+	// source coset. If no whole coset has been reduced yet, this shard's first coset becomes the source.
+	if !ok || cap(known) < cosetRows {
 		p.directlyReducedShard[logHeight] = shard
 		source = shard
-		if len(codeword) == n { // There is no other coset to extend to.
+		if len(codeword) == cosetRows { // There is no other coset to extend to.
 			return false
 		}
-		known = codeword[:n]
+		known = codeword[:cosetRows]
 		p.shardReducer(seen, logHeight, shard).AddTo(known, logHeight, from, p.challenges.Zeta)
 	}
-	cosets := make([][]field.Elem, 1<<b) // the destinations; nil for the cosets outside codeword
-	for k := range len(codeword) / n {
-		cosets[from/n+k] = field.Flatten(codeword[k*n:][:n])
+	cosets := make([][]field.Elem, 1<<logBlowup) // the destinations; nil for the cosets outside codeword
+	for k := range len(codeword) / cosetRows {
+		cosets[from/cosetRows+k] = field.Flatten(codeword[k*cosetRows:][:cosetRows])
 	}
-	p.extendCosets(cosets, field.Flatten(known[:n]), field.Stride[T](), logHeight-b, ntt.Reversed, j.shardShift(logHeight, source), f.Generator())
+	p.extendCosets(cosets, field.Flatten(known[:cosetRows]), field.Stride[T](), logHeight-logBlowup, ntt.Reversed, j.shardShift(logHeight, source), f.Generator())
 	// Free the transform's buffers. If shards are smaller than a coset, the buffers stay for the next coset, and
 	// participant.codeword frees them.
-	if size >= n {
+	if shardRows >= cosetRows {
 		memory.Shed()
 	}
 	// Skip the check below if its rows would cost an NTT, and the claims either were computed by this participant or
@@ -175,15 +175,22 @@ func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight,
 	if ownClaims || p.sharesSlot() && p.claimsVerified[logHeight] {
 		return true
 	}
-	// Another participant may have supplied false claims. The extension would then differ from the direct reduction,
-	// but a result must not depend on the method. Comparing two rows is enough to detect that. Claims that are off by δ
-	// at the points z put the extension off by a multiple of Σ δ/(Z(z)·(z - x)) at x, where Z vanishes on the known
-	// coset. With at most two points z, that sum is zero at two values of x only if every δ is zero. The multiple is
-	// Z(x), so the comparison takes the shard's last rows: its first rows may lie in the known coset.
-	var direct [2]T
-	p.shardReducer(seen, logHeight, shard).addRows(direct[:], logHeight, from, size-len(direct), p.challenges.Zeta)
-	p.claimsVerified[logHeight] = slices.Equal(direct[:], codeword[size-len(direct):size])
+	p.claimsVerified[logHeight] = p.matchesDirectReduction(codeword, seen, logHeight, shard)
 	return p.claimsVerified[logHeight]
+}
+
+// matchesDirectReduction checks an extended codeword, which begins at the given shard. If another participant has
+// supplied false claims, the extension differs from the direct reduction, but a result must not depend on the method.
+//
+// Comparing two rows is enough to detect that. Claims that are off by δ at the points z put the extension off by a
+// multiple of Σ δ/(Z(z)·(z - x)) at x, where Z vanishes on the source coset. With at most two points z, that sum is zero
+// at two values of x only if every δ is zero. The multiple is Z(x), so the comparison takes the shard's last rows: its
+// first rows may lie in the source coset.
+func (p *participant[T]) matchesDirectReduction(codeword []T, seen *SeenOf[T], logHeight, shard int) bool {
+	size := 1 << (logHeight - p.job.Plan.LogShards)
+	var direct [2]T
+	p.shardReducer(seen, logHeight, shard).addRows(direct[:], logHeight, shard*size, size-len(direct), p.challenges.Zeta)
+	return slices.Equal(direct[:], codeword[size-len(direct):size])
 }
 
 // ReducerOf computes reduced openings, Σ α^k·(f(z) - f(x))/(z - x). Take adds a matrix to the sum of its height, and
@@ -245,21 +252,13 @@ func (r *ReducerOf[T]) AddTo(codeword []T, logHeight, from int, zeta T) {
 func addRows[T field.Element](r *ReducerOf[T], powers *field.PowersOf[T], codeword []T, logHeight, from, skip int, zeta T) {
 	x, f := field.Over[T](r.j.Sys.Ext), r.j.Sys.Ext.Base
 	points := []T{zeta, x.MulBase(zeta, f.Root(logHeight-r.j.Sys.LogCosets()))} // ζ and the next row's point
-	var claimed []T                                                             // by point: Σ start·sum over the matrices
-	for _, m := range r.byLogHeight[logHeight] {
-		for k := range m.starts {
-			if k == len(claimed) {
-				claimed = append(claimed, x.Zero())
-			}
-			claimed[k] = x.Add(claimed[k], x.Mul(m.starts[k], m.sums[k]))
-		}
-	}
-	r.dev.For((len(codeword)+reduceRowsPerTask-1)/reduceRowsPerTask, func(a, b int) {
+	claimed := claimedSums(x, r.byLogHeight[logHeight])
+	r.dev.For((len(codeword)+reduceRowsPerTask-1)/reduceRowsPerTask, func(fromTask, toTask int) {
 		var xs [reduceRowsPerTask]field.Elem
 		var rowDots [reduceRowsPerTask]T
 		var inv [reduceRowsPerTask]T
 		var terms [2][reduceRowsPerTask]T // by point, what is left to divide by z - x
-		for lo := a * reduceRowsPerTask; lo < min(b*reduceRowsPerTask, len(codeword)); lo += reduceRowsPerTask {
+		for lo := fromTask * reduceRowsPerTask; lo < min(toTask*reduceRowsPerTask, len(codeword)); lo += reduceRowsPerTask {
 			n := min(reduceRowsPerTask, len(codeword)-lo)
 			f.CosetReversed(xs[:n], f.Generator(), logHeight, from+skip+lo)
 			for k := range claimed {
@@ -280,4 +279,17 @@ func addRows[T field.Element](r *ReducerOf[T], powers *field.PowersOf[T], codewo
 			}
 		}
 	})
+}
+
+// claimedSums returns Σ start·sum over the matrices, for each point at which one of them is opened.
+func claimedSums[T field.Element](x field.Arithmetic[T], inputs []reductionInput[T]) (byPoint []T) {
+	for _, m := range inputs {
+		for k := range m.starts {
+			if k == len(byPoint) {
+				byPoint = append(byPoint, x.Zero())
+			}
+			byPoint[k] = x.Add(byPoint[k], x.Mul(m.starts[k], m.sums[k]))
+		}
+	}
+	return byPoint
 }

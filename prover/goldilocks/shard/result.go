@@ -16,15 +16,16 @@ type ClaimsOf[T field.Element] struct {
 	Starts, Sums [][][]T
 }
 
-// ResultOf is the output of a step for one shard. The comment on each field names the kinds of step that set it.
+// ResultOf is the output of a step (one stage of a proof) for one shard (a range of the committed rows). The comment on
+// each field names the kinds of step that set it; see Kind.
 type ResultOf[T field.Element] struct {
 	Digests  []merkle.Digest  // Commit, CommitFold, Query (nodes, in order)
-	Values   map[int][]T      // Evaluate: by table; Gather: by log height
+	Values   map[int][]T      // Evaluate: the quotient, by table; Gather: FRI's codeword and inputs, by log height
 	Kept     bool             // Evaluate: the accelerator has kept the values, as Step.Keep allows
 	Sums     []OpenSumOf[T]   // Open
 	Opened   [][][]field.Elem // Query: for each queried leaf in the shard, the row of every matrix
 	Nonce    uint32           // Grind: the smallest valid nonce of the range, or the range's end if there is none
-	Checksum [32]byte         // Confirm
+	Checksum [32]byte         // Confirm: covers the masks that only the coordinator applies
 }
 
 // OpenSumOf is a partial sum of the openings of one matrix: for each point, each column.

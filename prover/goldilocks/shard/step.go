@@ -12,6 +12,10 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
+// This file defines the steps in which a coordinator has a proof computed, and checks them. The job's Plan divides the
+// committed rows into equal ranges, called shards. The crown is the top of a Merkle tree, which the coordinator
+// computes itself. A Grind step searches one batch of nonces for a proof of work.
+
 // StepOf is one operation that every shard must finish before the proof continues. It carries all challenges and values
 // that the coordinator has fixed before it. A step is immutable, so any participant can run it at any time until the
 // proof ends, when the memory of Seen.Chunks is freed. Comments name the kinds of step that read a field.
@@ -31,7 +35,7 @@ type StepOf[T field.Element] struct {
 
 	Puzzle challenger.Puzzle // Grind
 	Batch  int               // Grind: see Job.Nonces
-	Bits   int               // Grind, if the plan is even: the difficulty, or 0 for the proof of work before the queries
+	Bits   int               // Grind, with Plan.Even: the difficulty, or 0 for the proof of work before the queries
 }
 
 // SeenOf holds the challenges and values that the coordinator has fixed so far. Each field is set once.
@@ -52,40 +56,58 @@ type RunnerOf[T field.Element] interface {
 // the step depends. It does not check the lengths of the values in Seen; the step's creator is responsible for those.
 func checkStep[T field.Element](j *Job, s *StepOf[T]) error {
 	seen := &s.Seen
-	lookups := seen.Lookups != nil || !j.Sys.Circuit.HasLookups()
-	opened := lookups && seen.Chunks != nil && seen.Zeta != field.Over[T](j.Sys.Ext).FromBase(seen.Zeta[0]) // a ζ outside the base field is outside every domain
-	claimed := opened && seen.Claims != nil && j.LogMax() > j.logCrown
+	// Each condition says that Seen has the inputs of one more phase: the quotient, the openings, and FRI. The shards
+	// take part in FRI only if the tallest matrix reaches below the crown.
+	canEvaluate := seen.Lookups != nil || !j.Sys.Circuit.HasLookups()
+	canOpen := canEvaluate && seen.Chunks != nil && seen.Zeta != field.Over[T](j.Sys.Ext).FromBase(seen.Zeta[0]) // a ζ outside the base field is outside every domain
+	canFold := canOpen && seen.Claims != nil && j.LogMax() > j.logCrown
 	ok := false
 	switch s.Kind {
 	case Evaluate:
-		ok = lookups
+		ok = canEvaluate
 	case Open:
-		ok = opened
+		ok = canOpen
 	case Reduce, Fold, Gather:
-		ok = claimed
+		ok = canFold
 	case Grind:
-		bitsInRange := s.Bits > 0 && s.Bits <= challenger.MaxBits
-		validBits := s.Bits == 0 || j.Plan.Even && bitsInRange
-		ok = validBits && s.Batch >= 0 && s.Batch < j.BatchesOf(s.Bits)
+		ok = isValidGrindStep(j, s)
 	case Confirm:
 		ok = isValidConfirmStep(j, s)
 	case Commit, CommitFold, Query:
-		switch id := s.Tree; id {
-		case TreeID{Round: system.Main}, TreeID{Round: system.Random}, keyTree:
-			ok = true
-		case TreeID{Round: system.Permutation}:
-			ok = seen.Lookups != nil
-		case TreeID{Round: system.Quotient}:
-			ok = seen.Chunks != nil
-		case TreeID{Folding: true, Index: id.Index}:
-			ok = claimed && id.Index >= 0 && id.Index <= len(seen.Betas)
-		}
-		ok = ok && j.acceptsTreeSteps(s.Tree) && isQueryInRange(j, s)
+		hasInputs := hasCommitmentInputs(seen, s.Tree) || canFold && hasFoldingChallenges(seen, s.Tree)
+		ok = hasInputs && j.acceptsTreeSteps(s.Tree) && isQueryInRange(j, s)
 	}
 	if !ok || len(seen.Betas) > j.shardedFoldCount {
 		return fmt.Errorf("%w: the step has kind %d", ErrStep, s.Kind)
 	}
 	return nil
+}
+
+// isValidGrindStep reports whether the job allows the step's difficulty and batch.
+func isValidGrindStep[T field.Element](j *Job, s *StepOf[T]) bool {
+	bitsInRange := s.Bits > 0 && s.Bits <= challenger.MaxBits
+	validBits := s.Bits == 0 || j.Plan.Even && bitsInRange
+	return validBits && s.Batch >= 0 && s.Batch < j.BatchesOf(s.Bits)
+}
+
+// hasCommitmentInputs reports whether id is the tree of a commitment to matrices, and seen has what they depend on.
+func hasCommitmentInputs[T field.Element](seen *SeenOf[T], id TreeID) bool {
+	switch id {
+	case TreeID{Round: system.Main}, TreeID{Round: system.Random}, keyTree:
+		return true
+	case TreeID{Round: system.Permutation}:
+		return seen.Lookups != nil
+	case TreeID{Round: system.Quotient}:
+		return seen.Chunks != nil
+	}
+	return false
+}
+
+// hasFoldingChallenges reports whether id is the tree of a folding round, and seen has the challenges of the rounds
+// before it.
+func hasFoldingChallenges[T field.Element](seen *SeenOf[T], id TreeID) bool {
+	isFoldingTree := id == TreeID{Folding: true, Index: id.Index}
+	return isFoldingTree && id.Index >= 0 && id.Index <= len(seen.Betas)
 }
 
 // isQueryInRange reports whether all queried leaves and nodes exist, and the nodes lie below the crown.

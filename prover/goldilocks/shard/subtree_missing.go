@@ -27,7 +27,7 @@ func (j *Job) crownNodeCount(rows []matrix.Matrix) int {
 }
 
 // buildBranch builds the part of a shard's subtree that lies below one of its nodes in the crown, up to the level of
-// stopWidth nodes.
+// stopWidth nodes. ancestor is the index of that crown node among the shard's crown nodes.
 func (p *participant[T]) buildBranch(id TreeID, rows []matrix.Matrix, shard, ancestor, stopWidth int) *tree.Tree {
 	width := p.job.crownNodeCount(rows)
 	part := make([]matrix.Matrix, len(rows))
@@ -35,12 +35,15 @@ func (p *participant[T]) buildBranch(id TreeID, rows []matrix.Matrix, shard, anc
 		height := m.Height() / width
 		part[i] = m.Rows(ancestor*height, (ancestor+1)*height)
 	}
+	// Each branch is numbered as if it were a shard, so that a hiding proof gets the salts of the right rows.
 	t := p.job.buildTree(p.dev, id, nil, part, shard*width+ancestor, stopWidth)
 	p.work.LeavesHashed += int64(t.Width())
 	return t
 }
 
-// digestsFromRows returns nodes of a shard's subtree. It hashes the rows below their ancestors in the crown.
+// digestsFromRows returns the digests of some nodes of a shard's subtree. It hashes the rows below their ancestors in the
+// crown. A tree.Node is the node with number Index in the level that has Width nodes. For example, with 4 crown nodes,
+// node 13 of a level of 32 lies below crown node 1, and is node 5 of the 8 that this branch has in that level.
 func (p *participant[T]) digestsFromRows(id TreeID, rows []matrix.Matrix, shard int, nodes []tree.Node) []merkle.Digest {
 	width := p.job.crownNodeCount(rows)
 	below := map[int][]int{} // the indices into nodes, by ancestor
@@ -50,6 +53,7 @@ func (p *participant[T]) digestsFromRows(id TreeID, rows []matrix.Matrix, shard 
 	}
 	digests := make([]merkle.Digest, len(nodes))
 	for ancestor, indices := range below {
+		// Stop at two nodes, because the branch's root is in the crown.
 		t := p.buildBranch(id, rows, shard, ancestor, 2)
 		for _, k := range indices {
 			level := nodes[k].Width / width
@@ -61,6 +65,8 @@ func (p *participant[T]) digestsFromRows(id TreeID, rows []matrix.Matrix, shard 
 }
 
 // recordChecksum computes the checksum of a subtree that the participant has not built, if the proof needs it.
+// In a hiding proof, the coordinator compares it with the checksum of the subtree's builder (checksum.go). It covers
+// all cells and the first crown node, so only the first branch is hashed.
 func (p *participant[T]) recordChecksum(id TreeID, rows []matrix.Matrix, shard int) {
 	if !p.needsChecksum(id) {
 		return

@@ -15,55 +15,76 @@ import (
 )
 
 // extendOnDevice computes some cosets of a low-degree extension to 2^logRows rows. Each coset is as high as the source
-// e.Values. cosets[c] receives the rows of coset c, or is nil to skip them. One destination may alias the source.
+// src.Values. cosets[c] receives the rows of coset c, or is nil to skip them. One destination may alias the source.
 //
-// The source holds either the coefficients of polynomials, or their values on the coset e.From·H in the row order
-// e.Order, where H is the subgroup of the source's height. There are three methods:
-//
-//	CPU, from coefficients   evaluate each coset separately
-//	CPU, from values         extend to the wanted cosets in one transform
-//	any other device         interpolate if necessary, and evaluate each coset, with the device's own transforms
-func (p *participant[T]) extendOnDevice(cosets [][]field.Elem, e extensionSource, logRows int) {
-	f, width, logHeight := p.job.Sys.Ext.Base, e.Values.Width, ntt.Log(e.Values.Height())
-	_, cpu := p.dev.(*device.CPU)
-	if cpu && e.isCoefficients {
-		// The first pass computes the cosets that have their own buffers. The second computes the coset, if any, whose
-		// destination is the source, because that overwrites the coefficients.
-		for _, inPlace := range [...]bool{false, true} {
-			device.Each(p.dev, len(cosets), func(c int) {
-				if rows := cosets[c]; rows != nil && inPlace == (&rows[0] == &e.Values.Values[0]) {
-					p.evaluateCoset(rows, e.Values, logRows, c<<logHeight)
-				}
-			})
-		}
-		return
+// The source holds either the coefficients of polynomials, or their values on the coset src.From·H in the row order
+// src.Order, where H is the subgroup of the source's height.
+func (p *participant[T]) extendOnDevice(cosets [][]field.Elem, src extensionSource, logRows int) {
+	_, isCPU := p.dev.(*device.CPU)
+	switch {
+	case !isCPU:
+		p.extendWithDeviceTransforms(cosets, src, logRows)
+	case src.isCoefficients:
+		p.extendCoefficientsOnCPU(cosets, src.Values, logRows)
+	default:
+		p.extendValuesOnCPU(cosets, src, logRows)
 	}
-	if cpu {
-		// A transform's table of twiddle factors grows with the number of cosets that it spans. So use the smallest
-		// range that has all wanted cosets, and whose length n is a power of two that divides its start. For example,
-		// cosets 4 and 6 need the range 4-7, and cosets 3 and 4 need the range 0-7.
-		first, last := slices.IndexFunc(cosets, func(rows []field.Elem) bool { return rows != nil }), len(cosets)-1
-		for cosets[last] == nil {
-			last--
+}
+
+// extendCoefficientsOnCPU evaluates each wanted coset separately.
+func (p *participant[T]) extendCoefficientsOnCPU(cosets [][]field.Elem, coeffs matrix.Matrix, logRows int) {
+	logHeight := ntt.Log(coeffs.Height())
+	overwritesCoeffs := func(rows []field.Elem) bool { return &rows[0] == &coeffs.Values[0] }
+	device.Each(p.dev, len(cosets), func(c int) {
+		if rows := cosets[c]; rows != nil && !overwritesCoeffs(rows) {
+			p.evaluateCoset(rows, coeffs, logRows, c<<logHeight)
 		}
-		n := 1 << bits.Len(uint(first^last))
-		first &^= n - 1
-		p.extendCosets(cosets[first:first+n], e.Values.Values, width, logHeight, e.Order, e.From, p.job.rowPoint(logRows, first<<logHeight))
-		return
+	})
+	// The coset that overwrites the coefficients, if there is one, must come last.
+	device.Each(p.dev, len(cosets), func(c int) {
+		if rows := cosets[c]; rows != nil && overwritesCoeffs(rows) {
+			p.evaluateCoset(rows, coeffs, logRows, c<<logHeight)
+		}
+	})
+}
+
+// extendValuesOnCPU extends to the wanted cosets in one transform. The transform's table of twiddle factors grows with
+// the number of cosets that it spans, so it spans as few as it can.
+func (p *participant[T]) extendValuesOnCPU(cosets [][]field.Elem, src extensionSource, logRows int) {
+	logHeight := ntt.Log(src.Values.Height())
+	first, count := alignedCosetRange(cosets)
+	shift := p.job.rowPoint(logRows, first<<logHeight)
+	p.extendCosets(cosets[first:first+count], src.Values.Values, src.Values.Width, logHeight, src.Order, src.From, shift)
+}
+
+// alignedCosetRange returns the smallest range that has all non-nil cosets, and whose length is a power of two that
+// divides its start. For example, cosets 4 and 6 need the range 4-7, and cosets 3 and 4 need the range 0-7.
+func alignedCosetRange(cosets [][]field.Elem) (first, count int) {
+	first = slices.IndexFunc(cosets, func(rows []field.Elem) bool { return rows != nil })
+	last := len(cosets) - 1
+	for cosets[last] == nil {
+		last--
 	}
+	count = 1 << bits.Len(uint(first^last))
+	return first &^ (count - 1), count
+}
+
+// extendWithDeviceTransforms has the device interpolate the source if necessary, and evaluate each wanted coset.
+func (p *participant[T]) extendWithDeviceTransforms(cosets [][]field.Elem, src extensionSource, logRows int) {
+	f, width, logHeight := p.job.Sys.Ext.Base, src.Values.Width, ntt.Log(src.Values.Height())
 	coeffs := matrix.Get(1<<logHeight, width)
 	defer coeffs.Put()
-	copy(coeffs.Values, e.Values.Values)
+	copy(coeffs.Values, src.Values.Values)
 	// Interpolate treats the values as if they were on H, so for a polynomial P it gives the coefficients of
-	// P(e.From·X). Dividing each coset's shift by e.From makes up for that. Given coefficients need no correction.
-	if e.isCoefficients {
-		e.From = f.One()
+	// P(src.From·X). Dividing each coset's shift by src.From makes up for that. Given coefficients need no correction.
+	if src.isCoefficients {
+		src.From = f.One()
 	} else {
-		p.dev.Interpolate(f, coeffs, e.Order)
+		p.dev.Interpolate(f, coeffs, src.Order)
 	}
 	for c, rows := range cosets {
 		if rows != nil {
-			values := p.dev.Evaluate(f, coeffs, f.Mul(p.job.rowPoint(logRows, c<<logHeight), f.Inv(e.From)), logHeight)
+			values := p.dev.Evaluate(f, coeffs, f.Mul(p.job.rowPoint(logRows, c<<logHeight), f.Inv(src.From)), logHeight)
 			copy(rows, values.Values)
 			values.Put()
 		}

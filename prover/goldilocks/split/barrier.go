@@ -94,7 +94,7 @@ func (c *Coordinator) runStep(s *step) ([]any, error) {
 	for (slices.Contains(b.done, false) && c.err == nil) || self.inFlight != nil {
 		wakeUp := b.dispatch()
 		b.reportProgress()
-		b.reportRequests()
+		b.reportJournal()
 		b.reportWait(b.awaitedRank())
 		select {
 		case <-wakeUp:
@@ -119,7 +119,7 @@ func (c *Coordinator) runStep(s *step) ([]any, error) {
 			}
 		}
 	}
-	b.reportRequests()
+	b.reportJournal()
 	if c.err != nil {
 		return nil, c.err
 	}
@@ -139,7 +139,7 @@ func (b *barrier) overrideAssignees() {
 			}
 		}
 	}
-	if b.isGrinding && b.isOpen() {
+	if b.isSharedGrinding() {
 		candidates := slices.DeleteFunc(slices.Clone(b.members), func(m *member) bool {
 			if m.link == nil { // The coordinator stays a candidate.
 				return false
@@ -189,7 +189,7 @@ func (b *barrier) acceptResults(r *call) {
 			b.markLate(b.assignee(i))
 			b.unrecordedMoves[i] = Hedged
 		}
-		if r.isHedge && !(b.isGrinding && b.isOpen()) {
+		if r.isHedge && !b.isSharedGrinding() {
 			b.owners[i] = r.member
 		}
 		// The journal records a move once, with the first result of the new owner or of the hedge.
@@ -219,8 +219,18 @@ func (b *barrier) setResult(shard int, r shardResult, by *member) {
 // only the call's first entry counts them.
 func (b *barrier) recordResult(label string, r *call, k int, moved Move) {
 	b.state.appendJournal(Entry{
-		Name: label, Shard: r.shards[k], Step: b.digest, Result: r.shardResults[k].digest, CPU: r.cpu, Conducted: true,
-		By: r.member.rank, Moved: moved, From: r.start, To: b.clock.now(), Sent: r.sentBytes, Received: r.receivedBytes,
+		Name:      label,
+		Shard:     r.shards[k],
+		Step:      b.digest,
+		Result:    r.shardResults[k].digest,
+		CPU:       r.cpu,
+		Conducted: true,
+		By:        r.member.rank,
+		Moved:     moved,
+		From:      r.start,
+		To:        b.clock.now(),
+		Sent:      r.sentBytes,
+		Received:  r.receivedBytes,
 	})
 	r.sentBytes, r.receivedBytes = 0, 0
 	r.cpu = 0

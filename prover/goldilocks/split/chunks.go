@@ -16,6 +16,9 @@ import (
 	"rpp-node/prover/internal/parallel"
 )
 
+// In a split proof, a coordinator asks its helpers to compute parts of each step. A frame is one checksummed message on
+// the link between them.
+//
 // The chunks of the quotient polynomial are the only large input of a step. Each helper gets them once, in one frame
 // for each chunk, and later steps refer to them by their digest. A group may have a relay, which is a further stream
 // whose data reaches every helper. The coordinator can then write the frames only to the relay, so that it sends them
@@ -49,8 +52,8 @@ func (c *Coordinator) relayChunks() {
 }
 
 // encodeChunks encodes the chunks without copying them, and returns the digest that identifies them. Each frame is
-// returned as three consecutive parts: the header, the chunk's own memory, and the frame's digest. each runs a loop in
-// parallel.
+// returned as three consecutive parts: the header, the chunk's own memory, and the frame's digest. The argument
+// each runs a loop in parallel.
 func encodeChunks(each tree.For, chunks []matrix.Matrix) (parts []frame, digest Digest) {
 	digests := hashChunks(each, chunks)
 	for i, chunk := range chunks {
@@ -84,6 +87,7 @@ func receiveChunks(l *Link, j *shard.Job, each tree.For, want Digest) ([]matrix.
 			clear(chunks[i].Values) // Touch the pages here, so that the page faults happen in parallel.
 		}
 	})
+	// The frames are read without checking their digests, so that hashChunks can hash all chunks in parallel afterwards.
 	for i, chunk := range chunks {
 		if err := l.receiveUnchecked(field.Bytes(chunk.Values), &frameDigests[i]); err != nil {
 			return nil, err

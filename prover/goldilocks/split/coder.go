@@ -158,7 +158,7 @@ func (c *coder) stridedElems(x *field.Ext, v []field.Elem, stride int) {
 func copyRuns(dst []byte, dstStride int, src []byte, srcStride int) {
 	run := min(dstStride, srcStride)
 	for ; len(src) > 0; dst, src = dst[dstStride:], src[srcStride:] {
-		at := 0
+		at := 0 // Copy 16 bytes at a time, and then the remaining 4-byte words.
 		for ; at+16 <= run; at += 16 {
 			*(*[16]byte)(dst[at:]) = [16]byte(src[at:])
 		}

@@ -7,6 +7,8 @@ import (
 	"time"
 )
 
+// A member is a participant in the split proof, and c.members[0] is the coordinator itself.
+
 // compareSlack is how long a member may take for a repeated step, beyond twice the time of the whole proof.
 // finishMaskChecks allows the same slack for the last checks of a hiding proof.
 const compareSlack = 10 * time.Second
@@ -14,7 +16,7 @@ const compareSlack = 10 * time.Second
 // Compare looks for the cause of an invalid proof, and reports whether two members have computed different results.
 // Step by step, each result is computed again by the member with the next higher rank than the member that first
 // computed it. At the first difference, all other members compute that result too. If a helper has already disputed
-// the coordinator's masks (masks.go), Compare repeats only that check.
+// the coordinator's masks (the random values of a hiding proof, see masks.go), Compare repeats only that check.
 //
 // Compare does not decide which member is wrong. Each member's journal records the digests of its results, so the
 // caller can find the wrong member by a majority of the journals.
@@ -28,17 +30,11 @@ func (c *Coordinator) Compare() (differ bool) {
 	}
 	repeatTimeout := c.repeatTimeout()
 	for _, s := range c.finishedSteps {
-		firstMismatch, _ := c.repeatStep(s, repeatTimeout, func(m *member) (shards []int) {
-			for i, by := range s.computedBy {
-				if c.nextMember(by) == m {
-					shards = append(shards, i)
-				}
-			}
-			return shards
-		})
+		firstMismatch, _ := c.repeatStep(s, repeatTimeout, func(m *member) []int { return c.shardsToRecheck(s, m) })
 		if firstMismatch < 0 {
 			continue
 		}
+		// The outcome is not needed here, because the purpose is to get the other members' results into their journals.
 		c.repeatStep(s, repeatTimeout, func(m *member) []int {
 			if m == s.computedBy[firstMismatch] || m == c.nextMember(s.computedBy[firstMismatch]) {
 				return nil
@@ -48,6 +44,16 @@ func (c *Coordinator) Compare() (differ bool) {
 		return true
 	}
 	return false
+}
+
+// shardsToRecheck returns the shards of a finished step that m computes again: those of the member before it in rank.
+func (c *Coordinator) shardsToRecheck(s *step, m *member) (shards []int) {
+	for i, by := range s.computedBy {
+		if c.nextMember(by) == m {
+			shards = append(shards, i)
+		}
+	}
+	return shards
 }
 
 // UsedNoHelper reports whether the group is open to joiners, but no result of a helper has been used. An invalid proof
@@ -76,7 +82,7 @@ func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf 
 	b := c.newBarrier(s)
 	pending, missing := 0, 0 // calls in flight, and results that have not arrived
 	var written []<-chan struct{}
-	for _, m := range slices.Backward(c.members) { // The coordinator starts last, when the requests are written.
+	for _, m := range slices.Backward(c.members) { // The coordinator's own call starts last, after the helpers' requests.
 		shards := shardsOf(m)
 		missing += len(shards)
 		if m.inFlight == nil && len(shards) > 0 {
@@ -87,6 +93,7 @@ func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf 
 	firstMismatch = -1
 	timeout := c.clock.after(repeatTimeout)
 	for {
+		// timeout is nil after it has fired, but also from the start if the clock has no timeouts.
 		timedOut := timeout == nil && c.clock.hasTimeouts()
 		awaitsResults := pending > 0 && !timedOut
 		// The coordinator's own call uses the participant state, so it is awaited even after the timeout.
@@ -98,7 +105,7 @@ func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf 
 			timeout = nil
 		case r := <-c.finishedCalls:
 			c.finishCall(r)
-			if r.barrier != b {
+			if r.barrier != b { // This is the late result of an earlier step's call.
 				continue
 			}
 			pending--

@@ -21,6 +21,11 @@ const (
 // That goroutine owns the mutable fields, so there is no lock. Each request runs as a call in a goroutine of its own,
 // and comes back through finishedCalls. A member has at most one call in flight.
 //
+// A member is a participant: the coordinator or a helper. A joiner is a helper that arrives during the proof. It first
+// gets a warm-up, a call in which it catches up on shards that it is to own. A barrier collects the results of one
+// step, and a crown holds the Merkle nodes that the shards have returned for one tree. The journal records who has
+// computed each result.
+//
 // Every shard (a range of the committed rows) has at most one owner, which computes it from step to step. A lost
 // member never stays an owner. A group is open if it has a listener, through which helpers join the running proof.
 // In a takeover, a former helper coordinates the proof of a lost coordinator (takeover.go).
@@ -212,6 +217,7 @@ func (c *Coordinator) finishCall(r *call) {
 	m := r.member
 	m.inFlight = nil
 	took := c.clock.now().Sub(r.start)
+	// Apply what the kind of call requires. The last three cases are calls of a step, and maintain m.timePerShard.
 	switch {
 	case r.isNotice:
 	case r.maskCheck != nil:
@@ -237,7 +243,7 @@ func (c *Coordinator) finishCall(r *call) {
 	if r.isWarmUp {
 		c.finishWarmUp(r)
 	}
-	if m.link == nil {
+	if m.link == nil { // The call is the coordinator's own, which belongs to a step.
 		c.err = cmp.Or(c.err, r.err)
 		c.state.updateRecency(r.barrier.kind, r.shards)
 	}
@@ -258,6 +264,8 @@ func (c *Coordinator) Dismiss() {
 	if c.isOpen() && c.listener.OnClose != nil {
 		c.listener.OnClose()
 	}
+	// There are three waits: briefly for outstanding answers, then for the dismissals to be written, and finally for
+	// the remaining calls. Closing a link makes its call fail, so no helper can prolong the last wait.
 	c.awaitCalls(c.clock.after(dismissTimeout))
 	for _, m := range c.members[1:] {
 		if m.inFlight == nil {

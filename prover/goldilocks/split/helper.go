@@ -45,11 +45,8 @@ func (s *ParticipantState) Serve(l, relay *Link, clock *Clock) error {
 }
 
 func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *optionalClock) error {
-	var (
-		chunks       []matrix.Matrix // of the quotient; sent once, and used by all later steps
-		chunksDigest Digest          // of the chunks
-		recordedCPU  time.Duration   // the CPU time that the journal has accounted for
-	)
+	var chunks heldChunks
+	var recordedCPU time.Duration // the CPU time that the journal has accounted for
 	for limit := maxRequestBytes(s.Job); ; {
 		r := &request[T]{job: s.Job}
 		if err := l.receive(limit, r.visit); err != nil {
@@ -65,25 +62,11 @@ func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *optio
 		if r.isNotice() { // A notice has no step, and gets no answer.
 			continue
 		}
-		if r.delivery != chunksAlreadySent {
-			source := l
-			if r.delivery == chunksViaRelay {
-				source = relay
-			}
-			var err error
-			chunks, err = receiveChunks(source, s.Job, p.dev.For, r.chunksDigest)
-			if err != nil {
-				return l.fail(err)
-			}
-			chunksDigest = r.chunksDigest
+		if err := p.updateChunks(&chunks, s.Job, r, l, relay); err != nil {
+			return l.fail(err)
 		}
-		// The chunks have come directly. Close the relay, which would bring a second copy if a later joiner makes the
-		// coordinator use it.
-		if r.delivery == chunksInline && relay != nil {
-			_ = relay.Stream.Close() // The relay is not read again, so an error does not matter.
-		}
-		if r.chunksDigest == chunksDigest { // A request names the chunks that its step needs by their digest.
-			r.step.Seen.Chunks = chunks
+		if r.chunksDigest == chunks.digest { // A request names the chunks that its step needs by their digest.
+			r.step.Seen.Chunks = chunks.matrices
 		}
 		stepID := stepDigest(s.Job, &r.step, r.chunksDigest)
 		began := clock.now()
@@ -106,12 +89,46 @@ func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *optio
 		for k, result := range shardResults {
 			cpu := clock.cpu() - recordedCPU
 			recordedCPU += cpu
-			s.appendJournal(Entry{Name: stepLabel(r.step.Kind, r.step.Tree), Shard: r.shards[k], Step: stepID, Result: result.digest, CPU: cpu})
+			s.appendJournal(Entry{
+				Name:   stepLabel(r.step.Kind, r.step.Tree),
+				Shard:  r.shards[k],
+				Step:   stepID,
+				Result: result.digest,
+				CPU:    cpu,
+			})
 		}
 		if err := l.send(frames...); err != nil {
 			return err
 		}
 	}
+}
+
+// heldChunks are a helper's copy of the quotient's chunks, which are sent once and used by all later steps.
+type heldChunks struct {
+	matrices []matrix.Matrix
+	digest   Digest
+}
+
+// updateChunks receives the chunks into held, if the request announces that they follow on l or on the relay.
+func (p *participant[T]) updateChunks(held *heldChunks, j *shard.Job, r *request[T], l, relay *Link) error {
+	if r.delivery == chunksAlreadySent {
+		return nil
+	}
+	source := l
+	if r.delivery == chunksViaRelay {
+		source = relay
+	}
+	matrices, err := receiveChunks(source, j, p.dev.For, r.chunksDigest)
+	if err != nil {
+		return err
+	}
+	*held = heldChunks{matrices: matrices, digest: r.chunksDigest}
+	// The chunks have come directly. Close the relay, which would bring a second copy if a later joiner makes the
+	// coordinator use it.
+	if r.delivery == chunksInline && relay != nil {
+		_ = relay.Stream.Close() // The relay is not read again, so an error does not matter.
+	}
+	return nil
 }
 
 // Decline replaces Serve if no traces can be generated from the witness. The coordinator should get the same error

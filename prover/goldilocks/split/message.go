@@ -15,10 +15,21 @@ import (
 // This file defines the coordinator's messages to a helper: one invitation, then requests and notices, and a final
 // dismissal (docs/formats/step.md). Each visit function lists the fields of a message in wire order, and a coder uses
 // it to measure, encode or decode the message. The last argument of visitNumber and visitLength is the largest value
-// that decoding accepts.
+// that decoding accepts; for an enumeration, it is the highest constant.
+//
+// The messages after the invitation share the encoding of a request, and differ in which lists are empty:
+//
+//	message           crowns  shards  expectedShards  the helper answers with
+//	request           any     some    any             the step's results for those shards
+//	request for rows  any     none    some            an acknowledgement
+//	notice            some    none    none            nothing
+//	dismissal         none    none    none            nothing, and the job ends
+//
+// A shard is a range of the committed rows. A crown has the digests at the top of all shards' Merkle subtrees for one
+// commitment. Package shard explains the fields of a plan (the division into shards) and of a step.
 
-// magic begins an invitation; its last byte is the oldest version of the format that the coordinator speaks.
-// A helper announces a later version in its answer.
+// magic begins an invitation; its last byte is a version of the format. A helper refuses any other value, so the byte
+// stays 5 although version 6 exists. A helper that supports version 6 says so in its answer.
 var magic = [8]byte{'R', 'P', 'P', 'S', 'T', 'E', 'P', 5}
 
 // maxLogHeight exceeds the base-2 logarithm of every height.
@@ -63,7 +74,7 @@ func visitShards(c *coder, shards *[]int, shardCount int) {
 // of expectedShards. If both lists are empty, it is a notice, which has no step and gets no answer.
 type request[T field.Element] struct {
 	job            *shard.Job // not sent; it gives the lengths and limits of the fields
-	crowns         crowns     // the results of finished commitments that the helper lacks
+	crowns         crowns     // of the finished commitments, if the helper lacks them
 	shards         []int
 	expectedShards []int  // their rows are extended together, ahead of their requests; see shard.ParticipantOf.Expect
 	chunksDigest   Digest // identifies the chunks of the quotient; zero before they exist
@@ -132,7 +143,8 @@ func visitStep[T field.Element](c *coder, j *shard.Job, s *shard.StepOf[T]) {
 }
 
 // maxPuzzleWords returns the most words of a grinding puzzle. A puzzle holds a sponge, or a digest with the final
-// polynomial and the arities, or at most shard.MaxPuzzle other words.
+// polynomial and the arities, or at most shard.MaxPuzzle other words. The final polynomial has D<<LogFinalPolyLen base
+// field elements, and 2*maxLogHeight elements are allowed for the rest.
 func maxPuzzleWords(j *shard.Job) int {
 	return max(shard.MaxPuzzle, field.ElemWords*(2*maxLogHeight+j.Sys.Ext.D<<j.Sys.FRI.LogFinalPolyLen))
 }
@@ -153,10 +165,10 @@ func visitSeen[T field.Element](c *coder, j *shard.Job, s *shard.SeenOf[T]) {
 		visitExt(c, x, &s.Claims.Alpha)
 		starts, sums := sizedList(c, &s.Claims.Starts, len(j.Rounds)), sizedList(c, &s.Claims.Sums, len(j.Rounds))
 		for r, round := range j.Rounds {
-			starts, sums := sizedList(c, &starts[r], len(round.Mats)), sizedList(c, &sums[r], len(round.Mats))
+			matStarts, matSums := sizedList(c, &starts[r], len(round.Mats)), sizedList(c, &sums[r], len(round.Mats))
 			for i := range round.Mats {
-				visitExts(c, x, sizedList(c, &starts[i], openingPointCount(&round.Mats[i])))
-				visitExts(c, x, sizedList(c, &sums[i], openingPointCount(&round.Mats[i])))
+				visitExts(c, x, sizedList(c, &matStarts[i], openingPointCount(&round.Mats[i])))
+				visitExts(c, x, sizedList(c, &matSums[i], openingPointCount(&round.Mats[i])))
 			}
 		}
 	}
@@ -166,14 +178,14 @@ func visitSeen[T field.Element](c *coder, j *shard.Job, s *shard.SeenOf[T]) {
 // maxRequestBytes returns an upper bound on the length of a job's requests, so that a helper can refuse a longer frame
 // without reading it.
 func maxRequestBytes(j *shard.Job) int {
-	// numbers bounds the words of the fixed fields and list lengths, and challenges counts the single extension
-	// elements.
+	// numbers bounds the 4-byte words of the fixed fields: 8 for chunksDigest, 7 list lengths, and 10 numbers and
+	// flags, which leaves 2 spare. challenges counts Lookups.Beta, Alpha, Zeta and Claims.Alpha.
 	const numbers, challenges = 27, 4
 	elements := challenges + len(j.Sys.Layout.BusNames) + len(j.Arities)
 	for _, round := range j.Rounds {
 		elements += 4 * len(round.Mats) // a start and a sum, at up to two points
 	}
-	queryWords := j.Sys.FRI.NumQueries * (1 + 2*maxLogHeight)
+	queryWords := j.Sys.FRI.NumQueries * (1 + 2*maxLogHeight) // a row, and a width and an index for each node
 	elementWords := field.ElemWords * j.Sys.Ext.D * elements
 	return maxCrownBytes + 4*(numbers+2*j.Shards()+queryWords+maxPuzzleWords(j)+elementWords)
 }

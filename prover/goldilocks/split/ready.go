@@ -11,16 +11,19 @@ import (
 	"rpp-node/prover/goldilocks/shard"
 )
 
+// A coordinator begins by inviting each helper to the proof. A shard is a range of the committed rows, and a block is a
+// run of shards that are extended together. A crown is the level of a Merkle tree at which the shards' subtrees end.
+
 // readyMessage is a helper's answer to an invitation. It has the helper's memory capacity, and the work that the helper
 // has kept from an earlier coordinator of the same proof, so that the new coordinator need not repeat that work.
 type readyMessage struct {
 	heldShards      []int       // the shards that it has computed
-	recency         []int       // for each of them, see ParticipantState.recency
+	recency         []int       // for each of them, how recently; see updateRecency
 	capacity        int         // the blocks whose rows it can hold; 0 if unlimited or not yet reported
 	crowns          crowns      // the results of the finished commitments that it has kept
 	builtSubtrees   []subtreeID // the subtrees that it has built, and can answer queries from
 	supportsConfirm bool        // it supports protocol version 6, which adds Confirm steps
-	// These are ParticipantState.longestRequest and ParticipantState.timePerShard.
+	// These are its times as a helper so far: the longest for one request, and the time for one shard.
 	longestRequest, earlierTimePerShard time.Duration
 }
 
@@ -82,8 +85,8 @@ func visitMilliseconds(c *coder, d *time.Duration) {
 	}
 }
 
-// maxReadyBytes bounds the length of an encoded readyMessage. Its terms are the 32-bit numbers, the crowns and the
-// subtrees.
+// maxReadyBytes bounds the length of an encoded readyMessage. Its terms are the 4-byte numbers (five, and two for
+// each shard), the crowns, and the subtrees (a shard number and two digests each).
 func maxReadyBytes(plan shard.Plan) int {
 	return 4*(5+2<<plan.LogShards) + maxCrownBytes + MaxEntries*(4+2*digestBytes)
 }
@@ -104,6 +107,7 @@ func (s *ParticipantState) readyMessage() readyMessage {
 	}
 	for _, e := range s.Journal {
 		// By is 0 if this participant has computed the result itself, as a helper or as the coordinator.
+		// The prefix "commit" matches the names of both Commit and CommitFold steps.
 		if e.By == 0 && strings.HasPrefix(e.Name, shard.Commit.String()) {
 			m.builtSubtrees = append(m.builtSubtrees, subtreeID{e.Step, e.Shard, e.Result})
 		}

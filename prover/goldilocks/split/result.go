@@ -14,12 +14,20 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
+// A step is one stage of a split proof, which the members of the group compute shard by shard. A shard is a range of
+// the committed rows. This file encodes a helper's result for one shard. Four kinds of hash occur in it:
+//
+//	ResultOf.Digests      Merkle nodes, which are the result of a Commit or CommitFold, and a part of that of a Query
+//	ResultOf.Checksum     the result of a Confirm step, which checks the coordinator's masks (masks.go)
+//	shardResult.checksum  a hash of a subtree's inputs, which accompanies the result in a hiding (zero-knowledge) proof
+//	shardResult.digest    a hash of the encoded result, without shardResult.checksum
+
 // shardResult is a member's answer for one shard.
 type shardResult struct {
 	result any    // a shard.ResultOf
 	digest Digest // identifies the result in journals
-	// checksum covers the inputs of a Merkle subtree of a hiding proof, so that two members can be compared
-	// (confirm.go). It is zero for other results, and for those of a GPU.
+	// checksum lets two members be compared (confirm.go), because a subtree that was built from wrong inputs can reveal
+	// the witness of a hiding proof. It is zero if the message has none (see newResultMessage), or comes from a GPU.
 	checksum Digest
 }
 
@@ -29,8 +37,8 @@ type shardResult struct {
 type resultMessage[T field.Element] struct {
 	job       *shard.Job
 	result    *shard.ResultOf[T]
-	checksum  *Digest // nil if the step has none
-	isConfirm bool    // the step is a Confirm, whose checksum is the result itself
+	checksum  *Digest // becomes shardResult.checksum; nil if the message has none
+	isConfirm bool    // the step is a Confirm, so the message includes result.Checksum
 }
 
 // newResultMessage returns the message that encodes from, or decodes into, result and checksum. The checksum is part of
@@ -50,7 +58,8 @@ func (m resultMessage[T]) resultDigest() Digest {
 	return encodeFrame(m.visit).digest()
 }
 
-// shardResult returns the contents of the answer, whose frame has the given digest.
+// shardResult returns the contents of the message. frame is the digest of the whole encoded message, which equals
+// resultDigest if there is no checksum.
 func (m resultMessage[T]) shardResult(frame Digest) shardResult {
 	if m.checksum == nil {
 		return shardResult{result: *m.result, digest: frame}
@@ -68,6 +77,8 @@ func validDigests(j *shard.Job, digests []merkle.Digest) bool {
 	})
 }
 
+// visit measures, encodes or decodes the message. The kinds of step share one layout, in which the lists that a step
+// does not use are empty. The nonce is sent for every step, although it has a meaning only for Grind.
 func (m resultMessage[T]) visit(c *coder) {
 	x := m.job.Sys.Ext
 	r := m.result
@@ -98,8 +109,10 @@ func blankResult[T field.Element](j *shard.Job, s *shard.StepOf[T], i int) shard
 	r := shard.ResultOf[T]{Values: map[int][]T{}}
 	switch s.Kind {
 	case shard.Commit, shard.CommitFold:
+		// The shards end at the tree's level of 2^CrownLog nodes, or at its leaves if there are fewer. Each shard
+		// returns an equal share of that level, and the coordinator hashes the levels above it.
 		r.Digests = make([]merkle.Digest, 1<<min(j.CrownLog(), j.LogLeaves(s.Tree))/j.Shards())
-	case shard.Evaluate:
+	case shard.Evaluate: // Values has, by table, the shard's n values of the quotient.
 		for table := range j.LogHeights {
 			if n := j.Evaluates(table, i); n > 0 {
 				r.Values[table] = make([]T, n)
@@ -108,6 +121,9 @@ func blankResult[T field.Element](j *shard.Job, s *shard.StepOf[T], i int) shard
 	case shard.Open:
 		r.Sums = blankSums[T](j, s.Spread, i)
 	case shard.Gather:
+		// Values has, by log length, the shard's share of the FRI codeword and of the inputs that are not yet folded
+		// into it. The codeword has been folded once for each challenge in Betas, and now has 2^top values.
+		// CutHeights lists the log lengths of the sharded inputs.
 		top := j.LogCodeword(len(s.Seen.Betas))
 		for _, h := range append(j.CutHeights(), top) {
 			if h <= top {
@@ -115,25 +131,33 @@ func blankResult[T field.Element](j *shard.Job, s *shard.StepOf[T], i int) shard
 			}
 		}
 	case shard.Query:
-		for _, n := range s.Nodes {
-			if j.Owner(n) == i {
-				r.Digests = append(r.Digests, merkle.Digest{})
-			}
-		}
-		leaves := 1 << j.LogLeaves(s.Tree)
-		for _, leaf := range s.Rows {
-			if j.Owner(tree.Node{Width: leaves, Index: leaf}) == i {
-				r.Opened = append(r.Opened, blankRows(j, s.Tree))
-			}
-		}
+		r.Digests, r.Opened = blankQuery(j, s, i)
 	}
 	return r
 }
 
-// blankSums returns the zeroed partial sums that shard i contributes to the openings.
+// blankQuery returns a zeroed digest for each queried node that lies in shard i, and zeroed rows for each such leaf.
+func blankQuery[T field.Element](j *shard.Job, s *shard.StepOf[T], i int) (nodes []merkle.Digest, opened [][][]field.Elem) {
+	for _, n := range s.Nodes {
+		if j.Owner(n) == i {
+			nodes = append(nodes, merkle.Digest{})
+		}
+	}
+	leaves := 1 << j.LogLeaves(s.Tree)
+	for _, leaf := range s.Rows {
+		if j.Owner(tree.Node{Width: leaves, Index: leaf}) == i {
+			opened = append(opened, blankRows(j, s.Tree))
+		}
+	}
+	return nodes, opened
+}
+
+// blankSums returns the zeroed partial sums that shard i contributes to the openings. spread is the step's
+// Spread, which affects the rows that a shard sums.
 func blankSums[T field.Element](j *shard.Job, spread bool, i int) (sums []shard.OpenSumOf[T]) {
 	for _, round := range j.Rounds {
 		for k, m := range round.Mats {
+			// Opens returns the shard's range of rows. It reads only Spread, so the step's element type does not matter.
 			if from, to := j.Opens(&shard.StepOf[field.E]{Spread: spread}, &m, i); from < to {
 				sum := shard.OpenSumOf[T]{Round: round.Kind, Mat: k}
 				for range openingPointCount(&m) {
@@ -161,7 +185,7 @@ func blankRows(j *shard.Job, id shard.TreeID) [][]field.Elem {
 	return rows
 }
 
-// openingPointCount is the number of points at which a matrix is opened.
+// openingPointCount is the number of points at which a matrix is opened: ζ, and the next row's point if m.Next.
 func openingPointCount(m *system.Mat) int {
 	if m.Next {
 		return 2

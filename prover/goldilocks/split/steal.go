@@ -33,60 +33,36 @@ const (
 
 // stealOrHedge fills r, the call of an idle member (the thief), with one shard of a late member, if a shard is due.
 // Otherwise it leaves r empty, and returns the time until the next shard is due, which is at most an hour.
-//
-// A shard can be stolen once the step has lasted 1.5 times the thief's time for a shard. If the thief lacks the shard's
-// block, the move costs an LDE and that block's memory, so the thief instead first stays idle for the time of one
-// shard. A shard is hedged once the thief has been idle for as long as it would need to compute all of the owner's
-// shards. stealSlack or hedgeSlack is added to each of these times.
 func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 	thief := r.member
 	wakeAfter = time.Hour
-	if !b.clock.hasTimeouts() {
+	if !b.clock.hasTimeouts() || b.isTooFarBehind(thief) {
 		return wakeAfter
 	}
-	// In an open group (one that helpers can join), a helper that has not answered a request yet takes no shards once
-	// shardsPinned is set, because catching up would cost more than it saves. Only the coordinator has a nil link.
-	lacksTraces := thief.link != nil && !thief.hasLoadedTraces
-	if b.isOpen() && b.shardsPinned && lacksTraces {
-		return wakeAfter
-	}
-	isSharedGrinding := b.isGrinding && b.isOpen() // The step is the proof of work of an open group.
-	// cost estimates the thief's time to bring one shard up to this step. The coordinator's time stands in for a thief
-	// that has not been measured. After a takeover, the coordinator's earlier time as a helper is a lower bound.
-	cost := max(cmp.Or(thief.timePerShard, b.members[0].timePerShard), b.state.timePerShard)
+	// shardTime estimates the thief's time to bring one shard up to this step. The coordinator's time stands in for a
+	// thief that has not been measured. After a takeover, the coordinator's earlier time as a helper is a lower bound.
+	shardTime := max(cmp.Or(thief.timePerShard, b.members[0].timePerShard), b.state.timePerShard)
 	// Owners work through their shards in ascending order, so the last shards are the furthest from being done.
 	for i := range slices.Backward(b.owners) {
 		owner := b.assignee(i)
 		if b.done[i] || owner == nil || owner.inFlight == nil {
 			continue
 		}
-		// A hedge may fill the thief to Overload times its capacity in blocks, whereas a steal must stay within that
-		// capacity (the factor 1 below). A proof of work needs no blocks.
-		if !b.fits(thief, i, Overload) && !isSharedGrinding {
+		// A hedge may fill the thief to Overload times its capacity in blocks. A proof of work needs no blocks.
+		if !b.fits(thief, i, Overload) && !b.isSharedGrinding() {
 			continue
 		}
-		isUnstarted := b.isFirst && !b.isComputing(owner, i)
-		steal := isUnstarted && thief.timePerShard > 0 && b.fits(thief, i, 1)
-		due := b.stepStart.Add(cost*3/2 + stealSlack)
-		if steal && !b.hasBlock(thief, i) {
-			due = b.idleSince(thief).Add(cost + stealSlack)
+		steal := b.canSteal(thief, owner, i)
+		var due time.Time
+		switch {
+		case steal:
+			due = b.stealDue(thief, i, shardTime)
+		case owner.link == nil: // A step waits for the coordinator's own call anyway, so a hedge gains nothing.
+			continue
+		default:
+			due = b.hedgeDue(thief, owner, shardTime)
 		}
-		if !steal {
-			if owner.link == nil { // A step waits for the coordinator's own call anyway, so a hedge gains nothing.
-				continue
-			}
-			due = b.idleSince(thief).Add(cost*time.Duration(max(len(b.shardsOf(owner)), 1)) + hedgeSlack)
-			// A proof of work needs no rows, so the estimate is the time that the thief took for its own part.
-			if isSharedGrinding {
-				due = b.idleSince(thief).Add(b.idleSince(thief).Sub(b.stepStart) + hedgeSlack)
-			}
-		}
-		// A member that already hedges the shard gets time to finish, but not forever, because it may stall too.
-		for _, m := range b.members {
-			if m != owner && b.isComputing(m, i) {
-				due = slices.MaxFunc([]time.Time{due, m.inFlight.start.Add(2*cost + hedgeSlack)}, time.Time.Compare)
-			}
-		}
+		due = b.postponeForRunningHedges(due, owner, i, shardTime)
 		if wait := due.Sub(b.clock.now()); wait > 0 {
 			wakeAfter = min(wakeAfter, wait)
 			continue
@@ -102,6 +78,57 @@ func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 		break
 	}
 	return wakeAfter
+}
+
+// isTooFarBehind reports whether m would lose more time in catching up than it could save by taking a shard. That holds
+// in an open group (one that helpers can join) once shardsPinned is set, for a helper that has not loaded the traces.
+func (b *barrier) isTooFarBehind(m *member) bool {
+	isHelper := m.link != nil
+	return b.isOpen() && b.shardsPinned && isHelper && !m.hasLoadedTraces
+}
+
+// isSharedGrinding reports whether the step is the proof of work of an open group.
+func (b *barrier) isSharedGrinding() bool { return b.isGrinding && b.isOpen() }
+
+// canSteal reports whether the shard is unstarted, and the thief has been measured and has the capacity for it.
+func (b *barrier) canSteal(thief, owner *member, shard int) bool {
+	const noOverload = 1
+	isUnstarted := b.isFirst && !b.isComputing(owner, shard)
+	return isUnstarted && thief.timePerShard > 0 && b.fits(thief, shard, noOverload)
+}
+
+// stealDue returns when the thief may steal the shard. If the thief lacks the shard's block, the move costs an LDE and
+// that block's memory, so the thief first stays idle for the time of one shard.
+func (b *barrier) stealDue(thief *member, shard int, shardTime time.Duration) time.Time {
+	if !b.hasBlock(thief, shard) {
+		return b.idleSince(thief).Add(shardTime + stealSlack)
+	}
+	return b.stepStart.Add(shardTime*3/2 + stealSlack)
+}
+
+// hedgeDue returns when the thief may hedge a shard of the owner: once it has been idle for as long as it would need to
+// do all of the owner's work.
+func (b *barrier) hedgeDue(thief, owner *member, shardTime time.Duration) time.Time {
+	idleSince := b.idleSince(thief)
+	workTime := shardTime * time.Duration(max(len(b.shardsOf(owner)), 1))
+	if b.isSharedGrinding() { // A proof of work needs no rows, so the estimate is the thief's time for its own part.
+		workTime = idleSince.Sub(b.stepStart)
+	}
+	return idleSince.Add(workTime + hedgeSlack)
+}
+
+// postponeForRunningHedges returns due, or a later time if a member already hedges the shard. That member gets time to
+// finish, but not forever, because it may stall too.
+func (b *barrier) postponeForRunningHedges(due time.Time, owner *member, shard int, shardTime time.Duration) time.Time {
+	for _, m := range b.members {
+		if m == owner || !b.isComputing(m, shard) {
+			continue
+		}
+		if deadline := m.inFlight.start.Add(2*shardTime + hedgeSlack); deadline.After(due) {
+			due = deadline
+		}
+	}
+	return due
 }
 
 // hasBlock reports whether m has been asked for a shard in the same block as this shard, or holds such a shard from an

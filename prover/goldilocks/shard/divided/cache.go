@@ -14,12 +14,12 @@ import (
 )
 
 // Cache holds the extended rows and Merkle digests of a key's preprocessed columns that earlier proofs have computed. A
-// block has one owner at a time: Take passes it to a participant, and Put passes it back. The zero value is empty. mu
-// guards all fields.
+// block has one owner at a time: Take passes it to a participant (a prover that computes a share of a proof), and Put
+// passes it back. The zero value is empty. mu guards all fields.
 type Cache struct {
 	mu     sync.Mutex
 	blocks map[Block]matrix.Matrix
-	levels map[int][]merkle.Digest // by width; the zero digest is an unknown node
+	levels map[int][]merkle.Digest // by width (the number of nodes); the zero digest is an unknown node
 	closed bool                    // Put frees its block instead of storing it
 	// coordinated is set once the key has been used by the coordinator of a split (a proof with several participants).
 	coordinated bool
@@ -28,7 +28,7 @@ type Cache struct {
 // Block names a range of committed rows of one preprocessed matrix.
 type Block struct{ Mat, First, Height int }
 
-// CacheOf returns the cache of a *shard.Preprocessed, or nil if the key is not divided.
+// CacheOf returns the cache of a *shard.Preprocessed, or nil if the key is not divided (see the package comment).
 func CacheOf(prep hidden.Carrier) *Cache {
 	c, _ := hidden.Of(prep).(*Cache)
 	return c
@@ -44,14 +44,14 @@ func (c *Cache) Take(b Block) (matrix.Matrix, bool) {
 }
 
 // EvictFor frees cached blocks of b's matrix, the last first, until it has freed at least b.Height rows or none are
-// left, so that the key does not grow when a participant gets other shards than in its previous proof.
+// left, so that the key does not grow when a participant needs other rows than in its previous proof.
 func (c *Cache) EvictFor(b Block) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	lastFirst := func(x, y Block) int { return y.First - x.First }
 	for _, old := range slices.SortedFunc(maps.Keys(c.blocks), lastFirst) {
 		if old.Mat == b.Mat && b.Height > 0 {
-			c.blocks[old].Put()
+			c.blocks[old].Put() // Matrix.Put frees the buffer.
 			delete(c.blocks, old)
 			b.Height -= old.Height
 		}
@@ -117,7 +117,8 @@ func (c *Cache) Shrink() {
 	c.blocks = nil
 }
 
-// MarkCoordinated records that the key coordinates a split, and reports whether that split is its first.
+// MarkCoordinated records that the key coordinates a split, and reports whether that split is its first. In the
+// first split, the coordinator sends its digests of the key to the other participants, however small the key is.
 func (c *Cache) MarkCoordinated() (first bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

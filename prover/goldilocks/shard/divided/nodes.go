@@ -7,9 +7,12 @@ import (
 	"rpp-node/prover/goldilocks/merkle/tree"
 )
 
-// CrownNodes returns the nodes [first, first+n) of a tree's level of the given width, as the shards' subtrees would
-// return them to the coordinator. The tree's own nodes may differ, because they also include the rows of any matrix
-// whose height equals width. CrownNodes therefore compresses the children again. The tree must be wider than the level.
+// CrownNodes returns the nodes [first, first+n) of the level of t that has width nodes, for use as the lowest level of
+// a crown. The crown is the top of a Merkle tree, which a proof's coordinator builds on the subtrees of the shards
+// (ranges of rows). t must have a wider level.
+//
+// A shard's subtree ends with the plain compression of two children, whereas t's own node also includes the row of any
+// matrix whose height equals width. CrownNodes therefore compresses the children again instead of reading that node.
 func CrownNodes(s merkle.Suite, t *tree.Tree, width, first, n int) []merkle.Digest {
 	children := make([]tree.Node, 2*n)
 	for i := range children {

@@ -22,14 +22,14 @@ func OfMatrix(s *system.System, m *system.Mat, logShards int) (Set, bool) {
 }
 
 // OfQuotient returns the samples on which the quotient of a table is evaluated, and whether it has any. A sample must
-// not be longer than a chunk.
+// not be longer than one of the quotient's chunks, which have the table's height.
 func OfQuotient(s *system.System, table, logHeight, logShards int) (Set, bool) {
 	logChunks := s.Layout.Tables[table].LogChunks
 	set := Set{logHeight + logChunks, logHeight + s.LogCosets(), logShards}
 	return set, set.isValid() && logChunks <= logShards
 }
 
-// isValid reports whether each shard has a sample that is shorter than the shard.
+// isValid reports whether a sample has at least one row, and fewer rows than a shard.
 func (s Set) isValid() bool { return s.LogValues >= s.LogShards && s.LogValues < s.LogRows }
 
 // LogLength is the log of K, the number of rows in one sample.
@@ -41,13 +41,15 @@ func (s Set) Rows(shard int) (from, to int) {
 	return from, from + 1<<s.LogLength()
 }
 
-// Shift returns h_j, the first point of a shard's sample.
+// Shift returns h_j, the first point of a shard's sample. The committed rows are in bit-reversed order, so that point is
+// g·ω^rev(j), for the field's generator g and the root of unity ω of order 2^LogRows.
 func (s Set) Shift(f *field.Field, shard int) field.Elem {
 	return f.Mul(f.Generator(), f.Exp(f.Root(s.LogRows), uint64(field.ReverseBits(shard, s.LogShards))))
 }
 
 // LagrangeBasis returns the coefficients of a shard's L_j, the lowest first.
 func (s Set) LagrangeBasis(f *field.Field, shard int) []field.Elem {
+	// L_j(Y) is the product of (Y - c)/(own - c) over the points c = h_i^K of the other shards, where own = h_j^K.
 	node := func(shard int) field.Elem { return f.Exp2(s.Shift(f, shard), s.LogLength()) }
 	basis, own := []field.Elem{f.One()}, node(shard)
 	for other := range 1 << s.LogShards {
