@@ -159,8 +159,8 @@ func (p *attachments) checkCallers() {
 	}
 }
 
-// cancelUnfedGroup cancels the job's split proof if its coordinator lacks the witness. Otherwise all the group's devices
-// would wait for the absent caller.
+// cancelUnfedGroup cancels the job's split proof if its coordinator is known to lack the witness. Otherwise all the
+// group's devices would wait for the absent caller.
 func (p *attachments) cancelUnfedGroup(j *job) {
 	hasGroup := len(j.groupState.helpers) > 0 && len(j.leases) > 0
 	if !hasGroup || !p.isKnownUnfed(j.leases[0]) {

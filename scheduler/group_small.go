@@ -88,8 +88,8 @@ func (p *groups) recallSmallDevices(j *job, helpers []*lease) bool {
 	return true
 }
 
-// emptyOrRecallableDevices returns the empty devices that the job may use, followed by the devices of those helpers that
-// can be recalled for it.
+// emptyOrRecallableDevices returns the empty devices that the job may use, followed by the devices that are too small
+// for it and whose helpers can be recalled.
 func (p *groups) emptyOrRecallableDevices(j *job, helpers []*lease) []*device {
 	feasible := p.s.filter(j, forJoin)
 	candidates := slices.DeleteFunc(feasible.allowedDevices(p.s.devices), func(d *device) bool { return d.leaseCount() > 0 })

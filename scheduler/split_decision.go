@@ -303,7 +303,8 @@ func (p *groups) idleDevicesAndMovableJobs() (idle []*device, movable []*job) {
 	return idle, movable
 }
 
-// appendQueuedJobs appends jobs that represent the queued jobs other than j.
+// appendQueuedJobs appends jobs that represent the queued jobs other than j. A blocked queue is represented only if its
+// tenant is at its limit of devices.
 func (p *groups) appendQueuedJobs(jobs []*job, j *job) []*job {
 	for _, k := range p.waitingJobs() {
 		// waitingJobs returns just the first job of each flow (a queue of similar jobs). If that is j, it stands in for

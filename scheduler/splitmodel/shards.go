@@ -137,8 +137,8 @@ func (p *Proof) shardsToSteal(m *Member) (taking bitSet) {
 }
 
 // nextShardToSteal returns a set with one more shard for m to steal, or the empty set. It skips the shards that m is
-// already taking, and the promised shards. It prefers shards in blocks that m already has or needs, and otherwise takes
-// the last shard of the member with the largest surplus.
+// already taking, and the promised shards. It prefers shards in blocks that m already has or needs. Otherwise, if m has
+// room for another block, it takes the last spare shard of the member with the largest surplus.
 func (p *Proof) nextShardToSteal(m *Member, taking, promised bitSet) bitSet {
 	blocks := m.extended[0] | p.Fractions.blocksOf(m.owned|taking)
 	best, bestScore := bitSet(0), 0
