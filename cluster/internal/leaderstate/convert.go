@@ -170,7 +170,7 @@ func schedulerResident(r *internalv1.Resident, job scheduler.JobID, isHelper boo
 		Plan:     planNameOf(r.Plan),
 		Started:  r.Started,
 		Finished: r.Finished,
-		Fed:      r.Fed, // its client has sent the witness
+		Fed:      r.Fed, // it has or will inherit its attached witness
 		Preempts: r.Preempts,
 
 		// The remaining fields describe a split proof.

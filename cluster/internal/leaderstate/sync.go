@@ -55,7 +55,7 @@ func (t *Term) StateChanged(e fsm.Event) {
 	}
 }
 
-// recountReceipts counts the receipts of each unreleased proof again, after the quorum has changed.
+// recountReceipts counts the receipts of each unreleased proof again, after the voters have changed.
 func (t *Term) recountReceipts() {
 	for _, id := range sortedJobIDs(t.pendingReleases) {
 		pending := t.pendingReleases[id]

@@ -51,8 +51,8 @@ const (
 // isFedOrFeeding reports whether a part has been fed, or is being fed.
 func (p *Part) isFedOrFeeding() bool { return p.feed == feeding || p.feed == fed }
 
-// AwaitsFeed reports whether a part may be fed now. A device holds at most one witness besides that
-// of its running part, and only if the device's memory can hold both.
+// AwaitsFeed reports whether a part may be fed now. No queued part of its device may hold or be receiving a witness,
+// and the witness must fit in memory beside the running part.
 func (s *State) AwaitsFeed(p *Part) bool {
 	d := p.Device
 	switch {

@@ -98,7 +98,7 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 }
 
 // predictCost returns this worker's own prediction of a grant's cost, or the code and reason for declining the grant.
-// PeakBytes is zero if the worker cannot predict it.
+// PeakBytes omits the memory that the worker cannot predict, and may be zero.
 func (s *State) predictCost(g *internalv1.Grant, sp *spec.Spec, d *Device) (cost proving.Cost, _ fault.Code, reason string) {
 	// The cost of a job with a registered (user-defined) circuit follows from that circuit, which has not been fetched
 	// yet. The device declines such a job if it does not fit.
@@ -110,7 +110,7 @@ func (s *State) predictCost(g *internalv1.Grant, sp *spec.Spec, d *Device) (cost
 		}
 	}
 	// A plan says how to make the proof (see plan.go). Config.Cost assumes the device's default plan, so for any other
-	// plan only the grant's PeakBytes applies.
+	// plan its PeakBytes is dropped.
 	if isExplicitPlan(g.Plan) {
 		cost.PeakBytes = 0
 	}

@@ -26,14 +26,14 @@ type snapshot struct {
 type deviceSnapshot struct {
 	*Device
 	runningFence *Fence // nil if no part runs
-	part         *Part  // the running part, even if it is paused
+	part         *Part  // the running part, even if it is paused, or else the preemptor
 	// stopping is an abandoned helper of a split proof that is still finishing a step or building its proving key, while
 	// a waiting part is about to take over its work (see takeover.go). It is nil otherwise.
 	stopping *Part
 	runClock
 	unreached []uint32 // the ranks in its group that the running part could not connect to
 	waiting   []Fence  // the queued parts, and an urgent part that runs while the running part is paused
-	fed       []Fence  // the parts whose attached witness has arrived
+	fed       []Fence  // the parts whose attached witness has arrived or will be inherited
 	queued    []fencedPart
 }
 

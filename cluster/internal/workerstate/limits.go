@@ -20,7 +20,7 @@ const (
 	// MaxDevices bounds the devices of a worker.
 	MaxDevices = 64
 
-	// MaxReasonBytes bounds the reason in a report. The leader rejects a longer reason.
+	// MaxReasonBytes bounds the reason in a report. It is below the leader's limit.
 	MaxReasonBytes = 512
 
 	// PeerTimeout is how long a worker in a split proof waits for a silent peer. A longer lease duration replaces it.
@@ -56,6 +56,6 @@ const (
 	gpuTrustedAfter = 30 * time.Minute
 	// ReportWait is how long a draining worker that has finished its parts waits for a leader.
 	ReportWait = time.Minute
-	// ReclaimMargin is how long before the announced shutdown of a spot instance a running part is handed back.
+	// ReclaimMargin is how long before the announced shutdown of a spot instance an unfinished part is handed back.
 	ReclaimMargin = 2 * time.Second
 )

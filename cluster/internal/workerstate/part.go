@@ -34,7 +34,7 @@ type Part struct {
 	// TotalTimeLimit, and TimeLimit then limits the whole run too.
 	TimeLimit, TotalTimeLimit time.Duration
 	Alone                     bool             // the device must have no other part at the same time
-	Group                     *internalv1.Crew // the devices that share the proof, as granted; nil for a whole proof
+	Group                     *internalv1.Crew // the devices that share the proof, as granted; nil if it is not split
 	Attached                  *Attachment      // nil unless the submitting program sends the witness (see feed.go)
 
 	// LinkRate is the rate at which the part has sent to other workers, in bytes per second, or 0 if it is unknown. The
@@ -111,8 +111,8 @@ type Device struct {
 	CPUFallbackRates map[string]float64
 	// Siblings are the other slots of its GPU.
 	Siblings []*Device
-	// Stage and ResidentBytes (the memory that the device uses now) are for heartbeats. The goroutine that runs a part
-	// writes them without a lock.
+	// Stage and ResidentBytes (the device's memory use when last measured) appear in heartbeats. The goroutine that runs
+	// a part writes them without a lock.
 	Stage         atomic.Pointer[string]
 	ResidentBytes atomic.Int64
 

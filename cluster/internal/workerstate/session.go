@@ -18,8 +18,8 @@ import (
 // devices and the parts (granted work) that remain from earlier sessions. The leader's Welcome makes it the current
 // session, and SessionEnded ends it.
 //
-// State never blocks on the connection. It queues messages here, and the owner takes them with Next. The number of
-// parts bounds the queue. The exported methods of Session do not need the lock of the State.
+// State never blocks on the connection. It queues messages here, and the owner takes them with Next. The exported
+// methods of Session do not need the lock of the State.
 type Session struct {
 	Hello *internalv1.WorkerMessage // the first message, which the owner sends itself
 	// Welcome sets these: how often the owner must call QueueHeartbeat, and how long the leader may be silent.
@@ -81,7 +81,7 @@ func (s *State) OpenSession() *Session {
 	}
 	// Helpers have their own list, so that a leader without support for split proofs does not take them for attempts.
 	// Crew is the group of a split proof, and Spoiled says that its combined results were invalid. Fed says that
-	// the part has its witness, and Preempts that another part was paused for it.
+	// the part has or will inherit its attached witness, and Preempts that another part may be paused for it.
 	for _, p := range session.helloParts {
 		list := &h.Resident
 		if p.IsHelper() {

@@ -50,7 +50,7 @@ type State struct {
 	parts          map[Fence]*Part // waiting, running or finished
 	reports        []*Part         // finished, oldest first
 	session        *Session        // nil unless a leader has welcomed the current session
-	failedSessions int             // consecutive sessions that failed or ended quickly; sets the backoff
+	failedSessions int             // sessions that have failed or ended since the backoff was reset
 	draining       bool            // the worker accepts no further parts
 	reclaimAt      time.Time       // when the machine will be shut down (see Reclaim); zero without a notice
 	effects        []Effect        // collected for the next call of Effects
@@ -80,8 +80,8 @@ type Run struct {
 // Part.Participants).
 type Regrouped struct{ Part *Part }
 
-// JobEnded says that the job of the part with this fence has ended, so its witness is of no further use. The part may
-// already have been removed from the State.
+// JobEnded says that no other grant of the job is expected to follow the helper's part with this fence, so its witness
+// need not be kept. The part may already have been removed from the State.
 type JobEnded struct{ Fence Fence }
 
 // Stop asks the owner to cancel all work for a part, which has been removed from the State.

@@ -17,7 +17,7 @@ type currentStep struct {
 	unaided       bool // no helper had joined when it began
 }
 
-// Steps is the number of results that the part's device has computed or received.
+// Steps is the number of results that the part's device has computed or received. It is 0 unless the group is open.
 func (p *Part) Steps() uint64 {
 	if s := p.step.Load(); s != nil {
 		return s.finishedCount

@@ -8,8 +8,7 @@ import (
 )
 
 // A timeline lists the timed steps of a part (a device's work on one job): fetching, waiting, and the steps that the
-// device reports. Each heartbeat carries the ended steps that the leader has not acknowledged, and the steps in
-// progress.
+// device reports. Heartbeats carry the ended steps that the leader has not acknowledged, and the steps in progress.
 
 // partTimeline has a part's steps so far, with times since the leader granted the part. Neither it nor its steps change
 // once it is stored, because heartbeats read it without a lock. An update stores a new partTimeline instead: the State
