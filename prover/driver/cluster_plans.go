@@ -34,7 +34,8 @@ type ClusterPlan struct {
 	// Slowdown is the plan's time, divided by the time in normal mode.
 	Slowdown float64
 	// KeyCells is the work of making the key, in trace cells (see Cells). It omits what the job's Split model already
-	// counts (see RepeatedKeyCost). If SharesKey is set, the participants of a split divide that work.
+	// counts (see RepeatedKeyCost). If SharesKey is set, the participants of a split divide that work. KeyCells is 0
+	// for a built-in circuit.
 	KeyCells  uint64
 	SharesKey bool
 	// Even says that a frugal coordinator divides the quotient and the openings equally among all shards (see

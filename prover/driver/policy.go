@@ -26,7 +26,7 @@ const (
 	// verifier refuses some proofs that Plonky3 accepts, such as those of tables below the Merkle cap.
 	Local
 	// Tenant is for a user's circuit in a cluster, which may have no valid proof although every row satisfies it. The
-	// voters would blame the device for an invalid proof, so every proof is verified, and every failed attempt is
+	// voters would blame the device for an invalid proof, so every proof is verified, and a failed attempt is normally
 	// diagnosed and repeated. Proving is deterministic, so a second failure is ErrUnprovable, and a success shows that
 	// the first attempt had a fault. A split proof is not repeated, and fails with ErrFault, if its participants'
 	// results differ or if it does not fit one process.
