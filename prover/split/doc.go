@@ -7,15 +7,15 @@
 //
 // Every participant has a ParticipantState, which holds its data for the proof. One participant also has the
 // Coordinator, which runs the prover and requests the results of each step (barrier.go). The other participants are
-// helpers, which call ParticipantState.Accept and ParticipantState.Serve. Trace rows are never sent, because each
-// helper generates the traces from the witness itself.
+// helpers, which call ParticipantState.Accept and ParticipantState.Serve. The steps send no traces, because each
+// helper generates them from the witness itself.
 //
 // A helper is dropped if its stream fails, or if it sends a result with the wrong shape for the job. The remaining
-// participants then compute its shards, but do not build its Merkle subtrees again. The helpers keep the top of each
-// commitment's Merkle tree, its crown (crowns.go), so that a helper can take over from a lost coordinator without
-// repeating the commitment (takeover.go). If a Clock is set, idle participants take over (steal) or duplicate (hedge)
-// the shards of late participants (steal.go). A group with a Listener is open: it admits further helpers while it
-// proves, and moves shards to them (join.go).
+// participants then compute its shards, but repeat its finished commitment steps only to check them. The helpers keep
+// the top of each large commitment's Merkle tree, its crown (crowns.go), so that a helper can take over from a lost
+// coordinator without repeating the commitment (takeover.go). If a Clock is set, idle participants take over (steal) or
+// duplicate (hedge) the shards of late participants (steal.go). A group with a Listener is open: it admits further
+// helpers while it proves, and moves shards to them (join.go).
 //
 // This package does not check whether a well-formed result is correct, except in a hiding (zero-knowledge) proof. There
 // the members confirm the subtrees of shards that have moved (confirm.go), and the masks that only the coordinator

@@ -11,7 +11,7 @@ import "time"
 
 // Entry is a journal's record of the result of one step for one shard. The participant has either computed the result
 // or, as the coordinator, received it from a helper. After an invalid proof, the journals of a group are compared to
-// find the faulty participant.
+// find the faulty participant. An entry named "refused" or "resumed" only marks an event, and has no result.
 type Entry struct {
 	Name         string // the readable name of the step
 	Shard        int
@@ -33,7 +33,7 @@ type Entry struct {
 // correct runs of a proof may differ in them. A run with a new divided key has them all.
 const CommitKey, QueryKey = "commit-key", "query-key"
 
-// Move is the reason why a shard has a new owner.
+// Move is the reason why a shard has gone to another participant.
 type Move string
 
 // These are the reasons for a move.
@@ -43,6 +43,6 @@ const (
 	Inherited Move = "inherited" // its owner was lost
 )
 
-// MaxEntries limits the length of a journal. Only a very unlucky search for a proof of work (grinding), which takes
-// many steps, comes near the limit.
+// MaxEntries limits the length of a journal. A very unlucky search for a proof of work (grinding), which takes
+// many steps, can reach the limit.
 const MaxEntries = 4096

@@ -12,15 +12,15 @@ import "io"
 type Listener struct {
 	// Joins delivers the new helpers. The coordinator reads it while a step runs.
 	Joins <-chan Joiner
-	// OnResult is called for each answer that the coordinator accepts, and OnClose when no further joiner will be
+	// OnResult is called for each successful answer to the running step, and OnClose when no further joiner will be
 	// admitted. Both may be nil.
 	OnResult, OnClose func()
-	// OnWait, if set, is called with a helper's rank whenever the coordinator has nothing to do but wait for that
-	// helper's results. It is called with 0 when the coordinator is not waiting for a helper.
+	// OnWait, if set, is called with a helper's rank whenever, during a step, the coordinator has nothing to do but
+	// wait for that helper's results. It is called with 0 when the coordinator is not waiting for a helper.
 	OnWait func(rank int)
 	// OnJournal, if set, is called with the coordinator's journal of results, and with an entry without an end time for
-	// each shard that is being computed. It is called whenever either may have changed, and may keep both slices. The
-	// journal only grows.
+	// each shard that is being computed. It is called during a step whenever either may have changed, and may keep both
+	// slices. The journal only grows.
 	OnJournal func(journal, underWay []Entry)
 }
 
