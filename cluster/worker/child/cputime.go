@@ -7,7 +7,7 @@ import (
 	"rpp-node/cluster/worker"
 )
 
-// cpuMeter adds up the CPU time of all processes that a device has started.
+// cpuMeter adds up the CPU time of the processes that a device has started, except those of pre-empting tasks.
 type cpuMeter struct {
 	mu          sync.Mutex
 	exitedTotal time.Duration              // guarded by mu; the sum for the processes that have exited

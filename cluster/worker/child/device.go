@@ -107,7 +107,8 @@ type Device struct {
 var ErrClosed = errors.New("child: the device is closed")
 
 // Open starts a device's first process and waits until it is ready. A process that starts too slowly is replaced, until
-// ctx ends. Any other failure to start is returned as an error.
+// ctx ends. Any other failure to start is returned as an error. A slot whose GPU process does not start first falls
+// back to a CPU process.
 func Open(ctx context.Context, o Options) (*Device, error) {
 	o.Log = o.Log.With("target", "plonky3")
 	if o.kill == nil {
@@ -159,7 +160,7 @@ func (d *Device) ResidentBytes() int64 {
 
 // Run proves a task. It calls onStage, if set, with "" once the task has been sent, and then with the name of each
 // stage that the process reports. If the task fails, the error is a *device.Error. If ctx ends first, Run cancels the
-// task and returns ctx's error.
+// task and normally returns ctx's error, but a proof that finishes regardless is still returned.
 func (d *Device) Run(ctx context.Context, t *worker.Task, onStage func(stage string)) (*worker.Result, error) {
 	if t.Preempts {
 		return d.runAsPreemptor(ctx, t, onStage)

@@ -27,7 +27,7 @@ func (d *Device) handleGPUFault(p *process, family string, role device.Role, usa
 	case usage.GPU.Failure != "":
 		d.setGPUAside(usage.GPU.Failure, family)
 		d.closeProcess()
-	case f == nil: // The work has succeeded.
+	case f == nil: // The work has succeeded, or the caller has withheld its error (see measure).
 	case f.Code == fault.CodeWrongResult: // The leader quarantines the GPU.
 		d.closeProcess()
 	case !p.onGPU || jobspec.KindOfFamily(family).Untrusted:

@@ -44,8 +44,8 @@ const (
 	// the other processes on the same GPU.
 	contextMargin = 2
 
-	// gpuCrashesMax is the number of consecutive crashes that take a GPU out of service. A single crash may be the
-	// fault of a job.
+	// gpuCrashesMax is the number of consecutive failures (Device.failureCount) at which a crash takes a GPU out of
+	// service. A single crash may be the fault of a job.
 	gpuCrashesMax = 3
 	// closeTimeout is how long an idle process may take to exit after its input is closed.
 	closeTimeout = time.Second

@@ -111,7 +111,7 @@ func (d *Device) newProcess(o Options, onGPU bool) *process {
 
 // startCommand creates the pipes and sockets of the process, starts it, and returns the time of the start.
 func (p *process) startCommand(o Options) (began time.Time, err error) {
-	// The slots of a GPU take turns by locking this file. Without a GPU it is nil, and the child's descriptor is closed.
+	// The slots of a GPU take turns by locking this file. Unless p.onGPU, it is nil and the child's descriptor is closed.
 	var turnLockFile *os.File
 	if p.onGPU {
 		turnLockFile, err = o.SharedGPU.turnFile()
@@ -176,7 +176,7 @@ func (d *Device) awaitReady(ctx context.Context, p *process, o Options, began ti
 }
 
 // startWithRetries starts a process, and tries again for as long as the start fails by exceeding its time limit. That
-// limit grows with each expiry (see watchdog).
+// limit grows with each expiry, up to a maximum (see watchdog).
 func (d *Device) startWithRetries(ctx context.Context) (*process, error) {
 	for {
 		p, err := d.startProcess(ctx)

@@ -7,8 +7,9 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// A device without requests gives up its memory in two steps (see Serve). After idleTimeout, it releases its state of
-// any split proof, and overwrites its buffers, which hold witness data. After a further bufferRetention, it frees them.
+// A device without requests gives up its memory in two steps (see serveRequests). After idleTimeout, it releases its
+// state of any split proof, and overwrites its buffers, which hold witness data. After a further bufferRetention, it
+// frees them.
 
 // idleAfter is how long a device waits for another task before it overwrites or frees its buffers.
 const idleAfter = 2 * time.Second

@@ -15,10 +15,10 @@ import (
 const (
 	// MaxKeyBytes bounds an encoded proving key.
 	MaxKeyBytes = 1 << 30
-	// MaxKeys bounds the number of keys that a device caches. The least recently used key is evicted first.
+	// MaxKeys bounds the number of keys that a device caches.
 	MaxKeys = 32
-	// DefaultKeyCacheBytes bounds the memory of the keys that are kept beside the one in use, unless
-	// Options say otherwise.
+	// DefaultKeyCacheBytes is the budget for the keys that are kept beside the one in use, unless Options say
+	// otherwise. A few large keys are exempt (see budgetedKeys).
 	DefaultKeyCacheBytes = 64 << 20
 	// MaxNameBytes bounds error codes and the names of kernels, stages, families and variants.
 	MaxNameBytes = 64

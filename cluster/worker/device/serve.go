@@ -319,8 +319,8 @@ func withPeakReset(begin func(stark.Stage)) func(stark.Stage) {
 	}
 }
 
-// planMemory frees memory for a task's proof, or sets o.FreeMemory so that the engine does. It reports whether the
-// witness is to stay with the worker.
+// planMemory frees memory for a task's proof if there is a memory limit, or sets o.FreeMemory so that the engine does.
+// It reports whether the witness must stay with the worker.
 func (s *server) planMemory(t *Task, key prover, o *engine.Options) (workerKeepsWitness bool) {
 	// A coordinator that begins alone holds the data of all shards, so the witness adds little. If the memory suffices,
 	// the device does not take the witness over (see Claim). The worker can then send the witness to a joining helper
