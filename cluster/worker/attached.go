@@ -127,8 +127,8 @@ func (w *Worker) endFeed(p *part, s *spool, err error) {
 	case errors.Is(err, feed.ErrRejected) || errors.Is(err, feed.ErrStalled):
 		w.failFeed(p, err)
 	case !fault.Is(err, fault.CodeUnreachable):
-		// The connection is not the cause. With a code other than CodeFeedStalled, the leader would grant the job again
-		// without limit.
+		// The connection is not the cause. CodeFeedStalled makes the leader count the attempt, so that it does not
+		// grant the job again without limit.
 		w.failFeed(p, fault.New(fault.CodeFeedStalled, "the worker cannot keep the traces: %w", err))
 	case p.witness.brokenFeedCount+1 == maxBrokenFeeds:
 		w.failFeed(p, fault.New(fault.CodeFeedStalled, "the connection for the traces broke %d times", maxBrokenFeeds))

@@ -50,7 +50,7 @@ func (w *Worker) calibrateCPU(d *workerstate.Device, rates map[string]float64) {
 }
 
 // calibrateGPU measures a GPU for all its slots. If the GPU is set aside meanwhile, it measures the CPU instead.
-// The CPU's rates then also stand in for those of the GPU, until proofs correct them.
+// The CPU's rates then also stand in for those that the GPU lacks, until proofs correct them.
 func (w *Worker) calibrateGPU(d *workerstate.Device) {
 	isSetAside := func() bool { reason, _ := SetAsideReason(w.cfg.Devices[d.Index]); return reason != "" }
 	for _, f := range circuit.Families() {

@@ -16,7 +16,7 @@
 // The witness of an attached job comes from the submitting program instead of the cluster (Worker.Feed). It is
 // written to a memory file.
 //
-// Run owns the following goroutines, and they have all exited when it returns:
+// These are the main goroutines of Run, and they have all exited when it returns:
 //
 //	session    one that opens sessions and receives; while a session is open, one that
 //	           sends messages and one that sends heartbeats
@@ -29,6 +29,6 @@
 //
 // The state machine in cluster/internal/workerstate makes the decisions. One mutex guards it. The mutex is
 // held only briefly, and never during a blocking call. The heartbeat goroutine does not use the mutex: it
-// sends a snapshot that is published after every change, so neither work nor locks can delay a heartbeat.
+// sends a snapshot that is published after every change, so work under the mutex cannot delay a heartbeat.
 // Devices run in child processes (cluster/worker/child) with a lower priority than the worker.
 package worker

@@ -99,7 +99,7 @@ type Device interface {
 	// Run proves a task. It calls begin with an empty stage as soon as the device has the task, and then for each long
 	// stage, always on the goroutine that called Run. If the task fails, the error is a *device.Error. If ctx ends, Run
 	// stops the attempt and returns ctx's error once the device is free; see Task.Needed. Run must not keep the task's
-	// witness.
+	// witness, unless the device has taken it over (see Task.HandOverWitness).
 	Run(ctx context.Context, t *Task, begin func(stage string)) (*Result, error)
 	// Next announces the task that will most likely follow the running task, so that the device may begin it early. A
 	// nil task withdraws the announcement. Next may be called at any time, from one goroutine, and must not keep the
@@ -108,7 +108,7 @@ type Device interface {
 	// Keep preloads a task's key into the device's memory, without proving the task, if the key fits beside
 	// the keys in Task.ProtectedKeys. It waits for the running task.
 	Keep(ctx context.Context, t *Task) error
-	// Evicted counts, by family, the keys that were evicted for other keys since the last call.
+	// Evicted counts, by family, the keys that were evicted since the last call.
 	Evicted() map[string]int
 	// Calibrate measures trace cells per second on a sample of a circuit family, or of "family/variant". It has no
 	// deadline: a device that hangs must give up by itself, with the outcome device.TimeLimit.
@@ -165,7 +165,7 @@ type Task struct {
 	// Steps, if set, gets the timed steps that the device reports, and may keep them.
 	Steps func(*internalv1.PartSteps)
 	// Displaced matters once the task's context has ended. A helper may then still finish its current step, because a
-	// new coordinator may take the proof over and use the result. Displaced is closed when no such takeover will come.
+	// new coordinator may take the proof over and use the result. Displaced is closed when the helper must stop.
 	Displaced <-chan struct{}
 	// Needed is closed if the task's context has ended, and another task waits for the device. From then on, the device
 	// waits for the task to stop only about as long as a restart of its process would take. Nil counts as closed.
@@ -188,7 +188,8 @@ type Task struct {
 	WitnessFile *os.File
 	// WitnessPadding is the number of bytes that WitnessFile has after the witness.
 	WitnessPadding int64
-	// HandOverWitness, if set, is called when the device wants to take WitnessFile over. It returns once the worker no longer reads the file.
+	// HandOverWitness, if set, is called when the device wants to take WitnessFile over. It returns once the worker no
+	// longer needs the file.
 	HandOverWitness func(OwnedWitness)
 	// KeptWitness, if set, replaces Witness and WitnessFile: the device has taken the witness over in an earlier task.
 	KeptWitness OwnedWitness

@@ -8,7 +8,8 @@ import (
 
 // When the coordinator of a split proof is lost, the helpers' parts (their devices' work on the job) end, and the
 // leader grants new parts that take the proof over. A helper therefore keeps its witness for a short time, so that the
-// new part on the same device need not receive it again. Each device keeps at most one witness.
+// new part on the same device need not receive it again. Each device keeps at most one witness, and a witness in
+// the Go heap is not kept.
 
 // keptWitnessTimeout is how long a witness is kept for a takeover.
 const keptWitnessTimeout = workerstate.TakeoverWait

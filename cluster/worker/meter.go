@@ -18,8 +18,8 @@ const (
 	slowSendTime = 100 * time.Millisecond
 )
 
-// sendMeter measures how fast one participant of a split proof sends to other workers, over all its links together. The
-// rate is reported to the leader. Only the time in which at least one Send is under way counts.
+// sendMeter measures how fast one participant of a split proof sends to other workers, over all the streams that it
+// wraps. The rate is reported to the leader. Only the time in which at least one large Send is under way counts.
 type sendMeter struct {
 	mu            sync.Mutex
 	bytes         int64

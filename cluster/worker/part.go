@@ -29,7 +29,7 @@ type part struct {
 
 	witness  witnessState
 	quotient *spool    // guarded by Worker.mu; the buffered quotient, if its group passes that from worker to worker
-	meter    sendMeter // measures what the part sends to its group
+	meter    sendMeter // measures how fast the part sends to its group
 
 	activePulls int           // guarded by Worker.mu; the number of participants that are reading its witness
 	piecesSent  atomic.Uint64 // counts the pieces sent to them from the worker's copy of the witness
@@ -42,7 +42,7 @@ type part struct {
 	// These fields are for a helper. coordinatorLink delivers the one link from its coordinator.
 	coordinatorLink      chan Link
 	coordinatorConnected bool          // guarded by Worker.mu
-	displaced            chan struct{} // closed when no new coordinator will use its results (Task.Displaced)
+	displaced            chan struct{} // closed when it may no longer finish its step for a takeover (Task.Displaced)
 	markDisplaced        func()        // closes that channel, once
 
 	// These fields are for a coordinator. joins delivers the helpers that join the running proof.

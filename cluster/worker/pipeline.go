@@ -11,8 +11,8 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// All participants of a split proof need two payloads, the witness (the traces) and the quotient, and only the
-// coordinator (rank 0) has them at first. Each helper downloads (pulls) a payload from the rank before its own, while
+// All participants of a split proof need two payloads, the witness (the traces) and the quotient. They can be passed
+// along from the coordinator (rank 0): each helper downloads (pulls) a payload from the rank before its own, while
 // that participant is still receiving it:
 //
 //	rank 0 --> rank 1 --> rank 2 --> rank 3

@@ -20,8 +20,8 @@ import (
 // (see pipeline.go), so that a growing group costs the voters nothing. A spool (spool.go) is a buffer, in a memory file
 // or in the Go heap, that others can read while it is being filled. A witness is secret, so copies are overwritten.
 
-// forceGCBytes is the size above which a witness in the Go heap is collected at once. The collector's next
-// target grows with the live heap, so the witness would otherwise let as much other garbage pile up.
+// forceGCBytes is the size above which a witness that has moved from the Go heap to a memory file is collected at once.
+// The collector's next target grows with the live heap, so the witness would otherwise let as much other garbage pile up.
 const forceGCBytes = 16 << 20
 
 // fetchStoredWitness gets a stored witness. A large witness of a registered circuit goes into a memory file, which the

@@ -18,8 +18,8 @@ import (
 // downloads (pulls) it from a lower rank into a spool, a buffer that can be read while it is written. Rank 0 is the
 // coordinator, and Group.Seat is the helper's own rank. A part is one participant's work.
 //
-// The bytes can come in two orders. A worker that has the witness in a spool sends it in file order. Once a device has
-// taken the witness over, it is only available in panel order, a few columns at a time (see package handover).
+// The bytes can come in two orders. A worker normally sends them in file order. A device that has taken the witness over
+// supplies it in panel order, a few columns at a time (see package handover), and a spool can pass that order on.
 
 var errWrongWitness = fault.New(fault.CodeCorrupt, "witness: the traces from the proving group have the wrong digest")
 

@@ -56,7 +56,7 @@ func (w *Worker) announceNextTasks(d *workerstate.Device) {
 // limitStoppedHelper bounds how long a helper may continue its current step after its part has been cancelled. The
 // helper continues because a new coordinator that takes the proof over could use its results. The function waits for
 // the cancellation, and then checks Part.MayFinishStep after every TakeoverWait. It stops the helper, by closing
-// Task.Displaced, once no such takeover is queued, or the helper's signs of life (Pulses) have stopped.
+// Task.Displaced, once that check fails.
 func (w *Worker) limitStoppedHelper(p *part) {
 	defer p.markDisplaced()
 	select {

@@ -99,7 +99,7 @@ func causeOr(ctx context.Context, err error) error {
 	return err
 }
 
-// heartbeatLoop queues a heartbeat at each interval until ctx ends. It never takes w.mu, so other work cannot delay it.
+// heartbeatLoop queues a heartbeat at each interval until ctx ends. It never takes w.mu, so it cannot wait for that lock.
 func (w *Worker) heartbeatLoop(ctx context.Context, s *workerstate.Session) {
 	t := time.NewTicker(s.HeartbeatInterval)
 	defer t.Stop()

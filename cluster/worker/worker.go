@@ -57,7 +57,7 @@ type Config struct {
 
 // Worker proves parts for the leader. A part is one device's work on one job.
 //
-// The decisions are made by state, a state machine without I/O. Every change to it goes through update, which performs
+// The decisions are made by state, a state machine without I/O. Its events go through update, which performs
 // the resulting effects and wakes all goroutines that wait in await. mu is never held during a blocking call.
 type Worker struct {
 	cfg       Config
