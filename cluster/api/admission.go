@@ -9,7 +9,7 @@ import (
 )
 
 // classLimits bounds the concurrent calls of one callClass. Each role has a separate pool with these limits, so no
-// number of tenants can take a slot from an operator or a node.
+// number of tenants can take a slot from an operator or a node. The roles share only the bytes of classLarge.
 type classLimits struct {
 	slots     int   // calls in progress
 	perCaller int   // calls in progress of one caller; 0 means no limit
@@ -47,7 +47,7 @@ type poolKey struct {
 // admission limits the calls in progress and the memory of their request bodies. It never blocks. A call that does not
 // fit fails with fault.CodeOverload, which tells the caller to retry later.
 //
-// Usage is counted per party, which is usually a tenant (see partyOf). A party may use at most half of the slots and
+// Usage is counted per party, which is usually a tenant (see partyOf). As a rule, a party may use half of the slots and
 // bytes of its pool, and the last portion of each (share.Pool.Spare) is kept for parties that hold little. A declared
 // Content-Length counts against the party's half at once, but uses the pool's shared bytes only as the body arrives. A
 // caller therefore cannot block other tenants by declaring a body that it never sends.

@@ -46,7 +46,7 @@ func newAuditRateLimiter() *auditRateLimiter {
 }
 
 // charge counts a call against both rates, or returns an overload error if either is used up. Operators and voters are
-// exempt. Call refund if the call fails, because a failed call adds no record.
+// exempt. Call refund if the call fails, because a failed call normally adds no record.
 func (r *auditRateLimiter) charge(action identity.Action, who identity.Identity, now time.Time) (refund func(), err error) {
 	rates, party, caller := r.rates[action], partyOf(who), who.ID.String()
 	if rates == nil || party == share.Privileged {

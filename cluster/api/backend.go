@@ -23,13 +23,13 @@ import (
 // tenant field empty, the Server fills in the caller's tenant. The field stays empty only for a caller who may access
 // all tenants.
 type Jobs interface {
-	// Tenants returns every tenant that has ever subscribed to a job, and reports whether the job exists. Tenants that
+	// Tenants returns the tenants in the subscriptions of a job, and reports whether the job exists. Tenants that
 	// submit equal requests share one job. The Server uses the list to authorise a call that names a job by its ID.
 	Tenants(ctx context.Context, job [32]byte) (tenants []string, known bool, err error)
 
 	Submit(context.Context, Caller, *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error)
 	Get(context.Context, Caller, *rppv1.GetRequest) (*rppv1.GetResponse, error)
-	// Watch sends the job's current state and then every change, until the state is [Final] or ctx ends. send blocks
+	// Watch sends the job's current state and then its changes, until the state is [Final] or ctx ends. send blocks
 	// while the client is not reading, and fails if that lasts too long.
 	Watch(ctx context.Context, caller Caller, req *rppv1.WatchRequest, send func(*rppv1.WatchResponse) error) error
 	// Attend records that the submitter of an attached job is present. The submitter of such a job keeps the witness,

@@ -66,7 +66,7 @@ func (s *bufferPool) take(matches func(*pooledBuffer) bool) (b []byte) {
 // BodyRecycler returns a function that wipes the body of the request in ctx, and makes its memory available to later
 // requests. The request's large bytes fields share that memory, so the function may be called only when nothing reads
 // them any more. It may be called after the handler has returned. If it is never called, the memory is left to the
-// garbage collector.
+// garbage collector. The function does nothing for a body that readBulk has not read.
 func BodyRecycler(ctx context.Context) func() {
 	if c := callOf(ctx); c.recycle != nil {
 		return c.recycle

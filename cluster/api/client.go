@@ -44,8 +44,9 @@ type ClientConfig struct {
 	// called for a quick change to another node. It may be called from several goroutines.
 	Retrying func(*fault.Error)
 
-	// RetryFor, if set, limits how long a call is retried after its first failure. It never interrupts an attempt, so
-	// it suits calls that take long when they succeed.
+	// RetryFor, if set, limits how long a call is retried after its first failure, or after a later attempt that made
+	// progress or lasted long. It never interrupts an attempt, so it suits calls that take long when they succeed.
+	// Watch ignores it.
 	RetryFor time.Duration
 
 	// StallLimit applies to calls, but not streams, whose context has neither a deadline nor a limit of
@@ -53,8 +54,8 @@ type ClientConfig struct {
 	StallLimit StallLimit
 }
 
-// Client calls a cluster through any of its nodes. It is safe for concurrent use. Calls and streams fail with a
-// *fault.Error.
+// Client calls a cluster through any of its nodes. It is safe for concurrent use. Unary calls, and receiving from a
+// stream, fail with a *fault.Error.
 //
 // If a call finds no leader or reaches no node, the client retries it at other addresses, with exponential backoff,
 // until its context ends or its [StallLimit] expires. The cluster recognises the attempts of one mutation by their

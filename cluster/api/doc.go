@@ -14,19 +14,19 @@
 //  3. The permission table (cluster/identity) must grant the action to the caller's role.
 //  4. There must be capacity for the call. Request slots and body bytes are limited per class,
 //     role, tenant and caller.
-//  5. If only the leader can handle the call and this node is not the leader, a user's call is
-//     forwarded once. A node that calls is given the leader's address instead.
+//  5. If only the leader can handle the call and this node is not the leader, a voter forwards a
+//     user's call once. Other callers, and those of a worker, are given the leader's address.
 //  6. The message is decoded within the route's size limits, and each field is validated.
 //  7. The tenant must be the caller's own, unless the role may act for all tenants. Another
 //     tenant's job is reported as not found.
 //  8. The backend runs the call. The contract of all backends is at the top of backend.go.
-//  9. The texts of the answer are filtered for the caller (cluster/internal/redact).
+//  9. The texts of the answer are filtered if the caller is a user (cluster/internal/redact).
 //
 // The leader repeats all of these steps for a forwarded call. Errors are *fault.Error in both the
 // server and the client.
 //
 // Calls run on the server's goroutines, and a Client's calls run on the caller's goroutine. A
-// forwarded call has one extra goroutine, which cancels the call if the leader changes and
+// forwarded call has an extra goroutine, which cancels the call if the leader changes and
 // exits when the call ends.
 package api
 

@@ -132,7 +132,8 @@ const (
 	aggregateInterval = 100 * time.Millisecond
 )
 
-// uploadStepBytes sets the minimum upload rate. That many bytes of a body must arrive within each readTimeout.
+// uploadStepBytes sets the minimum upload rate of a unary call that is not forwarded. That many bytes of its body must
+// arrive within each readTimeout.
 const uploadStepBytes = 64 << 10
 
 // Transfers over slow links.
@@ -179,7 +180,7 @@ const (
 const (
 	backoffMin = 25 * time.Millisecond
 	backoffMax = 2 * time.Second
-	// stallLimitDefault is the StallLimit of a call that has neither another limit nor a deadline.
+	// stallLimitDefault is the default of ClientConfig.StallLimit, and of the time for which Client.Stream retries.
 	stallLimitDefault = 30 * time.Second
 	// attemptTimeoutMin gives the last attempt before a StallLimit enough time to get the node's error, which is more
 	// informative than a timeout.

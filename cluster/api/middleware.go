@@ -90,8 +90,8 @@ func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 	return s.serveLocally(w, r, c, permit)
 }
 
-// serveByForwarding bounds the size and the duration of a call that is not a stream, and forwards the call to the leader
-// at address.
+// serveByForwarding forwards a call to the leader at address. Unless the call is a stream, it bounds the size of the
+// body and the time without progress.
 func (s *Server) serveByForwarding(w *responseWriter, r *http.Request, c *call, address string) error {
 	rt := c.route
 	if limit := rt.bodyLimit(r.Header.Get("Content-Type")); rt.class != classStream {
@@ -133,7 +133,7 @@ func (s *Server) serveLocally(w *responseWriter, r *http.Request, c *call, permi
 		c.readBulk(r, &s.buffers)
 	}
 	s.mux.ServeHTTP(w, r)
-	if c.errorCode != "" { // A failed call adds no audit record.
+	if c.errorCode != "" { // A failed call normally adds no audit record.
 		refund()
 	}
 	return nil
@@ -158,7 +158,7 @@ func (s *Server) checkCertificateDates(caller Caller, rt *route) error {
 	if err := caller.CheckRenewalPeriod(s.Now()); err != nil {
 		return err
 	}
-	// A certificate outside its period of validity is good for one action, its own renewal.
+	// A certificate outside its period of validity is good for at most one action, its own renewal.
 	if caller.Premature && rt.action != identity.PeerRenew {
 		return fault.New(fault.CodeUnauthenticated, "the certificate is not valid yet, because the issuer's clock was ahead or this node's clock is behind: it"+
 			" can only be used for renewal ('rpp-node renew')")

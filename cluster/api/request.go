@@ -14,7 +14,7 @@ import (
 
 // This file makes mutations safe to retry. A client sends the same request ID with every attempt of a mutation. The
 // server hashes the ID with the caller, the route and the message into Caller.Request. The cluster stores the answer
-// under that identity, and runOnce returns the stored answer to a later attempt instead of running the call again.
+// under a digest of it, and runOnce returns the stored answer to a later attempt instead of running the call again.
 
 const (
 	// HeaderRequestID is the header with the request ID, a random text that is the same in all attempts of a mutation.

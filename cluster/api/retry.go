@@ -54,9 +54,12 @@ func (c *Client) callWithRetry(ctx context.Context, req connect.AnyRequest, next
 	return res, err
 }
 
-// Stream runs a streaming call with the retry rules of unary calls. The function use must open the stream of that
-// procedure with the context that it is given, and may be called several times. If use returns an error that is neither
-// a *fault.Error nor a *connect.Error, Stream returns that error without a retry.
+// Stream runs a streaming call with the retry rules of unary calls, except that ClientConfig.StallLimit does not apply.
+// Without a deadline, ClientConfig.RetryFor or [WithStallLimit], it retries for 30 seconds.
+//
+// The function use must open the stream of that procedure with the context that it is given, and may be called several
+// times. If use returns an error that is neither a *fault.Error nor a *connect.Error, Stream returns that error without
+// a retry.
 func (c *Client) Stream(ctx context.Context, procedure string, use func(context.Context) error) error {
 	r := c.newRetryState(procedure)
 	if _, hasDeadline := ctx.Deadline(); !hasDeadline && r.retryFor == 0 && stallLimitOf(ctx).After == 0 {

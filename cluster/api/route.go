@@ -22,8 +22,8 @@ const (
 	leaderDirect                       // the leader; other nodes always redirect the caller
 )
 
-// callClass selects the admission pool from which a call takes its slot and its body bytes. Calls of one class cannot
-// starve those of another.
+// callClass selects the admission pool from which a call takes its slot and its body bytes. A call with a large answer
+// also takes a slot of classLarge (see AdmitLargeAnswer). Otherwise calls of one class cannot starve those of another.
 type callClass uint8
 
 const (
@@ -52,8 +52,8 @@ type route struct {
 
 	safety retrySafety
 
-	// hasSecret is true if a request can carry the witness of a zero-knowledge proof. Such a request is read into a
-	// buffer that can be wiped.
+	// hasSecret is true if a request can carry the witness of a zero-knowledge proof. If possible, such a request is
+	// read into a buffer that can be wiped (see readBulk).
 	hasSecret bool
 
 	action identity.Action // the permission that the caller needs; its value is the URL path

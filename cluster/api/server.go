@@ -36,7 +36,7 @@ type Config struct {
 	Families []string
 
 	// Identity returns the identity in the certificate that the TLS handshake of a request's connection has verified,
-	// or the anonymous identity. The certificate may have expired, and the Server then allows only its renewal.
+	// or the anonymous identity. The certificate may have expired, and it then allows no call but its renewal.
 	Identity func(context.Context) identity.Identity
 
 	// Now returns the time against which certificates are checked. If it is nil, the Server uses time.Now.
@@ -190,7 +190,8 @@ func (s *Server) handlerOptions() []connect.HandlerOption {
 	}, jsonCodecs...)
 }
 
-// BodyBytesHeld returns how many bytes of request bodies the calls in progress have received.
+// BodyBytesHeld returns how many bytes of request bodies the calls in progress have received. Forwarded calls and
+// client streams are not counted.
 func (s *Server) BodyBytesHeld() int64 { return s.admission.heldBytes() }
 
 // handlePanic logs a backend's panic and turns it into an internal error, so that only the call fails.

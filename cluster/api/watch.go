@@ -24,7 +24,7 @@ func Final(s rppv1.JobState) bool {
 }
 
 // Watch follows a job until its state is [Final], and returns the job in that state. It calls onChange, which may be
-// nil, with the current job and after every change.
+// nil, with the current job and with each change that it receives.
 //
 // If the stream breaks or the cluster is unavailable, Watch opens a new stream, at another node if possible. No
 // [StallLimit] applies. A new stream begins with the current job, but onChange never gets two equal jobs in a row.
