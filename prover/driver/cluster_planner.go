@@ -165,11 +165,13 @@ func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 
 // splitPlans returns the plans for a member in normal mode, and for a coordinator that begins alone in frugal mode, in
 // which it holds one block of rows at a time. An implied member plan has the memory that older worker nodes predict,
-// so it is followed by the same plan for newer nodes if those need less.
+// so it may be followed by a leaner plan for newer nodes.
 func (w Workload) splitPlans(base Dimensions, key KeyKind) []ClusterPlan {
 	member := base.clusterPlan(Mode{Split: true}, key)
 	plans := []ClusterPlan{w.memberPlan(base, member)}
-	if member.Implied {
+	// A device builds its key again when it changes between an implied plan and another plan. With preprocessed
+	// columns, that would cost more than the leaner plan saves.
+	if member.Implied && !base.Sys.HasPreprocessed() {
 		member.Implied = false
 		leaner := w.memberPlan(base, member)
 		if savesMemory(&leaner, plans) {

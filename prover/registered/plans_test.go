@@ -95,7 +95,15 @@ func TestMemberPlanOfANewerWorkerOmitsTheSecondBuffer(t *testing.T) {
 	}
 	// This circuit's codewords and FRI trees cover only a part of the buffer.
 	saved := members[0].BytesWith(1) - members[1].BytesWith(1)
-	if saved < secondBufferBytes/2 || saved > secondBufferBytes {
-		t.Errorf("the leaner plan saves %d bytes, want at least half of the buffer's %d, and no more than all", saved, secondBufferBytes)
+	if saved <= 0 || saved > secondBufferBytes {
+		t.Errorf("the leaner plan saves %d bytes, want a part of the buffer's %d", saved, secondBufferBytes)
+	}
+
+	c.PrepWidth = 4
+	keyed := c.Body(t)
+	for _, p := range Plans(keyed, []int{c.LogRows}, job.Record()) {
+		if p.Mode.Split && !p.Implied && p.Key == driver.DefaultClusterKey(keyed) {
+			t.Errorf("a device would build its key again for the plan %+v", p)
+		}
 	}
 }

@@ -55,8 +55,8 @@ func KeyCache(k *stark.Key) *divided.Cache {
 }
 
 // CommitKey computes the commitment of a divided key from its values, one coset at a time. It clears the key's cache,
-// and stores there the lowest level of the crown. The crown is the top of the Merkle tree, which the coordinator builds
-// on the shards' subtrees.
+// and stores there the lowest level of the crown, unless the crown is the whole tree. The crown is the top of the Merkle
+// tree, which the coordinator builds on the shards' subtrees.
 func CommitKey(k *stark.Key, dev device.Device) []merkle.Digest {
 	s, cache, w := k.Sys, KeyCache(k), dividedWalk(k.Sys)
 	cache.Clear()

@@ -106,7 +106,7 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 	if !s.HasPreprocessed() {
 		return m
 	}
-	// InFootprint has a factor of 6/5, which is the allowance that package footprint makes for garbage.
+	// FootprintShare has a factor of 6/5, which is the allowance that package footprint makes for garbage.
 	if p.divided {
 		values := definition.ValuesBytes(s)
 		return KeyMemory{Heap: values, FootprintShare: values * 6 / 5, Building: CommitKeyBytes(s, workers)}

@@ -24,8 +24,8 @@ import (
 //	s·(s − 1) = 0
 //	m − 2·s   = 0
 //
-// relatedCells finds s through the second constraint, and orders it before m. The candidates for a cell are 0, 1, the
-// roots of the factors that the cell completes, −1, and window.other, which stands for an arbitrary element:
+// relatedCells finds s through the second constraint, and orders it before m. The usual candidates for a cell are 0, 1,
+// the roots of the factors that the cell completes, −1, and window.other, which stands for an arbitrary element:
 //
 //	s = 0       m = 0            valid, so the count can be 0
 //	            m = 1, −1, other rejected by the second constraint
@@ -207,8 +207,8 @@ func (s *countSearch) canContinue() bool {
 	return s.stepsLeft > 0 && !s.hasAnswer() && s.t.work.left >= 0
 }
 
-// assignFrom tries all candidates for the cells from index on, and records each complete assignment. A cell's first
-// valid candidate costs nothing, and any later candidate costs 1 of choiceBudget.
+// assignFrom tries candidates for the cells from index on, while canContinue holds, and records complete assignments.
+// A cell's first valid candidate costs nothing, and any later candidate costs 1 of choiceBudget.
 func (s *countSearch) assignFrom(index, choiceBudget int) {
 	if index == len(s.cells) {
 		s.record()
@@ -275,7 +275,7 @@ func (s *countSearch) candidates(index int) []field.Elem {
 	return appendNew(appendNew(values, f.Neg(f.One())), s.other)
 }
 
-// roots returns the values of a cell that make a factor zero, for the factors whose last unassigned cell it is. It
+// roots returns the values of a cell that make a factor zero, for some factors whose last unassigned cell it is. It
 // assumes that a factor f is linear in the cell, so that its root is f(0) / (f(0) − f(1)). For any other factor, the
 // result is merely one more candidate, which assignFrom checks like the others. roots overwrites the cell's assignment.
 func (s *countSearch) roots(index int) (roots []field.Elem) {
@@ -317,7 +317,7 @@ func (s *countSearch) roots(index int) (roots []field.Elem) {
 }
 
 // record adds the count's value to the ranges, for a complete assignment that satisfies all clauses without bodies. It
-// skips an assignment that constraints outside the search might reject.
+// skips the assignment if carriesValueToLaterRow or bodiesMayConflict suggests that other constraints reject it.
 func (s *countSearch) record() {
 	value := s.t.integer(s.slots[s.target].value)
 	free := max(value, -value) > largeCount && slices.Contains(s.assignment, s.other)

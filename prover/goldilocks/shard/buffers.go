@@ -12,12 +12,12 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// buffers owns all of a participant's memory outside the Go heap.
+// buffers owns the memory outside the Go heap that a participant keeps between steps.
 //
 // The committed rows of a matrix (its low-degree extension) are kept in blocks. A block is one shard, or one coset of
 // the trace's height if shards are smaller than that. One block suffices to interpolate the columns, so the participant
-// gives up a matrix's original values once it has a block, and computes any further block from a block that it has. A
-// matrix that is not sharded is one block. So is every matrix of the witness if the participant is alone (Part.Alone).
+// can give up a matrix's original values once it has a block, and computes any further block from a block that it has. A
+// matrix that is not sharded is one block. So is every matrix of the witness if participant.alone is set.
 //
 // A block lives in a slot. If the slots are limited, the last slot is shared: it is converted in place into whichever of
 // its blocks is needed. A block never changes its slot, because its subtree refers to the buffer. Frugal mode

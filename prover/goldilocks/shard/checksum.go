@@ -23,7 +23,7 @@ import (
 // detects faults, but not an attack. It depends on secrets, and must not appear in an error.
 
 // Checksum returns the checksum of a subtree that the CPU has built or answered a query for. It is zero for any other
-// subtree, and unless the proof is hiding and split. Package split calls it.
+// subtree, and unless needsChecksum holds. Package split calls it.
 func (p *participant[T]) Checksum(id TreeID, shard int) [32]byte {
 	return p.checksums[treeKey{id, shard}]
 }

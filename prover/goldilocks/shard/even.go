@@ -16,7 +16,7 @@ import (
 	"rpp-node/prover/internal/parallel"
 )
 
-// This file implements Plan.Even, under which every shard does an equal part of each quotient and of each opening.
+// This file implements Plan.Even, which gives the shards equal parts of the quotients and openings where it can.
 // A shard is a range of consecutive committed rows, in bit-reversed order. Without Plan.Even, only the shards that hold
 // the quotient domain or the opened coset would have work.
 //

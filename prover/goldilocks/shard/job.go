@@ -14,7 +14,7 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// Job describes one proof, and is the same for all participants. Its methods derive the layout of the proof: which
+// Job describes one proof. Its methods derive the layout of the proof: which
 // matrices and trees are divided among the shards (equal ranges of the committed rows), and which belong to the crown.
 // The crown is the part that the coordinator computes alone: the narrow top levels of each Merkle tree, and the
 // matrices that are no taller than those. Names that begin with Log are base-2 logarithms.
@@ -36,8 +36,8 @@ type Job struct {
 	// Deferred is set by the job's creator if some traces have not been written yet. It is indexed
 	// by table, and has nil for a complete trace.
 	Deferred []*matrix.Deferred
-	// Progress, if set, is called by a participant that does all shards of a commitment or of the quotient, before each of
-	// them. done is the fraction of the shards that are finished, and begun also counts those in progress.
+	// Progress, if set, may be called while a participant does all shards of a commitment or of the quotient.
+	// done is the fraction of the shards that are finished, and begun also counts those in progress.
 	Progress func(done, begun float64)
 
 	logCrown         int
@@ -88,7 +88,7 @@ func (j *Job) Trees(id TreeID) fri.Trees {
 
 // EvaluatedByShards reports whether the shards evaluate a table's quotient. The coordinator evaluates the quotient of a
 // table that is not sharded. It also evaluates a quotient whose domain is larger than the committed domain, unless
-// Plan.Even is set, which gives every shard an equal part of each quotient.
+// Plan.Even is set.
 func (j *Job) EvaluatedByShards(table int) bool {
 	return j.Sharded(&j.Round(system.Main).Mats[table]) && (j.Plan.Even || j.Sys.LogExtension(table) == j.Sys.LogCosets())
 }

@@ -72,8 +72,8 @@ func fractionProgram(s *system.System, table int) *packet.Program {
 	return packet.Compile(s.Ext.Base, &all, t.Width, all.Width-t.Width)
 }
 
-// makePermutationTrace returns one table's permutation trace, in natural row order, and its terminal. If the
-// participant does every shard itself, the buffer has the capacity for the low-degree extension. For a table that the
+// makePermutationTrace returns one table's permutation trace, in natural row order, and its terminal. The buffer has
+// the capacity that rowCapacity gives, for an extension in place. For a table that the
 // accelerator (a GPU) computes, the matrix is empty.
 func (p *participant[T]) makePermutationTrace(table int) (matrix.Matrix, T, error) {
 	if p.accel != nil && p.job.Sharded(&p.job.Round(system.Main).Mats[table]) {

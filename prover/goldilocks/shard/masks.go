@@ -155,7 +155,7 @@ func (k masker) eachChunkMask(first, chunks, elements int, use func(chunk, at in
 }
 
 // maskedMatrices returns the masked matrices of a commitment, and computes them at the first call. It frees their
-// sources if nothing else needs them. If the participant makes the proof alone, the buffers have the capacity for their
+// sources if nothing else needs them. If p.alone is set, the buffers have the capacity for their
 // extension. The matrices that an accelerator computes stay empty, because the participant may not have their source.
 func (p *participant[T]) maskedMatrices(kind system.RoundKind) []matrix.Matrix {
 	if made := p.maskedValues[kind]; made != nil {

@@ -66,20 +66,20 @@ type participant[T field.Element] struct {
 
 // Part says how much of a job a participant does.
 type Part struct {
-	// Alone means that the participant does every shard. It extends each matrix once, as a whole.
+	// Alone means that the participant does every shard. It then normally extends each matrix once, as a whole.
 	Alone bool
 	// Consume lets the participant extend a trace in place if its buffer has the capacity, and free the buffers of the
 	// traces (matrix.Put) after their last use. A frugal participant then serves only one proof, because it also frees
-	// the other commitments when their queries are answered.
+	// the later commitments when their queries are answered.
 	Consume bool
 	// Frugal makes a participant that is Alone hold a single shard of every extension, and convert it in place into the
 	// next shard. That requires the number of shards to equal the blow-up. If the participant is not Alone, Frugal with
 	// a limit on Blocks only reserves memory for the queries.
 	Frugal bool
 	// Blocks, unless it is 0, limits the rows that a participant holds if it is not alone. The unit is a shard, or a
-	// coset of the traces' height if that is larger. The participant computes the rows of further shards again in every step.
+	// coset of the traces' height if that is larger. The participant computes the rows of further shards again as needed.
 	Blocks int
-	// Accelerator, if set, does the steps, and Alone is then ignored. It is not used for an extension field that needs
+	// Accelerator, if set, does most steps, and Alone is then ignored. It is not used for an extension field that needs
 	// field.EWide, or if Plan.Even is set and it does not support that.
 	Accelerator Accelerator
 }
@@ -168,7 +168,7 @@ func (p *participant[T]) Expect(shards []int) {
 }
 
 // canExtend reports whether a commitment has its inputs yet, so that it can be extended. The random polynomials could
-// be extended at any time, but they wait for the quotient, so that they never exist beside the traces.
+// be extended at any time, but they wait for the quotient, so that the traces can be freed first.
 func (p *participant[T]) canExtend(k system.RoundKind) bool {
 	switch k {
 	case system.Main, system.Preprocessed:
@@ -242,7 +242,7 @@ func (p *participant[T]) setChunks(chunks []matrix.Matrix) {
 }
 
 // doEachShard runs a step for one shard after another. order lists the indices into shards. If the accelerator fails,
-// the whole step starts again on the CPU.
+// the whole step may start again on the CPU (see fallBackToCPU).
 func (p *participant[T]) doEachShard(s *StepOf[T], shards, order []int) ([]ResultOf[T], error) {
 	defer clear(p.prunedByShard)
 	out := make([]ResultOf[T], len(shards))

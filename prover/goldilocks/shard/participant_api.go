@@ -71,7 +71,7 @@ func (p *ParticipantOf[T]) Ran() map[Kind]int { return p.impl.Ran() }
 // Made returns the work done so far. It is meaningful only if the participant shares the job (Part.Alone is false).
 func (p *ParticipantOf[T]) Made() Work { return p.impl.Made() }
 
-// Holds lists the shards whose trace rows the participant has hashed.
+// Holds lists the shards whose trace rows the participant has hashed, or for which its accelerator has done a Commit.
 func (p *ParticipantOf[T]) Holds() (shards []int) { return p.impl.Holds() }
 
 // Expect extends the traces in advance for shards that steps will request one by one, so that the shards share one
@@ -97,8 +97,9 @@ func (p *ParticipantOf[T]) Release() { p.impl.Release() }
 // does nothing without an accelerator, or for a step that Do refuses.
 func (p *ParticipantOf[T]) Start(s *StepOf[T], shards ...int) { p.impl.Start(s, shards...) }
 
-// Split divides the quotients into the chunks for Seen.Chunks. The results must have the values of every table. The
-// participant keeps the ownership of the chunks, and extends them in place if it does every shard (Part.Alone).
+// Split divides the quotients into the chunks for Seen.Chunks. The results must have the values of every table, unless
+// the accelerator has kept them. The participant keeps the ownership of the chunks, and may extend them in place if it
+// does every shard (Part.Alone).
 func (p *ParticipantOf[T]) Split(results []ResultOf[T]) []matrix.Matrix { return p.impl.Split(results) }
 
 // Terminals returns the total of each table's lookup fractions, or nil for a table without lookups.

@@ -18,8 +18,8 @@ import (
 // A participant with limited memory holds only some blocks (ranges of committed rows) of each matrix: several blocks
 // take turns in one buffer, the shared slot (see buffers). The queries read a few rows of every block, and loading each
 // block in turn would take a full NTT. A pruned NTT instead computes only the queried rows of the absent blocks. It
-// takes only memory that the proof has used before, so the peak does not rise. That budget is p.unusedBytes, which
-// either Discard or reserveForQueries provides.
+// takes only memory that the proof has freed or reserved. That budget is p.unusedBytes, which either Discard or
+// reserveForQueries provides.
 //
 // computePrunedRows plans and runs these NTTs once for a Query step. overlayPrunedRows then swaps a shard's rows into
 // the slot while the shard's queries are answered.
@@ -42,7 +42,7 @@ type prunedMatrix struct {
 
 // Discard frees the rows and subtrees of a commitment whose queries have been answered, if the participant is frugal
 // (saves memory by recomputing rows) and owns its traces. The freed bytes are added to p.unusedBytes. The traces stay,
-// because the caller may still recover them for a retry. Package stark calls it.
+// because the caller may still recover them for a retry, and so does the key. Package stark calls it.
 func (p *participant[T]) Discard(k system.RoundKind) {
 	discardable := k != system.Main && k != system.Preprocessed
 	if p.frugal && p.ownsTraces && discardable {

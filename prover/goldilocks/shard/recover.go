@@ -30,13 +30,13 @@ type traceForm struct {
 
 // traceForms lets other goroutines recover the traces while the participant runs its steps.
 type traceForms struct {
-	// mu is held while a form is changed or read. It is also held while the other commitments are extended, so that a
-	// recovery does not need scratch memory at the same time as they do.
+	// mu is held while a form is changed or read. extendMatrices and extendAll hold it for the other commitments too, so
+	// that a recovery does not need scratch memory at the same time as they do.
 	mu      sync.Mutex
 	byTable []traceForm // nil once the participant is released
 }
 
-// lockTraceForms locks p.forms.mu, and must precede a change of a commitment's buffers. The returned function records
+// lockTraceForms locks p.forms.mu, and must precede a change of the forms' buffers. The returned function records
 // the new forms if the commitment is that of the traces, and unlocks.
 func (p *participant[T]) lockTraceForms(k system.RoundKind) (done func()) {
 	p.forms.mu.Lock()

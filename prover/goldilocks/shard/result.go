@@ -23,7 +23,7 @@ type ResultOf[T field.Element] struct {
 	Values   map[int][]T      // Evaluate: the quotient, by table; Gather: FRI's codeword and inputs, by log height
 	Kept     bool             // Evaluate: the accelerator has kept the values, as Step.Keep allows
 	Sums     []OpenSumOf[T]   // Open
-	Opened   [][][]field.Elem // Query: for each queried leaf in the shard, the row of every matrix
+	Opened   [][][]field.Elem // Query: for each queried leaf in the shard, the row of every matrix (nil if not sharded)
 	Nonce    uint32           // Grind: the smallest valid nonce of the range, or the range's end if there is none
 	Checksum [32]byte         // Confirm: covers the masks that only the coordinator applies
 }

@@ -12,8 +12,8 @@ import (
 )
 
 // This file gives access to the committed rows of a matrix, which are its low-degree extension, and selects the values
-// from which they are extended. A participant that is alone (Part.Alone) extends whole matrices. Other participants
-// extend blocks of rows on demand (blocks.go).
+// from which they are extended. A participant that is alone (Part.Alone) and not frugal extends whole matrices. Other
+// participants extend blocks of rows on demand (blocks.go).
 //
 // A matrix is identified by its commitment, k, and its index in that commitment, mat. A shard is one of the equal
 // ranges into which the committed rows are divided, and a block holds the rows of one or more shards.

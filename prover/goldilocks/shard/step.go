@@ -31,7 +31,7 @@ type StepOf[T field.Element] struct {
 	// keep the values (Result.Kept), and the chunks of those tables are empty in later steps.
 	Keep bool
 
-	Spread bool // Open: tables are opened on different cosets, so that all shards have work
+	Spread bool // Open: tables are opened on different cosets, so that more shards have work
 
 	Puzzle challenger.Puzzle // Grind
 	Batch  int               // Grind: see Job.Nonces

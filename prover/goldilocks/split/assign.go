@@ -16,7 +16,7 @@ import (
 // no link, and the others are its helpers.
 
 // Overload is the factor by which the blocks that a participant owns may exceed its capacity. The participant computes
-// the rows of the excess blocks again in every step.
+// the rows of the excess blocks again when a step needs them.
 const Overload = footprint.Overload
 
 // AssignShards gives each shard an owner. s is the coordinator's own state, which must be loaded. shares has each
@@ -113,7 +113,8 @@ func (c *Coordinator) reassignExcessShards(m *member) {
 }
 
 // fits reports whether m's shards and the given shard together span at most loadFactor times m's capacity in blocks.
-// loadFactor is 1 or Overload. A capacity of 0 is unlimited or not yet reported, so every shard fits.
+// loadFactor is 1 or Overload. A capacity of 0 is unlimited or not yet reported, so every shard fits. With Overload,
+// every shard also fits a frugal coordinator.
 func (c *Coordinator) fits(m *member, shard, loadFactor int) bool {
 	if loadFactor == Overload && c.isFrugal(m) {
 		return true

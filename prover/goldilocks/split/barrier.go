@@ -23,15 +23,15 @@ const (
 	// joiner. Each batch has 1/batchDivisor of the pending shards; see firstBatch.
 	batchStepAfter = 2 * time.Second
 	batchDivisor   = 4
-	// batchCommitAfter replaces batchStepAfter for the commitments after the first. It is higher, because each batch of
-	// a commitment costs a further interpolation.
+	// batchCommitAfter replaces batchStepAfter for the matrix commitments after the first. It is higher, because each
+	// batch of a commitment costs a further interpolation.
 	batchCommitAfter = 20 * time.Second
 	// relayMembersMin is the size of the smallest open group that sends the quotient's chunks through the relay, and
 	// not to each helper directly (chunks.go).
 	relayMembersMin = 3
 )
 
-// barrier is the state of one running step. Only the coordinator's goroutine uses it. Each shard is in one of these
+// barrier is the state of one running step. Only the coordinator's goroutine changes it. Each shard is in one of these
 // states:
 //
 //   - Unowned: assignee returns nil, because the shard fits no member. The step waits for a joiner until
@@ -150,7 +150,8 @@ func (b *barrier) overrideAssignees() {
 	}
 }
 
-// commitStepOf returns the step that has built the tree which a query opens. It returns nil for any other step.
+// commitStepOf returns the step that has built the tree which a query opens. It returns nil for a query of the proving
+// key's tree, and for any other kind of step.
 func (c *Coordinator) commitStepOf(query *step) *step {
 	at := slices.IndexFunc(c.finishedSteps, func(s *step) bool { return query.isQuery && s.buildsSubtrees && s.tree == query.tree })
 	if at < 0 {
@@ -316,7 +317,8 @@ func (b *barrier) fillRequest(r *call) (expected []int) {
 // shardsWithoutRows returns the shards that an idle member owns and has the capacity for, but has never been asked for.
 // The member has inherited them after they were done in this step. It extends their rows at once, so that the next step
 // does not wait for that. It does so even if a joiner warms up for them, because a warm-up can outlast several steps.
-// The request lists them only as expected shards, and yields no results.
+// The request lists them only as expected shards, and yields no results. It is not made during a query or a proof of
+// work.
 func (b *barrier) shardsWithoutRows(m *member) (shards []int) {
 	if b.isGrinding || b.isQuery {
 		return nil

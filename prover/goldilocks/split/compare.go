@@ -15,7 +15,7 @@ const compareSlack = 10 * time.Second
 
 // Compare looks for the cause of an invalid proof, and reports whether two members have computed different results.
 // Step by step, each result is computed again by the member with the next higher rank than the member that first
-// computed it. At the first difference, all other members compute that result too. If a helper has already disputed
+// computed it. At the first difference, the other idle members compute that result too. If a helper has already disputed
 // the coordinator's masks (the random values of a hiding proof, see masks.go), Compare repeats only that check.
 //
 // Compare does not decide which member is wrong. Each member's journal records the digests of its results, so the
@@ -46,7 +46,8 @@ func (c *Coordinator) Compare() (differ bool) {
 	return false
 }
 
-// shardsToRecheck returns the shards of a finished step that m computes again: those of the member before it in rank.
+// shardsToRecheck returns the shards of a finished step that m computes again: those computed by a participant whose
+// nextMember is m.
 func (c *Coordinator) shardsToRecheck(s *step, m *member) (shards []int) {
 	for i, by := range s.computedBy {
 		if c.nextMember(by) == m {

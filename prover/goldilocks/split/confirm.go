@@ -29,8 +29,8 @@ import (
 //
 // Below, commit is the step that has built a tree, and query is the step that has opened it.
 
-// confirmTrees checks the subtrees of every tree that was queried. It returns an error that wraps stark.ErrResult if
-// two members disagree about a subtree.
+// confirmTrees checks the subtrees of every queried tree except the proving key's. It returns an error that wraps
+// stark.ErrResult if two members disagree about a subtree.
 func (c *Coordinator) confirmTrees() error {
 	for _, query := range c.finishedSteps {
 		commit := c.commitStepOf(query)
@@ -85,8 +85,8 @@ func hasChecksums(commit, query *step, shard int) bool {
 	return commit.checksums[shard] != Digest{} && query.checksums[shard] != Digest{}
 }
 
-// rebuildTrees has a second member build each subtree for which needsRebuilding is true, and compares the results.
-// There are two such cases:
+// rebuildTrees has pickConfirmer's choice build each subtree for which needsRebuilding is true, and compares the
+// results. There are two such cases:
 //   - One member has built the subtree, another has answered its queries, and either has used a GPU. A GPU gives no
 //     checksum, and checks its own masks only before it answers queries.
 //   - A CPU that FRI has not checked has answered the queries for its own subtree, for example by duplicating the work

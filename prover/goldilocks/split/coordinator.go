@@ -21,10 +21,10 @@ const (
 // That goroutine owns the mutable fields, so there is no lock. Each request runs as a call in a goroutine of its own,
 // and comes back through finishedCalls. A member has at most one call in flight.
 //
-// A member is a participant: the coordinator or a helper. A joiner is a helper that arrives during the proof. It first
-// gets a warm-up, a call in which it catches up on shards that it is to own. A barrier collects the results of one
-// step, and a crown holds the Merkle nodes that the shards have returned for one tree. The journal records who has
-// computed each result.
+// A member is a participant: the coordinator or a helper. A joiner is a helper that arrives during the proof. It
+// usually first gets a warm-up, a call in which it catches up on shards that it is to own. A barrier collects the
+// results of one step, and a crown holds the Merkle nodes that the shards have returned for one tree. The journal
+// records who has computed each result.
 //
 // Every shard (a range of the committed rows) has at most one owner, which computes it from step to step. A lost
 // member never stays an owner. A group is open if it has a listener, through which helpers join the running proof.
@@ -86,8 +86,8 @@ type member struct {
 	joining         bool  // it has joined the running proof, and has not answered the invitation yet
 	hasLoadedTraces bool  // it has answered a request, so it has loaded the traces
 	lost            bool
-	// lateCount counts the back-offs that it has had for being late (markLate). Before backoffUntil, it gets neither a
-	// warm-up nor a share of a proof of work.
+	// lateCount counts the back-offs that it has had for being late (markLate). Before backoffUntil, an open group
+	// gives it neither a warm-up nor a share of a proof of work.
 	lateCount    int
 	backoffUntil time.Time
 }
@@ -99,7 +99,7 @@ type call struct {
 	barrier         *barrier   // its step; nil for the invitation and for a notice
 	maskCheck       *maskCheck // nil unless it asks for a Confirm step
 	isNotice        bool       // the message has no answer
-	shards          []int      // the shards whose results are requested; empty if the member only extends rows
+	shards          []int      // the shards whose results are requested; may be empty
 	totalShardCount int        // for a batch of a commitment, the number of shards that the member owns; otherwise 0
 	start           time.Time
 	isHedge         bool // it duplicates the work of a late member

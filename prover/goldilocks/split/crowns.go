@@ -13,10 +13,11 @@ import (
 // level: the digests at which the shards' subtrees meet it. Those digests are the results of the step that has
 // committed to the tree.
 //
-// When a commitment is complete, the coordinator sends its crown to the helpers. A helper that takes over from a lost
-// coordinator then has the results of the lost participants too, so it does not run that step again.
+// When a commitment is complete, the coordinator usually sends its crown to the helpers. A helper that takes over from
+// a lost coordinator then has the results of the lost participants too, so it does not run that step again.
 
-// These bound the crowns that a participant keeps. A crown usually has 128 KiB, and a proof has one for each Merkle tree.
+// These bound the crowns that a participant keeps. A crown usually has 128 KiB, and a proof has at most one for each
+// Merkle tree.
 const (
 	maxCrowns     = 2 * maxLogHeight
 	maxCrownBytes = 16 << 20 // of all crowns together

@@ -17,7 +17,7 @@ import (
 //
 //   - Reserved: planWarmUp picks shards of members that own more than their share, and marks them in nextOwners.
 //   - Warming up: the helper gets the current step for one of those shards, and extends the rows of all of them. The
-//     old owners go on computing the shards, and no step waits for the helper's answer.
+//     old owners go on computing the shards, so these do not wait for the helper's answer.
 //   - Owned: when the answer arrives, the helper has the rows, and finishWarmUp makes it the owner. If the rows are out
 //     of date by then, or the shards are pinned (too costly to move this late in the proof), the reservation is
 //     dropped.
@@ -175,9 +175,9 @@ func (c *Coordinator) finishWarmUp(r *call) {
 	}
 }
 
-// keepWithOldOwners is called when a joiner's warm-up has ended. For the current step, it assigns each reserved shard to
-// its old owner, if that owner has been asked for the rows of the shard's block. The joiner would otherwise compute all
-// these shards in turn, while their old owners are idle.
+// keepWithOldOwners is called when a warm-up has ended. Unless the shards are pinned, it assigns, for the current step,
+// each reserved shard to its old owner, if that owner has been asked for the rows of the shard's block. The joiner
+// would otherwise compute all these shards in turn, while their old owners are idle.
 func (b *barrier) keepWithOldOwners(joiner *member) {
 	if b.shardsPinned {
 		return
@@ -190,9 +190,9 @@ func (b *barrier) keepWithOldOwners(joiner *member) {
 	}
 }
 
-// takeUnstartedShard finds work for an idle member that has no pending shards. It takes back the last of the member's
-// own shards that is assigned to another member but not yet begun. A shard that keepWithOldOwners has held back thus
-// goes to whichever of its old and its new owner is idle first.
+// takeUnstartedShard finds work for an idle member that has no pending shards, unless the shards are pinned. It takes
+// back the last of the member's own shards that is assigned to another member but not yet begun. A shard that
+// keepWithOldOwners has held back thus goes to whichever of its old and its new owner is idle first.
 func (b *barrier) takeUnstartedShard(m *member) {
 	if b.shardsPinned || b.pendingShards(m) != nil {
 		return

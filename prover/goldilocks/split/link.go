@@ -31,10 +31,10 @@ func (l *Link) fail(err error) error {
 	return l.Err
 }
 
-// Digest is the BLAKE3 digest of a frame's payload.
+// Digest is a hash, such as the BLAKE3 digest of a frame's payload.
 type Digest = [digestBytes]byte
 
-// frame is a payload with its header and its digest.
+// frame is a payload with its header and its digest, or one of these three parts (see encodeChunks).
 type frame []byte
 
 var errChecksum = fmt.Errorf("%w: checksum mismatch", ErrFrame)

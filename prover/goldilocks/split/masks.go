@@ -33,7 +33,7 @@ type maskCheck struct {
 }
 
 // isStreamsCheck reports whether the check covers the random streams from which masks and salts are drawn, and not the
-// rows of a commitment. It needs no rows, and is so cheap that every helper does it.
+// rows of a commitment. It needs no rows, and is so cheap that it goes to several helpers at once.
 func (k *maskCheck) isStreamsCheck() bool { return k.tree == shard.StreamsTree }
 
 // startMaskCheck computes the coordinator's result of a Confirm step, while the idle helpers compute theirs.
@@ -55,8 +55,8 @@ func (c *Coordinator) startMaskCheck(s *step) error {
 }
 
 // dueCheck returns the check that a helper should do before its next step, or nil. A helper that has not worked on the
-// proof yet gets no check. Every other helper gets the streams check. Any other check goes to one helper at a time
-// until it is confirmed.
+// proof yet, or does not support Confirm steps, gets no check. Every other helper gets the streams check. Any other
+// check goes to one helper at a time until it is confirmed.
 //
 // That helper must own shards, because a helper without shards would first have to mask all tables. A helper that was
 // asked and has no shards any more may have lost them by being late, so a further helper is asked without waiting for
@@ -172,7 +172,7 @@ func (c *Coordinator) shouldAwaitCheck(m *member) bool {
 	return maySupportConfirm && (isInitialMember || hasHadRows)
 }
 
-// repeatDisputedCheck has all other helpers repeat a disputed check, so that a majority of the members' journals can
+// repeatDisputedCheck asks the other helpers to repeat a disputed check, so that a majority of the members' journals can
 // show which member is wrong. It reports whether there is such a check.
 func (c *Coordinator) repeatDisputedCheck() bool {
 	disputed := c.disputedCheck()

@@ -48,7 +48,7 @@ func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 		if b.done[i] || owner == nil || owner.inFlight == nil {
 			continue
 		}
-		// A hedge may fill the thief to Overload times its capacity in blocks. A proof of work needs no blocks.
+		// A hedge may fill the thief to Overload times its capacity in blocks. Shared grinding needs no blocks.
 		if !b.fits(thief, i, Overload) && !b.isSharedGrinding() {
 			continue
 		}

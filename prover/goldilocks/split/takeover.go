@@ -88,7 +88,7 @@ func (c *Coordinator) reassignAfterTakeover() {
 	c.assignUnownedShards()
 }
 
-// departedMember stands for the builder of a subtree, if that builder has left before this coordinator began.
+// departedMember stands for the builder of a subtree, if no member has reported that it built the subtree.
 var departedMember = &member{lost: true}
 
 // restoreStep finishes a step with the results that it had under an earlier coordinator, and returns them. It returns

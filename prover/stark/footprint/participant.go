@@ -49,9 +49,10 @@ func (p Proof) Participant(logShards int) ParticipantMemory {
 	constants, blockConstants := l.participantConstants()
 	z.Trees += laterTrees + blockConstants
 	later := laterRows + int64(min(Overload, z.Blocks))*laterTrees
-	// Two blocks that are extended together have no codewords or FRI trees yet, so the second NTT buffer can use that
-	// memory. The traces have the first claim to it, and the codewords of one block are left for the passing copies.
-	z.Overlap = min(l.secondBufferBytes(), words+2*foldTrees, max(0, later-z.Traces))
+	// Two blocks that are extended together have not been folded yet, so the second NTT buffer can use the memory of
+	// their folds. The traces have the first claim to it, and the codewords of one block are left for the passing copies.
+	foldedWords := words - l.reduced()>>l.logBlocks
+	z.Overlap = min(l.secondBufferBytes(), foldedWords+2*foldTrees, max(0, later-z.Traces))
 	z.Traces = max(0, z.Traces-later)
 	z.Mapped += l.participantScratch()
 	passing := max(0, passingCopies*l.quotient()-words) // The codewords are made later.
@@ -132,14 +133,20 @@ func (l layout) participantScratch() int64 {
 	return min(widest, int64(l.Workers)*panel) + wider
 }
 
-// secondBufferBytes is the scratch memory that one worker needs only while it extends several blocks together.
+// secondBufferBytes is the scratch memory that is needed only while several blocks are extended together. The matrices
+// of a single block may be extended side by side, and if they need as much, the result is 0.
 func (l layout) secondBufferBytes() int64 {
-	var severalBlocks, oneBlock int
+	var severalBlocks, sideBySide, onePanel int64
 	for _, r := range l.rounds {
+		var together int64
 		for _, m := range r.Mats {
-			severalBlocks = max(severalBlocks, ntt.ScratchBytes(m.Width, m.LogHeight, l.logBlowup, 1))
-			oneBlock = max(oneBlock, ntt.ScratchBytes(m.Width, m.LogHeight, l.logCosets(m), 1))
+			severalBlocks = max(severalBlocks, int64(ntt.ScratchBytes(m.Width, m.LogHeight, l.logBlowup, l.Workers)))
+			together += m.times(int64(ntt.ScratchBytes(m.Width, m.LogHeight, l.logCosets(m), l.Workers)))
+			onePanel = max(onePanel, int64(ntt.ScratchBytes(m.Width, m.LogHeight, l.logCosets(m), 1)))
 		}
+		sideBySide = max(sideBySide, together)
 	}
-	return int64(severalBlocks - oneBlock)
+	oneBlock := min(sideBySide, int64(l.Workers)*onePanel)
+	// With at most one buffer, a further worker never lowers the prediction.
+	return min(max(0, severalBlocks-oneBlock), onePanel)
 }

@@ -118,7 +118,7 @@ func (c *Cache) Shrink() {
 }
 
 // MarkCoordinated records that the key coordinates a split, and reports whether that split is its first. In the
-// first split, the coordinator sends its digests of the key to the other participants, however small the key is.
+// first split, the coordinator sends its cached digests of the key to the other participants, however small the key is.
 func (c *Cache) MarkCoordinated() (first bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
