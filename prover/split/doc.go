@@ -17,10 +17,10 @@
 // duplicate (hedge) the shards of late participants (steal.go). A group with a Listener is open: it admits further
 // helpers while it proves, and moves shards to them (join.go).
 //
-// This package does not check whether a well-formed result is correct, except in a hiding (zero-knowledge) proof. There
-// the members confirm the subtrees of shards that have moved (confirm.go), and the masks that only the coordinator
-// applies (masks.go). Each participant keeps a journal of its results. After an invalid proof, Coordinator.Compare has
-// the members repeat each other's results, so that the journals show which result was wrong.
+// This package does not check whether a well-formed result is correct, except in a hiding (zero-knowledge) proof. There,
+// a second participant recomputes (confirms) the subtrees of shards that have moved (confirm.go), and the masks that
+// only the coordinator applies (masks.go). Each participant keeps a journal of its results. After an invalid proof,
+// Coordinator.Compare has the participants repeat each other's results, so that the journals show which was wrong.
 //
 // Package prover/driver uses this package. A member is a participant as the coordinator sees it. Each member has one
 // goroutine while its answer is pending, and no goroutine outlives Coordinator.Dismiss.

@@ -119,8 +119,8 @@ func (s *State) predictCost(g *internalv1.Grant, sp *spec.Spec, d *Device) (cost
 			return proving.Cost{}, fault.CodeField, "this worker cannot take that position in a proving group"
 		}
 		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells) // for a participant that holds all shards
-		// Helpers can still join an open group. Only the leader knows this participant's share, so the local figure
-		// is dropped. The part gets the larger of that figure and the grant's.
+		// Helpers can still join an open group. Only the leader knows this participant's share, so the worker makes
+		// no prediction of its own, and the grant's figure alone counts.
 		if group.Open {
 			cost.PeakBytes = 0
 		}
