@@ -21,6 +21,7 @@ const feedRateMin = 4 << 20
 // too many at once would all be ended as too slow.
 const tenantFeedsMax = 2
 
+// isUnfed reports whether the lease is live and still waits for the witness of an attached job.
 func (l *lease) isUnfed() bool { return l.job.isAttached() && !l.isFed() && !l.isCancelled() }
 
 // unfedLease returns the device's lease that waits for its witness, or nil.
@@ -31,11 +32,10 @@ func (d *device) unfedLease() *lease {
 	return nil
 }
 
-// mayFeed reports whether the attached job can be granted within its tenant's tenantFeedsMax. One feed is kept for each
-// of the tenant's attached jobs that is ahead of j in the wait for a group of devices. The helpers in a group (all
-// members but its coordinator) do not count, because they get the witness from other workers.
+// mayFeed reports whether the attached job can be granted without taking its tenant beyond tenantFeedsMax.
 func (p *attachments) mayFeed(j *job) bool {
 	feeds := 0
+	// Reserve a feed for each job that is ahead of j in the wait for a group of devices.
 	for _, k := range p.s.groups.pendingJobs {
 		if k == j {
 			break
@@ -44,6 +44,7 @@ func (p *attachments) mayFeed(j *job) bool {
 			feeds++
 		}
 	}
+	// Count the feeds under way. The helpers in a group get the witness from other workers, not from the caller.
 	for _, d := range p.s.devices {
 		if l := d.unfedLease(); l != nil && !l.isHelper() && l.job.tenant == j.tenant {
 			feeds++
@@ -72,7 +73,10 @@ func (d *device) fitsBesideWitnesses(j *job) bool {
 			working = max(working, l.job.workingBytes(d))
 		}
 	}
-	return witnesses == 0 || witnesses <= d.memoryBytes && working <= d.memoryBytes-witnesses
+	if witnesses == 0 {
+		return true
+	}
+	return witnesses <= d.memoryBytes && working <= d.memoryBytes-witnesses
 }
 
 // workingBytes returns the memory that the job needs only while it runs on the device.
@@ -81,17 +85,16 @@ func (j *job) workingBytes(d *device) uint64 {
 	return bytes - min(j.AttachedBytes, bytes)
 }
 
-// hasCapacityFor reports whether the feeds allow the job on a device that is not empty. The job must fit beside the
-// device's witnesses, and one more rule applies:
-//
-//   - During a feed, the job must not be attached, because a device takes one feed at a time.
-//   - Otherwise, no earlier job in this pass over the queue may have failed to fit (noSpaceInPass). The device is left
-//     to become empty for that job, which later jobs could otherwise delay for ever.
+// hasCapacityFor reports whether the feeds and witnesses of a device that is not empty allow it to take the job too.
 func (p *attachments) hasCapacityFor(d *device, j *job) bool {
 	if d.unfedLease() != nil {
+		// A device takes one feed at a time.
 		return !j.isAttached() && d.fitsBesideWitnesses(j)
 	}
-	return d.fitsBesideWitnesses(j) && d.noSpaceInPass != p.s.placementPass
+	// If an earlier job in this pass over the queue did not fit, the device is left to become empty for it. Later jobs
+	// could otherwise delay that job for ever.
+	emptyingForEarlierJob := d.noSpaceInPass == p.s.placementPass
+	return d.fitsBesideWitnesses(j) && !emptyingForEarlierJob
 }
 
 // markFed records that the worker has the witness of an attached part.
@@ -128,11 +131,21 @@ func (p *attachments) updateFeeds(d *device, state DeviceState) {
 			if !l.isHelper() {
 				p.requeueStalled(l, reason)
 			}
-		// The proof has exceeded its time limit by two lease periods.
-		case l.isFed() && l == d.currentLease() && p.s.now.Sub(l.unblockedAt()) > l.timeLimitWithDownload()+2*p.s.config.Lease:
+		case l.isFed() && l == d.currentLease() && p.isFedProofOverdue(l):
 			p.s.blame.cancelOverdue(l)
 		}
 	}
+}
+
+// isFedProofOverdue reports whether a running proof has exceeded its time limit by more than two lease periods.
+func (p *attachments) isFedProofOverdue(l *lease) bool {
+	return p.s.now.Sub(l.unblockedAt()) > l.timeLimitWithDownload()+2*p.s.config.Lease
+}
+
+// slowestFeedTime returns how long the job's witness takes to arrive at feedRateMin.
+func (j *job) slowestFeedTime() time.Duration {
+	seconds := float64(j.AttachedBytes) / feedRateMin
+	return clampDuration(seconds * float64(time.Second))
 }
 
 // feedTime returns a cautious prediction of the duration of the job's feed. It returns 0 unless the job is attached.
@@ -141,16 +154,16 @@ func (j *job) feedTime() time.Duration {
 		return 0
 	}
 	// Allow a second for the start, and assume the slowest tolerated rate.
-	return time.Second + clampDuration(float64(j.AttachedBytes)/feedRateMin*1e9)
+	return time.Second + j.slowestFeedTime()
 }
 
 // feedTimeout returns how long a lease of the job may stay unfed. The timeout is much longer while no other tenant has
 // queued jobs, because a slow feed then delays no other tenant.
 func (p *attachments) feedTimeout(j *job) time.Duration {
-	limit := p.s.config.callerWait() + clampDuration(float64(j.AttachedBytes)/feedRateMin*1e9)
+	limit := p.s.config.callerWait() + j.slowestFeedTime()
 	for _, c := range p.s.classes {
 		tenants := c.tenantQueues.len()
-		otherTenantWaits := tenants > 1 || tenants == 1 && c.tenantQueues.first().tenant != j.tenant
+		otherTenantWaits := tenants > 1 || (tenants == 1 && c.tenantQueues.first().tenant != j.tenant)
 		if otherTenantWaits {
 			return limit
 		}

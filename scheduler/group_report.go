@@ -14,38 +14,19 @@ import (
 //   - If the group as a whole has failed, the next attempt uses a single device. An oversized job, which fits no single
 //     device, gets a new group instead, and the attempt counts against Config.AttemptsMax.
 
-// handleCoordinatorReport handles a coordinator's report. It returns false if the caller must also handle the report
-// like that of an unsplit proof. What follows depends on the outcome:
-//
-//	Crashed, without r.InvalidProof          a helper may take over
-//	other Crashed, OutOfMemory, TimeLimit    the group has failed as a whole
-//	Declined (the job was given back)        see handleCoordinatorDeclined
-//	InvalidWitness                           as for an unsplit proof, and splitting is disabled
-//	no witness after a takeover              as for an unsplit proof, but another helper may take over
-//	anything else                            as for an unsplit proof, and no helper takes over
-func (p *groups) handleCoordinatorReport(l *lease, r Report) bool {
+// handleCoordinatorReport releases the helpers of a coordinator that has reported, and deals with the failures that
+// are special to groups. If handled is false, the caller must go on to treat the report like that of an unsplit proof.
+func (p *groups) handleCoordinatorReport(l *lease, r Report) (handled bool) {
 	j := l.job
 	reason := fmt.Sprintf("%s on %s, the coordinator: %s", r.Outcome, l.device.id, truncateReason(r.Reason))
 	p.s.counters.StolenShards += uint64(max(r.StolenShards, 0))
 	if r.Moved { // Shards have moved between participants, so the time says little about this device's speed.
 		l.timeFraction = 0
 	}
-	// r.Unreached lists the devices to which the coordinator could not connect. In an open group (one that devices can
-	// join while it runs), those that have already left are ignored.
-	for rank, at := range l.group.participants {
-		if slices.Contains(r.Unreached, at.Device) && (!at.Left || !l.isInOpenGroup()) {
-			p.handleUnreachedHelper(l, rank)
-		}
-	}
-	lostHelper := p.detectLostHelper(l)
-	for _, h := range l.groupLeases()[1:] {
-		// After a proof, valid or not, the helpers' reports are on their way, with the records of their steps that an
-		// audit needs (see handleAudited). The helpers therefore keep their leases, and are only marked as dismissed.
-		h.dismissed = r.Outcome == Proved || r.InvalidProof
-		if !h.dismissed {
-			p.s.cancelLease(h, "the coordinator has stopped")
-		}
-	}
+	p.handleReportedUnreached(l, r)
+	p.recordDepartingHelpers(l)
+	lostMember := l.groupLostMember()
+	p.releaseHelpersAfterReport(l, r)
 	switch {
 	case r.Outcome == Crashed && !r.InvalidProof:
 		j.groupState.crashes++
@@ -53,7 +34,7 @@ func (p *groups) handleCoordinatorReport(l *lease, r Report) bool {
 	case r.Outcome == Crashed, r.Outcome == OutOfMemory, r.Outcome == TimeLimit: // Crashed here means an invalid proof.
 		p.handleGroupFailure(l, r, reason)
 	case r.Outcome == Declined:
-		return p.handleCoordinatorDeclined(l, r, lostHelper, reason)
+		return p.handleCoordinatorDeclined(l, r, lostMember, reason)
 	case r.Outcome == InvalidWitness:
 		j.groupState.disableSplitting()
 		return false
@@ -68,19 +49,42 @@ func (p *groups) handleCoordinatorReport(l *lease, r Report) bool {
 	return true
 }
 
-// handleCoordinatorDeclined handles a coordinator that has given the job back. Its result means the same as that of
-// handleCoordinatorReport.
-func (p *groups) handleCoordinatorDeclined(l *lease, r Report, lostHelper bool, reason string) bool {
+// handleReportedUnreached handles the helpers to which, according to its report, a coordinator could not connect. In an
+// open group (one that devices can join while it runs), it ignores those that have already left.
+func (p *groups) handleReportedUnreached(c *lease, r Report) {
+	for rank, at := range c.group.participants {
+		leftOpenGroup := at.Left && c.isInOpenGroup()
+		if slices.Contains(r.Unreached, at.Device) && !leftOpenGroup {
+			p.handleUnreachedHelper(c, rank)
+		}
+	}
+}
+
+// releaseHelpersAfterReport cancels the helpers of a coordinator that has stopped. If it has made a proof, valid or not,
+// they are only marked as dismissed: their own reports are on their way, with the records that an audit needs.
+func (p *groups) releaseHelpersAfterReport(c *lease, r Report) {
+	madeProof := r.Outcome == Proved || r.InvalidProof
+	for _, h := range c.groupLeases()[1:] {
+		h.dismissed = madeProof
+		if !madeProof {
+			p.s.cancelLease(h, "the coordinator has stopped")
+		}
+	}
+}
+
+// handleCoordinatorDeclined handles a coordinator that has given the job back. If handled is false, the report must
+// still be treated like that of an unsplit proof.
+func (p *groups) handleCoordinatorDeclined(l *lease, r Report, lostMember bool, reason string) (handled bool) {
 	j := l.job
 	switch {
-	case lostHelper && !l.group.helperDeviceFailed:
+	case lostMember && !l.group.helperDeviceFailed:
 		p.requeueAfterHelperLoss(l, reason)
 	case r.Reason == ReasonDraining: // The leader does not know of the drain yet.
 		p.s.backOffDevice(l.device)
 		p.requeueAfterHelperLoss(l, reason)
 	case p.isOversized(j):
 		p.handleGroupFailure(l, r, reason)
-	case j.groupState.declined:
+	case j.groupState.declined: // An earlier group has given the job back too.
 		j.groupState.disableSplitting()
 		return false
 	default:
@@ -93,9 +97,9 @@ func (p *groups) handleCoordinatorDeclined(l *lease, r Report, lostHelper bool, 
 	return true
 }
 
-// detectLostHelper reports whether the coordinator's group has lost a helper, or the coordinator's worker is shutting
-// down. It first records as lost the helpers whose workers are shutting down, or are disconnected and so may have died.
-func (p *groups) detectLostHelper(c *lease) bool {
+// recordDepartingHelpers records as lost the helpers whose workers are shutting down, or are disconnected and so may
+// have died.
+func (p *groups) recordDepartingHelpers(c *lease) {
 	for _, h := range c.groupLeases()[1:] {
 		if w := h.device.worker; !w.connected {
 			p.recordHelperVanished(h)
@@ -103,10 +107,15 @@ func (p *groups) detectLostHelper(c *lease) bool {
 			c.group.helperWasLost = true
 		}
 	}
+}
+
+// groupLostMember reports whether the coordinator's group has lost a helper, or the coordinator's own worker is
+// shutting down.
+func (l *lease) groupLostMember() bool {
 	// If the lease was adopted from a reconnecting worker, a participant without a lease counts as lost, because an
 	// earlier leader may have seen the loss.
-	inherited := c.adopted && len(c.groupLeases()) < len(c.group.participants)
-	return inherited || c.group.helperWasLost || c.device.worker.isLeaving()
+	lostEarlier := l.adopted && len(l.groupLeases()) < len(l.group.participants)
+	return lostEarlier || l.group.helperWasLost || l.device.worker.isLeaving()
 }
 
 // recordHelperVanished records that a helper's worker has disappeared.
@@ -200,7 +209,9 @@ func (p *groups) handleHelperReport(l *lease, r Report) {
 	case o == Unavailable, o == Declined && r.Reason == ReasonDraining: // The leader may not know of the drain yet.
 		p.s.backOffDevice(l.device)
 	case o == Crashed, o == OutOfMemory, o == Declined:
-		l.group.helperDeviceFailed = l.group.helperDeviceFailed || !l.device.worker.isLeaving()
+		if !l.device.worker.isLeaving() {
+			l.group.helperDeviceFailed = true
+		}
 		p.excludeFromGroups(l.device.id)
 		j.groupState.removeTakeoverCandidate(l.device.id)
 	case o == Orphaned:
@@ -226,8 +237,10 @@ func (p *groups) handleOrphanedHelper(l *lease) {
 		j.groupState.removeTakeoverCandidate(l.device.id)
 		j.groupState.takeoverCandidates = append(j.groupState.takeoverCandidates, l.device.id)
 	}
+	isRunning := func(h *lease) bool { return h.isRunning() }
+	isLive := func(h *lease) bool { return !h.isCancelled() }
 	switch c := j.coordinator(l.group); {
-	case c != nil && !l.isRunning() && slices.ContainsFunc(c.groupLeases()[1:], func(h *lease) bool { return h.isRunning() }):
+	case c != nil && !l.isRunning() && slices.ContainsFunc(c.groupLeases()[1:], isRunning):
 		// The coordinator never connected to this new helper. Other helpers are running, so the coordinator does not
 		// count as unreachable.
 		c.group.connectionFailed = true
@@ -237,7 +250,7 @@ func (p *groups) handleOrphanedHelper(l *lease) {
 		p.holdTakeoverCandidates(j, p.s.config.SilentAfter) // The leader may be about to lose the coordinator too.
 		p.endIfUnreachable(c)
 		p.s.removeWorkerIfUnused(c.device.worker)
-	case l.group == j.groupState.latest && len(j.leases) == 0 && !slices.ContainsFunc(j.groupState.helpers, func(h *lease) bool { return !h.isCancelled() }):
+	case l.group == j.groupState.latest && len(j.leases) == 0 && !slices.ContainsFunc(j.groupState.helpers, isLive):
 		// The coordinator has no lease, and its last helper has now lost it too.
 		j.groupState.coordinatorLost = l.group
 	}

@@ -21,15 +21,17 @@ func (s *Scheduler) mayBeLong(j *job, d *device) bool {
 }
 
 // noteReachable is called before a worker joins. If no other worker has been in contact recently, the leader itself may
-// have been cut off, so the other workers' time to reconnect starts again. The period in which this leader adopts the
-// parts of earlier terms likewise begins with its first worker.
+// have been cut off, so the other workers' time to reconnect starts again.
 func (s *Scheduler) noteReachable() {
-	if !slices.ContainsFunc(s.devices, func(d *device) bool { return s.now.Sub(d.worker.lastSeen) <= s.config.SilentAfter }) {
-		if s.reachableSince.IsZero() { // This is the term's first worker.
-			s.adoptUntil = s.now.Add(max(s.config.HoldOff, s.config.JoinGrace, s.config.Lease))
-		}
-		s.reachableSince = s.now
+	inContact := func(d *device) bool { return s.now.Sub(d.worker.lastSeen) <= s.config.SilentAfter }
+	if slices.ContainsFunc(s.devices, inContact) {
+		return
 	}
+	if s.reachableSince.IsZero() {
+		// The term's first worker begins the period in which this leader adopts the parts of earlier terms.
+		s.adoptUntil = s.now.Add(max(s.config.HoldOff, s.config.JoinGrace, s.config.Lease))
+	}
+	s.reachableSince = s.now
 }
 
 // deferForEarlierWorker reports whether a job must not start on the device yet, because a worker that is still
@@ -39,15 +41,18 @@ func (s *Scheduler) deferForEarlierWorker(j *job, d *device) bool {
 	if j.orphanedSince.IsZero() || !s.isLongOn(j, d) {
 		return false
 	}
+	// The wait begins when the job lost its worker, or when the leader became reachable again if that was later.
 	since := j.orphanedSince
 	if s.reachableSince.After(since) {
 		since = s.reachableSince
 	}
-	until := since.Add(min(s.config.JoinGrace, clampDuration(float64(d.predictRunTime(j))*reconnectWaitFraction)))
+	wait := min(s.config.JoinGrace, clampDuration(float64(d.predictRunTime(j))*reconnectWaitFraction))
+	until := since.Add(wait)
 	if !s.now.Before(until) {
 		return false
 	}
-	if !s.reconnectWaitDue.After(s.now) || until.Before(s.reconnectWaitDue) {
+	wakeUpPending := s.reconnectWaitDue.After(s.now)
+	if !wakeUpPending || until.Before(s.reconnectWaitDue) {
 		s.reconnectWaitDue = until
 	}
 	j.decision = waitingFor(WaitEarlierWorker)
@@ -56,23 +61,21 @@ func (s *Scheduler) deferForEarlierWorker(j *job, d *device) bool {
 
 // hasHeadStart reports whether a long part that a worker brings back may continue as a hedge of the attempt that has
 // replaced it. That attempt is not cancelled, because only the worker's own claim says how far the part has come.
-//
-// The part of an attached job, whose caller sends the witness to the worker, must already have its witness. If the
-// other attempt still lacks the witness, keepAdoptOrCancel cancels that attempt, so that the caller need not send the
-// witness again. A coordinator must still have helpers, or be able to finish without them.
 func (s *Scheduler) hasHeadStart(j *job, d *device, r Resident) bool {
 	// A job wants more than one proof if its result is being cross-checked.
 	singleAttempt := len(j.leases) == 1 && j.checks.proofsWanted == 1
 	if !singleAttempt || j.hasLeaseOnWorker(d.worker) || !s.mayBeLong(j, d) {
 		return false
 	}
+	// A coordinator needs its helpers, unless it can finish alone.
 	return r.hasProgress(j) && (r.canFinishAlone(j, d) || j.hasHelpers(j.groupOf(r)))
 }
 
-// hasProgress reports whether the part has begun to prove. An attached part needs its witness for that.
+// hasProgress reports whether the part has begun to prove. If the job is attached (its submitter sends the witness to
+// the worker), the witness must have arrived.
 func (r Resident) hasProgress(j *job) bool {
 	hasWitness := !j.isAttached() || r.Fed
-	return r.Finished || r.Started && hasWitness
+	return r.Finished || (r.Started && hasWitness)
 }
 
 // canFinishAlone reports whether the part can make the proof without helpers. An unfinished coordinator can do so only

@@ -5,12 +5,11 @@ import (
 	"time"
 )
 
-// This file gives a long job its share of the devices before it begins, by recalling helpers from other split proofs
-// and waiting briefly until their devices are free. A split proof is made by a group of devices, a coordinator and its
-// helpers. A recall cancels a helper's lease.
+// A split proof is made by a group of devices: a coordinator and its helpers. Each of them begins by computing the
+// low-degree extension of all its rows, so a helper that joins even a moment late repeats work instead of sharing it.
 //
-// The reason is that a participant computes the low-degree extension of all its rows at the start of a proof. A helper
-// that joins even a moment later repeats that work instead of sharing it.
+// A long job therefore recruits its helpers before it begins. It recalls helpers from other groups, which cancels their
+// leases, and waits briefly until their devices are free.
 
 const (
 	// recruitTimeMin is the predicted time from which a job may wait for its helpers.
@@ -28,7 +27,8 @@ func (p *groups) recruitHelpers(j *job, coordinator *device) (wait bool) {
 		return false
 	}
 	recruitIntervalMin := p.s.config.rebalanceGain()
-	if p.s.now.Sub(j.groupState.recruitedAt) > recruitIntervalMin {
+	recruitedRecently := p.s.now.Sub(j.groupState.recruitedAt) <= recruitIntervalMin
+	if !recruitedRecently {
 		begun := p.beginRecruiting(j, coordinator)
 		if !begun {
 			return false
@@ -59,11 +59,14 @@ func (p *groups) beginRecruiting(j *job, coordinator *device) bool {
 	return getsHelpers
 }
 
-// isRecruitingOver reports whether the job's wait has timed out, or else the coordinator's device is empty and no
-// recalled helper is still leaving a device, whichever job it was recalled for.
+// isRecruitingOver reports whether the job's wait has timed out, or the devices for which it waits are free.
 func (p *groups) isRecruitingOver(j *job, coordinator *device) bool {
-	timedOut := p.s.now.Sub(j.groupState.recruitedAt) > p.s.config.AheadTime+recruitWait
-	return timedOut || coordinator.leaseCount() == 0 && !slices.ContainsFunc(p.s.devices, p.isBeingFreed)
+	waited := p.s.now.Sub(j.groupState.recruitedAt)
+	if waited > p.s.config.AheadTime+recruitWait {
+		return true
+	}
+	// The job waits for every recalled helper, whichever job it was recalled for.
+	return coordinator.leaseCount() == 0 && !slices.ContainsFunc(p.s.devices, p.isBeingFreed)
 }
 
 // isBeingFreed reports whether the device has nothing but a helper that was recalled.
@@ -72,25 +75,27 @@ func (p *groups) isBeingFreed(d *device) bool {
 	return hasOneLease && d.queue[0].isHelper() && d.queue[0].isCancelled() && p.s.isUsable(d)
 }
 
-// recallFairShare recalls helpers for a new job, up to the job's quota of devices. It adds candidates in the order of
-// their cost, and recalls the prefix for which the job's gain exceeds the other groups' loss by most. It reports
-// whether the job will have any helper, whether recalled or idle.
-func (p *groups) recallFairShare(j *job, coordinator *device) bool {
+// recallFairShare recalls helpers for a new job, up to the job's quota of devices. It reports whether the job will have
+// any helper, whether recalled or idle.
+func (p *groups) recallFairShare(j *job, coordinator *device) (getsHelpers bool) {
 	available := p.appendIdleHelpers(j, []*device{coordinator})
 	alone := &groupPlan{devices: available[:1], timeFraction: 1} // The coordinator alone takes the whole time.
 	planWithoutRecall := p.bestEnlargement(j, available, alone)
 	candidates, quota := p.recallCandidates(j, available)
+	// Take one candidate after another, the cheapest first, and remember the set with the best net gain.
 	var taken, best []*lease
 	var bestGain time.Duration
 	for len(candidates) > 0 && len(available)+len(taken) < quota {
 		at := p.cheapestCandidate(j, candidates, taken)
 		taken = append(taken, candidates[at])
 		candidates = slices.Delete(candidates, at, at+1)
-		g := p.planGroup(j, p.appendHelpers(j, slices.Clone(available), devicesOf(taken)))
-		if g == nil || !p.isWorthEnlarging(j, g, planWithoutRecall) {
+		devices := p.appendHelpers(j, slices.Clone(available), devicesOf(taken))
+		plan := p.planGroup(j, devices)
+		if plan == nil || !p.isWorthEnlarging(j, plan, planWithoutRecall) {
 			continue
 		}
-		if gain := planWithoutRecall.predictRunTime(j) - g.predictRunTime(j) - p.costOfMove(taken, j); gain > bestGain {
+		timeSaved := planWithoutRecall.predictRunTime(j) - plan.predictRunTime(j)
+		if gain := timeSaved - p.costOfMove(taken, j); gain > bestGain {
 			best, bestGain = taken, gain
 		}
 	}
@@ -113,7 +118,8 @@ func (p *groups) recallCandidates(j *job, available []*device) (helpers []*lease
 		leaseClock: leaseClock{start: p.s.now, predicted: coordinator.predictRunTime(j)},
 	}
 	quotas := p.computeQuotas(append(running, hypothetical), len(idleHelpers))
-	quota = quotas[slices.IndexFunc(quotas, func(c *groupQuota) bool { return c.lease == hypothetical })].quota
+	own := slices.IndexFunc(quotas, func(c *groupQuota) bool { return c.lease == hypothetical })
+	quota = quotas[own].quota
 	// Make all helpers of the same tenant count as surplus, by quotas that cover just the coordinators.
 	for _, c := range quotas {
 		if c.job.tenant == j.tenant {
@@ -121,7 +127,8 @@ func (p *groups) recallCandidates(j *job, available []*device) (helpers []*lease
 		}
 	}
 	helpers = slices.DeleteFunc(p.allSurplusHelpers(quotas), func(h *lease) bool {
-		return !p.s.allows(forJoin, j, h.device) || !p.canHelp(coordinator, h.device)
+		usable := p.s.allows(forJoin, j, h.device) && p.canHelp(coordinator, h.device)
+		return !usable
 	})
 	return helpers, min(quota, j.tenant.remainingDevices())
 }
@@ -135,9 +142,10 @@ func (p *groups) cheapestCandidate(j *job, candidates, taken []*lease) int {
 		if i > 0 && candidates[i-1].group == h.group {
 			continue
 		}
-		same := slices.DeleteFunc(slices.Clone(taken), func(l *lease) bool { return l.group != h.group })
-		if cost := p.costOfMove(append(same, h), j) - p.costOfMove(same, j); best < 0 || cost < least {
-			best, least = i, cost
+		takenFromGroup := slices.DeleteFunc(slices.Clone(taken), func(l *lease) bool { return l.group != h.group })
+		addedCost := p.costOfMove(append(takenFromGroup, h), j) - p.costOfMove(takenFromGroup, j)
+		if best < 0 || addedCost < least {
+			best, least = i, addedCost
 		}
 	}
 	return best

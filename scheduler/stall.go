@@ -7,22 +7,18 @@ import (
 	"time"
 )
 
-// This file detects devices that hang in a split proof. Leases cannot do that, because a worker's heartbeats continue
-// while its device process hangs. Each part (one device's work for a job) of an open group (a group that devices may
-// join) therefore reports two counters:
+// This file detects devices that hang in a split proof. Such a proof is made by a group of devices, a coordinator and
+// its helpers, and one hung device holds up all of them. Its lease does not expire, because its worker still sends
+// heartbeats. The heartbeats therefore carry two counters for each part (one device's work for the job):
 //
-//   - Pulses grow while the device's process runs at all. A part whose pulses stop for one lease period is
-//     cancelled, unless it is paused.
-//   - Steps grow while the proof makes progress. Only the coordinator's steps are timed, against stepLimit, or against
-//     soloStepLimit if the coordinator works on the step without helpers (a solo step).
+//   - Pulses grow while the device's process runs at all. A part is cancelled if they stop for one lease period.
+//   - Steps count the phases of the proof. Only the coordinator's steps are timed. The limit is stepLimit, or
+//     soloStepLimit for a solo step, which the coordinator makes without helpers.
 //
-// A group is a coordinator and its helpers. A step is a phase of the proof at whose end the coordinator needs the
-// results of all of them. A group's time fraction is its predicted time, divided by the time of the coordinator's device
-// alone; stuckTimeFraction marks a group that lacks the memory to continue. An attached job gets its witness from its
-// caller instead of the cluster, and a part is fed once it has that witness.
+// Only open groups, which devices may join during the proof, report the counters. The entry point is detectStall.
 //
-// In this file, c is the lease of a group's coordinator, or of a proof that has begun alone and becomes the coordinator
-// if helpers join.
+// The limits follow from the group's time fraction: its predicted time, divided by that of the coordinator alone.
+// Throughout, c is the lease of the coordinator, or of a lone device that becomes the coordinator if helpers join.
 
 // stepLeasePeriods is the number of lease periods for which a coordinator may wait for a helper that is lost.
 const stepLeasePeriods = 3
@@ -62,6 +58,9 @@ type stallTracker struct {
 	overdue bool
 }
 
+// stepTime returns how much of the present step counts towards its limit.
+func (t *stallTracker) stepTime() time.Duration { return t.sinceLastStep - t.helperWait }
+
 // detectStall updates the stall tracker of a running part from a heartbeat, and cancels the part if it hangs. It also
 // handles the heartbeat's news about the connections within the group.
 func (p *groups) detectStall(l *lease, state DeviceState) {
@@ -77,7 +76,8 @@ func (p *groups) detectStall(l *lease, state DeviceState) {
 		return
 	}
 	tracker := &l.stall
-	elapsed := min(p.s.now.Sub(cmp.Or(tracker.heartbeatAt, l.start, l.grantedAt)), p.s.config.SilentAfter)
+	lastUpdate := cmp.Or(tracker.heartbeatAt, l.start, l.grantedAt)
+	elapsed := min(p.s.now.Sub(lastUpdate), p.s.config.SilentAfter)
 	tracker.heartbeatAt = p.s.now
 	tracker.residentBytes = state.ResidentBytes
 	if l.device.preemptor() != nil { // The part is paused for another job, so its counters cannot advance.
@@ -132,10 +132,10 @@ func (p *groups) enforceStallLimits(l *lease, awaited int) {
 		p.cancelHung(l, fmt.Sprintf("the process of %s has not responded for %s", l.device.id, roundDuration(tracker.sinceLastPulse)))
 	case !l.isCoordinator(): // Only a coordinator's steps are timed.
 	case tracker.soloStepTime > 0: // No helper can be the cause, so a separate limit applies.
-		if tracker.sinceLastStep-tracker.helperWait > p.soloStepLimit(l) {
+		if tracker.stepTime() > p.soloStepLimit(l) {
 			p.handleSoloStepOverdue(l)
 		}
-	case tracker.sinceLastStep-tracker.helperWait > p.stepLimit(l):
+	case tracker.stepTime() > p.stepLimit(l):
 		p.handleStepTimeout(l, awaited)
 	}
 }
@@ -166,13 +166,20 @@ func (p *groups) handleStepTimeout(c *lease, awaited int) {
 // continue alone.
 func (p *groups) markSoloStep(c *lease) {
 	tracker := &c.stall
-	if !c.isCoordinator() || tracker.soloStepTime > 0 || p.timeFractionOf(c) >= stuckTimeFraction {
+	alreadySolo := tracker.soloStepTime > 0
+	if !c.isCoordinator() || alreadySolo || p.lacksMemoryToStep(c) {
 		return
 	}
-	if !slices.ContainsFunc(c.group.participants[1:], func(at participantRecord) bool { return !at.Left }) {
-		tracker.soloStepTime = max(clampDuration(float64(c.device.predictRunTime(c.job))*stepFractionMax), tracker.expectedStepTime, tracker.longestStep)
+	isPresent := func(at participantRecord) bool { return !at.Left }
+	if slices.ContainsFunc(c.group.participants[1:], isPresent) {
+		return
 	}
+	predicted := clampDuration(float64(c.device.predictRunTime(c.job)) * stepFractionMax)
+	tracker.soloStepTime = max(predicted, tracker.expectedStepTime, tracker.longestStep)
 }
+
+// lacksMemoryToStep reports whether the present members of the coordinator's group lack the memory to continue.
+func (p *groups) lacksMemoryToStep(c *lease) bool { return p.timeFractionOf(c) >= stuckTimeFraction }
 
 // handleSoloStepOverdue recalls the helpers of a coordinator whose solo step has exceeded its limit, which frees their
 // devices. If the job's caller, which supplies the witness, is absent, one helper that has the witness is kept to take
@@ -186,13 +193,15 @@ func (p *groups) handleSoloStepOverdue(c *lease) {
 	j := c.job
 	hasTakeoverCandidate := false
 	for _, h := range c.groupLeases()[1:] {
+		// An unfed helper is one that still lacks the witness.
 		if j.caller.absent && !hasTakeoverCandidate && !h.isUnfed() {
 			hasTakeoverCandidate = true
 			continue
 		}
 		p.recallHelper(h, "the coordinator has made no step since its helpers joined")
 	}
-	if (hasTakeoverCandidate || p.needsRestart(c)) && (tracker.sinceLastStep-tracker.helperWait)/overdueFactor > p.stepLimit(c) {
+	shouldReplace := hasTakeoverCandidate || p.needsRestart(c)
+	if shouldReplace && tracker.stepTime()/overdueFactor > p.stepLimit(c) {
 		p.cancelHung(c, fmt.Sprintf("the coordinator %s has made no step for %s", c.device.id, roundDuration(tracker.sinceLastStep)))
 	}
 }
@@ -221,37 +230,37 @@ func (l *lease) recordStep(steps uint64, now time.Time) {
 	tracker := &l.stall
 	tracker.steps = steps
 	tracker.steppedAt = now
-	tracker.longestStep = max(tracker.longestStep, tracker.sinceLastStep-tracker.helperWait)
+	tracker.longestStep = max(tracker.longestStep, tracker.stepTime())
 	tracker.expectedStepTime = 0
 	tracker.soloStepTime = 0
 	tracker.overdue = false
 	l.capStallTime(0)
 }
 
-// initAdoptedStep initialises the stall tracker from the first counters of an adopted part, which is a part that was
-// already running when this leader gave it a lease. Its longest step took at most as long as all its finished steps
-// together. The group that began the present step is unknown, so the step is allowed at least the time that the
-// smallest possible group would need. That is the device alone if the step began without helpers (unaided) or a helper
-// has left, and otherwise a pair.
+// initAdoptedStep initialises the stall tracker of an adopted part: one that was already running when this leader gave
+// it a lease. This leader does not know which group began the present step, so it allows the time of the smallest
+// group that could have: the device alone, or a pair.
 func (p *groups) initAdoptedStep(l *lease, state DeviceState) {
 	tracker := &l.stall
 	alone := l.device.predictRunTime(l.job)
-	stepless := max(state.SteplessFor, 0) // the age of the present step
+	stepAge := max(state.SteplessFor, 0)
 	tracker.steps = state.Steps
 	tracker.steppedAt = p.s.now
-	unaided := state.StepUnaided || !l.isSplit()
-	smallest := alone
-	if !unaided && l.isCoordinator() && !slices.ContainsFunc(l.group.participants, func(at participantRecord) bool { return at.Left }) {
-		smallest = p.pairTime(l)
+	beganAlone := state.StepUnaided || !l.isSplit()
+	hasLeft := func(at participantRecord) bool { return at.Left }
+	smallestGroupTime := alone
+	if !beganAlone && l.isCoordinator() && !slices.ContainsFunc(l.group.participants, hasLeft) {
+		smallestGroupTime = p.pairTime(l)
 	}
-	// RunningFor-stepless is the time of the finished steps.
-	tracker.expectedStepTime = max(smallest, min(state.RunningFor-stepless, l.timeLimit))
-	if unaided {
+	// No finished step can have taken longer than all of them together.
+	finishedStepsTime := min(state.RunningFor-stepAge, l.timeLimit)
+	tracker.expectedStepTime = max(smallestGroupTime, finishedStepsTime)
+	if beganAlone {
 		// soloStepTime leaves out the age of the present step, which may be a hang. expectedStepTime includes it.
 		tracker.soloStepTime = tracker.expectedStepTime
 		tracker.expectedStepTime = max(alone, min(state.RunningFor, l.timeLimit))
 	} else if l.isCoordinator() { // It may have waited for its helpers, so it gets the time for its work again.
-		tracker.sinceLastStep = max(tracker.sinceLastStep, min(stepless, stepLeasePeriods*p.s.config.Lease))
+		tracker.sinceLastStep = max(tracker.sinceLastStep, min(stepAge, stepLeasePeriods*p.s.config.Lease))
 	}
 }
 
@@ -270,17 +279,18 @@ func (p *groups) keepStepLimit(c *lease) {
 
 // expectedStepTime is how long a coordinator's present step may be expected to take. One step may be most of the group's work.
 func (p *groups) expectedStepTime(c *lease) time.Duration {
-	return max(clampDuration(float64(c.device.predictRunTime(c.job))*p.stepFraction(c)), c.stall.expectedStepTime, c.stall.longestStep)
+	predicted := clampDuration(float64(c.device.predictRunTime(c.job)) * p.stepFraction(c))
+	return max(predicted, c.stall.expectedStepTime, c.stall.longestStep)
 }
 
-// stepFraction is the largest fraction of the whole proof's time that one step should take. It is the group's time
-// fraction, capped at 1 for a lone coordinator that can continue. Otherwise it includes the making of missing keys
-// (keyFraction), and is capped at stepFractionMax. That cap also applies to an overloaded group, which lacks the memory
-// for all its rows. Such a group may be slower than one device, but only because it recomputes rows in every step.
+// stepFraction is the largest fraction of the whole proof's time that one step should take. A step may take as long as
+// the group's whole work, up to a cap.
 func (p *groups) stepFraction(c *lease) float64 {
 	if len(c.groupLeases()) == 1 && p.timeFractionOf(c) < stuckTimeFraction {
 		return min(p.timeFractionOf(c), 1)
 	}
+	// keyFraction is the time for making missing keys. The cap holds even for a group that is slower than one device
+	// for lack of memory, because such a group spreads its recomputation over all steps.
 	return min(p.timeFractionOf(c)+c.group.keyFraction, stepFractionMax)
 }
 
@@ -309,7 +319,9 @@ func (p *groups) detectSuccessorStall(d *device, state DeviceState) {
 		l.stall.sinceLastPulse = 0
 		l.extendIfAdvanced(DeviceState{Key: state.Key, RunningFor: l.runTime(p.s.now)}, p.s.now)
 	}
-	if !l.job.isAttached() || slices.ContainsFunc(l.groupLeases()[1:], (*lease).isFed) {
+	// The cluster does not store the witness of an attached job, so a copy exists only if a helper has been fed one.
+	replaceable := !l.job.isAttached() || slices.ContainsFunc(l.groupLeases()[1:], (*lease).isFed)
+	if replaceable {
 		// The part is not running yet, so it is checked as a part without pulses.
 		p.detectStall(l, DeviceState{})
 	}
@@ -323,9 +335,9 @@ func (p *groups) accountStepWait(l *lease, elapsed time.Duration) {
 	}
 	l.stall.sinceLastStep += elapsed
 	helpers := l.groupLeases()[1:]
-	heldUp := slices.ContainsFunc(helpers, func(h *lease) bool { return h.device.preemptor() != nil })
+	anyPaused := slices.ContainsFunc(helpers, func(h *lease) bool { return h.device.preemptor() != nil })
 	for _, h := range helpers {
-		if heldUp {
+		if anyPaused {
 			h.stall.groupPausedFor += elapsed
 		}
 		// A helper that has not begun is assumed to be downloading the preprocessed values, for the predicted time.
@@ -345,7 +357,7 @@ func (l *lease) capStallTime(most time.Duration) {
 	if l.isHelper() {
 		return
 	}
-	l.stall.sinceLastStep = min(l.stall.sinceLastStep-l.stall.helperWait, most)
+	l.stall.sinceLastStep = min(l.stall.stepTime(), most)
 	for _, m := range l.groupLeases() {
 		m.stall.helperWait = 0
 	}
@@ -367,7 +379,8 @@ func (p *groups) soloStepLimit(c *lease) time.Duration {
 // repeat the work of a lost helper. The loss of a helper that joined during this step gives no more time, or else a
 // series of new helpers could hide a hung coordinator.
 func (p *groups) extendStepAfterHelperLoss(c, helper *lease) {
-	if !helper.grantedAt.After(c.grantedAt) || !helper.grantedAt.After(c.stall.steppedAt) {
+	joinedDuringStep := helper.grantedAt.After(c.grantedAt) && helper.grantedAt.After(c.stall.steppedAt)
+	if !joinedDuringStep {
 		c.capStallTime(stepLeasePeriods * p.s.config.Lease)
 	}
 }
@@ -397,7 +410,8 @@ func (p *groups) cancelHelpersIfLate(l *lease) {
 	if !l.isCoordinator() || !p.s.needsHedge(l) || !d.fits(j) {
 		return
 	}
-	if p.s.now.Sub(l.start) > p.s.lateAfter(d.predictRunTime(j))+p.s.config.Lease && p.s.bestHedgeDevice(j) == nil {
+	isLate := p.s.now.Sub(l.start) > p.s.lateAfter(d.predictRunTime(j))+p.s.config.Lease
+	if isLate && p.s.bestHedgeDevice(j) == nil {
 		p.cancelHelpers(j, "the coordinator is late")
 	}
 }
