@@ -142,9 +142,11 @@ func (s *Scheduler) admissionVerdict(a AdmissionRequest) Verdict {
 	workersExpected := reconnecting || s.config.DeviceWait > 0
 	n := s.Need(a)
 	waitsForWorkers := n.Obstacles == NoDevice && workersExpected
-	// A stranded job cannot run until a worker or a limit changes. It is admitted if such a change is expected.
-	if n.isStranded() && !n.upgrading && !waitsForWorkers {
-		return Verdict{Code: CodeNoDevice, Reason: n.Reason, RetryAfter: min(s.config.Lease, noDeviceRetryMax), Oversized: n.Obstacles&workerFaults == 0}
+	// A stranded job cannot run until a worker or a limit changes. It is admitted only if such a change is expected.
+	changeExpected := n.upgrading || waitsForWorkers
+	if n.isStranded() && !changeExpected {
+		workersHealthy := n.Obstacles&workerFaults == 0
+		return Verdict{Code: CodeNoDevice, Reason: n.Reason, RetryAfter: min(s.config.Lease, noDeviceRetryMax), Oversized: workersHealthy}
 	}
 	if v := s.checkJobLimits(a.Tenant, a.Class); !v.OK {
 		return v
@@ -169,25 +171,25 @@ const noDeviceRetryMax = 10 * time.Second
 const jobsPerFreePlace = 10
 
 // checkJobLimits returns a refusal if one more job of the tenant and class would exceed a limit on unfinished jobs.
-// The limits are, in this order:
-//
-//   - the cluster's limit for the class (jobsLimit), which a tenant without jobs may exceed, up to Config.JobsMax, if
-//     one other tenant has all jobs;
-//   - the tenant's own quota;
-//   - the places that a tenant with many jobs must leave free (exceedsQueueShare), and the very last place if this
-//     tenant has all jobs.
+// It checks the cluster's limit for the class, then the tenant's own quota, and then the places that are kept free so
+// that one tenant cannot shut out the others.
 func (s *Scheduler) checkJobLimits(tenant string, c Class) Verdict {
-	n, own := s.unfinishedCount(), s.unfinishedCountOf(tenant)
-	limit := s.fairness.limitsOf(tenant).Jobs
-	// See oneTenantHasAllJobs for why the last place is kept for a tenant without jobs.
-	mayTakeLastPlace := func() bool { return own == 0 && n < s.config.JobsMax && s.oneTenantHasAllJobs() }
+	total, own := s.unfinishedCount(), s.unfinishedCountOf(tenant)
+	quota := s.fairness.limitsOf(tenant).Jobs
+	// If one tenant has all jobs, the last place in the queue is kept for the first job of another tenant, whatever its
+	// class.
+	mayTakeKeptPlace := func() bool { return own == 0 && total < s.config.JobsMax && s.oneTenantHasAllJobs() }
+	wouldFillQueueAlone := func() bool { return own == s.config.JobsMax-1 && s.oneTenantHasAllJobs() }
+	refuse := func(code, reason string) Verdict {
+		return Verdict{Code: code, Reason: reason, RetryAfter: s.retryAfterOneJob(total)}
+	}
 	switch {
-	case n >= s.jobsLimit(c) && !mayTakeLastPlace():
-		return Verdict{Code: CodeQueueFull, Reason: fmt.Sprintf("%d jobs are unfinished, and the limit for class %s is %d", n, c, s.jobsLimit(c)), RetryAfter: s.retryAfterOneJob(n)}
-	case own >= limit:
-		return Verdict{Code: CodeTenantQuota, Reason: fmt.Sprintf("the tenant has %d unfinished jobs, and its limit is %d", own, limit), RetryAfter: s.retryAfterOneJob(n)}
-	case s.exceedsQueueShare(tenant, c), own == s.config.JobsMax-1 && s.oneTenantHasAllJobs():
-		return Verdict{Code: CodeQueueFull, Reason: fmt.Sprintf("%d jobs are unfinished, and the last places are kept for tenants with fewer jobs", n), RetryAfter: s.retryAfterOneJob(n)}
+	case total >= s.jobsLimit(c) && !mayTakeKeptPlace():
+		return refuse(CodeQueueFull, fmt.Sprintf("%d jobs are unfinished, and the limit for class %s is %d", total, c, s.jobsLimit(c)))
+	case own >= quota:
+		return refuse(CodeTenantQuota, fmt.Sprintf("the tenant has %d unfinished jobs, and its limit is %d", own, quota))
+	case s.exceedsQueueShare(tenant, c) || wouldFillQueueAlone():
+		return refuse(CodeQueueFull, fmt.Sprintf("%d jobs are unfinished, and the last places are kept for tenants with fewer jobs", total))
 	}
 	return Verdict{OK: true}
 }
@@ -241,7 +243,8 @@ func (s *Scheduler) exceedsQueueShare(tenant string, c Class) bool {
 	if t := s.fairness.tenants[tenant]; t != nil && c == Consensus {
 		own = t.consensusJobs
 	}
-	return own >= jobsPerFreePlace*max(s.jobsLimit(Transaction)-s.unfinishedCount(), 1)
+	placesLeft := max(s.jobsLimit(Transaction)-s.unfinishedCount(), 1) // Transaction is an ordinary class.
+	return own >= jobsPerFreePlace*placesLeft
 }
 
 func (s *Scheduler) unfinishedCount() int { return len(s.jobs) + s.reservations.count() }

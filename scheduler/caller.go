@@ -52,13 +52,24 @@ type callerState struct {
 	heapIndex      int       // in attachments.callers; -1 if the job is not tracked
 }
 
+// Config.CallerWait is divided into callerIntervalsPerWait intervals, and the caller should show its presence in each.
+const callerIntervalsPerWait = 12
+
+// callerWait returns how long a job waits for a silent caller before it fails.
 func (c Config) callerWait() time.Duration { return cmp.Or(c.CallerWait, time.Minute) }
 
 // CallerInterval returns how often the caller of an attached job should show that it is present. After three intervals
 // without that, the job gets no new lease, except for a takeover.
-func (c Config) CallerInterval() time.Duration { return c.callerWait() / 12 }
+func (c Config) CallerInterval() time.Duration { return c.callerWait() / callerIntervalsPerWait }
+
+// callerAbsentAfter returns the silence after which a caller is no longer present, which is three intervals.
+func (c Config) callerAbsentAfter() time.Duration {
+	return c.callerWait() / (callerIntervalsPerWait / 3)
+}
 
 func (c *callerState) isPresent() bool { return !c.absent && !c.absenceAllowed }
+
+func (c *callerState) isTracked() bool { return c.heapIndex >= 0 }
 
 func (j *job) isAttached() bool { return j.AttachedBytes > 0 }
 
@@ -85,13 +96,13 @@ func (p *attachments) checkCallerAt(j *job, due time.Time) {
 // handleCallerSeen records that a job's caller is present, and queues the job if it waited for the caller.
 func (p *attachments) handleCallerSeen(id JobID) {
 	j := p.s.jobs[id]
-	if j == nil || j.caller.heapIndex < 0 {
+	if j == nil || !j.caller.isTracked() {
 		return
 	}
 	j.caller.absent = false
 	j.caller.absenceAllowed = false
 	j.caller.lastSeen = p.s.now
-	p.checkCallerAt(j, p.s.now.Add(p.s.config.callerWait()/4)) // three times CallerInterval
+	p.checkCallerAt(j, p.s.now.Add(p.s.config.callerAbsentAfter()))
 	// A parked job stays out of the queue for another reason: no device can hold it.
 	if !j.queued && !j.parked && j.leasesNeeded() > 0 {
 		p.s.enqueue(j, newJobExplanation(j))
@@ -101,8 +112,7 @@ func (p *attachments) handleCallerSeen(id JobID) {
 // allowAbsence lets a job be queued without its caller for the given time, because its helpers have the witness. It
 // does nothing if the caller is present, or if the job needs no lease.
 func (p *attachments) allowAbsence(j *job, duration time.Duration) {
-	tracked := j.caller.heapIndex >= 0
-	if !j.caller.isPresent() && tracked && j.leasesNeeded() > 0 {
+	if !j.caller.isPresent() && j.caller.isTracked() && j.leasesNeeded() > 0 {
 		j.caller.absent, j.caller.absenceAllowed = false, true
 		p.checkCallerAt(j, p.s.now.Add(duration))
 		// A job that is just losing its lease is not queued here, because it may be ending. If it is not ending, it is
@@ -123,7 +133,7 @@ func (p *attachments) disallowAbsence(j *job) {
 // checkCallers examines the jobs whose checks are due. It takes the jobs of absent callers out of the queue, and fails
 // the jobs that have waited too long. Each case either moves the job's check to a new time or ends the job.
 //
-// The first two cases mark the caller as not present, and the others decide about a caller that is marked absent:
+// A caller that stays silent moves one step to the right at each check:
 //
 //	present --> absenceAllowed (if helpers may take over) --> absent --> the job fails, or is checked again later
 func (p *attachments) checkCallers() {
@@ -144,18 +154,28 @@ func (p *attachments) checkCallers() {
 				j.decision = waitingFor(WaitCaller)
 			}
 			p.cancelUnfedGroup(j)
-		// The job may still be running on a worker that has lost its lease, and that worker may return with the witness.
-		case j.needsCaller() && p.s.now.Sub(j.orphanedSince) < p.s.config.JoinGrace:
-			p.checkCallerAt(j, j.orphanedSince.Add(p.s.config.JoinGrace))
-		// This leader's process was suspended, so the caller has not had the time to reach it.
-		case j.needsCaller() && len(j.leases) == 0 && p.s.now.Before(p.reconnectDeadline()):
-			p.checkCallerAt(j, p.reconnectDeadline())
-		case j.needsCaller():
-			p.s.counters.AbsentCallers++
-			p.s.failJob(j, CodeCallerAbsent, fmt.Sprintf("the caller has been absent for %s, and no worker has the traces", wait))
-		default: // The job will need its caller again if its worker or its proof is lost.
-			p.checkCallerAt(j, p.s.now.Add(p.s.config.CallerInterval()))
+		default:
+			p.failOrAwaitAbsentCaller(j, wait)
 		}
+	}
+}
+
+// failOrAwaitAbsentCaller decides about a job whose caller has been silent for the whole wait. It fails the job, unless
+// the job can do without the caller, or the witness may still turn up. In those cases it schedules another check.
+func (p *attachments) failOrAwaitAbsentCaller(j *job, wait time.Duration) {
+	switch {
+	case !j.needsCaller():
+		// The job will need its caller again if its worker or its proof is lost.
+		p.checkCallerAt(j, p.s.now.Add(p.s.config.CallerInterval()))
+	case p.s.now.Sub(j.orphanedSince) < p.s.config.JoinGrace:
+		// The job may still be running on a worker that has lost its lease, and that worker may return with the witness.
+		p.checkCallerAt(j, j.orphanedSince.Add(p.s.config.JoinGrace))
+	case len(j.leases) == 0 && p.s.now.Before(p.reconnectDeadline()):
+		// This leader's process was suspended, so the caller has not had the time to reach it.
+		p.checkCallerAt(j, p.reconnectDeadline())
+	default:
+		p.s.counters.AbsentCallers++
+		p.s.failJob(j, CodeCallerAbsent, fmt.Sprintf("the caller has been absent for %s, and no worker has the traces", wait))
 	}
 }
 
@@ -168,7 +188,8 @@ func (p *attachments) cancelUnfedGroup(j *job) {
 	}
 	coordinator := j.leases[0]
 	// Unless the group continues the work of an earlier group, its helpers have no results to take over with.
-	if coordinator.group == nil || !coordinator.group.resumed {
+	continuesEarlierGroup := coordinator.group != nil && coordinator.group.resumed
+	if !continuesEarlierGroup {
 		j.groupState.resetSplitting()
 	}
 	const reason = "the caller left before it had sent the traces"
@@ -190,14 +211,18 @@ func (p *attachments) reconnectDeadline() time.Time {
 
 // needsCaller reports whether an attached job has neither a proof nor a worker with its witness.
 func (j *job) needsCaller() bool {
-	if len(j.leases) > 0 {
-		return j.state.isUnproved() && j.leases[0].isUnfed()
+	if !j.state.isUnproved() {
+		return false
 	}
-	return j.state.isUnproved() && !slices.ContainsFunc(j.groupState.helpers, func(h *lease) bool { return h.isFed() && !h.isCancelled() })
+	if len(j.leases) > 0 {
+		return j.leases[0].isUnfed()
+	}
+	hasWitness := func(helper *lease) bool { return helper.isFed() && !helper.isCancelled() }
+	return !slices.ContainsFunc(j.groupState.helpers, hasWitness)
 }
 
 // waitsForCaller reports whether the job is held up by its caller, and not by the cluster.
 func (j *job) waitsForCaller() bool {
-	waitsForCluster := j.queued || j.parked && !j.caller.absent // A parked job is one that no device can hold.
+	waitsForCluster := j.queued || (j.parked && !j.caller.absent) // A parked job is one that no device can hold.
 	return j.isAttached() && j.needsCaller() && !waitsForCluster
 }

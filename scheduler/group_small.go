@@ -7,17 +7,23 @@ import (
 )
 
 // If all devices that have the memory for a job are busy, the job may finish earlier on a group of smaller devices,
-// none of which could prove it alone. placeOnSmallDevices starts such a group on idle devices. recallSmallDevices frees
-// devices for it by recalling helpers (the participants other than the coordinator) from other groups.
+// none of which could prove it alone. A group is a coordinator and its helpers, which share one proof and its memory.
+//
+// There are two entry points. placeOnSmallDevices starts such a group on idle devices. recallSmallDevices frees devices
+// for a later call of it, by recalling helpers from groups that can finish without them.
 
 // mayUseSmallDevices reports whether a group of smaller devices may begin the job now: the job can be split, no device
 // works on it yet, and its next attempt as a group is due.
 func (p *groups) mayUseSmallDevices(j *job) bool {
-	return p.isSplittable(j) && len(j.leases)+len(j.groupState.helpers) == 0 && !p.s.now.Before(j.groupState.retryAt)
+	hasNoDevice := len(j.leases)+len(j.groupState.helpers) == 0
+	attemptIsDue := !p.s.now.Before(j.groupState.retryAt)
+	return p.isSplittable(j) && hasNoDevice && attemptIsDue
 }
 
 // planOnSmallDevices plans a group from the first candidates that are too small alone, but together have the memory for
-// the job. sizeMax limits the group's size. It returns nil if no such group can start now. It modifies candidates.
+// the job. sizeMax limits the group's size. It returns nil if no such group can start now.
+//
+// It modifies candidates. If the job must wait for its earlier worker to reconnect, it records that in j.decision.
 func (p *groups) planOnSmallDevices(j *job, candidates []*device, sizeMax int) *groupPlan {
 	candidates = slices.DeleteFunc(candidates, func(d *device) bool { return d.fits(j) || j.blame.avoids(d) })
 	spreadOverWorkers(nil, candidates)
@@ -27,7 +33,6 @@ func (p *groups) planOnSmallDevices(j *job, candidates []*device, sizeMax int) *
 	if devices == nil || !p.allReachCoordinator(devices) {
 		return nil
 	}
-	// A worker that is still proving the job may reconnect. If the job must wait for it, the call records that too.
 	mustWait := p.s.deferForEarlierWorker(j, devices[0])
 	if mustWait {
 		return nil
@@ -39,9 +44,16 @@ func (p *groups) planOnSmallDevices(j *job, candidates []*device, sizeMax int) *
 // device, by at least the fraction SplitGain.
 func (p *groups) beatsWaiting(j *job, groupTime time.Duration) bool {
 	capable := p.s.filter(j, forCapacity)
-	return !slices.ContainsFunc(p.s.devices, func(d *device) bool {
-		return capable.allows(d) && p.s.isResponsive(d) && float64(groupTime) > (1-SplitGain)*float64(p.s.predictFinish(d, j).Sub(p.s.now))
-	})
+	for _, d := range p.s.devices {
+		if !capable.allows(d) || !p.s.isResponsive(d) {
+			continue
+		}
+		timeAlone := p.s.predictFinish(d, j).Sub(p.s.now) // includes the wait for the device
+		if float64(groupTime) > (1-SplitGain)*float64(timeAlone) {
+			return false
+		}
+	}
+	return true
 }
 
 // placeOnSmallDevices grants the job to a group of smaller, idle devices if that is faster than waiting, and reports
@@ -50,13 +62,15 @@ func (p *groups) placeOnSmallDevices(j *job) bool {
 	if !p.mayUseSmallDevices(j) {
 		return false
 	}
-	g := p.planOnSmallDevices(j, p.s.filter(j, forParticipant).allowedDevices(p.s.devices), j.tenant.remainingDevices())
+	candidates := p.s.filter(j, forParticipant).allowedDevices(p.s.devices)
+	g := p.planOnSmallDevices(j, candidates, j.tenant.remainingDevices())
 	if g == nil {
 		return false
 	}
 	othersWait := p.otherJobsWait(j)
 	if !othersWait { // No other job needs the remaining idle devices, so the group may take more than it must.
-		g = p.bestEnlargement(j, p.appendIdleHelpers(j, g.devices), g)
+		withIdleDevices := p.appendIdleHelpers(j, g.devices)
+		g = p.bestEnlargement(j, withIdleDevices, g)
 	}
 	if !p.beatsWaiting(j, g.predictRunTime(j)) {
 		return false
@@ -93,9 +107,9 @@ func (p *groups) recallSmallDevices(j *job, helpers []*lease) bool {
 func (p *groups) emptyOrRecallableDevices(j *job, helpers []*lease) []*device {
 	feasible := p.s.filter(j, forJoin)
 	candidates := slices.DeleteFunc(feasible.allowedDevices(p.s.devices), func(d *device) bool { return d.leaseCount() > 0 })
-	// spare is how much memory each group can still give up without lacking any for its own proof. It is counted in
-	// blocks, the units in which a proof's extended rows are stored.
-	spare := map[*group]int{}
+	// A block is the unit in which a proof's extended rows are stored. spareBlocks has, for each of the helpers' groups,
+	// the capacity in blocks that it can still lose and yet hold its own proof.
+	spareBlocks := map[*group]int{}
 	for _, h := range helpers {
 		d, coordinator := h.device, h.job.coordinator(h.group)
 		// The device must be too small for j alone, and its present group must be able to finish without it.
@@ -103,11 +117,12 @@ func (p *groups) emptyOrRecallableDevices(j *job, helpers []*lease) []*device {
 		if !recallable || !feasible.allows(d) {
 			continue
 		}
-		if _, known := spare[h.group]; !known {
-			spare[h.group] = coordinator.spareBlocks()
+		if _, known := spareBlocks[h.group]; !known {
+			spareBlocks[h.group] = coordinator.spareBlocks()
 		}
-		if maxBlocks := d.maxBlocks(h.job); maxBlocks <= spare[h.group] && p.isWorthInterrupting(h, j) {
-			spare[h.group] -= maxBlocks
+		lostBlocks := d.maxBlocks(h.job)
+		if lostBlocks <= spareBlocks[h.group] && p.isWorthInterrupting(h, j) {
+			spareBlocks[h.group] -= lostBlocks
 			candidates = append(candidates, d)
 		}
 	}

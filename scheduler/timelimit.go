@@ -8,14 +8,19 @@ import (
 
 // This file limits the running time of an attempt, so that a hung proof does not keep a device for ever. The limit is
 // derived from the predicted time, and is extended while the proof advances. The worker enforces it, and the leader
-// steps in only if the worker fails to. A part is one device's work for a job. A registered job proves a tenant's own
-// circuit; other jobs prove built-in circuits.
+// steps in only if the worker fails to.
+//
+// A part is one device's work for a job, and a lease is the scheduler's record of it. A split proof has a coordinator
+// and helpers, each with its own part. A registered job proves a tenant's own circuit; other jobs prove built-in
+// circuits. The operator limits the former with Config.CircuitTimeLimit, unless Config.LongCircuits is set, and the
+// latter with Config.TimeLimitMax.
 
 // milestones is the number of equal fractions into which the work on a proof, or on its proving key, is divided. Each
 // completed fraction restarts the time limit. A worker reports its own progress, so this bounds how often a dishonest
 // worker can extend its limit.
 const milestones = 10
 
+// milestoneOf returns the number of milestones that the work has reached.
 func milestoneOf(w Work) int { return int(min(w.Done, 1) * milestones) }
 
 // attemptLimit is the time limit of a lease. Progress moves timeLimit from stallLimit towards totalLimit.
@@ -31,6 +36,7 @@ type attemptLimit struct {
 	seenRunning  bool          // a heartbeat has shown the part as running
 }
 
+// initialLimit returns the limit with which an attempt at the job begins on the device.
 func (s *Scheduler) initialLimit(j *job, d *device) attemptLimit {
 	total := s.config.TimeLimitMax
 	switch {
@@ -45,7 +51,8 @@ func (s *Scheduler) initialLimit(j *job, d *device) attemptLimit {
 
 // restartLimit extends the time limit to ran + stallLimit, but not beyond totalLimit. ran is the running time so far.
 func (a *attemptLimit) restartLimit(ran time.Duration) {
-	a.timeLimit = min(max(a.timeLimit, min(ran, durationMax)+a.stallLimit), a.totalLimit)
+	restarted := min(ran, durationMax) + a.stallLimit
+	a.timeLimit = min(max(a.timeLimit, restarted), a.totalLimit)
 }
 
 // extendIfAdvanced extends the time limit of a running part if its heartbeat shows a new milestone. The coordinator of
@@ -58,8 +65,10 @@ func (l *lease) extendIfAdvanced(state DeviceState, now time.Time) {
 	}
 	l.seenRunning = true
 	key, proof := milestoneOf(state.Key), milestoneOf(state.Work)
-	// A helper's own report counts only for its key. Its progress on the proof comes from the coordinator, below.
-	if key <= l.keyMilestone && (l.isHelper() || proof <= l.milestone) {
+	keyAdvanced := key > l.keyMilestone
+	// A helper's progress on the proof comes from the coordinator, below, and not from its own report.
+	advanced := keyAdvanced || (!l.isHelper() && proof > l.milestone)
+	if !advanced {
 		return
 	}
 	l.keyMilestone, l.milestone = max(l.keyMilestone, key), max(l.milestone, proof)
@@ -75,10 +84,7 @@ func (l *lease) extendIfAdvanced(state DeviceState, now time.Time) {
 }
 
 // timeLimit returns how long an attempt at the job may run on the device without progress.
-//
-// All tenants' circuits share one measured rate, so other circuits can make the prediction too short for this one. A
-// registered job therefore gets at least the limit for its work at the default rate of one thread, within the
-// operator's limit. A job that has timed out before gets the longest limit, because its device may only have been slow.
+// A job that has timed out before gets the longest limit, because its device may only have been slow.
 func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
 	predicted := float64(d.predictRunTime(j))
 	if !j.isRegistered() {
@@ -87,7 +93,10 @@ func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
 		}
 		return min(s.config.timeLimitFor(predicted), s.config.TimeLimitMax)
 	}
-	limit := s.config.timeLimitFor(max(predicted, float64(j.Cells)/s.config.RateDefault*1e9))
+	// All tenants' circuits share one measured rate, so other circuits can make the prediction too short for this one.
+	// The job therefore gets at least the limit for its work at the default rate of one thread.
+	nanosAtDefaultRate := float64(j.Cells) / s.config.RateDefault * 1e9
+	limit := s.config.timeLimitFor(max(predicted, nanosAtDefaultRate))
 	limit += j.valuesDownloadTime() // A running member of a group may wait for the download of another member.
 	if j.blame.timedOut {
 		limit = max(limit, s.config.circuitTimeLimit())
@@ -122,7 +131,8 @@ func (c Config) circuitTimeLimit() time.Duration { return cmp.Or(c.CircuitTimeLi
 // exceedsLongestLimit reports whether the job is predicted to need more than the longest time limit on the device.
 func (s *Scheduler) exceedsLongestLimit(d *device, j *job) bool {
 	run := d.predictRunTime(j)
-	return run > min(s.config.TimeLimitMax, s.config.circuitTimeLimit()) && run > s.timeLimit(j, d)
+	lowerOperatorLimit := min(s.config.TimeLimitMax, s.config.circuitTimeLimit())
+	return run > lowerOperatorLimit && run > s.timeLimit(j, d)
 }
 
 // cancelOverdue ends a part that has exceeded its time limit although its worker should have stopped it. A
@@ -157,12 +167,14 @@ func (p *blame) handleTimeLimit(l *lease, reportedReason string) {
 	}
 	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
 	p.countFailure(j, d)
-	isOnlyWorker := !p.s.hasUntriedWorker(j) && !p.s.now.Before(p.s.joinGraceUntil) // after an election, other workers may have yet to join
-	hadLongest := l.stallLimit >= p.s.config.circuitTimeLimit() || l.timeLimit >= l.totalLimit
-	noBetterWorker := j.blame.timedOut || isOnlyWorker // It has timed out before, or there is no other worker to try.
-	retryIsUseless := hadLongest && len(j.leases) == 0 && noBetterWorker
+	// After an election, other workers may have yet to join.
+	otherWorkerPossible := p.s.hasUntriedWorker(j) || p.s.now.Before(p.s.joinGraceUntil)
+	otherWorkerMayHelp := otherWorkerPossible && !j.blame.timedOut // Only the first timeout earns another worker.
+	moreTimeMayHelp := l.stallLimit < p.s.config.circuitTimeLimit() && l.timeLimit < l.totalLimit
+	hasOtherLease := len(j.leases) > 0
+	mayStillSucceed := moreTimeMayHelp || otherWorkerMayHelp || hasOtherLease
 	j.blame.noteTimeout()
-	if retryIsUseless || j.blame.attempts >= p.s.config.AttemptsMax {
+	if !mayStillSucceed || j.blame.attempts >= p.s.config.AttemptsMax {
 		p.s.failJob(j, CodeTimeLimit, reason)
 		return
 	}

@@ -22,6 +22,9 @@ import (
 // sampleTimeMax bounds the predicted time of the larger of the two proofs that variantRates measures.
 const sampleTimeMax = 10 * time.Second
 
+// sampleSizeRatioMin is the least ratio between the sizes of those two proofs, so that their difference is not noise.
+const sampleSizeRatioMin = 4
+
 // calibrate measures the rates that Config.Rates lacks. It measures all devices at once, because they will also work at
 // once. Of the devices that share a GPU (its slots), it measures only the first, which has the memory for every sample.
 func (w *Worker) calibrate() {
@@ -99,23 +102,28 @@ func (w *Worker) measureRate(d *workerstate.Device, sample string) (rate float64
 }
 
 // variantRates estimates a rate for each variant of a family from at most two measurements. A GPU is slow at small
-// proofs and fast at large proofs, so the model is time = a + b·cells. The line goes through the smallest variant and
-// the largest variant that would take at most sampleTimeMax at the smallest variant's rate. That variant must be at
-// least four times as large, so that the slope is not noise. Without such a variant, the line goes through the origin.
+// proofs and fast at large proofs, so the time is modelled as a line: time = a + b·cells. The line goes through the
+// smallest variant and the largest one that is quick enough to measure. Without a second measurement, all variants get
+// the rate of the smallest. measure returns 0 if it fails. If the first measurement fails, variantRates returns nil.
 //
 // For example, if 1 million cells take 1 s and 9 million take 3 s, then 5 million are predicted to take 2 s, which is a
 // rate of 2.5 million cells per second.
 func variantRates(f *circuit.Family, measure func(sample string) float64) map[string]float64 {
 	bySize := slices.SortedStableFunc(slices.Values(f.Variants), func(a, b circuit.Variant) int { return cmp.Compare(a.Cells(), b.Cells()) })
-	smallestCells, rate := float64(bySize[0].Cells()), measure(f.Name+"/"+bySize[0].Name)
-	if rate == 0 {
+	smallestCells, smallestRate := float64(bySize[0].Cells()), measure(f.Name+"/"+bySize[0].Name)
+	if smallestRate == 0 {
 		return nil
 	}
-	slope := 1 / rate
+	smallestSeconds := smallestCells / smallestRate
+	secondsPerExtraCell := 1 / smallestRate
 	for _, v := range slices.Backward(bySize) {
-		if cells := float64(v.Cells()); cells >= 4*smallestCells && cells/rate <= sampleTimeMax.Seconds() {
-			if largerRate := measure(f.Name + "/" + v.Name); largerRate > 0 {
-				slope = max(cells/largerRate-smallestCells/rate, 0) / (cells - smallestCells)
+		cells := float64(v.Cells())
+		largeEnough := cells >= sampleSizeRatioMin*smallestCells
+		quickEnough := cells/smallestRate <= sampleTimeMax.Seconds()
+		if largeEnough && quickEnough {
+			if rate := measure(f.Name + "/" + v.Name); rate > 0 {
+				extraSeconds := max(cells/rate-smallestSeconds, 0)
+				secondsPerExtraCell = extraSeconds / (cells - smallestCells)
 			}
 			break
 		}
@@ -124,7 +132,8 @@ func variantRates(f *circuit.Family, measure func(sample string) float64) map[st
 	// Former has the earlier versions of the variants, which jobs may still name. KeyName distinguishes the versions.
 	for _, v := range slices.Concat(f.Variants, f.Former) {
 		cells := float64(v.Cells())
-		rates[f.Name+"/"+v.KeyName()] = cells / (smallestCells/rate + slope*max(cells-smallestCells, 0))
+		seconds := smallestSeconds + secondsPerExtraCell*max(cells-smallestCells, 0)
+		rates[f.Name+"/"+v.KeyName()] = cells / seconds
 		if v.Name == f.Default { // for leaders that do not know the rates of variants
 			rates[f.Name] = rates[f.Name+"/"+v.KeyName()]
 		}

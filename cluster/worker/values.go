@@ -13,7 +13,11 @@ import (
 )
 
 // A registered (user-defined) circuit can have large preprocessed values, which the cluster stores in pieces. This file
-// downloads them for a part (a device's work on one job), and caches them for later parts while memory allows.
+// downloads them for a part (a device's work on one job), in one of two ways:
+//
+//   - Into a memory file, while the part waits. The file is cached for later parts while memory allows.
+//   - Streamed straight into the proving key, for the kinds of key that are made in that way. No memory is planned for
+//     a file then, so nothing is cached.
 
 // maxIdleValues bounds the memory files of preprocessed values that no part uses.
 const maxIdleValues = 4
@@ -29,17 +33,15 @@ type largeValues struct {
 }
 
 // fetchValues begins to download the large values of a part's circuit, if it has any. The returned function waits for
-// them, and adds them to the task. For every part, fetchValues first evicts the cached values that no longer fit. If
-// the device streams the values straight into its key, they get no memory file, because no memory is planned for one.
+// them and adds them to the task, or gives the task a function that streams them. Even for a part without such values,
+// fetchValues evicts the cached values that no longer fit.
 func (w *Worker) fetchValues(p *part, g *internalv1.Grant) (await func(*Task) error) {
 	pieces, size := fsm.Pieces(g.CircuitPieces), g.CircuitValuesBytes
 	v, err := w.acquireValues(p, pieces, size)
 	if err != nil {
 		w.abortFeed(p, err)
 	}
-	// Without a memory file, there are three cases: err is set, and await returns it; the circuit has no pieces; or
-	// the values are streamed.
-	if v == nil {
+	if v == nil { // There is no memory file: acquireValues failed, there are no pieces, or the values are streamed.
 		return func(t *Task) error {
 			if pieces != "" {
 				t.DownloadValues = func(to io.Writer) error { return w.streamValues(p, pieces, size, to) }
@@ -58,7 +60,7 @@ func (w *Worker) fetchValues(p *part, g *internalv1.Grant) (await func(*Task) er
 	}
 }
 
-// downloadValues completes the values of a part.
+// downloadValues fills the memory file with the pieces that it still lacks.
 func (w *Worker) downloadValues(p *part, v *largeValues) error {
 	err := v.downloadMissing(p.ctx, func(piece fsm.Digest) ([]byte, error) { return w.downloadPiece(p, piece) })
 	if err != nil {
@@ -103,6 +105,7 @@ func (w *Worker) abortFeed(p *part, cause error) {
 	})
 }
 
+// downloadPiece downloads one piece for a part, with retries.
 func (w *Worker) downloadPiece(p *part, digest fsm.Digest) (piece []byte, err error) {
 	err = w.downloadWithRetry(p, &internalv1.Grant{Job: p.Job[:]}, func(current *internalv1.Grant) (err error) {
 		piece, err = w.cfg.Circuits.Download(p.ctx, current, digest)
@@ -111,7 +114,8 @@ func (w *Worker) downloadPiece(p *part, digest fsm.Digest) (piece []byte, err er
 	return piece, err
 }
 
-// acquireValues finds or creates the values of a part. It returns nil if there are no pieces, or if they are streamed.
+// acquireValues finds a part's values in the cache, or adds an empty memory file for them, and sets p.values. It returns
+// nil if there are no pieces, or if they are streamed. In every case, it then trims the cache.
 func (w *Worker) acquireValues(p *part, pieces fsm.Pieces, size uint64) (*largeValues, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -127,7 +131,8 @@ func (w *Worker) acquireValues(p *part, pieces fsm.Pieces, size uint64) (*largeV
 	if p.KeyKind().Traits().Streamed {
 		return nil, nil
 	}
-	if at := slices.IndexFunc(w.values, func(v *largeValues) bool { return v.pieces == pieces && v.file.size == int64(size) }); at >= 0 {
+	sameValues := func(v *largeValues) bool { return v.pieces == pieces && v.file.size == int64(size) }
+	if at := slices.IndexFunc(w.values, sameValues); at >= 0 {
 		p.values = w.values[at]
 		w.values = slices.Delete(w.values, at, at+1)
 	} else {
@@ -153,13 +158,14 @@ func (w *Worker) trimValues() {
 		used[p.values] = true
 	}
 	freeBytes := w.unreservedBytes()
-	idle := 0
-	w.values = slices.DeleteFunc(w.values, func(v *largeValues) bool {
+	idleKept := 0
+	w.values = slices.DeleteFunc(w.values, func(v *largeValues) (evict bool) {
 		if used[v] {
 			return false
 		}
-		if idle < maxIdleValues && v.file.size <= freeBytes {
-			idle++
+		hasRoom := idleKept < maxIdleValues && v.file.size <= freeBytes
+		if hasRoom {
+			idleKept++
 			freeBytes -= v.file.size
 			return false
 		}
