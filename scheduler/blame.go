@@ -85,47 +85,66 @@ func (p *blame) handleCrashOrTimeout(j *job, d *device, o Outcome, reportedReaso
 	if reportedReason != "" {
 		reason += ": " + truncateReason(reportedReason)
 	}
-	for _, l := range slices.Clone(d.queue) {
-		// A job that has been paused under this lease is not suspected, because it did not share a process with the job
-		// that pre-empted it.
-		runsWholeProof := l.isRunning() && !l.isCancelled() && !l.isSplit()
-		if runsWholeProof && l.pausedFor == 0 {
-			p.isolate(l.job)
-			l.job.blame.addFailedWorker(d.worker.id)
-			p.s.recordDecision(Decision{Kind: "suspect", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: "ran at the same time as another job, whose outcome was: " + o.String()})
-		}
-	}
+	p.suspectRunningJobs(d, o)
 	j.blame.addFailedWorker(d.worker.id)
 	p.s.counters.Suspicions++
 	p.s.recordDecision(Decision{Kind: "suspect", Job: j.ID, Device: d.id, Reason: reason})
 	p.countFailure(j, d)
-	// limit is the number of workers on which the job must fail before its spec is quarantined.
-	limit := p.s.config.SuspicionsMax
-	if !p.s.now.Before(p.s.joinGraceUntil) { // Before that time, most workers may still be reconnecting.
-		limit = min(limit, p.workersInServiceCount())
-	}
-	limit = max(limit, 2) // One worker is not enough.
-	// The cause may lie in the code for split proofs, which also runs if other devices could have joined this attempt.
-	// Such an attempt (wasOpen) therefore leads to a quarantine only if it was the last. The next attempt is a plain,
-	// unsplit proof, unless this worker may be the only cause and the job can afford another failure.
-	wasOpen := p.s.groups.isJoinable(j, d)
-	lastChance := len(j.blame.failedOn)+1 >= limit || j.blame.attempts+1 >= p.s.config.AttemptsMax
-	if lastChance || !p.onlyWorkerAtFault(j, d.worker) {
+
+	limit := p.failedWorkersLimit()
+	// A joinable attempt, which other devices could have joined, runs the code for split proofs. That code may be the
+	// cause, so the job gets an unsplit attempt before the limit on workers applies.
+	wasJoinable := p.s.groups.isJoinable(j, d)
+	if !p.mayRetrySplit(j, d.worker, limit) {
 		j.groupState.disableSplitting()
 	}
+	outOfAttempts := j.blame.attempts >= p.s.config.AttemptsMax
 	switch {
-	case len(j.blame.failedOn) >= limit && !wasOpen:
+	case len(j.blame.failedOn) >= limit && !wasJoinable:
 		p.quarantineSpec(j, fmt.Sprintf("%s; the job has failed on %s, and the limit is %d", reason, plural(len(j.blame.failedOn), "worker"), limit))
-	case j.blame.attempts >= p.s.config.AttemptsMax && len(j.blame.failedOn) == 1:
+	case outOfAttempts && len(j.blame.failedOn) == 1:
 		p.s.failJob(j, CodeAttempts, fmt.Sprintf("%s, attempt %d of %d; no other worker has tried the job, so the worker may be at fault", reason, j.blame.attempts, p.s.config.AttemptsMax))
-	case j.blame.attempts >= p.s.config.AttemptsMax:
+	case outOfAttempts:
 		p.quarantineSpec(j, fmt.Sprintf("%s, attempt %d of %d, on %s", reason, j.blame.attempts, p.s.config.AttemptsMax, plural(len(j.blame.failedOn), "worker")))
 	default:
 		p.s.requeueIfNeeded(j, reason+"; the next attempt runs alone")
 	}
 }
 
-// onlyWorkerAtFault reports whether the job has failed on no other worker, and another worker can try the job.
+// suspectRunningJobs suspects the whole proofs that were running on d when another job ended there with the outcome o.
+// A paused job is not suspected, because it did not share a process with the job that pre-empted it.
+func (p *blame) suspectRunningJobs(d *device, o Outcome) {
+	for _, l := range slices.Clone(d.queue) {
+		runsWholeProof := l.isRunning() && !l.isCancelled() && !l.isSplit()
+		wasPaused := l.pausedFor != 0
+		if runsWholeProof && !wasPaused {
+			p.isolate(l.job)
+			l.job.blame.addFailedWorker(d.worker.id)
+			p.s.recordDecision(Decision{Kind: "suspect", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: "ran at the same time as another job, whose outcome was: " + o.String()})
+		}
+	}
+}
+
+// failedWorkersLimit returns the number of workers on which a job must fail before its spec is quarantined. That is
+// Config.SuspicionsMax, or less in a cluster with fewer workers, but at least 2.
+func (p *blame) failedWorkersLimit() int {
+	limit := p.s.config.SuspicionsMax
+	workersMayBeReconnecting := p.s.now.Before(p.s.joinGraceUntil)
+	if !workersMayBeReconnecting {
+		limit = min(limit, p.workersInServiceCount())
+	}
+	return max(limit, 2)
+}
+
+// mayRetrySplit reports whether a job that has just failed on w may still be split. The job must be able to afford
+// another failure, and w must be a possible sole cause.
+func (p *blame) mayRetrySplit(j *job, w *worker, workersLimit int) bool {
+	canAffordFailure := len(j.blame.failedOn)+1 < workersLimit && j.blame.attempts+1 < p.s.config.AttemptsMax
+	return canAffordFailure && p.onlyWorkerAtFault(j, w)
+}
+
+// onlyWorkerAtFault reports whether w may be the sole cause of the job's failures: the job has failed on no other
+// worker, and another worker can try it.
 func (p *blame) onlyWorkerAtFault(j *job, w *worker) bool {
 	failedElsewhere := slices.ContainsFunc(j.blame.failedOn, func(id WorkerID) bool { return id != w.id })
 	vanishedElsewhere := slices.ContainsFunc(j.blame.lostWorkers, func(lost workerProcess) bool { return lost.worker != w.id })
@@ -135,16 +154,16 @@ func (p *blame) onlyWorkerAtFault(j *job, w *worker) bool {
 // countFailure counts an attempt, and makes the job run alone, preferably on another worker. From its second failure in
 // a row, the device gets no work for a while.
 func (p *blame) countFailure(j *job, d *device) {
-	repeated := slices.Contains(j.blame.avoided, d.id)
+	failedHereBefore := slices.Contains(j.blame.avoided, d.id)
 	j.blame.attempts++
 	j.blame.avoid(d)
 	p.isolate(j)
 	switch {
 	case d.failures == 0: // d.failures counts the device's failures since its last proof.
 		d.failures++
-	case repeated:
-		// The same job has failed here before. The pause grows with that job's attempts and not with d.failures, or a
-		// few bad jobs could keep the only device paused.
+	case failedHereBefore:
+		// The backoff grows with this job's attempts and not with d.failures. Otherwise a few bad jobs could keep the
+		// only device idle.
 		p.s.setBackoff(d, j.blame.attempts)
 	default:
 		p.s.backOffDevice(d) // After several failures in a row, the device may be the cause.

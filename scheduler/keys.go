@@ -2,13 +2,13 @@ package scheduler
 
 import "slices"
 
-// This file predicts which proving keys a device has cached, and what a missing key costs. For its first job of a
-// circuit, a device downloads the preprocessed values and computes the key. The delay is included in predicted times.
-// It is ignored when the size of a new group of devices is chosen, because it occurs once, and the circuit's later jobs
-// gain from the key.
+// A device needs a circuit's proving key before it can prove a job of that circuit. For the first such job, it downloads
+// the circuit's preprocessed values and computes the key, which it then caches. This file tracks which keys each device
+// should have, so that predicted times can include the delay for a missing key. The delay does not affect the size of a
+// new group of devices, because it occurs only once.
 //
-// A plan (DevicePlan) is one way to prove a job on a device. Different plans may need different kinds of key. Work is
-// measured in cells, which are the entries of the trace tables.
+// A plan (DevicePlan) is one way to prove a job on a device. Different plans may need different kinds of key for the
+// same circuit. Work is measured in cells, which are the entries of the trace tables.
 
 // cachedKeysMax is how many keys a device is assumed to keep.
 const cachedKeysMax = 4
@@ -19,34 +19,34 @@ type Key struct {
 	Bytes   uint64   // the size of the preprocessed values
 }
 
-// cachedKey is a key that a device has. Its kind is a PlanName.Key, or 0 for the kind that a worker uses if it ignores
-// the plan's name (PlanName.Implied).
+// cachedKey identifies a key in a device's cache.
 type cachedKey struct {
 	circuit [32]byte
-	kind    uint32
+	kind    uint32 // the PlanName.Key of the plan under which it was made, or 0 for the worker's default kind
 }
 
 // keyOf returns the key that the job needs under the named plan.
 func (j *Job) keyOf(n PlanName) cachedKey {
-	if n.Implied {
+	if n.Implied { // The worker ignores the plan's name, and makes its default kind of key.
 		return cachedKey{circuit: j.Key.Circuit}
 	}
-	return cachedKey{j.Key.Circuit, n.Key}
+	return cachedKey{circuit: j.Key.Circuit, kind: n.Key}
 }
 
 // hasKey reports whether the device has exactly the key that the plan needs. Another kind of key for the same circuit
 // saves no work.
 func (d *device) hasKey(j *job, p *DevicePlan) bool { return slices.Contains(d.keys, j.keyOf(p.Name)) }
 
+// lacksKey reports whether the job needs a key that the device must first compute.
 func (d *device) lacksKey(j *job, p *DevicePlan) bool { return j.Key.Bytes > 0 && !d.hasKey(j, p) }
 
 // lacksValues reports whether the device's worker must download the preprocessed values.
 func (d *device) lacksValues(j *job) bool {
-	return j.Key.Bytes > 0 && !slices.ContainsFunc(d.keys, j.isOwnKey)
+	return j.Key.Bytes > 0 && !slices.ContainsFunc(d.keys, j.isKeyOfCircuit)
 }
 
-// isOwnKey reports whether k is a key of any kind for the job's circuit.
-func (j *Job) isOwnKey(k cachedKey) bool { return k.circuit == j.Key.Circuit }
+// isKeyOfCircuit reports whether k is a key of any kind for the job's circuit.
+func (j *Job) isKeyOfCircuit(k cachedKey) bool { return k.circuit == j.Key.Circuit }
 
 // recordKey records that the device has the plan's key, because it has finished work on the job under that plan. The
 // key replaces any other key for the circuit, and evicts the oldest key if the cache is full.
@@ -54,8 +54,9 @@ func (d *device) recordKey(j *job, plan PlanName) {
 	if j.Key.Bytes == 0 {
 		return
 	}
-	d.keys = slices.DeleteFunc(d.keys, j.isOwnKey)
-	d.keys = append(d.keys[max(len(d.keys)+1-cachedKeysMax, 0):], j.keyOf(plan))
+	d.keys = slices.DeleteFunc(d.keys, j.isKeyOfCircuit)
+	evictedCount := max(len(d.keys)+1-cachedKeysMax, 0)
+	d.keys = append(d.keys[evictedCount:], j.keyOf(plan))
 }
 
 // keyCells returns the part of Job.Cells that is spent on the key. The fractions in the job's SplitProfile exclude it.
@@ -79,28 +80,29 @@ func (d *device) keyTimeFraction(j *job, p *DevicePlan) float64 {
 // computes only the part that its shards need.
 func (g *groupPlan) keyTimeFractionOf(j *job, member int) float64 {
 	d := g.devices[member]
-	plan := j.memberPlan(d, false)
+	plan := j.memberPlan(d, false /* alone */)
 	if !plan.SharesKey || member >= len(g.cut.Shares) {
 		return d.keyTimeFraction(j, plan)
 	}
-	return d.keyTimeFraction(j, plan) * float64(g.cut.Shares[member]) / float64(int(1)<<g.cut.LogShards)
+	ownShards, allShards := g.cut.Shares[member], 1<<g.cut.LogShards
+	return d.keyTimeFraction(j, plan) * float64(ownShards) / float64(allShards)
 }
 
-// timeFractionWithKey is like g.timeFraction, but includes the time until all members of the new group have the key.
-// The result is a fraction of the coordinator's time for the whole proof, which also includes the key if the
-// coordinator lacks it:
-//
-//	(the group's proof + the slowest member's key) / (1 + the coordinator's key) + downloads / the coordinator's time
-//
-// The first three quantities are fractions of the coordinator's time with a cached key. The last two are in seconds.
+// timeFractionWithKey predicts the time of a new group's proof, including the time to get missing keys. The result is
+// a fraction of the time that the coordinator would need alone. g.timeFraction is the same without the keys.
 func (p *groups) timeFractionWithKey(j *job, g *groupPlan) float64 {
-	first := g.devices[0]
-	var making, downloads float64 // the slowest member's time fraction for its key, and the seconds of all downloads
+	coordinator := g.devices[0]
+	// The members compute their keys in parallel, so the slowest counts. Their downloads share the leader's link, so
+	// those add up.
+	var slowestKey, downloadSeconds float64
 	for i, d := range g.devices {
-		making = max(making, float64(g.keyTimeFractionOf(j, i)*slowness(d, first, j)))
+		slowestKey = max(slowestKey, float64(g.keyTimeFractionOf(j, i)*slowness(d, coordinator, j)))
 		if d.lacksValues(j) {
-			downloads += float64(j.Key.Bytes) / p.s.config.SplitBandwidth // The downloads share the leader's link, so they add up.
+			downloadSeconds += float64(j.Key.Bytes) / p.s.config.SplitBandwidth
 		}
 	}
-	return (g.timeFraction+making)/(1+first.keyTimeFraction(j, j.memberPlan(first, false))) + downloads/first.predictRunTime(j).Seconds()
+	// The unit of these two times, and of slowestKey, is the coordinator's time for the whole proof with a cached key.
+	groupTime := g.timeFraction + slowestKey
+	soloTime := 1 + coordinator.keyTimeFraction(j, j.memberPlan(coordinator, false /* alone */))
+	return groupTime/soloTime + downloadSeconds/coordinator.predictRunTime(j).Seconds()
 }

@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// This file decides which waiting job is tried next. The order has three levels:
+// This file decides which waiting job is tried next. Urgent work should go first, but no job or tenant may starve. Each
+// job has a class of urgency: Consensus (the most urgent), State, Pruning or Transaction. Each class has one queue for
+// each tenant. The choice has three steps:
 //
-//   - Each class of urgency offers the queue of the tenant whose turn it is (fair_queueing.go). The classes are
-//     Consensus, State, Pruning and Transaction, from the most urgent to the least.
-//   - Among these offers, the class with the least classOrderKey wins, unless that would take a tenant too far beyond
-//     its share of device time (shouldYield).
-//   - Within one tenant's queue, the highest priority goes first, and then the oldest job.
+//  1. In each class, take the queue of the tenant whose turn it is (fair_queueing.go).
+//  2. Choose one of those queues by urgency, waiting time and the tenants' shares of device time (shouldYield).
+//  3. In that queue, take the job with the highest priority, and among equals the oldest (precedes).
 
 // So that no job starves, the oldest job of a tenant's queue is promoted above all priorities once overtakesMax jobs of
 // higher priority have been granted, over a period of at least overtakenTimeMin.
@@ -51,7 +51,13 @@ func (p *fairness) recordOvertake(j *job) {
 		return
 	}
 	q.overtakes = 0
-	oldest := j
+	q.promoteOldestJob(j)
+}
+
+// promoteOldestJob gives the highest priority to the oldest job that is not promoted yet. The search begins with
+// candidate, which is one of the queue's jobs.
+func (q *tenantQueue) promoteOldestJob(candidate *job) {
+	oldest := candidate
 	for _, f := range q.flows { // The flows partition the queue's jobs.
 		for _, k := range f.jobs.items {
 			if !k.promoted && k.isOlderThan(oldest) {
@@ -63,18 +69,19 @@ func (p *fairness) recordOvertake(j *job) {
 	oldest.queuePosition.flow.jobs.update(oldest)
 }
 
-// classOrderKey returns the key with which a class competes, in Unix nanoseconds. The least key goes first. It is the
-// key of the class's oldest job: the time of acceptance, plus Config.AgeStep for each class below consensus. For
-// example, with an AgeStep of 30 s, a job of class State that has waited for over 30 s goes before a new Consensus job.
-//
-// Jobs of registered (user-defined) circuits may be queued for days, and would then always win. Their age therefore
-// counts only from the moment when another class went first.
+// classOrderKey returns the time, in Unix nanoseconds, with which a class competes. The earliest goes first. It is the
+// time since which the class's oldest job has waited, plus a handicap of Config.AgeStep for each more urgent class. For
+// example, with an AgeStep of 30 s, a State job that has waited for over 30 s goes before a new Consensus job.
 func (p *fairness) classOrderKey(c *classQueue) int64 {
-	j := c.jobs.first()
-	if !j.isRegistered() {
-		return j.orderKey
+	oldest := c.jobs.first()
+	if !oldest.isRegistered() {
+		return oldest.orderKey // includes the handicap
 	}
-	return max(j.orderKey, cmp.Or(c.overtakenSince, p.s.now).UnixNano()+int64(j.Class)*int64(p.s.config.AgeStep))
+	// Jobs of registered (user-defined) circuits may be queued for days, and would then always win. Their wait
+	// therefore counts only from the moment when another class went first.
+	waitingSince := cmp.Or(c.overtakenSince, p.s.now)
+	handicap := int64(oldest.Class) * int64(p.s.config.AgeStep)
+	return max(oldest.orderKey, waitingSince.UnixNano()+handicap)
 }
 
 // recordClassServed records that a job of the given class has received a device. That class has then overtaken every
@@ -93,17 +100,23 @@ func (p *fairness) recordClassServed(served Class) {
 func (p *fairness) shouldYield(a, b Class) bool {
 	classA, classB := p.s.classes[a], p.s.classes[b]
 	tenantA, tenantB := classA.tenantQueues.first().tenant, classB.tenantQueues.first().tenant
-	// Urgency must not let a tenant exceed its share without bound. A tenant's virtual time measures the device time
-	// that it has been charged. If the two tenants differ by more than leadMax, which is the head start of class a
-	// multiplied by the number of devices, the tenant that is behind goes first. The most urgent class, Consensus, is
-	// limited by isWithinConsensusShare instead.
-	leadMax := p.s.config.AgeStep.Seconds() * float64(b-a) * float64(len(p.s.devices))
-	switch {
-	case a == Consensus && tenantA != tenantB && !p.isWithinConsensusShare(tenantA):
-		return true
-	case a != Consensus && math.Abs(tenantA.virtualTime-tenantB.virtualTime) > leadMax:
-		return tenantA.virtualTime > tenantB.virtualTime
+
+	// Fairness comes first: urgency must not let a tenant exceed its share of device time without bound.
+	if a == Consensus {
+		if tenantA != tenantB && !p.isWithinConsensusShare(tenantA) {
+			return true
+		}
+	} else {
+		// A tenant's virtual time measures the device time that it has been charged. If one tenant is too far ahead,
+		// the other goes first. The allowed lead is the head start of class a on every device.
+		headStart := p.s.config.AgeStep.Seconds() * float64(b-a)
+		leadMax := headStart * float64(len(p.s.devices))
+		if math.Abs(tenantA.virtualTime-tenantB.virtualTime) > leadMax {
+			return tenantA.virtualTime > tenantB.virtualTime
+		}
 	}
+
+	// Otherwise urgency and waiting time decide.
 	if keyA, keyB := p.classOrderKey(classA), p.classOrderKey(classB); keyA != keyB {
 		return keyB < keyA
 	}
@@ -114,7 +127,11 @@ func (p *fairness) shouldYield(a, b Class) bool {
 func (p *fairness) nextTenantQueue(last Class) *tenantQueue {
 	var next *tenantQueue
 	for c := range last + 1 {
-		if queues := &p.s.classes[c].tenantQueues; queues.len() > 0 && (next == nil || p.shouldYield(next.class, c)) {
+		queues := &p.s.classes[c].tenantQueues
+		if queues.len() == 0 {
+			continue
+		}
+		if next == nil || p.shouldYield(next.class, c) {
 			next = queues.first()
 		}
 	}

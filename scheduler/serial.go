@@ -1,21 +1,20 @@
 package scheduler
 
-// This file models the serial overhead of splitting a proof among a group of devices. A participant does some work on
-// one thread that a whole proof does not have, or waits while the coordinator does such work between the steps. A job's
-// SplitProfile omits that work.
+// Splitting a proof among a group of devices adds work that runs on only one thread, such as the coordinator's work
+// between two steps, for which the other participants wait. This file estimates that serial overhead, which a job's
+// SplitProfile omits, so that the scheduler can judge whether a split pays.
 //
 // Serial work keeps all threads of a device waiting, so it weighs more on a larger device. For example, serialCells
 // alone adds 1.25 % to a proof of 24 million cells on one thread, but 10 % on eight threads.
 //
 // The float64 conversions around products prevent fused multiply-adds, whose rounding would vary with the platform.
 
-// The amounts of serial work in trace cells, the unit of Job.Cells. They were measured with the benchmark circuits, on a
-// core that needs 130 ns for a cell. A shard is a range of the proof's rows, and a wire byte is a byte of the quotient,
-// which thus costs 1 ns.
+// The amounts of overhead, in trace cells (the unit of Job.Cells). They were measured with the benchmark circuits, on a
+// core that needs 130 ns for a cell.
 const (
-	serialCells            = 3e5
-	serialCellsPerShard    = 3.5e4
-	serialCellsPerWireByte = 1.0 / 130
+	serialCells            = 3e5       // once for each proof
+	serialCellsPerShard    = 3.5e4     // for each shard (a range of the proof's rows) that the participant owns
+	serialCellsPerWireByte = 1.0 / 130 // for each byte of the encoded quotient; this equals 1 ns
 	// cellsPerMember is the coordinator's work for the messages to one participant. Its threads share that work.
 	cellsPerMember = 4e4
 )
@@ -27,25 +26,31 @@ const defaultSplitCells = 1 << 23
 // amount, an amount for each shard that it owns, and an amount for each participant of the group.
 type Serial struct{ Fixed, PerShard, PerMember float64 }
 
+// total returns the overhead of a participant that owns that many shards, in a group with that many members.
 func (s Serial) total(shards, members int) float64 {
 	return s.Fixed + float64(s.PerShard*float64(shards)) + float64(s.PerMember*float64(members))
 }
 
 // SerialOn returns the job's serial overhead on a participant with the given number of threads.
 func (j *Job) SerialOn(threads int) Serial {
-	cells := serialCells + float64(serialCellsPerWireByte*float64(j.SplitProfile.WireBytes))
-	// The work on the proving key is left out of the whole, as it is in the SplitProfile's fractions.
-	whole := float64(max(j.Cells-min(j.keyCells(), j.Cells), 1))
-	waiting := min(max(threads, 1), threadsMax) // the threads that the serial work holds up
-	messages := cellsPerMember
-	// So small a job is normally split only if the operator has lowered Config.SplitCells, and thereby accepts some
-	// overhead. The job is therefore not charged for messages, or for the serial work of its first thread.
+	fixedCells := serialCells + float64(serialCellsPerWireByte*float64(j.SplitProfile.WireBytes))
+	// As in the SplitProfile, the fractions refer to the proof without the work on its proving key.
+	keyCells := min(j.keyCells(), j.Cells)
+	proofCells := float64(max(j.Cells-keyCells, 1))
+	blockedThreads := min(max(threads, 1), threadsMax)
+	messageCells := cellsPerMember
 	if j.Cells < defaultSplitCells {
-		waiting--
-		messages = 0
+		// An operator who lowers Config.SplitCells to split so small a job accepts some overhead. The messages and one
+		// thread are therefore not counted.
+		blockedThreads--
+		messageCells = 0
 	}
-	perCell := float64(waiting) / whole
-	return Serial{Fixed: cells * perCell, PerShard: serialCellsPerShard * perCell, PerMember: messages / whole}
+	fractionPerSerialCell := float64(blockedThreads) / proofCells
+	return Serial{
+		Fixed:     fixedCells * fractionPerSerialCell,
+		PerShard:  serialCellsPerShard * fractionPerSerialCell,
+		PerMember: messageCells / proofCells,
+	}
 }
 
 // witnessBytes is the size of the witness that a device receives, if that is large enough to matter.

@@ -16,28 +16,28 @@ import (
 	"rpp-node/prover/container"
 )
 
-// fetchInputs builds the Task of a part (a device's work on one job) from the leader's grant g. It gets the witness,
-// the key, any preprocessed values, and the links to the other participants of a split proof. It runs on its own
-// goroutine while earlier parts are proved. An error is stored in the inputs, and runPart reports it.
+// A part is a device's work on one job. The leader's grant describes the part, but the device also needs its inputs:
+// the witness, the proving key, any preprocessed values of the circuit and, in a split proof, links to the other
+// participants. This file gathers them into a Task while the device still proves earlier parts.
+//
+// The witness has one of four sources. It is downloaded from the cluster, or made of the proofs of child jobs, or sent
+// by the submitting program (see attached.go), or still held by the device from an earlier part of the job.
+
+// fetchInputs gathers a part's inputs, stores them in p.inputs, and marks the part as fetched. It runs on its own
+// goroutine. The first error is stored with the inputs, and runPart reports it.
 func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinksFunc) {
 	in := &inputs{}
-	adopted := w.adoptKeptWitness(p) // The device may still have the witness from an earlier part of the job.
-	in.task = &Task{Spec: p.Spec, TimeLimit: w.timeLimit(p), StallLimit: p.TimeLimit, Alone: p.Alone, Exclusive: p.Exclusive()}
-	in.task.PeakBytes, in.task.Needed = p.PeakBytes(), p.needed
-	in.task.KeyKind = p.KeyKind()
-	in.task.Advance = func(done, begun uint32) { p.SetProgress(done, begun, w.cfg.Now()) }
-	in.task.KeyProgress = func(done, begun uint32) { p.SetKeyProgress(done, begun, w.cfg.Now()) }
-	in.task.Steps = func(m *internalv1.PartSteps) { p.AddSteps(m, w.cfg.Now()) }
-	in.task.QuotientBytes = boundedOffset(g.QuotientBytes)
+	deviceHasWitness := w.adoptKeptWitness(p)
+	in.task = w.newTaskWithoutInputs(p, g)
 
-	// Two downloads run in the background, while the witness and the key are fetched: the quotient's values, if they
-	// reach this helper over an extra link (the relay), and the circuit's preprocessed values.
+	// These two downloads run in the background, while the witness and the key are fetched.
 	relay := w.startQuotientRelay(p, in.task.QuotientBytes)
 	awaitValues := w.fetchValues(p, g)
+
 	var err error
 	if jobspec.KindOf(p.Spec).Witness == jobspec.FromChildren {
 		in.task.Witness, err = w.fetchChildProofs(p, g)
-	} else if p.Attached == nil && !adopted {
+	} else if p.Attached == nil && !deviceHasWitness {
 		err = w.fetchStoredWitness(p, g, in)
 	}
 	if err == nil {
@@ -68,6 +68,18 @@ func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinks
 	})
 }
 
+// newTaskWithoutInputs returns a task that has the part's settings, and the callbacks that record its progress.
+func (w *Worker) newTaskWithoutInputs(p *part, g *internalv1.Grant) *Task {
+	t := &Task{Spec: p.Spec, TimeLimit: w.timeLimit(p), StallLimit: p.TimeLimit, Alone: p.Alone, Exclusive: p.Exclusive()}
+	t.PeakBytes, t.Needed = p.PeakBytes(), p.needed
+	t.KeyKind = p.KeyKind()
+	t.Advance = func(done, begun uint32) { p.SetProgress(done, begun, w.cfg.Now()) }
+	t.KeyProgress = func(done, begun uint32) { p.SetKeyProgress(done, begun, w.cfg.Now()) }
+	t.Steps = func(m *internalv1.PartSteps) { p.AddSteps(m, w.cfg.Now()) }
+	t.QuotientBytes = boundedOffset(g.QuotientBytes)
+	return t
+}
+
 // assignRole gives a task its role and its links in the group of a split proof, or the role device.Whole if the device
 // proves alone. relay is the extra link that carries the quotient (see pipeline_quotient.go), or nil.
 func (w *Worker) assignRole(p *part, t *Task, links []Link, relay Link) {
@@ -90,7 +102,7 @@ func (w *Worker) attachWitness(p *part, t *Task) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch witness := p.witness; {
-	case !witness.complete:
+	case !witness.complete: // There is nothing to point to.
 	case witness.owned != nil: // The device has the witness.
 		t.KeptWitness = witness.owned
 	default: // The witness is in a memory file, which the device may take over (see handover.go).
@@ -182,6 +194,12 @@ func (w *Worker) timeLimit(p *part) time.Duration {
 	if jobspec.KindOf(p.Spec).Untrusted { // Circuits that tenants supply have a separate limit.
 		own = forCircuits
 	}
-	granted := cmp.Or(p.TotalTimeLimit, p.TimeLimit)       // An older leader sends only TimeLimit.
-	return min(cmp.Or(granted, own), cmp.Or(own, granted)) // A limit of 0 is replaced by the other limit.
+	granted := cmp.Or(p.TotalTimeLimit, p.TimeLimit) // An older leader sends only TimeLimit.
+	switch {
+	case granted == 0:
+		return own
+	case own == 0:
+		return granted
+	}
+	return min(granted, own)
 }

@@ -11,8 +11,9 @@ import (
 // The leader renews leases in its answers to heartbeats, and can revoke them. This file handles those messages, and the
 // expiry of leases when no answer comes.
 
-// handleRevoke handles the leader's request to give up a part. A finished part is kept until its report is acknowledged.
-// The answer is a Dropped message even if the part is kept; after IfUnstarted, its field Started tells the leader so.
+// handleRevoke handles the leader's request to give up a part, and always answers with a Dropped message. The part is
+// kept in two cases: it has finished and its report is still to be acknowledged, or the request is only for an
+// unstarted part (IfUnstarted) and this one has started.
 func (s *State) handleRevoke(m *internalv1.Revoke) {
 	f := FenceOf(m.Fence)
 	if m.JobEnded {
@@ -49,20 +50,21 @@ func (s *State) handleRenewal(m *internalv1.Renewal) {
 	if !ok {
 		return // from an earlier session, or far too late
 	}
-	// handedBack lists the running parts that this worker has given up. The leader ends such a lease when a heartbeat
-	// omits the part, so forget those that the answered heartbeat omitted.
-	s.session.handedBack = slices.DeleteFunc(s.session.handedBack, func(f Fence) bool { return !slices.Contains(sent.fences, f) })
+	// The leader has now ended the lease of each handed-back part (see handBack) that this heartbeat omitted.
+	omitted := func(f Fence) bool { return !slices.Contains(sent.fences, f) }
+	s.session.handedBack = slices.DeleteFunc(s.session.handedBack, omitted)
+
 	lease := leaseOr(m.LeaseMs, s.session.Lease)
-	listed := map[Fence]bool{}
+	renewed := map[Fence]bool{}
 	for _, f := range m.Fences {
-		listed[FenceOf(f)] = true
+		renewed[FenceOf(f)] = true
 	}
 	for _, f := range sent.fences {
 		p := s.parts[f]
 		if p == nil || p.phase == finished {
 			continue
 		}
-		if listed[f] {
+		if renewed[f] {
 			if d := sent.sentAt.Add(lease); d.After(p.deadline) {
 				p.deadline = d
 			}
@@ -100,15 +102,20 @@ func (s *State) handleReportAck(f Fence) {
 // NextDeadline returns when the owner of the State must next call Expire. ok is false if no part has a deadline.
 func (s *State) NextDeadline() (next time.Time, ok bool) {
 	for _, p := range s.parts {
-		if at, ends := s.abandonTime(p); ends && (!ok || at.Before(next)) {
+		at, hasDeadline := s.abandonTime(p)
+		if !hasDeadline {
+			continue
+		}
+		if isFirst := !ok; isFirst || at.Before(next) {
 			next, ok = at, true
 		}
 	}
 	return next, ok
 }
 
-// outlivesLease reports whether a part continues after its lease has expired. Its progress or its attached witness
-// would be expensive to replace, so it is kept until a leader decides about it. Its time limit still applies.
+// outlivesLease reports whether a part continues after its lease has expired, until a leader decides about it. That
+// holds if it runs or has received its witness from the client, because either would be expensive to repeat. Its time
+// limit still applies.
 func (p *Part) outlivesLease() bool { return p.phase == running || p.hasWitness() }
 
 // abandonTime returns when a part must be abandoned, because its lease expires or a spot instance is about to be
@@ -117,11 +124,12 @@ func (s *State) abandonTime(p *Part) (at time.Time, ok bool) {
 	if p.phase == finished {
 		return time.Time{}, false
 	}
+	endsWithLease := !p.outlivesLease()
 	if s.reclaimAt.IsZero() { // No reclaim has been announced.
-		return p.deadline, !p.outlivesLease()
+		return p.deadline, endsWithLease
 	}
 	handBackAt := s.reclaimAt.Add(-ReclaimMargin)
-	if !p.outlivesLease() && p.deadline.Before(handBackAt) {
+	if endsWithLease && p.deadline.Before(handBackAt) {
 		return p.deadline, true
 	}
 	return handBackAt, true
@@ -131,10 +139,13 @@ func (s *State) abandonTime(p *Part) (at time.Time, ok bool) {
 func (s *State) Expire() {
 	now := s.cfg.Now()
 	for _, p := range s.Parts() {
-		if at, ends := s.abandonTime(p); !ends || now.Before(at) {
+		at, hasDeadline := s.abandonTime(p)
+		if !hasDeadline || now.Before(at) {
 			continue
 		}
-		if leaseExpired := !p.outlivesLease() && !now.Before(p.deadline); leaseExpired {
+		endsWithLease := !p.outlivesLease()
+		leaseExpired := !now.Before(p.deadline)
+		if endsWithLease && leaseExpired {
 			s.cfg.Log.Warn("part abandoned: its lease has expired", "fence", p.fence)
 			s.abandon(p)
 		} else {
