@@ -11,9 +11,10 @@ import (
 //
 // Sharing: a worker may offer one GPU as several devices, called slots, each with a share of the GPU's memory. A part
 // (one device's work on a job) that needs more than its slot's share takes the whole GPU, so it waits for the other
-// slots and blocks them. The first functions predict these waits.
+// slots and blocks them. The scheduler predicts these waits. It tracks each part that it has granted with a lease.
 //
-// Sampling: some of the proofs that GPUs make are repeated by another worker and compared. See takeSample.
+// Sampling: a GPU that computes a wrong Merkle node can still produce a proof that verifies. Some of the proofs that
+// GPUs make are therefore repeated by another worker and compared. See takeSample.
 
 // IsGPU reports whether a device of the given kind is a GPU.
 func IsGPU(kind string) bool {
@@ -23,14 +24,13 @@ func IsGPU(kind string) bool {
 // UUIDPrefix begins the UUID of every GPU.
 const UUIDPrefix = "GPU-"
 
-// sharesGPU reports whether two devices are slots of one GPU. Such devices have the same worker, so they do not check
-// each other's proofs: a proof is repeated on another worker.
+// sharesGPU reports whether two devices are slots of one GPU.
 func (d *device) sharesGPU(e *device) bool {
 	return d.isGPU && d.worker == e.worker && d.kind == e.kind
 }
 
 // longLeaseOnOtherSlot returns the lease of the long part that runs on e, if e is another slot of d's GPU. Otherwise it
-// returns nil. A part that was adopted from a reconnecting worker counts as long until its age is known.
+// returns nil. A part counts as long while its age is unknown, as it can be after its worker has reconnected.
 func (s *Scheduler) longLeaseOnOtherSlot(d, e *device) *lease {
 	if e == d || !d.sharesGPU(e) {
 		return nil
@@ -74,9 +74,9 @@ func (d *device) wouldOvertakeOtherSlot(j *job) bool {
 	})
 }
 
-// waitsForOtherSlot reports whether a part that should be running may be waiting for another slot of its GPU. Only a
-// part that was granted no later than this part's start counts, because later parts do not overtake it. A worker
-// therefore cannot extend the wait for ever.
+// waitsForOtherSlot reports whether another slot of the GPU may be the reason why a part has not started. That slot must
+// be running a part that was granted by the time that this part was due to start. Later parts do not count, so a worker
+// cannot extend the wait for ever.
 func (l *lease) waitsForOtherSlot() bool {
 	d := l.device
 	return d.isGPU && !l.isRunning() && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
@@ -101,12 +101,11 @@ func (id DeviceID) isGPUOf(w WorkerID) bool {
 	return strings.HasPrefix(string(id), string(w)+"/"+UUIDPrefix)
 }
 
-// takeSample reports whether another worker must repeat the proof r before its release. Such samples are needed because
-// a GPU that computes a wrong Merkle node can still produce a proof that verifies.
+// takeSample decides whether the proof r becomes a sample, which another worker must repeat before its release. It
+// records a deferred sample in device.sampleDeferred.
 //
 // A sample is due for about one in Config.RepeatEvery jobs, chosen by the job's ID. If no other worker could repeat the
-// proof soon, takeSample defers the sample to the GPU's next proof by setting device.sampleDeferred. A sample is
-// deferred only until another sample is due.
+// proof soon, the sample is deferred to the GPU's next proof, but only until another sample is due.
 func (p *checks) takeSample(j *job, r result) bool {
 	every := uint64(p.s.config.RepeatEvery)
 	// There is no sample if sampling is off, if the job is already being proved twice, or if the job is attached, which
@@ -115,7 +114,7 @@ func (p *checks) takeSample(j *job, r result) bool {
 		return false
 	}
 	due := binary.LittleEndian.Uint64(j.ID[:])%every == 0
-	var gpus []*device
+	var gpus []*device // the GPUs that worked on the proof and owe a sample
 	for _, id := range r.participants() {
 		d := p.s.deviceByID[id]
 		if d == nil || !IsGPU(d.kind) {
@@ -133,14 +132,20 @@ func (p *checks) takeSample(j *job, r result) bool {
 	unavailable := func(d *device) bool {
 		return d.worker.id == r.worker || j.blame.avoids(d) || p.s.groups.emptyAt(d).After(soon)
 	}
-	taken := every == 1 || p.s.hasAlternative(j, unavailable) // If every proof is sampled, no sample is deferred.
-	if !taken && due && slices.ContainsFunc(gpus, func(d *device) bool { return d.sampleDeferred }) {
+	samplesEveryProof := every == 1
+	if samplesEveryProof || p.s.hasAlternative(j, unavailable) {
+		for _, d := range gpus {
+			d.sampleDeferred = false
+		}
+		return true
+	}
+	if due && slices.ContainsFunc(gpus, func(d *device) bool { return d.sampleDeferred }) {
 		return true // An earlier sample is still deferred, so take this sample even though it must wait.
 	}
 	for _, d := range gpus {
-		d.sampleDeferred = !taken
+		d.sampleDeferred = true
 	}
-	return taken
+	return false
 }
 
 // isSampleCheck reports whether the job is being repeated as a sample, and not because a proof was rejected.

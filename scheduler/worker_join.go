@@ -7,9 +7,11 @@ import (
 	"time"
 )
 
-// This file reconciles the leader's leases with the work that a worker has when it connects. A part is one device's
-// work for a job, and a resident part is a part that the worker still has from an earlier session, perhaps with an
-// earlier leader. There are four cases:
+// A worker keeps computing while it has no session, so when it connects, its work may differ from what the leader
+// expects. This file reconciles the two, and saves as much of the work as it can.
+//
+// A part is one device's work on a job, and a lease is the leader's record of a part. The worker lists its resident
+// parts: those that it still has from an earlier session, perhaps with an earlier leader. There are four cases:
 //
 //	resident part  valid lease  result
 //	yes            yes          kept: the lease gets a new fence (fencing token)
@@ -46,17 +48,15 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 	w.draining = e.Draining
 	w.reclaimAt = time.Time{}
 	s.rates.capacityStale = true
-	idle := true
+	anyContinues := false
 	for _, r := range resident {
 		continues := s.keepAdoptOrCancel(w, r, kept)
-		if continues {
-			idle = false
-		}
+		anyContinues = anyContinues || continues
 	}
 	if !w.newcomer {
 		s.hadSession[w.id] = true
 	}
-	if idle {
+	if !anyContinues {
 		s.emit(Directive{Worker: w.id, Order: Idle, Reason: "none of the worker's current work is needed"})
 	}
 	s.evictFromLeavingDevices(w)
@@ -96,7 +96,7 @@ func (s *Scheduler) endLeasesNotKept(w *worker, newProcess uint64, resident []Re
 		for i := len(d.queue) - 1; i >= 0; i-- {
 			const reason = "the worker reconnected without the job"
 			switch l := d.queue[i]; {
-			case kept[l.fence]:
+			case kept[l.fence]: // keepLease will continue it.
 			case newProcess != w.process: // The worker has restarted, perhaps because of this job.
 				s.blame.handleWorkerVanished(l, reason)
 			case !l.isCancelled() && slices.ContainsFunc(resident, l.hasRankOf):
@@ -236,7 +236,7 @@ func (s *Scheduler) createAdoptedLease(j *job, d *device, r Resident) *lease {
 	if !r.IsHelper && len(j.leases) > 0 && j.leases[0].isUnfed() {
 		s.cancelLease(j.leases[0], "an earlier worker is back, and has the traces")
 	}
-	if r.Started || r.Finished { // The job's wait in the queue ended under an earlier lease.
+	if r.hasBegun() { // The job's wait in the queue ended under an earlier lease.
 		j.waitCounted = true
 	}
 	var l *lease
@@ -263,21 +263,25 @@ func (s *Scheduler) resumeLease(l *lease, r Resident, reason string) {
 	l.listed = true
 	l.finished = r.Finished
 	l.setPreemptor(r.isPreemptorOn(l.device, l.job))
-	if r.Fed || r.Finished && !r.IsHelper { // A helper may have ended because its witness never came.
+	// A finished part must have had its witness, unless it is a helper, which may end because the witness never came.
+	gotWitness := r.Fed || (r.Finished && !r.IsHelper)
+	if gotWitness {
 		s.attachments.markFed(l)
 	}
-	begun := r.Started || r.Finished
-	if begun && !l.isUnfed() && l != l.device.preemptor() {
+	if r.hasBegun() && !l.isUnfed() && l != l.device.preemptor() {
 		s.markRunning(l, 0)
 	}
 	s.emit(Directive{Worker: l.device.worker.id, Fence: r.Fence, Order: KeepComputing, Renewed: l.fence, Reason: reason})
 	s.groups.resyncAfterReconnect(l, r)
 }
 
+// hasBegun reports whether the part has left the worker's queue: it has started or finished.
+func (r Resident) hasBegun() bool { return r.Started || r.Finished }
+
 // adoptionOrder is the sort key for adopting a worker's parts. Finished parts, and started parts other than preemptors,
 // come first, because a device may be allowed to keep only one part.
 func (r Resident) adoptionOrder() int {
-	if r.Finished || r.Started && !r.Preempts {
+	if r.Finished || (r.Started && !r.Preempts) {
 		return 0
 	}
 	return 1
@@ -312,7 +316,7 @@ func (s *Scheduler) whyNotAdoptable(w *worker, r Resident) string {
 		return "the fence is from a later term"
 	case r.isInGroup() && !r.hasValidRank():
 		return "the part's rank is invalid"
-	case !d.mayFit(j) && !(r.isInGroup() && s.groups.maxBlocksOf(d, &j.Job) > 0):
+	case !s.residentFitsDevice(j, d, r):
 		return "the job does not fit the device"
 	case s.isQueueFullFor(j, d, r):
 		return "the device's queue is full"
@@ -320,6 +324,12 @@ func (s *Scheduler) whyNotAdoptable(w *worker, r Resident) string {
 		return "the device is limited to one job at a time until one of its proofs is released"
 	}
 	return ""
+}
+
+// residentFitsDevice reports whether the device may fit the whole job or, for a part of a split proof, at least one
+// block of the job's rows.
+func (s *Scheduler) residentFitsDevice(j *job, d *device, r Resident) bool {
+	return d.mayFit(j) || (r.isInGroup() && s.groups.maxBlocksOf(d, &j.Job) > 0)
 }
 
 // isQueueFullFor reports whether the device's queue cannot take a resident part, because the queue is at its limit, or
@@ -346,7 +356,7 @@ func (s *Scheduler) exceedsUntrustedDepth(j *job, d *device, r Resident) bool {
 // whyNotNeeded says why the job does not need a resident part that has no lease, or returns "".
 func (s *Scheduler) whyNotNeeded(j *job, d *device, r Resident) string {
 	// granted says that the worker's claim to have been given the part is credible.
-	granted := j.wasLeasedTo(d) && !r.IsHelper || s.mayBeFromEarlierTerm(j, d, r)
+	granted := (j.wasLeasedTo(d) && !r.IsHelper) || s.mayBeFromEarlierTerm(j, d, r)
 	if r.isInGroup() {
 		if why := s.groups.whyNotNeeded(j, d, r, granted); why != "" {
 			return why
@@ -363,13 +373,12 @@ func (s *Scheduler) whyNotNeeded(j *job, d *device, r Resident) string {
 	return ""
 }
 
-// mayBeFromEarlierTerm reports whether an earlier leader can have granted the part. This leader cannot verify the
-// worker's claim. It therefore accepts the claim only from a worker that was already a member, and only while workers
-// are reconnecting after the election. As an exception, a worker that was cut off for longer may bring, in its first
-// session of this term, a started part of a long job from an earlier term.
+// mayBeFromEarlierTerm reports whether to believe a worker's claim that an earlier leader granted the part. This leader
+// cannot verify the claim, so it believes only a worker that was already a member, and only in two cases:
+//   - The workers are still reconnecting after the election (until s.adoptUntil).
+//   - The worker comes later, but in its first session of this term, and has begun a long job from an earlier term.
 func (s *Scheduler) mayBeFromEarlierTerm(j *job, d *device, r Resident) bool {
-	begun := r.Started || r.Finished
-	hasLongProgress := j.inherited && begun && s.mayBeLong(j, d)
+	hasLongProgress := j.inherited && r.hasBegun() && s.mayBeLong(j, d)
 	acceptedLate := hasLongProgress && !s.hadSession[d.worker.id]
 	plausible := r.Fence.Term < s.term && !d.worker.newcomer
 	return plausible && (s.now.Before(s.adoptUntil) || acceptedLate)

@@ -6,10 +6,12 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 )
 
-// When the coordinator of a split proof is lost, the helpers' parts (their devices' work on the job) end, and the
-// leader grants new parts that take the proof over. A helper therefore keeps its witness for a short time, so that the
-// new part on the same device need not receive it again. Each device keeps at most one witness, and a witness in
-// the Go heap is not kept.
+// A split proof is made by a coordinator and its helpers. Each of them is a part: one device's work on the job. If the
+// coordinator is lost, the helpers' parts end, and the leader grants new parts that take the proof over. To spare these
+// a second transfer of the witness, a helper's device keeps the witness for a short time.
+//
+// releaseWitness keeps at most one witness for each device, and adoptKeptWitness passes it to the new part. A witness
+// in the Go heap is never kept.
 
 // keptWitnessTimeout is how long a witness is kept for a takeover.
 const keptWitnessTimeout = workerstate.TakeoverWait
@@ -30,7 +32,7 @@ type heldWitness struct {
 }
 
 // usable reports whether a new part can be proved from the witness of an earlier part.
-func (h heldWitness) usable() bool { return h.spool != nil || h.owned != nil && h.owned.Kept() }
+func (h heldWitness) usable() bool { return h.spool != nil || (h.owned != nil && h.owned.Kept()) }
 
 func (h heldWitness) release() {
 	h.spool.Close()
@@ -47,12 +49,18 @@ func (w *Worker) releaseWitness(p *part, failed bool) {
 	if !complete {
 		return // The goroutine that receives the witness closes it.
 	}
-	mayTakeOver := failed && p.IsHelper() && !p.jobEnded
-	if !mayTakeOver || !held.usable() {
+	takeoverMayFollow := failed && p.IsHelper() && !p.jobEnded
+	if takeoverMayFollow && held.usable() {
+		w.keepWitnessForTakeover(p, held)
+	} else {
 		held.release()
-		return
 	}
-	kept := keptWitness{p.Job, p.Fence(), held}
+}
+
+// keepWitnessForTakeover makes held the kept witness of p's device, and frees the previous one. Unless it is adopted
+// first, it is freed after keptWitnessTimeout or when the worker stops. The caller must hold w.mu.
+func (w *Worker) keepWitnessForTakeover(p *part, held heldWitness) {
+	kept := keptWitness{job: p.Job, fence: p.Fence(), heldWitness: held}
 	w.takeKeptWitness(p.Device).release()
 	w.keptWitnesses[p.Device] = kept
 	drop := func() {
@@ -63,7 +71,6 @@ func (w *Worker) releaseWitness(p *part, failed bool) {
 			w.takeKeptWitness(p.Device).release()
 		}
 	}
-	// Drop the witness after the timeout, or when the worker stops.
 	ctx, cancel := context.WithTimeout(w.ctx, keptWitnessTimeout)
 	context.AfterFunc(ctx, func() {
 		cancel()
@@ -97,16 +104,17 @@ func (w *Worker) takeKeptWitness(d *workerstate.Device) keptWitness {
 // adoptKeptWitness gives a new part the witness that its device has kept for the same job, and reports whether it did.
 // A kept witness that the part cannot use is freed, because the part needs the memory.
 //
-// If the job is attached, its submitting program sends the witness to the worker, which is called the feed. The kept
-// witness then replaces the feed, provided that the part could be fed now.
+// The witness of an attached job normally comes from the submitting program, in a transfer called the feed. The kept
+// witness stands in for that feed, so it is adopted only if a feed could begin now. The caller must not hold w.mu.
 func (w *Worker) adoptKeptWitness(p *part) (adopted bool) {
 	if p.Group.GetResumes() { // This part is a takeover.
 		w.awaitRevokedPart(p)
 	}
 	w.update(func() {
 		kept := w.takeKeptWitness(p.Device)
-		available := kept.job == p.Job && kept.usable()
-		if available && p.Group != nil && p.ctx.Err() == nil {
+		hasJobWitness := kept.job == p.Job && kept.usable()
+		isSplit := p.Group != nil
+		if hasJobWitness && isSplit && p.ctx.Err() == nil {
 			adopted = p.Attached == nil || w.state.AwaitsFeed(p.Part)
 		}
 		if !adopted {
@@ -132,7 +140,7 @@ func (w *Worker) awaitRevokedPart(p *part) {
 		for _, earlier := range w.parts {
 			isPredecessor := earlier != p && earlier.Device == p.Device && earlier.Job == p.Job
 			if isPredecessor && earlier.ctx.Err() != nil {
-				return false
+				return false // It has been revoked, but has not ended yet.
 			}
 		}
 		return true

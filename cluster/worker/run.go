@@ -6,31 +6,29 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 )
 
-// This file runs parts on devices. A part is one device's work on one job; a helper is a part of a split proof that
-// another device coordinates.
-
-// announceNextTasks announces a device's next task while the current task runs, so that the device is not idle in
-// between. A task is a part in the form that the device gets. It runs until the worker stops.
+// This file runs parts on devices. A part is one device's work on one job, and a task is a part in the form that the
+// device gets. A helper is a part of a split proof that another device coordinates.
 //
-// It also hurries a task that was cancelled but is still running. markDisplaced tells a helper not to finish its
-// current step, and markNeeded shortens the time for which the device waits for the task to stop. See Task.Displaced
-// and Task.Needed.
+// runPart runs one part. The other functions keep the gap between two parts short: they tell the device what comes
+// next, and hurry a part that has been cancelled but still occupies the device.
+
+// announceNextTasks tells a device which task will follow its current task, so that the device is not idle in between.
+// After every change of the worker's state, it updates the announcement and calls hurryCancelledPart. It returns when
+// the worker stops.
 func (w *Worker) announceNextTasks(d *workerstate.Device) {
 	dev := w.cfg.Devices[d.Index]
 	var announced *inputs
 	for w.ctx.Err() == nil {
 		var next *inputs
 		w.mu.Lock()
-		p, running := w.parts[d.Next()], w.parts[d.Running()]
+		queued, running := w.parts[d.Next()], w.parts[d.Running()]
 		starting := running != nil && !running.deviceStarted
-		if p != nil && p.inputs.err == nil && !p.Alone { // A part that must be alone on its device is not announced.
-			next = p.inputs
+		// A part that must be alone on its device is not announced.
+		if queued != nil && queued.inputs.err == nil && !queued.Alone {
+			next = queued.inputs
 		}
-		if running != nil && d.OtherJobIsReady() {
-			running.markDisplaced()
-		}
-		if running != nil && d.BlocksOtherPart() {
-			running.markNeeded()
+		if running != nil {
+			hurryCancelledPart(d, running)
 		}
 		if running != nil && running.inputs == announced {
 			announced = nil // The announced task has become the running task.
@@ -38,7 +36,8 @@ func (w *Worker) announceNextTasks(d *workerstate.Device) {
 		changed := w.changed
 		w.mu.Unlock()
 		switch {
-		case next == announced || starting: // Nothing has changed, or the device must first get the current task.
+		case next == announced: // The announcement is up to date.
+		case starting: // The device must first get the current task.
 		case next != nil:
 			next.withTask(dev.Next)
 			announced = next
@@ -53,6 +52,17 @@ func (w *Worker) announceNextTasks(d *workerstate.Device) {
 	}
 }
 
+// hurryCancelledPart hurries d's running part if it has been cancelled and other work is waiting. The caller must hold
+// Worker.mu.
+func hurryCancelledPart(d *workerstate.Device, running *part) {
+	if d.OtherJobIsReady() {
+		running.markDisplaced() // A helper must not finish its current step (Task.Displaced).
+	}
+	if d.BlocksOtherPart() {
+		running.markNeeded() // The device waits only briefly for the task to stop (Task.Needed).
+	}
+}
+
 // limitStoppedHelper bounds how long a helper may continue its current step after its part has been cancelled. The
 // helper continues because a new coordinator that takes the proof over could use its results. The function waits for
 // the cancellation, and then checks Part.MayFinishStep after every TakeoverWait. It stops the helper, by closing
@@ -61,10 +71,10 @@ func (w *Worker) limitStoppedHelper(p *part) {
 	defer p.markDisplaced()
 	select {
 	case <-p.ctx.Done():
-	case <-p.displaced:
+	case <-p.displaced: // The part has ended, or must stop at once.
 	}
 	for keepWaiting := true; keepWaiting; {
-		pulses := p.Pulses.Load()
+		pulsesBeforeWait := p.Pulses.Load()
 		select {
 		case <-time.After(workerstate.TakeoverWait):
 		case <-p.displaced:
@@ -73,7 +83,7 @@ func (w *Worker) limitStoppedHelper(p *part) {
 			return
 		}
 		w.mu.Lock()
-		keepWaiting = p.MayFinishStep(pulses)
+		keepWaiting = p.MayFinishStep(pulsesBeforeWait)
 		w.mu.Unlock()
 	}
 }
@@ -84,11 +94,13 @@ func (w *Worker) runPart(p *part, preemptor bool) {
 	dev := w.cfg.Devices[p.Device.Index]
 	var result *Result
 	err := p.inputs.err
-	if err == nil && preemptor {
+	switch {
+	case err != nil: // There is nothing to run.
+	case preemptor:
 		task := *p.inputs.task
 		task.Preempts = true
 		result, err = dev.Run(p.ctx, &task, func(string) {})
-	} else if err == nil {
+	default:
 		if p.IsHelper() {
 			defer p.markDisplaced() // This also ends limitStoppedHelper.
 			w.goroutines.Go(func() { w.limitStoppedHelper(p) })
@@ -104,7 +116,8 @@ func (w *Worker) runPart(p *part, preemptor bool) {
 	p.Device.ResidentBytes.Store(dev.ResidentBytes())
 	w.update(func() {
 		w.reportUnansweredDials(p)
-		w.removePart(p, err == nil)
+		succeeded := err == nil
+		w.removePart(p, succeeded)
 		p.LinkRate = p.meter.rate()
 		w.state.RunDone(p.Part, result, err)
 	})

@@ -23,10 +23,10 @@ const (
 
 // Part is one device's work on one job under a lease: a whole proof, or one participant's share of a split proof.
 //
-// The fields from Job to Attached and from cells to preempts never change, nor do epoch and grantedAt. The atomic
-// fields carry progress to the heartbeats, and need no lock. The other fields belong to the State, and need its owner's
-// lock, unless their comment says otherwise.
+// The atomic fields carry progress to the heartbeats, and need no lock. The other fields that change belong to the
+// State, and need its owner's lock, unless their comment says otherwise.
 type Part struct {
+	// These fields never change.
 	Job    [32]byte
 	Spec   *spec.Spec
 	Device *Device
@@ -47,26 +47,29 @@ type Part struct {
 	// the part sets it.
 	AwaitedRank atomic.Uint32
 
-	proofProgress   atomic.Pointer[progress]           // nil until the device reports its work
-	keyProgress     atomic.Pointer[progress]           // nil unless the device has reported its work on the key
-	incoming        atomic.Pointer[incomingWitness]    // nil unless the witness is being received
-	step            atomic.Pointer[currentStep]        // nil until the first step has ended
-	timeline        atomic.Pointer[partTimeline]       // nil while the part waits for its inputs
-	participants    atomic.Pointer[[]*internalv1.Seat] // nil until a Regroup message replaces those of Group
-	cells           uint64                             // predicted trace cells, the unit of proving cost; 0 if unknown
-	predictedTime   time.Duration                      // by the leader; 0 if unknown
-	peakBytes       int64                              // predicted
-	plan            *internalv1.Plan                   // how to make the proof (see plan.go); nil if the leader names no plan
-	preempts        bool                               // the device may pause its running part for this part
-	feed            feedState                          // how far the submitting program is with sending the witness (see feed.go)
-	inheritsWitness bool                               // it relies on the witness of its device's previous part (see takeover.go)
-	epoch           uint64                             // the number of the rotation of the job's keys; 0 if the leader does not say
-	fence           Fence                              // the ID of the current lease
+	proofProgress atomic.Pointer[progress]           // nil until the device reports its work
+	keyProgress   atomic.Pointer[progress]           // nil unless the device has reported its work on the key
+	incoming      atomic.Pointer[incomingWitness]    // nil unless the witness is being received
+	step          atomic.Pointer[currentStep]        // nil until the first step has ended
+	timeline      atomic.Pointer[partTimeline]       // nil while the part waits for its inputs
+	participants  atomic.Pointer[[]*internalv1.Seat] // nil until a Regroup message replaces those of Group
+
+	// These fields never change.
+	cells         uint64           // predicted trace cells, the unit of proving cost; 0 if unknown
+	predictedTime time.Duration    // by the leader; 0 if unknown
+	peakBytes     int64            // predicted
+	plan          *internalv1.Plan // how to make the proof (see plan.go); nil if the leader names no plan
+	preempts      bool             // the device may pause its running part for this part
+
+	feed            feedState // how far the submitting program is with sending the witness (see feed.go)
+	inheritsWitness bool      // it relies on the witness of its device's previous part (see takeover.go)
+	epoch           uint64    // the number of the rotation of the job's keys, or 0 if unknown; it never changes
+	fence           Fence     // the ID of the current lease
 	phase           partPhase
 	deadline        time.Time // the end of the lease
 	runClock
-	grantedAt time.Time
-	fetched   bool // the inputs have arrived, or fetching them has failed
+	grantedAt time.Time // it never changes
+	fetched   bool      // the inputs have arrived, or fetching them has failed
 	fetchedAt time.Time
 	unreached []uint32               // the ranks in its group that it could not connect to
 	abandoned bool                   // it has been removed from the State
@@ -136,18 +139,20 @@ func (d *Device) Next() *Part {
 	return nil
 }
 
-// nextReady returns the oldest queued part whose fetch has ended, or nil. A part that pre-empts goes first. A part that
-// must run alone waits until the queue has no other part, and a long part waits for the download of an earlier short
-// part. It does not wait for a short part whose witness the submitting program has yet to send (Attached).
+// nextReady returns the oldest queued part that is ready to run, or nil. A part that pre-empts goes before the others.
 func (d *Device) nextReady() (next *Part) {
-	shortPartPending := false
+	shortPartDownloading := false // among the parts before p
 	for _, p := range d.queue {
+		isLong := p.predictedTime > longPartTime
 		switch {
 		case !p.fetched:
-			shortPartPending = shortPartPending || p.Attached == nil && p.predictedTime <= longPartTime
+			isDownload := p.Attached == nil // Otherwise the submitting program sends the witness.
+			if isDownload && !isLong {
+				shortPartDownloading = true
+			}
 		case p.Alone && len(d.queue) > 1: // It waits until the other parts have left the queue.
-		case shortPartPending && p.predictedTime > longPartTime: // It would delay the earlier short part.
-		case next == nil || p.preempts && !next.preempts:
+		case isLong && shortPartDownloading: // It waits, because it would delay the earlier short part.
+		case next == nil || (p.preempts && !next.preempts):
 			next = p
 		}
 	}
