@@ -11,7 +11,8 @@ import (
 //
 // A proof that is split over a group of devices is cut into shards, which are ranges of its rows. A block is a run of
 // shards that a device must hold as a whole, usually one coset. A cut says how many shards each device gets.
-// A group is open if devices may join it while it runs.
+// A group is open if devices may join it while it runs. The file ends with the methods of SplitProfile (a job's costs
+// when it is split) with which a caller can size a cut without a Scheduler.
 
 // Forecast describes how an idle cluster would prove one job.
 type Forecast struct {
@@ -39,7 +40,8 @@ func ForecastOn(c Config, spec Job, offer Device, workers int) (Forecast, bool) 
 	now := s.now
 	spec.Accepted = now
 	// A job whose client sends the witness is granted only once that client, its caller, has been seen.
-	for _, a := range append(s.Step(now, JobAccepted{Job: spec}), s.Step(now, CallerSeen{Job: spec.ID})...) {
+	actions := append(s.Step(now, JobAccepted{Job: spec}), s.Step(now, CallerSeen{Job: spec.ID})...)
+	for _, a := range actions {
 		if g, ok := a.(Grant); ok {
 			return s.forecastOf(g), true
 		}
@@ -80,40 +82,62 @@ func (s *Scheduler) forecastOf(grant Grant) Forecast {
 	for _, participant := range grant.Participants {
 		devices = append(devices, s.deviceByID[participant.Device])
 	}
-	g := s.groups.planGroup(j, devices)
-	// An open group has smaller shards than the planned cut, and each further shard costs some serial time.
-	furtherShards := slices.Max(g.cut.refined(grant.Division.LogShards).Shares) - slices.Max(g.cut.Shares)
-	wire := clampDuration((s.groups.downloadSeconds(j, len(devices)-1) + s.groups.quotientSeconds(j, devices)) * 1e9)
-	computing := g.cut.Time*devices[0].slowdown(j) + j.SerialOn(devices[0].threads).PerShard*float64(furtherShards)
+	plan := s.groups.planGroup(j, devices)
+	cut, coordinator, helpers := plan.cut, devices[0], len(devices)-1
+
+	// The forecast reports the planned cut. The grant of an open group divides the same shares into smaller shards,
+	// which matters only for the time: each further shard adds some serial work.
+	mostShards := slices.Max(cut.Shares)
+	grantedCut := cut.refined(grant.Division.LogShards)
+	furtherShards := slices.Max(grantedCut.Shares) - mostShards
+
+	wireSeconds := s.groups.downloadSeconds(j, helpers) + s.groups.quotientSeconds(j, devices)
+	wire := clampDuration(wireSeconds * 1e9)
+
+	// cut.Time is relative to the coordinator's own time, and slowdown makes it relative to normal mode.
+	cutFraction := cut.Time * coordinator.slowdown(j)
+	serialFraction := j.SerialOn(coordinator.threads).PerShard * float64(furtherShards)
+	computing := cutFraction + serialFraction
+
+	// The profile's base memory already covers all the device's threads, so no further threads are counted.
+	const beginsAlone, baseThreads = false, 1
+	profile := j.memberSplitProfile(j.memberPlan(coordinator, beginsAlone), coordinator)
 	return Forecast{
-		Devices: len(devices), Shards: 1 << g.cut.LogShards, MostShards: slices.Max(g.cut.Shares),
-		MemoryBytes: j.memberSplitProfile(j.memberPlan(devices[0], false), devices[0]).ParticipantBytesOf(g.cut, 1), Computing: computing, Wire: wire,
+		Devices: len(devices), Shards: 1 << cut.LogShards, MostShards: mostShards,
+		MemoryBytes: profile.ParticipantBytesOf(cut, baseThreads), Computing: computing, Wire: wire,
 	}
 }
 
-// forecastAlone returns the forecast for a proof that begins on one device. If it begins in frugal mode, the other
-// devices lack the memory for a new group, but they may still join the running proof.
+// forecastAlone returns the forecast for a proof that begins on one device.
 func (s *Scheduler) forecastAlone(l *lease) Forecast {
 	j, d := l.job, l.device
-	f := Forecast{Devices: 1, Shards: 1, MostShards: 1, MemoryBytes: j.bytesOn(d), Computing: d.slowdown(j), Frugal: d.slowdown(j) > 1}
+	tradesSpeedForMemory := d.slowdown(j) > 1
+	alone := Forecast{Devices: 1, Shards: 1, MostShards: 1, MemoryBytes: j.bytesOn(d), Computing: d.slowdown(j), Frugal: tradesSpeedForMemory}
 	if l.isInOpenGroup() {
-		f.Computing *= l.group.timeFraction
+		alone.Computing *= l.group.timeFraction
 	}
-	if !l.isFrugal() {
-		return f
+	// isFrugal is narrower than Forecast.Frugal: it also requires that the device leads a group, which others can join.
+	if l.isFrugal() {
+		return s.forecastFrugalJoins(l, alone)
 	}
-	// Treat the proof as just begun, and ask which devices would join it.
-	l.startClock(s.now, d.predictRunTime(j))
-	// A join saves no time until the device has extended its initialShards (see predictWarmUp). In frugal mode, it
-	// extends one block at a time, so only the shards of one block count.
-	l.initialShards /= j.SplitProfile.Blocks
-	g := s.groups.bestGrowth(l, s.devices, ParticipantsMax)
-	if g == nil {
-		return f
+	return alone
+}
+
+// forecastFrugalJoins returns the forecast for a frugal proof that the other devices join as soon as it has begun, or
+// alone if no join is worthwhile. It changes the lease, which is harmless because the Scheduler is then discarded.
+func (s *Scheduler) forecastFrugalJoins(l *lease, alone Forecast) Forecast {
+	l.startClock(s.now, l.device.predictRunTime(l.job))
+	// bestGrowth assumes that a join saves no time until the device has computed the rows of its initialShards. A frugal
+	// device computes one block at a time, so only the shards of one block count.
+	l.initialShards /= l.job.SplitProfile.Blocks
+	growth := s.groups.bestGrowth(l, s.devices, ParticipantsMax)
+	if growth == nil {
+		return alone
 	}
+	savedFraction := float64(growth.gain) / float64(l.predicted)
 	return Forecast{
-		Devices: len(g.devices), Shards: 1 << g.cut.LogShards, MostShards: slices.Max(g.cut.Shares), MemoryBytes: l.peakBytes,
-		Computing: f.Computing * (1 - float64(g.gain)/float64(l.predicted)), Frugal: true,
+		Devices: len(growth.devices), Shards: 1 << growth.cut.LogShards, MostShards: slices.Max(growth.cut.Shares),
+		MemoryBytes: l.peakBytes, Computing: alone.Computing * (1 - savedFraction), Frugal: true,
 	}
 }
 
@@ -131,12 +155,13 @@ func (h SplitProfile) EvenCut(devices int) Cut {
 // participant holds every block that its shards touch. For example, with 4 shards per block, shards 3 to 5 need 2
 // blocks.
 func (h SplitProfile) ParticipantBytesOf(c Cut, threads int) uint64 {
-	perBlock := (1 << c.LogShards) / h.Blocks
-	first := 0
-	blocks := 0
-	for _, n := range c.Shares {
-		blocks = max(blocks, (first+n-1)/perBlock-first/perBlock+1)
-		first += n
+	shardsPerBlock := (1 << c.LogShards) / h.Blocks
+	firstShard, mostBlocks := 0, 0
+	for _, share := range c.Shares {
+		lastShard := firstShard + share - 1
+		firstBlock, lastBlock := firstShard/shardsPerBlock, lastShard/shardsPerBlock
+		mostBlocks = max(mostBlocks, lastBlock-firstBlock+1)
+		firstShard += share
 	}
-	return h.Bytes(blocks, threads)
+	return h.Bytes(mostBlocks, threads)
 }

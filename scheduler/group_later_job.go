@@ -2,8 +2,9 @@ package scheduler
 
 import "slices"
 
-// A flow is a tenant's queued jobs that are alike. Its first job may have to wait although several devices are idle,
-// because each of them is too small. This file looks for a later job of the flow that those devices can prove as a group.
+// The queue is divided into flows, each of which holds a tenant's jobs with similar needs. Normally only the first job
+// of a flow is placed. If it cannot start, devices that are each too small for the flow's jobs would stay idle, although
+// together they might hold a later job. This file finds such a job, which those devices then prove as a group.
 
 // placeLaterJob tries to place another job of a flow whose first job stays queued, and reports whether it placed a job.
 // open lists the devices that can take work.
@@ -12,11 +13,14 @@ func (p *groups) placeLaterJob(f *flow, open []*device) bool {
 	if f.jobs.len() < 2 || first.tenant.remainingDevices() < 2 {
 		return false
 	}
-	// Leave out the workers that have announced that their process will be taken away.
-	idle := slices.DeleteFunc(slices.Clone(open), func(d *device) bool { return !p.s.isIdle(d) || !d.worker.reclaimAt.IsZero() })
-	// Each job of the flow needs less than 2^memoryBits bytes.
+	idle := slices.DeleteFunc(slices.Clone(open), func(d *device) bool {
+		willBeReclaimed := !d.worker.reclaimAt.IsZero() // Its worker has announced that its process will be taken away.
+		return !p.s.isIdle(d) || willBeReclaimed
+	})
+	// If one idle device is large enough for every job of the flow, no job fits only as a group.
+	flowBytesBound := uint64(1) << min(f.memoryBits, 63) // Each job needs less than 2^memoryBits bytes.
 	fitsEveryJob := func(d *device) bool {
-		return d.memoryBytes >= 1<<min(f.memoryBits, 63) && levelSupports(d.worker.level, f.level)
+		return d.memoryBytes >= flowBytesBound && levelSupports(d.worker.level, f.level)
 	}
 	if len(idle) < 2 || slices.ContainsFunc(idle, fitsEveryJob) {
 		return false
@@ -34,14 +38,18 @@ func (p *groups) placeLaterJob(f *flow, open []*device) bool {
 	return p.s.placeJob(shortest)
 }
 
-// chooseLaterJobs chooses among the flow's later jobs that fit the idle devices only as a group. It returns the earliest
-// whose requirements differ from those of the first job, and the shortest that is not oversized. Either may be nil.
+// chooseLaterJobs chooses two of the flow's later jobs that fit the idle devices only as a group. Either may be nil.
+//
+//   - earliest is the earliest job whose requirements differ from those of the first job, which could not start.
+//   - shortest is the shortest job that is not oversized. A job is oversized if no single device of the cluster, idle
+//     or busy, can hold it.
 func (p *groups) chooseLaterJobs(f *flow, first *job, idle []*device) (earliest, shortest *job) {
 	// Jobs with equal requirements have the same feasibility, so it is computed once for all of them.
 	type feasibility struct{ onlyAsGroup, oversized bool }
 	byRequirements := map[requirements]feasibility{}
 	for _, j := range f.jobs.items {
-		if j == first || j.SplitProfile.Blocks < 2 || j.DevicesMax == 1 {
+		indivisible := j.SplitProfile.Blocks < 2 || j.DevicesMax == 1
+		if j == first || indivisible {
 			continue
 		}
 		key := p.s.requirementsOf(j)
@@ -51,7 +59,8 @@ func (p *groups) chooseLaterJobs(f *flow, first *job, idle []*device) (earliest,
 			fit.oversized = p.isOversized(j)
 			byRequirements[key] = fit
 		}
-		if !fit.onlyAsGroup || !fit.oversized && !p.isSplittable(j) {
+		isCandidate := fit.onlyAsGroup && (fit.oversized || p.isSplittable(j))
+		if !isCandidate {
 			continue
 		}
 		if (earliest == nil || j.precedes(earliest)) && key != p.s.requirementsOf(first) {

@@ -6,6 +6,14 @@ import (
 	"time"
 )
 
+// A hiding (zero-knowledge) proof conceals its witness with random masks, and a faulty worker could reveal the witness
+// in a proof that is still valid: if it proves alone on a CPU, nothing checks the masks. A split proof, which a
+// coordinator computes with helpers, is checked, and a failed check shows that one of those workers is faulty. They all
+// become suspects, and may not work on that job again unless an audit clears them.
+//
+// The scheduler learns of a failed check in three ways, each with a failedCheckIn method. It passes the result to
+// addSuspects.
+
 // suspectsWait is how long a job waits if only its suspects could prove it. An audit may clear some of them meanwhile,
 // and other workers may reconnect.
 const suspectsWait = time.Minute
@@ -20,10 +28,7 @@ type Suspects struct {
 // has reports whether the worker is listed. A nil list is empty.
 func (s *Suspects) has(w WorkerID) bool { return s != nil && slices.Contains(s.Workers, w) }
 
-// suspicion is the policy that keeps a hiding job away from its suspects. A split proof is computed by a coordinator and
-// its helpers, and a failed check shows that one of them is faulty. If that worker then proved the job alone on a CPU,
-// nothing would check the random masks that hide the witness. It could repeat its fault in a valid proof that reveals
-// the witness.
+// suspicion is the policy that keeps a hiding job away from its suspects.
 //
 // It owns Job.Suspects. These invariants hold after each step:
 //
@@ -63,7 +68,8 @@ func (p *suspicion) failedCheckInReport(r Report) failedCheck {
 	if l := p.s.leases[r.Fence]; l != nil && l.job == j {
 		group = l.group
 	}
-	if group == nil || group.participants[0].Device != r.Device || group.participants[0].Worker != r.Worker {
+	fromCoordinator := group != nil && group.participants[0].Device == r.Device && group.participants[0].Worker == r.Worker
+	if !fromCoordinator {
 		return failedCheck{}
 	}
 	return failedCheck{job: j, workers: group.contributors(), report: r.Fence}
@@ -90,9 +96,10 @@ func (p *suspicion) failedCheckInResident(w *worker, r Resident) failedCheck {
 	if !coordinatorFailedCheck || j == nil || !isOwnDevice {
 		return failedCheck{}
 	}
-	// The claim counts only if this leader granted the job to the device, or an earlier leader may have. The latter
-	// requires an older fence, and the first session in this term of a worker that was a member when the term began.
-	mayBeEarlierGrant := r.Fence.Term < p.s.term && !w.newcomer && !p.s.hadSession[w.id]
+	// The claim counts only if this leader granted the job to the device, or an earlier leader may have.
+	fromEarlierTerm := r.Fence.Term < p.s.term
+	isFirstReconnection := !w.newcomer && !p.s.hadSession[w.id] // The worker predates this term, and is only now back.
+	mayBeEarlierGrant := fromEarlierTerm && isFirstReconnection
 	if !j.wasLeasedTo(d) && !mayBeEarlierGrant {
 		return failedCheck{}
 	}
@@ -109,7 +116,8 @@ func (p *suspicion) addSuspects(c failedCheck) {
 	if j == nil || !j.Hides {
 		return
 	}
-	added := slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(c.workers))), j.Suspects.has)
+	distinct := slices.Compact(slices.Sorted(slices.Values(c.workers)))
+	added := slices.DeleteFunc(distinct, j.Suspects.has)
 	if len(added) == 0 {
 		return
 	}
@@ -136,30 +144,34 @@ func (p *suspicion) addSuspects(c failedCheck) {
 // handleAudited clears the other participants of a failed check once an audit, which repeats the proof's steps, has
 // found the faulty participant.
 func (p *suspicion) handleAudited(e Audited) {
-	among := func(devices []DeviceID) func(WorkerID) bool {
-		return func(w WorkerID) bool {
-			return slices.ContainsFunc(devices, func(id DeviceID) bool { return id.worker() == w })
-		}
+	hasDeviceOf := func(devices []DeviceID, w WorkerID) bool {
+		return slices.ContainsFunc(devices, func(id DeviceID) bool { return id.worker() == w })
 	}
-	faulty, audited := among(e.Faulty), among(e.Participants)
-	for _, c := range p.jobs {
-		sameJob := e.Job == c.job.ID || e.Job == JobID{} // An audit without a job ID applies to each job.
-		if !sameJob || !slices.ContainsFunc(c.latestSuspects, faulty) {
+	isFaulty := func(w WorkerID) bool { return hasDeviceOf(e.Faulty, w) }
+	for _, tracked := range p.jobs {
+		appliesToJob := e.Job == tracked.job.ID || e.Job == JobID{} // An audit without a job ID applies to each job.
+		if !appliesToJob || !slices.ContainsFunc(tracked.latestSuspects, isFaulty) {
 			continue
 		}
-		// Clear the latest suspects that the audit has covered and has not found faulty.
-		cleared := slices.DeleteFunc(slices.Clone(c.latestSuspects), func(w WorkerID) bool { return faulty(w) || !audited(w) })
+		var cleared []WorkerID
+		for _, w := range tracked.latestSuspects {
+			if !isFaulty(w) && hasDeviceOf(e.Participants, w) {
+				cleared = append(cleared, w)
+			}
+		}
 		if len(cleared) == 0 {
 			continue
 		}
 		isCleared := func(w WorkerID) bool { return slices.Contains(cleared, w) }
-		c.latestSuspects = slices.DeleteFunc(slices.Clone(c.latestSuspects), isCleared)
-		left := slices.DeleteFunc(slices.Clone(c.job.Suspects.Workers), isCleared)
-		p.setSuspects(c.job, left, Fence{}, fmt.Sprintf("the faulty participant is known, so %s may prove the job again", namesOf(cleared)))
+		tracked.latestSuspects = slices.DeleteFunc(slices.Clone(tracked.latestSuspects), isCleared)
+		remaining := slices.DeleteFunc(slices.Clone(tracked.job.Suspects.Workers), isCleared)
+		reason := fmt.Sprintf("the faulty participant is known, so %s may prove the job again", namesOf(cleared))
+		p.setSuspects(tracked.job, remaining, Fence{}, reason)
 	}
 }
 
-// setSuspects replaces the job's suspects, and emits RecordSuspects so that Raft replicates the change.
+// setSuspects replaces the job's suspects, and emits RecordSuspects so that Raft replicates the change. report is the
+// fence (lease ID) of the report that caused the change, or zero.
 func (p *suspicion) setSuspects(j *job, workers []WorkerID, report Fence, reason string) {
 	next := &Suspects{Revision: 1, Workers: workers}
 	if j.Suspects != nil {

@@ -67,6 +67,7 @@ func NewSession(node fsm.NodeID, name string, first *internalv1.WorkerMessage) (
 	}
 	s := &Session{worker: e.Worker, node: node, version: h.Version, aggregateSet: h.AggregateSet, hello: e, resident: map[scheduler.Fence]*part{}}
 	s.slowRates = slowRatesOf(h.Devices)
+	// Hello lists the parts in which the worker is a helper separately. parseHello builds e.Resident in this same order.
 	announced := slices.Concat(h.Resident, h.Helping)
 	for i, r := range e.Resident {
 		s.resident[r.Fence] = &part{job: fsm.JobID(r.Job), worker: s.worker, device: r.Device, epoch: announced[i].Epoch, group: announced[i].Crew}
@@ -104,7 +105,7 @@ func (s *Session) Parse(raw *internalv1.WorkerMessage) (m Message, err error) {
 
 // Receive handles a worker's message. It ignores the message if s is no longer the worker's current session.
 func (t *Term) Receive(s *Session, m Message) {
-	t.detectSuspension()
+	t.detectSuspension() // If this process was suspended, that may close sessions, so it comes first.
 	if t.sessions[s.worker] != s {
 		return
 	}
@@ -149,7 +150,7 @@ func (t *Term) detectSuperseded(s *Session) bool {
 // Join makes s the worker's current session, registers the worker with the scheduler, and sends the Welcome message. It
 // closes the session instead if the worker was removed, or if this leader seems to have been replaced.
 func (t *Term) Join(s *Session) {
-	t.detectSuspension()
+	t.detectSuspension()               // If this process was suspended, that may close sessions, so it comes first.
 	if t.members[s.worker] != s.node { // A new worker can connect before StateChanged reports its membership.
 		t.syncMembers()
 	}
@@ -170,10 +171,10 @@ func (t *Term) Join(s *Session) {
 	s.lastHeartbeatAt = t.cfg.Now()
 	e.OutboundOnly = t.isOutboundOnly(s)
 	e.Identity, e.Newcomer = s.node, t.initialMembers[s.worker] != s.node
-	// Level is the log version (the version of the Raft commands) that the worker supports, plus a bit that is set if it
-	// has the leader's aggregation programs. From TenantsVersion on, workers of another software version than the
-	// leader's can share proofs among themselves.
+	// A worker of another software release than the leader's can share proofs with its like, if its level is at least
+	// TenantsVersion. e.Level is still a plain number here: the version of the Raft commands that the worker supports.
 	e.OtherRelease = s.version != t.cfg.Version && e.Level >= fsm.TenantsVersion
+	// Only after that comparison does e.Level get a flag, which says that the worker has the leader's aggregation programs.
 	if bytes.Equal(s.aggregateSet, t.cfg.AggregateSet[:]) {
 		e.Level |= scheduler.LevelAggregates
 	}
