@@ -6,15 +6,19 @@ import (
 	"time"
 )
 
-// A worker keeps computing when its lease expires or the leader changes. When it reconnects, it announces the work that
-// it still has, which is called a resident part (see Resident). The leader may then adopt the part, which means giving
-// it a new lease. This file handles the adoption of parts that belong to a proving group, which must also get their
-// ranks (their indexes in the group) back. Rank 0 is the coordinator, and the others are its helpers. An open group
-// accepts helpers while its proof is running.
+// A worker keeps computing when its lease expires or the leader changes. When it reconnects, it announces each part
+// (its work on a job) that it still has, called a resident part. The leader may adopt the part: give it a new lease.
 //
-// The same leader still knows the group, and has reserved the rank of a long part (keepRankAfterExpiry). A new leader
-// rebuilds the group from the lists of participants that the workers announce, in whichever order they reconnect
-// (learnParticipants). A group is identified by the fence (the lease ID) of its coordinator's first grant.
+// This file adopts the parts of a group, whose devices share one proof. Such a part must also get back its rank, its
+// index in the group. Rank 0 is the coordinator, and the others are its helpers. The scheduler first asks whyNotNeeded,
+// and calls adopt only if there is no objection. There are two situations:
+//
+//   - The leader is the same. It still knows the group, and may have reserved the rank (keepRankAfterExpiry).
+//   - The leader is new. It rebuilds the group from the lists of participants that the workers announce, in whichever
+//     order they reconnect (learnParticipants). The group is confirmed once the coordinator's list is known.
+//
+// A group is identified by the fence (the lease ID) of its coordinator's first grant. An open group accepts helpers
+// while its proof is running.
 //
 // The record of a participant is in one of three states:
 //
@@ -29,9 +33,10 @@ func (p *groups) keepRankAfterExpiry(l *lease) {
 	if mayBeWorking && p.s.mayBeLong(l.job, l.device) {
 		l.group.participants[l.rank].missingSince = p.s.now
 		l.group.participants[l.rank].leaseExpiredHere = true
-		// The helpers have lost this coordinator too. They keep their traces only briefly, so a takeover by one of them
-		// cannot wait long.
-		if l.unreachable && !l.job.hasHelpers(l.group) {
+		// If l is a coordinator that its helpers have lost too, a takeover by one of them cannot wait long, because they
+		// keep their traces only briefly.
+		lostByAllHelpers := l.unreachable && !l.job.hasHelpers(l.group)
+		if lostByAllHelpers {
 			l.job.groupState.coordinatorLost = l.group
 		}
 	}
@@ -39,8 +44,11 @@ func (p *groups) keepRankAfterExpiry(l *lease) {
 
 // awaitsCoordinator reports whether the lease belongs to a group whose coordinator has not reconnected yet.
 func (l *lease) awaitsCoordinator() bool {
-	return l.group != nil && len(l.job.leases) == 0 && !l.group.participants[0].missingSince.IsZero()
+	return l.group != nil && len(l.job.leases) == 0 && l.group.isRankReserved(0)
 }
+
+// isRankReserved reports whether the participant of that rank is missing, and is expected to reconnect.
+func (g *group) isRankReserved(rank int) bool { return !g.participants[rank].missingSince.IsZero() }
 
 // isInGroup reports whether the part belongs to a group, which may have only one participant.
 func (r Resident) isInGroup() bool { return r.IsHelper || r.IsCoordinator || r.Open }
@@ -54,8 +62,12 @@ func (r Resident) hasValidRank() bool {
 
 // groupOf returns the group to which a resident part belongs, or nil if that is not the job's latest group.
 func (j *job) groupOf(part Resident) *group {
-	if last := j.groupState.latest; last != nil && len(part.Participants) > 0 && last.participants[0].Fence == part.Participants[0].Fence {
-		return last
+	latest := j.groupState.latest
+	if latest == nil || len(part.Participants) == 0 {
+		return nil
+	}
+	if latest.participants[0].Fence == part.Participants[0].Fence {
+		return latest
 	}
 	return nil
 }
@@ -83,22 +95,22 @@ func (j *job) hasConnectedAttempt() bool {
 
 // expectsReturnOf reports whether the group has reserved a rank for the resident part.
 func (g *group) expectsReturnOf(part Resident) bool {
-	return part.Rank < len(g.participants) && g.participants[part.Rank].Device == part.Device && !g.participants[part.Rank].missingSince.IsZero()
+	return part.Rank < len(g.participants) && g.participants[part.Rank].Device == part.Device && g.isRankReserved(part.Rank)
 }
 
 // whyNotNeeded returns the reason for not adopting a resident part of a group, or "" if there is no such reason.
-// granted says whether this leader or an earlier leader can have granted the part to the device. If not, the part is
-// accepted only if its rank is reserved, and either the list of participants is confirmed (see learnParticipants) or
-// the part's lease expired under this leader.
+// granted says that the scheduler finds the worker's claim to the part credible, even without the group's records.
 func (p *groups) whyNotNeeded(j *job, d *device, part Resident, granted bool) string {
 	known := j.groupOf(part)
 	awaited := known != nil && known.expectsReturnOf(part)
 	otherGroup := j.hasOtherGroup(known)
+	// A reserved rank is evidence of a grant too, unless this leader knows of it only from a helper's list.
 	rankIsCertain := awaited && (known.confirmed || known.participants[part.Rank].leaseExpiredHere)
 	if !granted && !rankIsCertain {
 		return "the job was not granted to this device"
 	}
-	// The helpers of another group are waiting for their own coordinator, or for a takeover.
+	// While the helpers of another group wait for their own coordinator or for a takeover, this coordinator is worth
+	// adopting only if it has made progress and needs no helpers.
 	competesWithHelpers := part.IsCoordinator && otherGroup && len(j.leases) == 0
 	if competesWithHelpers && !(part.hasProgress(j) && part.canFinishAlone(j, d)) {
 		return "the job has another group"
@@ -124,14 +136,15 @@ func (p *groups) whyHelperCannotRejoin(j *job, known *group, part Resident) stri
 		}
 		return "" // The helper is the first of its group to reconnect after an election.
 	}
-	switch {
-	case known.participants[0].missingSince.IsZero() && j.coordinator(known) == nil:
+	coordinatorExists := known.isRankReserved(0) || j.coordinator(known) != nil
+	if !coordinatorExists {
 		return "the coordinator is gone"
-	// A helper without a reserved rank is accepted only if it extends a list that is not confirmed yet.
-	case !known.expectsReturnOf(part) && (known.confirmed || part.Rank < len(known.participants)):
-		return "the helper's rank is no longer kept"
 	}
-	return ""
+	extendsProvisionalList := !known.confirmed && part.Rank >= len(known.participants)
+	if known.expectsReturnOf(part) || extendsProvisionalList {
+		return ""
+	}
+	return "the helper's rank is no longer kept"
 }
 
 // adopt gives a resident part of a group a new lease with its former rank.
@@ -145,31 +158,48 @@ func (p *groups) adopt(j *job, d *device, part Resident) *lease {
 	participant.missingSince = time.Time{}
 	participant.Left = false
 	j.groupState.coordinatorLost = nil
-	if part.IsCoordinator && j.hasOtherGroup(known) { // Another group has the helpers, so it continues alone as a second attempt.
-		known.markLeftFrom(1)
-	} else if part.IsCoordinator && j.groupState.latest != known {
-		j.groupState.latest, j.groupState.takeoverCandidates = known, nil
+	if part.IsCoordinator {
+		if j.hasOtherGroup(known) {
+			// The job's helpers work for another group, so this coordinator continues alone, as a second attempt.
+			known.markLeftFrom(1)
+		} else if j.groupState.latest != known {
+			j.groupState.latest, j.groupState.takeoverCandidates = known, nil
+		}
 	}
 	leaseRole := role{roleKind: j.adoptedRoleKind(known, part), group: known, rank: part.Rank}
 	leaseRole.peakBytes = participantBytes(j, d, leaseRole, participant.Shards)
 	l := p.s.createLease(j, d, leaseRole)
-	// The members have changed, so the group's time fraction must be computed again. Keep the fraction on which the
-	// present prediction is based, for updatePredictedEnd.
-	known.predictedFraction = cmp.Or(known.predictedFraction, known.timeFraction)
-	if !part.IsHelper { // The new lease predicts the time of the whole proof.
-		known.predictedFraction = 1
-	}
-	known.timeFraction = 0
-	// The coordinator may still be running without a lease. orphanedSince delays a new attempt, so that the coordinator
-	// has time to reconnect.
-	lacksCoordinator := part.IsHelper && !j.hasConnectedAttempt()
-	if lacksCoordinator && (j.orphanedSince.IsZero() || len(j.leases) > 0) {
-		j.orphanedSince = p.s.now
-	}
-	if !part.IsHelper {
+	known.resetTimeFraction(part)
+	if part.IsHelper {
+		p.waitForCoordinator(j)
+	} else {
 		p.cancelUnlistedHelpers(l, known)
 	}
 	return l
+}
+
+// resetTimeFraction discards timeFraction (the group's time relative to that of the coordinator alone), because the
+// adopted part has changed the members. predictedFraction keeps the fraction on which the coordinator's predicted end
+// is based, so that updatePredictedEnd can rescale that prediction.
+func (g *group) resetTimeFraction(adopted Resident) {
+	if adopted.IsHelper {
+		g.predictedFraction = cmp.Or(g.predictedFraction, g.timeFraction)
+	} else {
+		g.predictedFraction = 1 // The coordinator's new lease predicts the time of the whole proof.
+	}
+	g.timeFraction = 0
+}
+
+// waitForCoordinator is called when a helper has been adopted. If no connected worker proves the job, the coordinator
+// may still be running. Setting orphanedSince then delays a new attempt, so that the coordinator can reconnect.
+func (p *groups) waitForCoordinator(j *job) {
+	if j.hasConnectedAttempt() {
+		return
+	}
+	alreadyWaiting := !j.orphanedSince.IsZero() && len(j.leases) == 0
+	if !alreadyWaiting {
+		j.orphanedSince = p.s.now
+	}
 }
 
 // adoptedRoleKind returns the kind of lease that a resident part of the group gets.
@@ -207,15 +237,15 @@ func (p *groups) learnParticipants(known *group, part Resident) {
 	confirms := !known.confirmed && !part.IsHelper
 	for i, announced := range part.Participants {
 		record := participantRecord{Participant: announced}
-		// The record is used only for a new rank or a correction. A rank beyond a confirmed list counts as having left.
+		// If the list is already confirmed, only a rank beyond its end is recorded, and that counts as having left.
 		record.Left = announced.Left || known.confirmed
 		if !record.Left {
 			record.missingSince = p.s.now
 		}
 		switch {
-		case i == len(known.participants):
+		case i == len(known.participants): // a new rank
 			known.participants = append(known.participants, record)
-		case confirms && (known.participants[i].Device != announced.Device || announced.Left):
+		case confirms && (known.participants[i].Device != announced.Device || announced.Left): // a correction
 			known.participants[i] = record
 		}
 	}

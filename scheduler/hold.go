@@ -5,13 +5,15 @@ import (
 	"time"
 )
 
+// A job that fits no single device needs a group of devices, a coordinator and its helpers, that are all free at once.
+// In a busy cluster that might never happen, so the scheduler holds (reserves) the devices while they finish their
+// work. Only one group is collected at a time: the forming group, whose job is groups.formingJob. group_form.go chooses
+// its devices. This file records the holds, and decides what a held device may still run.
+
 // hold reserves a device for a job. The zero value is no hold. There are two kinds:
 //
-//   - A hold for the forming group collects devices for a job that fits no single device (groups.formingJob). It lasts
-//     until it is released.
+//   - A hold for the forming group lasts until it is released.
 //   - A hold for a takeover keeps a former helper free to replace a lost coordinator. It expires.
-//
-// group_form.go explains what a held device may still run, and why no job waits for ever.
 type hold struct {
 	job     *job
 	since   time.Time // for the forming group: when the device was chosen
@@ -20,41 +22,49 @@ type hold struct {
 
 // heldFor returns the job for which the device is held, or nil.
 func (p *groups) heldFor(d *device) *job {
-	if h := d.hold; h.job != nil && (h.job == p.formingJob || p.s.now.Before(h.expires)) {
+	h := d.hold
+	if h.job == nil {
+		return nil
+	}
+	if h.job == p.formingJob || p.s.now.Before(h.expires) {
 		return h.job
 	}
 	return nil
 }
 
-// admitsDespiteHold reports whether the job may use the device, as far as holds are concerned. If the device is held
-// for another job, that depends on whether j is in the most urgent class, Consensus. "In the gap" means that j must end
-// while the group still has to wait for another device (endsBeforeGroup).
+// admitsDespiteHold reports whether the job may use the device, as far as holds are concerned.
 //
-//	the device is held for                                Consensus job   other job
-//	a takeover                                            yes             no
-//	a group that waits for work from before its holds     yes             in the gap
-//	a group that later work has delayed for < AgeStep     yes             no
-//	a group that later work has delayed for longer        in the gap      no
+// Jobs of the most urgent class, Consensus, may use a device that is held for another job. Other jobs may only fill the
+// time for which the forming group has to wait anyway. Both rules become stricter once the group is delayed, which
+// means that it waits only for work that was admitted during the holds. Otherwise such work could delay it for ever.
 func (p *groups) admitsDespiteHold(d *device, j *job) bool {
-	k := p.heldFor(d)
-	if k == nil || k == j {
+	holder := p.heldFor(d)
+	if holder == nil || holder == j {
 		return true
 	}
-	if k != p.formingJob { // The device is held for a takeover.
+	if holder != p.formingJob { // The device is held for a takeover.
 		return j.Class == Consensus
 	}
-	if j.Class == Consensus {
-		return p.formingDelayedSince.IsZero() || p.s.now.Sub(p.formingDelayedSince) < p.s.config.AgeStep || p.endsBeforeGroup(d, j)
+	delayed := !p.formingDelayedSince.IsZero()
+	if j.Class != Consensus {
+		return !delayed && p.endsBeforeGroup(d, j)
 	}
-	return p.formingDelayedSince.IsZero() && p.endsBeforeGroup(d, j)
+	if delayed && p.s.now.Sub(p.formingDelayedSince) >= p.s.config.AgeStep {
+		return p.endsBeforeGroup(d, j)
+	}
+	return true
 }
 
 // endsBeforeGroup reports whether a held device would finish the job while another device of the forming group is still
 // busy. A device that only helps a proof which can finish without it (optionalHelper) does not count as busy.
 func (p *groups) endsBeforeGroup(d *device, j *job) bool {
 	end := p.s.predictFinish(d, j).Add(j.feedTime())
-	return !end.After(p.formingReadyAt) && slices.ContainsFunc(p.s.devices, func(e *device) bool {
-		return e.hold.job == p.formingJob && !p.s.freeAt(e).Before(end) && p.optionalHelper(e) == nil
+	if end.After(p.formingReadyAt) {
+		return false
+	}
+	return slices.ContainsFunc(p.s.devices, func(other *device) bool {
+		busyUntilEnd := other.hold.job == p.formingJob && !p.s.freeAt(other).Before(end)
+		return busyUntilEnd && p.optionalHelper(other) == nil
 	})
 }
 
@@ -70,7 +80,7 @@ func (p *groups) holdDevices(j *job, devices []*device) {
 	p.formingJob = j
 	p.formingReadyAt = p.s.now
 	j.groupState.holdsDevices = true
-	earlier := false // whether some device still has a lease from before its hold
+	awaitsEarlierWork := false
 	for _, d := range devices {
 		if d.hold.job != j {
 			d.hold = hold{job: j, since: p.s.now}
@@ -79,14 +89,19 @@ func (p *groups) holdDevices(j *job, devices []*device) {
 		if at := p.s.freeAt(d); at.After(p.formingReadyAt) && p.optionalHelper(d) == nil {
 			p.formingReadyAt = at
 		}
-		earlier = earlier || slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.grantedAt.After(d.hold.since) })
+		awaitsEarlierWork = awaitsEarlierWork || d.hasLeaseFromBeforeHold()
 	}
-	// The group counts as delayed from the moment at which none of that earlier work remains.
-	if earlier {
+	// The group counts as delayed from the moment at which no work from before the holds remains.
+	if awaitsEarlierWork {
 		p.formingDelayedSince = time.Time{}
 	} else if p.formingDelayedSince.IsZero() {
 		p.formingDelayedSince = p.s.now
 	}
+}
+
+// hasLeaseFromBeforeHold reports whether the device still has work that it already had when its hold began.
+func (d *device) hasLeaseFromBeforeHold() bool {
+	return slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.grantedAt.After(d.hold.since) })
 }
 
 // emptyAt predicts when the device could join a group. Unlike freeAt, it includes a lease that still waits for its
@@ -136,17 +151,28 @@ func (p *groups) addPending(j *job, devices int) {
 	j.groupState.devicesNeeded = devices
 }
 
-// wouldStarveTenantGroup reports whether the job would use up a part of its tenant's limit on devices that a pending
-// job of the same tenant needs for its group. A job that fits no single device is assumed to do so.
-// Consensus jobs, and jobs that are pending themselves (addPending), are exempt.
+// wouldStarveTenantGroup reports whether starting the job could leave its tenant too few devices, under the tenant's
+// limit, for the group of a pending job (see addPending).
 func (p *groups) wouldStarveTenantGroup(j *job) bool {
-	exempt := j.Class == Consensus || j.groupState.devicesNeeded != 0
-	return j.tenant.limits.Devices > 0 && !exempt && slices.ContainsFunc(p.pendingJobs, func(k *job) bool {
-		return k.tenant == j.tenant && (j.tenant.remainingDevices() <= k.groupState.devicesNeeded || p.isOversized(j))
-	})
+	hasLimit := j.tenant.limits.Devices > 0
+	isPending := j.groupState.devicesNeeded != 0
+	if !hasLimit || isPending || j.Class == Consensus {
+		return false
+	}
+	for _, pending := range p.pendingJobs {
+		if pending.tenant != j.tenant {
+			continue
+		}
+		noDeviceToSpare := j.tenant.remainingDevices() <= pending.groupState.devicesNeeded
+		if noDeviceToSpare || p.isOversized(j) { // A job that needs a group itself is assumed to take too many.
+			return true
+		}
+	}
+	return false
 }
 
 // awaitsTakeOver reports whether some former helper is held to take over from the job's coordinator.
 func (p *groups) awaitsTakeOver(j *job) bool {
-	return j.groupState.holdsDevices && j != p.formingJob && slices.ContainsFunc(p.s.devices, func(d *device) bool { return p.heldFor(d) == j })
+	hasTakeoverHolds := j.groupState.holdsDevices && j != p.formingJob
+	return hasTakeoverHolds && slices.ContainsFunc(p.s.devices, func(d *device) bool { return p.heldFor(d) == j })
 }

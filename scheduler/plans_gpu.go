@@ -8,16 +8,18 @@ import (
 // A plan is one way to prove a job, with its own memory needs (plans.go). This file decides which plan fits a GPU
 // device, and how much memory it counts for.
 //
-// A GPU device has two memories, the GPU's and the host's, but the scheduler and the worker compare single numbers.
-// Device.MemoryBytes is set so low that any job with that peak on a CPU fits both memories. A plan's footprint is what
-// it needs of the two memories. If the footprint is known, the plan counts as the same fraction of Device.MemoryBytes
-// that it takes of the scarcer memory. For example:
+// The scheduler and the worker compare one number for the job with one number for the device, Device.MemoryBytes. But
+// on a GPU device a plan needs two memories, the GPU's and the host's. That pair of sizes is the plan's footprint.
+// To get one number, we take the fraction that the plan needs of each memory, and multiply Device.MemoryBytes by the
+// larger fraction. The result exceeds Device.MemoryBytes if either memory is too small. For example:
 //
 //	          device   plan    fraction
 //	GPU        8 GiB   4 GiB   1/2
 //	host      32 GiB   8 GiB   1/4
 //
-// With a Device.MemoryBytes of 4 GiB, this plan counts as 2 GiB. Devices that share one GPU are called its slots.
+// With a Device.MemoryBytes of 4 GiB, this plan counts as 2 GiB.
+//
+// Several devices may share one GPU. They are called its slots, and each has its own share of the memory.
 
 // GPUMemory is the memory that a GPU device has, or that a plan needs on such a device. It is zero if that is unknown.
 type GPUMemory struct {
@@ -31,11 +33,12 @@ func (j *Job) choosePlanByFootprint(d *device) (planChoice, bool) {
 	if !d.isGPU || d.gpuMemory.GPUBytes == 0 {
 		return planChoice{}, false
 	}
+	// A job never touches the GPU if the device lacks a feature that it needs, and it has no GPU plan. Its CPU plans are
+	// then measured instead, against the host's memory alone.
+	lacksFeature := j.Needs&^d.features != 0
+	staysOnCPU := lacksFeature && !j.PlansPending && j.effectivePlans.first(OnGPU) == nil
 	use := OnGPU
-	// A job that needs a feature that the device lacks, and that is known to have no GPU plan, never touches the GPU.
-	// Its CPU plans are therefore measured against the main memory alone.
-	unsupported := j.Needs&^d.features != 0
-	if unsupported && !j.PlansPending && j.effectivePlans.first(OnGPU) == nil {
+	if staysOnCPU {
 		use = OnCPU
 	}
 	for i := range j.effectivePlans {
@@ -44,39 +47,43 @@ func (j *Job) choosePlanByFootprint(d *device) (planChoice, bool) {
 			continue
 		}
 		if bytes, fits := j.slotBytes(p, d); fits {
-			return planChoice{plan: p, bytes: bytes, hostBytes: max(d.gpuMemory.HostBytes, j.footprintOn(p, d).HostBytes)}, true
+			hostBytes := max(d.gpuMemory.HostBytes, j.footprintOn(p, d).HostBytes)
+			return planChoice{plan: p, bytes: bytes, hostBytes: hostBytes}, true
 		}
 	}
 	return planChoice{}, false
 }
 
-// slotBytes returns a plan's footprint on the scale of device.memoryBytes, and reports whether the plan fits any slot
-// of the device's GPU. If the plan is too large for some slot, bytes is raised above that slot's memory, because a job
-// of that size makes the worker empty the slot.
+// slotBytes returns the memory for which a plan counts on the device, and reports whether the plan fits at least one
+// slot of the device's GPU.
+//
+// The worker empties every slot whose memory is less than a job's size. So that it empties each slot for which the plan
+// is too large, bytes exceeds the memory of all such slots.
 func (j *Job) slotBytes(p *DevicePlan, d *device) (bytes uint64, fits bool) {
 	bytes = j.scaledFootprint(p, d)
 	for _, slot := range d.worker.devices {
-		switch {
-		case !d.sharesGPU(slot): // This device is not a slot of the same GPU.
-		case j.scaledFootprint(p, slot) <= slot.memoryBytes:
+		if !d.sharesGPU(slot) {
+			continue
+		}
+		if j.scaledFootprint(p, slot) <= slot.memoryBytes {
 			fits = true
-		default:
+		} else {
 			bytes = max(bytes, slot.memoryBytes+1)
 		}
 	}
 	return bytes, fits
 }
 
-// scaledFootprint converts a plan's footprint to the scale of d.memoryBytes, without regard to other slots. The result
-// is at least the size of an attached witness (a witness that the submitting program sends to the worker), because the
-// worker requires the device's memory to hold that witness.
+// scaledFootprint converts a plan's footprint to one number, as in the example above. It ignores the GPU's other slots.
 func (j *Job) scaledFootprint(p *DevicePlan, d *device) uint64 {
 	need := j.footprintOn(p, d)
 	fraction := float64(need.GPUBytes) / float64(max(d.gpuMemory.GPUBytes, 1))
 	if d.gpuMemory.HostBytes > 0 {
 		fraction = max(fraction, float64(need.HostBytes)/float64(d.gpuMemory.HostBytes))
 	}
-	return max(uint64(min(math.Ceil(fraction*float64(d.memoryBytes)), math.MaxInt64)), j.AttachedBytes)
+	scaled := uint64(min(math.Ceil(fraction*float64(d.memoryBytes)), math.MaxInt64))
+	// The worker also requires the device's memory to hold a witness that the submitting program sends to it directly.
+	return max(scaled, j.AttachedBytes)
 }
 
 // footprintOn returns what a plan needs of a GPU device's two memories. A job that may exceed the driver's largest
@@ -89,16 +96,18 @@ func (j *Job) footprintOn(p *DevicePlan, d *device) GPUMemory {
 	return need
 }
 
-// exceedsBuffer reports whether the job fits the GPU, but may need a larger buffer than an OpenCL driver allows. Such a
-// device offers only the size of one buffer as its GPUBytes. The GPU's real memory is at least twice
-// Device.MemoryBytes.
+// exceedsBuffer reports whether the job fits the GPU, but may need a larger buffer than an OpenCL driver allows.
+//
+// An OpenCL device reports the size of its largest buffer as its GPUBytes. Its real memory is not reported, but is at
+// least twice Device.MemoryBytes.
 func (j *Job) exceedsBuffer(d *device) bool {
-	offered := d.gpuMemory.GPUBytes
-	if offered == 0 || !strings.HasPrefix(d.kind, "opencl") {
+	bufferBytes := d.gpuMemory.GPUBytes
+	if bufferBytes == 0 || !strings.HasPrefix(d.kind, "opencl") {
 		return false
 	}
+	leastRealBytes := 2 * d.memoryBytes
 	p := j.effectivePlans.first(OnGPU)
-	return p != nil && p.GPUBytes > offered && p.GPUBytes <= 2*d.memoryBytes
+	return p != nil && p.GPUBytes > bufferBytes && p.GPUBytes <= leastRealBytes
 }
 
 // fallsBackToCPU reports whether the job fits a GPU device only with a memory-saving CPU plan, so that the device would
@@ -108,5 +117,6 @@ func (j *Job) fallsBackToCPU(d *device) bool {
 		return false
 	}
 	choice := j.choosePlan(d)
-	return choice.bytes <= d.memoryBytes && choice.plan.Use == OnCPU && choice.plan != j.effectivePlans.first(OnCPU)
+	fitsOnCPU := choice.bytes <= d.memoryBytes && choice.plan.Use == OnCPU
+	return fitsOnCPU && choice.plan != j.effectivePlans.first(OnCPU) // The later CPU plans are those that save memory.
 }

@@ -1,8 +1,9 @@
 package scheduler
 
-// This file chooses the plan (plans.go) of a device in a group, which shares one proof. The proof's extended rows are
-// divided into blocks, and the plan determines how many blocks fit the device's memory. Each participant has its own
-// plan, so participants can have different kinds of key. All workers of a group run the same build.
+// A plan is one way to prove a job, with its own kind of proving key and its own memory needs (plans.go). This file
+// chooses the plan of a participant (or member) of a group, whose devices share one proof. The proof's extended rows are
+// divided into blocks. A participant needs a base amount of memory, and a further amount for each block that it holds,
+// so its plan determines how many blocks fit. The participants of one group may have different plans.
 //
 // A device that lacks the memory for all blocks can still begin a proof alone, as a frugal coordinator. It then
 // recomputes rows instead of storing them, and helpers may join it later.
@@ -12,23 +13,29 @@ package scheduler
 // Sharing pays only for a key that costs more than that.
 const sharingCellsPerThread = 5e4
 
-// memberSplitProfile returns the job's SplitProfile with the memory that the device needs under the plan. That includes
-// the witness if the device's worker cannot free it.
+// memberSplitProfile returns the job's SplitProfile with the base memory and the memory per block that the device needs
+// under the plan. The base includes the witness if the device's worker cannot free it.
 func (j *Job) memberSplitProfile(p *DevicePlan, d *device) SplitProfile {
-	h := p.MemberSplitProfile(j.SplitProfile, d.threads)
+	profile := p.MemberSplitProfile(j.SplitProfile, d.threads)
 	if !d.worker.keepsWitness || j.witnessBytes() == 0 {
-		return h
+		return profile
 	}
-	h.BaseBytes += j.keptWitnessBytes()
-	if !d.worker.link.supportsJoins {
-		// A worker without joins runs an older release, which reserves more. WireBytes is the size of the quotient. The
-		// three terms are for the constants of transforms (at most 80 MiB), the quotient, and a block's Merkle trees.
+	profile.BaseBytes += j.keptWitnessBytes()
+	if d.hasOlderMemoryRules() {
+		// Add what such a release reserves in addition.
 		const mostConstantsBytes = 80 << 20
-		h.BaseBytes += min(5*h.WireBytes*uint64(h.Blocks), mostConstantsBytes) + 4*h.WireBytes
-		h.BlockBytes += h.BlockBytes / 4
+		quotientBytes := profile.WireBytes
+		transformConstantsBytes := min(5*quotientBytes*uint64(profile.Blocks), mostConstantsBytes)
+		merkleTreeBytes := profile.BlockBytes / 4
+		profile.BaseBytes += transformConstantsBytes + 4*quotientBytes
+		profile.BlockBytes += merkleTreeBytes
 	}
-	return h
+	return profile
 }
+
+// hasOlderMemoryRules reports whether the device's worker runs an older release, which reserves more memory for a
+// participant. Such a release is recognised because it does not let helpers join a running proof.
+func (d *device) hasOlderMemoryRules() bool { return !d.worker.link.supportsJoins }
 
 // MemberSplitProfile returns h with the memory of this plan, which must be for a group. The result's BaseBytes covers
 // the given number of threads, so its ThreadBytes is zero.
@@ -37,15 +44,15 @@ func (p *DevicePlan) MemberSplitProfile(h SplitProfile, threads int) SplitProfil
 	return h
 }
 
-// allBlocksBytes returns the memory of a participant that holds all blocks. BlockBytes includes headroom for inheriting
-// the blocks of lost participants. This participant does not need that headroom, but GPUs and older releases reserve it
-// anyway.
+// allBlocksBytes returns the memory of a participant that holds all blocks. Such a participant cannot inherit blocks
+// from lost participants, so it normally saves the headroom that BlockBytes includes for that.
 func (j *Job) allBlocksBytes(p *DevicePlan, d *device) uint64 {
-	h := j.memberSplitProfile(p, d)
-	if !d.worker.link.supportsJoins || d.isGPU {
-		return h.Bytes(h.Blocks, 1)
+	profile := j.memberSplitProfile(p, d)
+	alwaysReservesHeadroom := d.hasOlderMemoryRules() || d.isGPU
+	if alwaysReservesHeadroom {
+		return profile.Bytes(profile.Blocks, 1)
 	}
-	return h.BaseBytes + p.AllBlocksBytes
+	return profile.BaseBytes + p.AllBlocksBytes
 }
 
 // maxBlocksWith is the number of the job's blocks that fit the device's memory under a plan.
@@ -93,8 +100,12 @@ func (j *Job) maxBlocksOn(d *device) (most int) {
 func (j *job) memberPlan(d *device, alone bool) *DevicePlan {
 	preference := func(p *DevicePlan) int { // A higher value is better.
 		sharingPays := p.SharesKey && float64(p.KeyCells) > sharingCellsPerThread*float64(min(d.threads, threadsMax))
+		canReuseKey := d.hasKey(j, p)
+		if alone && p.SharesKey { // The device has only a part of a shared key, which is not enough without helpers.
+			canReuseKey = false
+		}
 		switch {
-		case d.hasKey(j, p) && !(alone && p.SharesKey): // A device that works alone has only a part of a shared key.
+		case canReuseKey:
 			return 2
 		case sharingPays && !alone:
 			return 1
@@ -173,8 +184,8 @@ func (j *job) planOf(d *device, leaseRole role) *DevicePlan {
 	if plan, _ := j.frugalPlan(d); plan != nil && leaseRole.isFrugal() {
 		return plan
 	}
-	// A role with a group and the kind asWhole is the only participant of a group that others may join.
-	return j.memberPlan(d, leaseRole.roleKind == asWhole)
+	alone := leaseRole.roleKind == asWhole // It is so far the only participant of a group that others may join.
+	return j.memberPlan(d, alone)
 }
 
 // isFrugal reports whether the role is that of a frugal coordinator. Helpers, and coordinators that have taken over

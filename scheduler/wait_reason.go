@@ -129,11 +129,8 @@ func (s *Scheduler) explain(j *job) explanation {
 	return e
 }
 
-// whyNotJoined returns the reason why the idle devices do not join a long proof that runs on one device, or "" if it
-// finds none. Frugal mode, which recomputes rows instead of storing them, lets a device coordinate with less memory.
-//
-// To accept helpers, the proof's group must already be open to them, or its device must be able to coordinate: either
-// it has the memory for all blocks (pieces of the extended rows), or it can use frugal mode.
+// whyNotJoined returns the reason why the idle devices do not join a long proof that runs on one device. It returns ""
+// if it finds no reason, or if no device would be expected to join.
 func (p *groups) whyNotJoined(l *lease) string {
 	j, d := l.job, l.device
 	switch {
@@ -147,20 +144,29 @@ func (p *groups) whyNotJoined(l *lease) string {
 		return p.whyNoCapacity(d, &j.Job)
 	case !d.worker.link.supportsJoins:
 		return fmt.Sprintf("%s runs a release whose proofs cannot be joined", d.id)
-	case l.isInOpenGroup() || d.maxBlocks(j) == j.SplitProfile.Blocks || d.canCoordinateFrugally(j):
-		// The proof can be joined, so the obstacle must lie with the idle devices.
-	case d.isGPU || j.effectivePlans.first(AsFrugalCoordinator) == nil: // Frugal mode is not an option.
-		return fmt.Sprintf("the proof cannot be joined, because %s lacks the memory for all its blocks", d.id)
-	case !d.worker.link.supportsFrugalJoins:
-		return fmt.Sprintf("%s runs a release whose frugal proofs cannot be joined", d.id)
-	default:
-		_, bytes := j.frugalPlan(d)
-		return fmt.Sprintf("the proof cannot be joined, because %s would need %d MiB for that", d.id, (bytes-1)>>20+1) // rounded up
+	}
+	canBeJoined := l.isInOpenGroup() || d.maxBlocks(j) == j.SplitProfile.Blocks || d.canCoordinateFrugally(j)
+	if !canBeJoined {
+		return whyTooSmallToCoordinate(d, j)
 	}
 	if why := p.whyNoHelper(d, j, forJoin); why != "" {
 		return reasonNoHelper + ": " + why
 	}
 	return ""
+}
+
+// whyTooSmallToCoordinate explains why a device that lacks the memory for all blocks (pieces of the extended rows)
+// cannot accept helpers in frugal mode either. That mode saves memory by recomputing rows instead of storing them.
+func whyTooSmallToCoordinate(d *device, j *job) string {
+	switch {
+	case d.isGPU || j.effectivePlans.first(AsFrugalCoordinator) == nil: // Frugal mode is not an option.
+		return fmt.Sprintf("the proof cannot be joined, because %s lacks the memory for all its blocks", d.id)
+	case !d.worker.link.supportsFrugalJoins:
+		return fmt.Sprintf("%s runs a release whose frugal proofs cannot be joined", d.id)
+	}
+	_, bytes := j.frugalPlan(d)
+	mibRoundedUp := (bytes-1)>>20 + 1
+	return fmt.Sprintf("the proof cannot be joined, because %s would need %d MiB for that", d.id, mibRoundedUp)
 }
 
 // whyWaiting returns the present reason why a queued job has no device. Scheduler.Step skips a job that no free device
@@ -203,36 +209,38 @@ func (s *Scheduler) whyNotInGroup(j *job) string {
 	return ""
 }
 
-// whyNoGrant does the work of whyWaiting for a job that fits a single device. It replaces a generic decision (new, or
-// in the queue) with what the job waits for: devices that are held for a group, or busy devices. It also names a rule
-// that excludes a device, if that device is idle or merely helps another proof, or if there is no busy device to wait
-// for.
+// whyNoGrant does the work of whyWaiting for a job that fits a single device. If the latest decision is generic, it
+// finds what the job waits for: devices that are held for a group, busy devices, or a rule that excludes a device.
 func (s *Scheduler) whyNoGrant(j *job) explanation {
-	if w := j.decision.wait; w != WaitNew && w != WaitTurn && w != WaitRetry {
+	wait := j.decision.wait
+	isGeneric := wait == WaitNew || wait == WaitTurn || wait == WaitRetry
+	if !isGeneric {
 		return j.decision
 	}
 	// The job could wait for an eligible device, and could start now on a grantable device.
 	eligible, grantable := s.filter(j, forQueue), s.filter(j, forGrant)
-	available := func(d *device) bool { return d.leaseCount() == 0 || helperOn(d) != nil }
+	idleOrHelping := func(d *device) bool { return d.leaseCount() == 0 || helperOn(d) != nil }
 	var busy []*device   // could take the job after their present work
-	var refusing *device // excluded by a rule; an available device is preferred as the example
+	var excluded *device // one of those that a rule excludes, preferably one that is idle or only helping
 	held := 0            // could take the job, but are held for another job's group
 	for _, d := range s.devices {
 		switch {
 		case !d.isInService() || !d.fits(j):
+			continue
 		case eligible.allows(d) && d.leaseCount() > 0:
 			busy = append(busy, d)
 		case grantable.allows(d): // Nothing keeps the job off this device, so there is nothing to add.
 			return j.decision
 		case eligible.allows(d) && s.heldForAnother(j, d):
 			held++
-		case refusing == nil || available(d) && !available(refusing):
-			refusing = d
+		case excluded == nil || (idleOrHelping(d) && !idleOrHelping(excluded)):
+			excluded = d
 		}
 	}
+	// Name the rule if it keeps the job off a device that could be used now, or if there is no busy device to wait for.
 	obstacle := ""
-	if refusing != nil && (available(refusing) || len(busy) == 0) {
-		obstacle = cmp.Or(eligible.whyRejected(refusing), grantable.whyRejected(refusing))
+	if excluded != nil && (idleOrHelping(excluded) || len(busy) == 0) {
+		obstacle = cmp.Or(eligible.whyRejected(excluded), grantable.whyRejected(excluded))
 	}
 	switch {
 	case j.decision.wait == WaitRetry:

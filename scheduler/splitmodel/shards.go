@@ -14,10 +14,14 @@ import (
 // extends their blocks and repeats the earlier steps' common work.
 
 const (
-	// A member may own up to overloadFactor times MaxBlocks blocks. It recomputes those that do not fit.
+	// A load is a multiple of a member's MaxBlocks. At inMemoryLoad, all its blocks fit its memory. If necessary, it may
+	// own overloadFactor times as many, and recomputes those that do not fit.
+	inMemoryLoad   = 1
 	overloadFactor = 2
 	// stealBackoffMin is the least time until a member that was late may take shards again.
 	stealBackoffMin = 2 * time.Second
+	// stealBackoffDoublingsMax limits how often that time is doubled.
+	stealBackoffDoublingsMax = 16
 )
 
 // fits reports whether a member's shards, together with more, lie in at most load·MaxBlocks blocks.
@@ -33,32 +37,43 @@ func (p *Proof) setOwner(shards bitSet, to *Member) {
 	to.owned |= shards
 }
 
-// assignInitialShards gives each member consecutive shards, in proportion to its Share. If the proof resumes after an
-// earlier coordinator, each shard instead goes to the member that computed it last. Shards that remain without an owner
+// assignInitialShards sorts the members by rank, and gives them their first shards. Shards that remain without an owner
 // are left to assignOwnerless.
 func (p *Proof) assignInitialShards() {
 	p.shardsAssigned = true
 	slices.SortFunc(p.members, func(a, b *Member) int { return cmp.Compare(a.Rank, b.Rank) })
-	if p.mayHaveResults {
+	if p.mayHaveResults { // The proof resumes after an earlier coordinator.
+		p.assignByEarlierResults()
+	} else {
+		p.assignByShare()
+	}
+}
+
+// assignByEarlierResults gives each shard to the member that computed it last. A shard that no member has computed
+// stays with its owner only if it is part of that owner's present task.
+func (p *Proof) assignByEarlierResults() {
+	for _, m := range p.members {
+		m.owned &= m.task.shards | m.task.toExtend
+	}
+	for step := range proofSteps {
 		for _, m := range p.members {
-			// Keep only the shards of the member's present task. The next loop adds those that it has computed.
-			m.owned &= m.task.shards | m.task.toExtend
+			p.setOwner(m.computed[step], m)
 		}
-		for step := range proofSteps {
-			for _, m := range p.members {
-				p.setOwner(m.computed[step], m)
-			}
-		}
-		return
 	}
-	total, sum := 0, 0
+}
+
+// assignByShare gives each member consecutive shards, in proportion to its Share, as far as its memory allows.
+func (p *Proof) assignByShare() {
+	totalShare := 0
 	for _, m := range p.members {
-		total += m.Share
+		totalShare += m.Share
 	}
+	shareSoFar := 0
 	for _, m := range p.members {
-		from := sum * p.Fractions.Shards / total
-		sum += m.Share
-		for i := from; i < sum*p.Fractions.Shards/total && p.fits(m, 1<<i, overloadFactor); i++ {
+		from := shareSoFar * p.Fractions.Shards / totalShare
+		shareSoFar += m.Share
+		to := shareSoFar * p.Fractions.Shards / totalShare
+		for i := from; i < to && p.fits(m, 1<<i, overloadFactor); i++ {
 			m.owned |= 1 << i
 		}
 	}
@@ -72,7 +87,13 @@ func (p *Proof) assignOwnerless() bool {
 	}
 	for i := range orphans.all() {
 		// Avoiding an overload matters most, and avoiding a member that must catch up comes second.
-		owner := cmp.Or(p.chooseOwner(i, 1, false), p.chooseOwner(i, 1, true), p.chooseOwner(i, overloadFactor, false), p.chooseOwner(i, overloadFactor, true))
+		const upToDate, catchingUp = false, true
+		owner := cmp.Or(
+			p.chooseOwner(i, inMemoryLoad, upToDate),
+			p.chooseOwner(i, inMemoryLoad, catchingUp),
+			p.chooseOwner(i, overloadFactor, upToDate),
+			p.chooseOwner(i, overloadFactor, catchingUp),
+		)
 		if owner == nil {
 			p.ownerlessSince = cmp.Or(p.ownerlessSince, p.now)
 			return false
@@ -95,11 +116,12 @@ func (p *Proof) needsCatchUp(m *Member) bool {
 // nil. It considers only members for which the shard fits at the given load, and whose needsCatchUp equals catchingUp.
 func (p *Proof) chooseOwner(shard, load int, catchingUp bool) (best *Member) {
 	for _, m := range p.members {
-		if m.joinedLate && !m.Device.Running() || p.needsCatchUp(m) != catchingUp {
+		unavailable := m.joinedLate && !m.Device.Running()
+		if unavailable || p.needsCatchUp(m) != catchingUp || !p.fits(m, 1<<shard, load) {
 			continue
 		}
 		// Compare (1 + owned) / Share of the two members by cross-multiplication.
-		if p.fits(m, 1<<shard, load) && (best == nil || (1+m.owned.count())*best.Share < (1+best.owned.count())*m.Share) {
+		if best == nil || (1+m.owned.count())*best.Share < (1+best.owned.count())*m.Share {
 			best = m
 		}
 	}
@@ -110,7 +132,7 @@ func (p *Proof) chooseOwner(shard, load int, catchingUp bool) (best *Member) {
 // last step, or if the member's blocks do not fit its memory.
 func (p *Proof) inheritedShards(m *Member) bitSet {
 	lacking := m.owned &^ p.Fractions.shardsOf(m.extended[traceStep])
-	if lacking == 0 || p.step == QueryStep || !p.fits(m, 0, 1) {
+	if lacking == 0 || p.step == QueryStep || !p.fits(m, 0, inMemoryLoad) {
 		return 0
 	}
 	return lacking
@@ -137,10 +159,12 @@ func (p *Proof) shardsToSteal(m *Member) (taking bitSet) {
 }
 
 // nextShardToSteal returns a set with one more shard for m to steal, or the empty set. It skips the shards that m is
-// already taking, and the promised shards. It prefers shards in blocks that m already has or needs. Otherwise, if m has
-// room for another block, it takes the last spare shard of the member with the largest surplus.
+// already taking, and those promised to a member that is warming up.
+//
+// The shard comes from the member with the largest surplus over its Share. Shards in blocks that m already has or needs
+// come first. A shard in another block qualifies only if m has the memory for that block.
 func (p *Proof) nextShardToSteal(m *Member, taking, promised bitSet) bitSet {
-	blocks := m.extended[0] | p.Fractions.blocksOf(m.owned|taking)
+	blocks := m.extended[traceStep] | p.Fractions.blocksOf(m.owned|taking)
 	best, bestScore := bitSet(0), 0
 	for _, owner := range p.members {
 		spare := owner.owned &^ promised &^ taking
@@ -173,7 +197,9 @@ func (p *Proof) allWarmingShards() (shards bitSet) {
 // shards. The delay is stealBackoffMin plus the member's time for one shard, doubled for each earlier back-off.
 func (m *Member) backOffAfterLate() {
 	if now := m.proof.now; now >= m.mayStealAt {
-		m.mayStealAt = now + (stealBackoffMin+m.Whole/time.Duration(m.Fractions.Shards))<<min(m.lateCount, 16)
+		timePerShard := m.Whole / time.Duration(m.Fractions.Shards)
+		delay := (stealBackoffMin + timePerShard) << min(m.lateCount, stealBackoffDoublingsMax)
+		m.mayStealAt = now + delay
 		m.lateCount++
 	}
 }
