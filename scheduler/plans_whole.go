@@ -5,9 +5,11 @@ import (
 	"slices"
 )
 
-// A plan is one way to prove a job, with its own kind of proving key, memory and speed (plans.go). This file chooses
-// the plan with which one device makes a whole (not split) proof, and derives the job's memory and slowdown on that
-// device. The first of the job's plans that fits wins. Later plans need less memory, but may be slower.
+// A job can be proved in several ways, called plans, each with its own kind of proving key, memory and speed (plans.go).
+// Later plans need less memory, but may be slower, so a device gets the first plan that fits it. This file makes that
+// choice for a whole proof, which one device makes alone, and derives the job's memory and slowdown on the device.
+//
+// Host memory is the machine's main memory, as opposed to a GPU's.
 
 // planChoice is the plan with which a device would make a whole proof.
 type planChoice struct {
@@ -22,32 +24,41 @@ type planChoice struct {
 // choosePlan returns the first plan that the device's worker supports and that fits the device. If no plan fits, it
 // returns the supported CPU plan that needs the least memory.
 func (j *Job) choosePlan(d *device) planChoice {
-	if onGPU, ok := j.choosePlanByFootprint(d); ok {
-		return onGPU
+	// A GPU device is first compared with what each plan needs of GPU memory and of host memory (plans_gpu.go).
+	if choice, fits := j.choosePlanByFootprint(d); fits {
+		return choice
 	}
-	least := planChoice{bytes: math.MaxUint64, hostBytes: d.memoryBytes}
+	// Otherwise every device, even a GPU, is compared with the memory of the CPU plans.
+	smallest := planChoice{bytes: math.MaxUint64, hostBytes: d.memoryBytes}
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
 		if p.Use != OnCPU || !d.knowsPlan(p) {
 			continue
 		}
 		bytes := j.hostBytesOn(p, d)
-		// A GPU's memoryBytes is meant for comparison with the recorded Job.MemoryBytes, which suffices for any number
-		// of threads. So take the plan's need for any number of threads (the argument 0), capped at Job.MemoryBytes,
-		// but no less than its need with this device's threads.
 		if d.isGPU {
-			bytes = max(p.hostBytesWithThreads(d.threads), min(p.hostBytesWithThreads(0), j.MemoryBytes))
+			bytes = j.cpuPlanBytesOnGPU(p, d)
 		}
-		if least.plan == nil || bytes < least.bytes {
-			least.plan, least.bytes = p, bytes
+		if smallest.plan == nil || bytes < smallest.bytes {
+			smallest.plan, smallest.bytes = p, bytes
 		}
 		if bytes <= d.memoryBytes {
-			break
+			break // No earlier plan fitted, so this plan is the smallest so far.
 		}
 	}
-	return least
+	return smallest
 }
 
+// cpuPlanBytesOnGPU returns the memory that a CPU plan counts for on a GPU device. Such a device's memoryBytes is meant
+// for comparison with Job.MemoryBytes, which suffices for any number of threads, so the plan is measured likewise.
+func (j *Job) cpuPlanBytesOnGPU(p *DevicePlan, d *device) uint64 {
+	const anyThreadCount = 0
+	withDeviceThreads := p.hostBytesWithThreads(d.threads)
+	withAnyThreads := min(p.hostBytesWithThreads(anyThreadCount), j.MemoryBytes)
+	return max(withDeviceThreads, withAnyThreads)
+}
+
+// knowsPlan reports whether the software of the device's worker supports the plan.
 func (d *device) knowsPlan(p *DevicePlan) bool { return d.worker.plans.includes(p.Name) }
 
 // bytesOn is the memory that the whole proof needs on the device.
@@ -71,10 +82,11 @@ func (j *Job) keptWitnessBytes() uint64 {
 	return j.witnessBytes() + min(j.witnessBytes(), storedWitnessBytesMax)
 }
 
-// mayFit is like fits, but ignores memory while this leader still waits for the list of the job's plans. An earlier
-// leader may have known a plan that fits, and have granted the job to this device.
+// mayFit reports whether the job fits the device, or could turn out to fit once this leader has the list of its plans.
+// An earlier leader may have known a plan that fits, and have granted the job to this device.
 func (d *device) mayFit(j *job) bool {
-	return d.fits(j) || j.PlansPending && d.hasMemoryAndLevel(0, j.Level)
+	const noMemory = 0
+	return d.fits(j) || (j.PlansPending && d.hasMemoryAndLevel(noMemory, j.Level))
 }
 
 // leastBytes is a lower bound on what bytesOn returns for any CPU device.
@@ -97,12 +109,12 @@ func (d *device) slowdown(j *job) float64 {
 	return 1
 }
 
-// wholePlan returns the plan for a grant of the whole proof. That is the result of choosePlan, unless a CPU device
-// already has the key of another plan that is as fast and needs no more memory. The result of bytesOn therefore
-// suffices in either case.
+// wholePlan returns the plan for a grant of the whole proof. It starts from choosePlan, but saves a CPU device from
+// making a new key if the device has the key of an equally good plan. The result never needs more than bytesOn.
 func (j *job) wholePlan(d *device) *DevicePlan {
 	choice := j.choosePlan(d)
-	if d.isGPU || j.Key.Bytes == 0 || d.hasKey(j, choice.plan) {
+	needsNoKey := j.Key.Bytes == 0
+	if d.isGPU || needsNoKey || d.hasKey(j, choice.plan) {
 		return choice.plan
 	}
 	for i := range j.effectivePlans {
@@ -120,9 +132,9 @@ func (j *job) wholePlan(d *device) *DevicePlan {
 // bytesAfterUpgrade returns the memory of the plan that would fit the device if its worker supported all plans. It
 // returns 0 if no plan would fit.
 func (j *Job) bytesAfterUpgrade(d *device) uint64 {
-	w, upgraded := *d.worker, *d
-	w.plans = AllPlans
-	upgraded.worker = &w
+	upgradedWorker, upgraded := *d.worker, *d // Copies, so that the real device does not change.
+	upgradedWorker.plans = AllPlans
+	upgraded.worker = &upgradedWorker
 	if bytes := j.bytesOn(&upgraded); bytes <= d.memoryBytes {
 		return bytes
 	}
