@@ -88,8 +88,9 @@ func (a *admission) poolFor(c callClass, role identity.Role) *pool {
 }
 
 // partyOf returns the party to which a call is charged. That is the tenant for a validator (the role of a user who
-// submits jobs), and the caller itself for a worker or an auditor. The other callers are share.Privileged and may use
-// their whole pool, because operators and voters are trusted, and anonymous callers cannot be distinguished.
+// submits jobs), and the caller itself for a worker or an auditor. The other callers are share.Privileged and may
+// together use their whole pool, because operators and voters are trusted, and anonymous callers cannot be
+// distinguished.
 func partyOf(who identity.Identity) string {
 	switch who.Role {
 	case identity.Validator:
@@ -172,7 +173,7 @@ func (p *permit) addReceivedBytes(bytes int64) error {
 }
 
 // chargeDeclared counts bytes against the party's half of the pool. A body may exceed that half if it is the party's
-// only body. The caller must hold p.admission.mu.
+// only body, or if the party is share.Privileged. The caller must hold p.admission.mu.
 func (p *permit) chargeDeclared(bytes int64) error {
 	held, half := p.pool.declaredBytes.Held(p.party), p.pool.receivedBytes.Size/2
 	hasOtherBodies := held > p.declaredBytes

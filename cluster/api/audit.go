@@ -10,7 +10,7 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// Audit is the backend of AuditService. ReadAudit sends the records of this node's audit log, oldest first.
+// Audit is the backend of AuditService. ReadAudit sends the requested records of this node's audit log, oldest first.
 type Audit interface {
 	ReadAudit(ctx context.Context, caller Caller, req *rppv1.ReadAuditRequest, send func(*rppv1.ReadAuditResponse) error) error
 }

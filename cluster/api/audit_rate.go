@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/internal/share"
 )
 
-// auditRateLimiter limits the rate of the calls that add a record to the audit log but cost the caller nothing else.
+// auditRateLimiter limits the rate of certain calls that add a record to the audit log but cost the caller nothing else.
 // The log has no size limit, so such calls could otherwise fill the disk. Job submissions need no rate limit, because
 // the tenant's job quota bounds them.
 type auditRateLimiter struct {

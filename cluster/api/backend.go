@@ -10,8 +10,9 @@ import (
 // A backend implements the calls of one RPC service. The .proto files document the individual calls. The following
 // contract applies to every backend interface of this package.
 //
-// Before the Server calls a backend, it checks the caller's permissions and tenant, and the request's sizes,
-// identifiers and enumerated values.
+// Before the Server calls a backend, it checks the caller's permissions and tenant, and most of the request's sizes,
+// identifiers and enumerated values. It checks a client stream's messages as they are received, except those of a
+// ShardStream.
 //
 // A backend returns a *fault.Error. The Server logs an unexpected error of another type, and sends the caller only an
 // internal error. The codes CodeNoLeader and CodeStarting promise that the call has had no effect. If the outcome is
@@ -93,8 +94,8 @@ type Joiner interface {
 	Join(context.Context, Caller, *internalv1.JoinRequest) (*internalv1.JoinResponse, error)
 }
 
-// Peer is the backend of PeerService, which has the calls between nodes. A voter is a node that is a Raft member, and
-// the issuer is the cluster's intermediate CA.
+// Peer is the backend of PeerService, which has the calls between nodes, and Renew, which users call too. A voter is a
+// node that is a Raft member, and the issuer is the cluster's intermediate CA.
 type Peer interface {
 	// Renew replaces the caller's own certificate, which may have expired.
 	Renew(context.Context, Caller, *internalv1.RenewRequest) (*internalv1.RenewResponse, error)
@@ -142,8 +143,8 @@ type ShardStream interface {
 	Send(*internalv1.Piece) error
 }
 
-// Shards is the backend of ShardService. Conduct serves one ShardStream. The backend must check that the caller holds
-// the job's lease (the leader's grant to work on it), because the Server does not know about leases.
+// Shards is the backend of ShardService. Conduct serves one ShardStream. The backend must check that a lease (the
+// leader's grant to work on a job) admits the caller, because the Server does not know about leases.
 type Shards interface {
 	Conduct(ctx context.Context, caller Caller, stream ShardStream) error
 }

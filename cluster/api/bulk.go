@@ -15,14 +15,14 @@ import (
 	"rpp-node/cluster/internal/wipe"
 )
 
-// bulkBytesMin is the size from which a request bypasses the normal decoding, and from which a bytes field shares the
-// memory of the body. The connect library reads a body into a buffer that doubles, and protobuf copies each field out
-// of that buffer. Together they would allocate five times the size of a witness.
+// bulkBytesMin is the size from which a request can bypass the normal decoding (see readBulk), and from which a bytes
+// field shares the memory of the body. The connect library reads a body into a buffer that doubles, and protobuf copies
+// each field out of that buffer. Together they would allocate five times the size of a witness.
 const bulkBytesMin = 1 << 20
 
-// readBulk reads the body into c.bulkBody if it is uncompressed protobuf of a known length, and is large or may contain
-// a secret. The connect library then sees an empty body and decodes an empty message, which the interceptor decodeBulk
-// fills. If the read fails, connect gets the error when it reads the body.
+// readBulk reads the body into c.bulkBody if it is uncompressed protobuf (not gRPC) of a known length, and is large or
+// may contain a secret. The connect library then sees an empty body and decodes an empty message, which the interceptor
+// decodeBulk fills. If the read fails, connect gets the error when it reads the body.
 //
 // A secret takes this path so that its buffer can be wiped: c.recycle wipes the buffer and returns it to the pool.
 func (c *call) readBulk(r *http.Request, buffers *bufferPool) {

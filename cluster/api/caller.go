@@ -14,8 +14,8 @@ type Caller struct {
 	Forwarded bool
 	Via       identity.NodeID
 
-	// Origin is the caller's network address. Use it only for audit records, because for a forwarded call it is merely
-	// what the voter has reported.
+	// Origin is the caller's network address, or empty. Do not base decisions on it, because for a forwarded call it is
+	// merely what the voter has reported.
 	Origin string
 
 	// Request identifies a mutation, and is equal in all its attempts (see request.go). It is zero if the call has no
@@ -32,7 +32,7 @@ type call struct {
 	caller    Caller
 	route     *route
 	resent    bool   // the client is repeating an attempt that may have taken effect; see resentSuffix
-	errorCode string // the code of the error that this node has returned; empty if there is none
+	errorCode string // the code of the error that Server.toWire has converted; empty if there is none
 
 	// forwardedToLeader is true if the call was forwarded. errorCode is then set only if the forwarding has failed.
 	forwardedToLeader bool

@@ -146,7 +146,7 @@ func checkJournalEntry(field string, e *internalv1.JournalEntry) error {
 	)
 }
 
-// checkAmount requires a finite, non-negative number, which is safe to add to totals.
+// checkAmount requires a finite, non-negative number. It sets no upper limit.
 func checkAmount(field string, v float64) error {
 	if math.IsNaN(v) || math.IsInf(v, 0) || v < 0 {
 		return badField(field, "%v is not a finite, non-negative number", v)

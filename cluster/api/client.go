@@ -57,11 +57,11 @@ type ClientConfig struct {
 // Client calls a cluster through any of its nodes. It is safe for concurrent use. Unary calls, and receiving from a
 // stream, fail with a *fault.Error.
 //
-// If a call finds no leader or reaches no node, the client retries it at other addresses, with exponential backoff,
-// until its context ends or its [StallLimit] expires. The cluster recognises the attempts of one mutation by their
-// request ID or their content, so the mutation takes effect once. If the client gives up without knowing the result,
-// the error wraps [ErrUncertain]. A call that is unsafe to repeat, such as taking a profile, is not retried once a node
-// may have received it.
+// If a call finds no leader or reaches no node, the client by default retries it at other addresses, with exponential
+// backoff, until its context ends or its [StallLimit] expires. The cluster recognises the attempts of one mutation by
+// their request ID or their content, so the mutation takes effect once. If the client gives up without knowing the
+// result, the error wraps [ErrUncertain]. A call that is unsafe to repeat, such as taking a profile, is not retried
+// once a node may have acted on it.
 //
 // Only [Client.Stream] and [Client.Watch] reopen a stream that has failed.
 type Client struct {

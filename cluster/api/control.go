@@ -10,7 +10,7 @@ import (
 )
 
 // Control is the backend of ControlService, which manages dual control. Under dual control, a dangerous call runs only
-// after designated approvers have approved it.
+// after enough designated approvers, or the holder of the root key, have approved it.
 type Control interface {
 	GetControl(context.Context, Caller, *rppv1.GetControlRequest) (*rppv1.GetControlResponse, error)
 	SetApprovers(context.Context, Caller, *rppv1.SetApproversRequest) (*rppv1.SetApproversResponse, error)

@@ -16,11 +16,11 @@
 //     role, tenant and caller.
 //  5. If only the leader can handle the call and this node is not the leader, a voter forwards a
 //     user's call once. Other callers, and those of a worker, are given the leader's address.
-//  6. The message is decoded within the route's size limits, and each field is validated.
+//  6. The message is decoded within the route's size limits, and its fields are validated.
 //  7. The tenant must be the caller's own, unless the role may act for all tenants. Another
 //     tenant's job is reported as not found.
 //  8. The backend runs the call. The contract of all backends is at the top of backend.go.
-//  9. The texts of the answer are filtered if the caller is a user (cluster/internal/redact).
+//  9. For a user, the texts of a unary answer or a job watch are filtered (cluster/internal/redact).
 //
 // The leader repeats all of these steps for a forwarded call. Errors are *fault.Error in both the
 // server and the client.

@@ -22,7 +22,8 @@ import (
 // The fault code, the remedy and the retry delay travel in an rppv1.ErrorDetail. toWire encodes an error, and FromError
 // decodes it.
 
-// Headers of an error response. gRPC and streams send them as trailers.
+// Headers of an error response. gRPC sends them as trailers. A Connect stream has them in its last message, and
+// writeError also sets them as headers.
 const (
 	headerCode       = "Rpp-Code"
 	headerRetryAfter = "Retry-After"
@@ -60,8 +61,9 @@ func httpStatusOf(code fault.Code) int {
 }
 
 // toWire converts an error to the form that is sent to the caller. leader is the leader's address, or empty, and is sent
-// with a CodeNoLeader error. A *connect.Error is returned unchanged. Any other error that is neither a *fault.Error nor
-// a context's error becomes a generic internal error, because its text is not meant for the caller.
+// with a CodeNoLeader error. If err is or wraps a *connect.Error, that error is returned unchanged. Any other error
+// that is neither a *fault.Error nor a context's error becomes a generic internal error, because its text is not meant
+// for the caller.
 func toWire(err error, leader string) *connect.Error {
 	var connectErr *connect.Error
 	if errors.As(err, &connectErr) {
@@ -132,8 +134,8 @@ func FromError(err error) *fault.Error {
 	return e
 }
 
-// isTruncated reports whether a response was cut off, for any reason. For example, a forwarding voter may have lost its
-// connection to the leader, or may be shutting down.
+// isTruncated reports whether a response was cut off by a stream reset or inside a message. For example, a forwarding
+// voter may have lost its connection to the leader, or may be shutting down.
 func isTruncated(err *connect.Error) bool {
 	return errors.As(err, new(http2.StreamError)) ||
 		!connect.IsWireError(err) && strings.Contains(err.Message(), "incomplete envelope") // the connection ended inside a message

@@ -18,9 +18,9 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// A voter (a Raft member) that is not the leader forwards users' calls to the leader, as a reverse proxy. The voter
-// connects with its own certificate, and puts the user's certificate chain into a header. Server.forward is the voter's
-// side, and Server.authenticateForwarded is the leader's side.
+// A voter (a Raft member) that is not the leader acts as a reverse proxy for users' calls that need the leader. The
+// voter connects with its own certificate, and puts the user's certificate chain into a header. Server.forward is the
+// voter's side, and Server.authenticateForwarded is the leader's side.
 
 // Headers of a forwarded call. If a caller other than a voter sends them, the request is refused, because that is an
 // attempt at impersonation.

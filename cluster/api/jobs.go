@@ -17,7 +17,7 @@ func (j jobService) Submit(ctx context.Context, req *connect.Request[rppv1.Submi
 		if err := firstError(j.s.checkSubmit(r), resolveTenant(ctx, &r.Tenant, true)); err != nil || len(r.Follows) == 0 {
 			return err
 		}
-		// Follows names the previous job of a chain, so the caller must have access to that job too.
+		// Follows names the previous job of a bundle, so the caller must have access to that job too.
 		return j.checkJobReference(ctx, "follows", r.Follows)
 	}, j.s.Jobs.Submit)
 }

@@ -13,7 +13,7 @@ import (
 const (
 	WitnessBytesMax      = 64 << 20
 	ProofBytesMax        = 5 << 20
-	CircuitBytesMax      = 64 << 20 // replaces DefinitionBytesMax while the Raft log's format has version 6 or lower
+	CircuitBytesMax      = 64 << 20 // equals fsm's limit on a definition up to version 6 of the Raft log's format
 	StatementBytesMax    = 4 << 20  // the field statement of a submission
 	ListCountMax         = 1000
 	BundleCountMax       = 256
@@ -37,7 +37,7 @@ const (
 	idempotencyBytesMax    = 128
 	nameBytesMax           = 64 // nodes, devices, families, variants, versions
 	addressBytesMax        = 255
-	textBytesMax           = 512 // reasons
+	textBytesMax           = 512 // free texts, such as reasons
 	pageTokenBytesMax      = 256
 	tokenBytesMax          = 4 << 10
 	csrBytesMax            = 2 << 10
@@ -125,8 +125,8 @@ const (
 	recordsPerCaller, recordIntervalOfCaller = 100, time.Minute
 	recordsPerTenant, recordIntervalOfTenant = 1000, 5 * time.Second
 
-	// These intervals apply to cancellations and removals of circuits, to registrations of circuits and to aggregations,
-	// each with a burst of recordsPerTenant.
+	// These intervals apply to cancellations and removals, to registrations of circuits and to aggregations, in that
+	// order, each with a burst of recordsPerTenant.
 	cancelInterval    = time.Second
 	registerInterval  = 100 * time.Millisecond // some programs register a new circuit for every proof
 	aggregateInterval = 100 * time.Millisecond
@@ -154,7 +154,7 @@ const (
 const (
 	smallTimeout    = 30 * time.Second
 	largeTimeout    = 2 * time.Minute  // parses and replicates up to 72 MiB
-	longWaitTimeout = 10 * time.Minute // for calls that wait for other nodes
+	longWaitTimeout = 10 * time.Minute // for slow calls, such as those that wait for other nodes
 
 	// readTimeout applies to each uploadStepBytes of a request body.
 	readTimeout = 15 * time.Second
@@ -172,7 +172,7 @@ const (
 	// leaderCheckInterval is how often a forwarded call checks whether the leader has changed.
 	leaderCheckInterval = 100 * time.Millisecond
 	// formerLeaderGrace is how long a former leader may still answer a forwarded call that is hard to repeat. For
-	// example, the answer to a transfer of leadership always comes after the leader has changed.
+	// example, the answer to a successful transfer of leadership comes after the leader has changed.
 	formerLeaderGrace = 3 * time.Second
 )
 

@@ -15,7 +15,7 @@ import (
 )
 
 // This file keeps slow transfers from being mistaken for stalled calls. A progressReporter tells the client that its
-// upload is still arriving, and the server's timeouts do not count the time in which bytes are transferred.
+// upload is still arriving, and a route's timeout does not count the time in which bytes are transferred.
 
 // headerProgress asks a node to send the informational response 102 (Processing) repeatedly while the request's body
 // arrives. The client's watchdog counts these responses as progress.

@@ -12,9 +12,10 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// This file makes mutations safe to retry. A client sends the same request ID with every attempt of a mutation. The
-// server hashes the ID with the caller, the route and the message into Caller.Request. The cluster stores the answer
-// under a digest of it, and runOnce returns the stored answer to a later attempt instead of running the call again.
+// This file makes mutations safe to retry. A client sends the same request ID with every attempt of a mutation, unless
+// the cluster recognises the call by its content. The server hashes the ID with the caller, the route and a unary
+// call's message into Caller.Request. The cluster stores the answer under a digest of it, and runOnce returns the
+// stored answer to a later attempt instead of running the call again.
 
 const (
 	// HeaderRequestID is the header with the request ID, a random text that is the same in all attempts of a mutation.
@@ -54,9 +55,9 @@ func trimResentSuffix(r *http.Request) (*http.Request, bool) {
 	return r, resent
 }
 
-// identifyRequest sets Caller.Request from the request ID, the caller and the route. callerForMessage adds the message
-// later, once it is decoded. A resent call is refused if the cluster keeps no record of requests, because the call
-// could then take effect twice.
+// identifyRequest sets Caller.Request from the request ID, the caller and the route. callerForMessage adds a unary
+// call's message later, once it is decoded. A resent call is refused if the cluster keeps no record of requests,
+// because the call could then take effect twice.
 func (s *Server) identifyRequest(r *http.Request, c *call) error {
 	id := r.Header.Get(HeaderRequestID)
 	switch {

@@ -19,7 +19,7 @@ type responseWriter struct {
 	control   *http.ResponseController
 	isStream  bool
 	wrote     bool   // the response has begun
-	errorCode string // the fault code of the response; empty if there is none
+	errorCode string // the fault code in the response's headers or from writeError; empty if there is none
 
 	toNode     bool              // the caller is a node
 	forwarded  bool              // the call is forwarded, so another goroutine reads the request's body

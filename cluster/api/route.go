@@ -23,7 +23,8 @@ const (
 )
 
 // callClass selects the admission pool from which a call takes its slot and its body bytes. A call with a large answer
-// also takes a slot of classLarge (see AdmitLargeAnswer). Otherwise calls of one class cannot starve those of another.
+// may also take a slot of classLarge (see AdmitLargeAnswer). Otherwise calls of one class cannot starve those of
+// another.
 type callClass uint8
 
 const (
@@ -43,7 +44,7 @@ type route struct {
 	target routeTarget
 	class  callClass
 
-	// bodyBytesMax bounds the whole request body or, in a client stream, each message.
+	// bodyBytesMax bounds the whole request body or, in a client stream, each message. JSON gets more (bodyLimit).
 	bodyBytesMax int64
 	timeout      time.Duration // the handler's time limit; 0 for streams, which have no limit
 
@@ -63,9 +64,10 @@ type route struct {
 type retrySafety uint8
 
 const (
-	// unrepeatable calls, such as sessions and profiles, are not sent again once a node may have received them.
+	// unrepeatable calls, such as sessions and profiles, are not sent again once a node may have acted on them.
 	unrepeatable retrySafety = iota
-	// sideEffectFree calls only read, or have no effect that a caller could notice when they are repeated.
+	// sideEffectFree calls only read, or are harmless to repeat. They have no request ID, so a repeat may write another
+	// audit record.
 	sideEffectFree
 	// dedupedByContent calls are mutations that the cluster recognises by their content, such as a job's idempotency key.
 	dedupedByContent

@@ -20,7 +20,8 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// Observer receives the outcome of each request, for metrics. The code is "ok" or an error code. A forwarded call is
+// Observer receives the outcome of each request, for metrics. The code is "ok" or an error code. An error without a
+// fault code that arises before the handler runs, such as an undecodable message, counts as "ok". A forwarded call is
 // reported only by the leader, unless the forwarding fails.
 type Observer interface {
 	Requested(route, code string, took time.Duration)
@@ -29,7 +30,8 @@ type Observer interface {
 // Config configures a Server. Every field is required, unless its comment allows nil or zero. If an optional backend is
 // nil, the Server does not serve that service.
 type Config struct {
-	// Role is the role of this node. A voter forwards users' calls to the leader, and a worker redirects the callers.
+	// Role is the role of this node. If a call needs another node, a voter normally forwards a user's call to the
+	// leader, and a worker redirects the caller (see destination).
 	Role identity.Role
 
 	// Families are the families of built-in circuits that requests may name.

@@ -37,7 +37,7 @@ func (l StallLimit) String() string {
 	return fmt.Sprintf("the limit of %s (%s)", l.After, l.Name)
 }
 
-// AtLeast returns the limit, or a fixed limit of d if that is longer.
+// AtLeast returns the limit, or a fixed limit of d if After, even if it is zero, is less than d.
 func (l StallLimit) AtLeast(d time.Duration) StallLimit {
 	if l.After < d {
 		return StallLimit{After: d}
@@ -74,7 +74,7 @@ func (*stallError) Unwrap() error { return context.DeadlineExceeded }
 type attemptTraffic struct {
 	mu           sync.Mutex // guards the following
 	connected    bool
-	bytes        int64     // of the request and the answer
+	bytes        int64     // of the request and the answer; small bodies are not counted
 	lastProgress time.Time // zero before the first progress
 }
 

@@ -44,7 +44,7 @@ func (c *Client) Watch(ctx context.Context, id [32]byte, onChange func(*rppv1.Jo
 		// Reporting success to the retry loop ends it. The callback's error is returned below.
 		case errors.As(err, &callbackErr):
 			return nil
-		case err == nil && job == nil: // The node is shutting down. This error makes the loop try another node.
+		case err == nil && job == nil: // The node may be shutting down. This error makes the loop try another.
 			return fault.New(fault.CodeUnreachable, "the stream ended early")
 		}
 		return err

@@ -8,12 +8,12 @@ import (
 )
 
 // A client may retry an API call, for example after the leader has changed. So that the call takes effect only once,
-// the state remembers an Outcome for each recent call, under the ID that all attempts of the call share. The Call
+// the state remembers an Outcome for each recent call that has an ID, which all attempts of the call share. The Call
 // command (call.go) reads and updates these outcomes. An outcome expires outcomeLifetimeMS after its last update, and may
 // be evicted earlier if there are maxOutcomes of them.
 
 const (
-	// MaxAnswerBytes bounds the stored answer of a call.
+	// MaxAnswerBytes bounds Answer.Message.
 	MaxAnswerBytes = 16 << 10
 
 	maxOutcomes       = 4096
@@ -22,7 +22,7 @@ const (
 
 // Outcome records what the attempts of one call have done so far.
 type Outcome struct {
-	FirstLeader NodeID // the leader that proposed the call's first command
+	FirstLeader NodeID // the leader that proposed the call's first successful command
 	Count       uint32 // the sum of Result.Count, the jobs quarantined and the VRF roots revoked by the call
 	Done        bool   // the call is complete, so further attempts are not applied
 	Subject     string // the subject of the call's audit record; set with Done
@@ -34,8 +34,9 @@ type Outcome struct {
 	approvedAction Digest // the digest of the action whose approval (see DualControl) the call has used, or zero
 }
 
-// Answer is the encoded response of a call. Known is false if the response was not known when the command was proposed.
-// The leader then builds the response from the state.
+// Answer is the encoded response of a call or, for a response above MaxAnswerBytes, a reference to it or one of its
+// pieces. Known is false if the response was not known when the command was proposed. The leader then builds the
+// response from the state.
 type Answer struct {
 	Known   bool
 	Message []byte
