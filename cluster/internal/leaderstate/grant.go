@@ -42,8 +42,8 @@ type part struct {
 // sendGrant records a lease that the scheduler has granted, and sends the grant to the worker if the job can start.
 func (t *Term) sendGrant(a scheduler.Grant) {
 	j := t.replicatedJob(fsm.JobID(a.Job))
-	// The job was put on hold (its family is frozen or its witness is quarantined) during an earlier attempt, and this
-	// grant is a retry, which must not start. The job leaves the scheduler until the hold ends.
+	// A job that is on hold (its family is frozen or its witness is quarantined) may finish a running attempt, but must
+	// not start another. It leaves the scheduler until the hold ends.
 	if j != nil && t.isHeld(j) && !t.isRunning(j.ID) {
 		t.removeJob(j.ID, nil)
 		t.step(scheduler.Dropped{Worker: a.Worker, Fence: a.Fence}) // on behalf of the worker, which never gets the grant
@@ -94,21 +94,16 @@ func (t *Term) addJobDetails(g *internalv1.Grant, j *fsm.Job, a scheduler.Grant)
 	}
 	g.QuotientBytes = j.SplitProfile.WireBytes // the size of the quotient, which each helper of a split proof needs
 	kind := jobspec.KindOfJob(&j.Statement)
-	// PeakBytes is the predicted peak memory. The first matching row applies:
-	//
-	//	an open group, which other devices may still join          the scheduler's prediction for this device
-	//	no group, and a user-defined circuit or a plan (plans.go)  the scheduler's prediction for this device
-	//	any other group with a user-defined circuit                the job's recorded memory
-	//	otherwise                                                  0; the worker makes its own prediction
+	// PeakBytes is the predicted peak memory. If no case applies, it stays 0, and the worker makes its own prediction.
 	userDefined := kind.Key == jobspec.RegisteredKey
-	if userDefined {
-		g.PeakBytes = j.MemoryBytes
-	}
-	if a.Participants == nil && (userDefined || g.Plan != nil) {
-		g.PeakBytes = a.PeakBytes
-	}
-	if a.Open {
+	unsplit := a.Participants == nil
+	switch {
+	case a.Open: // Other devices may still join the group.
 		g.PeakBytes, g.WitnessBytes = a.PeakBytes, j.WitnessBytes
+	case unsplit && (userDefined || g.Plan != nil): // A plan says how to prove (plans.go).
+		g.PeakBytes = a.PeakBytes
+	case userDefined:
+		g.PeakBytes = j.MemoryBytes
 	}
 	// The cluster does not store the witness of an attached job. The grant lists the clients that may send it to the
 	// worker.
@@ -183,12 +178,11 @@ func (t *Term) sendRenewal(a scheduler.Renew) {
 	}}}})
 }
 
-// addDirective applies the scheduler's decision about a part that a joining worker has announced in its Hello, and adds
-// the decision to the session's Welcome message. Only a part that the scheduler keeps is tracked, under the fence
-// decision.Renewed; the worker's claim alone is not enough.
+// addDirective handles a part that a worker still holds when it opens a session. The worker announces such parts in its
+// Hello message, the scheduler decides about each, and addDirective adds that decision to the answering Welcome message.
+// If the part may keep computing, it is tracked under the fence decision.Renewed.
 //
-// A part that this term did not grant gives no access to the witness. A worker that really got the part from an earlier
-// leader already has the witness, or else hands the part back.
+// Announcing a part never gives access to a witness: the part keeps only the access that this term has granted it.
 func (t *Term) addDirective(decision scheduler.Directive) {
 	s := t.sessions[decision.Worker]
 	if s == nil {
@@ -198,24 +192,25 @@ func (t *Term) addDirective(decision scheduler.Directive) {
 	if decision.Order != scheduler.Idle {
 		d.Fence = protoFence(decision.Fence)
 	}
-	// s.resident has a new record for each part in the Hello. If this term already tracks the part, the new record
-	// inherits the state of the old record, which is removed.
+	keepsComputing := decision.Order == scheduler.KeepComputing
+	announced := s.resident[decision.Fence] // a new record, made from the Hello
+	// If this term already tracks the part, the new record replaces the old one, and inherits its state.
 	if old := t.parts[decision.Fence]; old != nil && old.worker == decision.Worker {
-		if announced := s.resident[decision.Fence]; announced != nil && announced.job == old.job {
+		if announced != nil && announced.job == old.job {
 			announced.span, announced.resultObserved = old.span, old.resultObserved
-			if announced.span != nil && !old.reported && decision.Order == scheduler.KeepComputing {
+			if keepsComputing && announced.span != nil && !old.reported {
 				announced.span.Outcome = "" // Reopen the span, which may have been ended as lost.
 			}
-			if t.witnessLeases[decision.Fence] != nil && decision.Order == scheduler.KeepComputing {
+			if keepsComputing && t.witnessLeases[decision.Fence] != nil {
 				t.witnessLeases[decision.Renewed] = announced
 			}
 		}
 		t.removePart(decision.Fence)
 	}
-	if decision.Order == scheduler.KeepComputing {
+	if keepsComputing {
 		d.Renewed = protoFence(decision.Renewed)
-		t.parts[decision.Renewed] = s.resident[decision.Fence]
-		t.beginLeaseSpan(s.resident[decision.Fence], decision.Reason, scheduler.JobID{})
+		t.parts[decision.Renewed] = announced
+		t.beginLeaseSpan(announced, decision.Reason, scheduler.JobID{})
 	}
 	s.directives = append(s.directives, d)
 }
