@@ -63,20 +63,28 @@ func (l *lease) canPauseFor(j *job) bool {
 		}
 	}
 	d := l.device
-	need := j.bytesOn(d) + l.job.bytesOn(d)
+	bothFit := l.bytesWhilePausedFor(j) <= d.memoryBytes-d.memoryBytes/preemptorMargin
+	// A participant can be paused only in an open group, which helpers can join and leave.
+	inClosedGroup := l.isSplit() && !l.isInOpenGroup()
+	return d.canPause && !inClosedGroup && bothFit
+}
+
+// bytesWhilePausedFor returns the memory that the device needs for the paused part, for the job, and for the attached
+// witnesses of its other parts.
+func (l *lease) bytesWhilePausedFor(j *job) uint64 {
+	d := l.device
+	jobBytes, pausedBytes := j.bytesOn(d), l.job.bytesOn(d)
 	// A member of an open group counts with the memory of its own share, or with what it is reported to hold.
 	if l.isInOpenGroup() {
-		need = j.bytesOn(d) + max(l.peakBytes, l.stall.residentBytes)
+		pausedBytes = max(l.peakBytes, l.stall.residentBytes)
 	}
+	need := jobBytes + pausedBytes
 	for _, other := range d.queue {
 		if other != l {
 			need += other.job.AttachedBytes
 		}
 	}
-	// A participant can be paused only in an open group, which helpers can join and leave.
-	inClosedGroup := l.isSplit() && !l.isInOpenGroup()
-	bothFit := need <= d.memoryBytes-d.memoryBytes/preemptorMargin
-	return d.canPause && !inClosedGroup && bothFit
+	return need
 }
 
 // totalRunTime estimates the time of the whole part. It is the prediction, capped by the time limit, or the time so far
@@ -98,14 +106,20 @@ func (l *lease) progressLostByKill(now time.Time) time.Duration {
 // takes, so the job loses less than two whole attempts. An attached job is killed only while its caller is present to
 // send the witness again.
 func (l *lease) isKillable(now time.Time) bool {
-	callerGone := l.job.caller.absent || l.job.caller.absenceAllowed
-	if l.job.progressLost >= l.totalRunTime(now) || callerGone {
+	budgetSpent := l.job.progressLost >= l.totalRunTime(now)
+	if budgetSpent || !l.job.caller.isPresent() {
 		return false
 	}
 	// A kill cancels the device's whole queue, which therefore must not have another attached or consensus part.
-	return !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
-		return other != l && !other.isCancelled() && (other.job.isAttached() || other.job.Class == Consensus)
-	})
+	for _, other := range l.device.queue {
+		if other == l || other.isCancelled() {
+			continue
+		}
+		if other.job.isAttached() || other.job.Class == Consensus {
+			return false
+		}
+	}
+	return true
 }
 
 // mayPause reports whether the part has been paused for less than its limit.
@@ -114,8 +128,7 @@ func (p *preemption) mayPause(l *lease) bool {
 }
 
 // mayPauseHelperFor reports whether a helper may be paused for the job. The alternative is a recall, which removes the
-// helper from its group. For a consensus job with a stored witness, the budget of mayPause applies. For any other job,
-// the pause must cost less than a recall, unless both this pause and the earlier pauses are brief.
+// helper from its group.
 func (p *preemption) mayPauseHelperFor(helper *lease, j *job) bool {
 	d := helper.device
 	// The helper must be running, and must be the device's only lease. The queue must have room for a second.
@@ -128,9 +141,10 @@ func (p *preemption) mayPauseHelperFor(helper *lease, j *job) bool {
 	}
 	// No helper can join a preemptor, so a long job may be better off with a recall, after which it can get helpers.
 	forgoesHelpers := d.predictRunTime(j) > recruitTimeMin && p.s.groups.isJoinable(j, d) && p.s.groups.shouldDisplace(j, helper)
-	if j.Class == Consensus && !j.isAttached() {
+	if j.Class == Consensus && !j.isAttached() { // The same budget applies as for a long part.
 		return !forgoesHelpers && p.mayPause(helper)
 	}
+	// For any other job, a brief pause is allowed, and a longer one must cost less than a recall.
 	pause := d.predictRunTime(j) + j.feedTime()
 	switch {
 	case max(pause, helper.pausedFor) <= longPartThreshold:
@@ -157,9 +171,8 @@ func (p *preemption) isPreemptible(d *device) bool {
 	return pausable || l.isKillable(p.s.now)
 }
 
-// preempt tries to grant a consensus job the device of a long part, unless another device will be free soon enough. It
-// reports whether it did. It may instead kill another job's preemptor, which frees a helper's device for the job
-// later, and then reports false.
+// preempt pauses or kills a part for a consensus job, unless a device will be free soon enough. It reports whether the
+// job has got a device and left the queue.
 func (p *preemption) preempt(j *job) bool {
 	// A job does not pre-empt if it must have a device to itself, is being proved twice, or must first be sent its
 	// witness.
@@ -170,17 +183,18 @@ func (p *preemption) preempt(j *job) bool {
 		return false
 	}
 	options := p.findOptions(j)
-	// A pause loses no work, so it comes first. A coordinator, however, is paused only if no helper can give up its
-	// device, which displaceHelpers arranges later in this step. A kill must save more than longPartThreshold.
+	// Rather than pause a coordinator, let a helper give up its device. displaceHelpers arranges that later in this step.
 	prefersHelper := options.helperYields && options.toPause != nil && options.toPause.isCoordinator()
+	worthPausing := options.toPause != nil && options.certainWait > pauseAfter
+	tooSoonToKill := min(options.certainWait, options.likelyWait) <= longPartThreshold
 	switch {
-	case options.toPause != nil && options.certainWait > pauseAfter && !prefersHelper:
+	case worthPausing && !prefersHelper: // A pause loses no work, so it comes first.
 		p.pauseFor(j, options.toPause)
-	case options.helperYields || min(options.certainWait, options.likelyWait) <= longPartThreshold:
+	case options.helperYields || tooSoonToKill:
 		return false
 	case options.preemptorToKill != nil:
 		p.killPreemptor(j, options.preemptorToKill)
-		return false
+		return false // The job stays queued, and can get that helper's device later.
 	case options.toKill != nil:
 		p.killFor(j, options.toKill)
 	default:
@@ -322,25 +336,36 @@ func (p *preemption) killFor(j *job, victim *lease) {
 	p.s.emit(p.s.recordAttempt(l, "grant", "consensus: "+OtherJob+" was stopped for this job"))
 }
 
-// revokeDelayedConsensus takes back the parts on a device that are delayed in one of two ways:
-//
-//   - A preemptor takes far too long. It never gets a hedge (a second, parallel attempt), so it is cancelled here.
-//   - A consensus part waits behind a long part. It was granted in advance, when the long part seemed about to end.
+// revokeDelayedConsensus takes back an overdue preemptor, and the consensus parts that a long part holds up.
 func (p *preemption) revokeDelayedConsensus(d *device) {
-	if l := d.preemptor(); l != nil {
-		// Allow longPartThreshold and the download of the preprocessed values before any time counts. A preemptor that
-		// is merely late is cancelled only if another worker could try the job.
-		held := p.s.now.Sub(l.grantedAt) - longPartThreshold - l.job.valuesDownloadTime()
-		late := held > p.s.lateAfter(l.predictRunTime())
-		if held > l.timeLimit || late && p.s.hasUntriedWorker(l.job) {
-			reason := fmt.Sprintf("%s has not finished the job in %s", d.id, roundDuration(p.s.now.Sub(l.grantedAt)))
-			p.s.recordDecision(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
-			l.job.blame.avoid(d)
-			p.s.cancelLease(l, reason)
-			p.s.backOffDevice(d)
-			p.s.requeueIfNeeded(l.job, reason)
-		}
+	p.cancelPreemptorIfOverdue(d)
+	p.revokeConsensusBehindLongPart(d)
+}
+
+// cancelPreemptorIfOverdue cancels the device's preemptor if it takes far too long. Nothing else would help its job,
+// because a preemptor never gets a hedge (a second, parallel attempt).
+func (p *preemption) cancelPreemptorIfOverdue(d *device) {
+	l := d.preemptor()
+	if l == nil {
+		return
 	}
+	// Allow longPartThreshold and the download of the preprocessed values before any time counts.
+	elapsed := p.s.now.Sub(l.grantedAt) - longPartThreshold - l.job.valuesDownloadTime()
+	late := elapsed > p.s.lateAfter(l.predictRunTime())
+	// A preemptor that is merely late is cancelled only if another worker could try the job.
+	if elapsed > l.timeLimit || (late && p.s.hasUntriedWorker(l.job)) {
+		reason := fmt.Sprintf("%s has not finished the job in %s", d.id, roundDuration(p.s.now.Sub(l.grantedAt)))
+		p.s.recordDecision(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
+		l.job.blame.avoid(d)
+		p.s.cancelLease(l, reason)
+		p.s.backOffDevice(d)
+		p.s.requeueIfNeeded(l.job, reason)
+	}
+}
+
+// revokeConsensusBehindLongPart takes back the consensus parts that wait behind a long part. They were granted in
+// advance, when the long part seemed about to end.
+func (p *preemption) revokeConsensusBehindLongPart(d *device) {
 	if head := p.longRunningLease(d); head == nil || head.remainingSinceStart(p.s.now) <= p.s.config.AheadTime {
 		return
 	}

@@ -14,12 +14,12 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// This file passes the witness (the traces) between the participants of a split proof (see pipeline.go). A helper
-// downloads (pulls) it from a lower rank into a spool, a buffer that can be read while it is written. Rank 0 is the
-// coordinator, and Group.Seat is the helper's own rank. A part is one participant's work.
+// Every participant of a split proof needs the whole witness (the traces), so they pass it along a chain (see
+// pipeline.go). The coordinator has rank 0. Each helper downloads (pulls) the witness from a lower rank into a spool, a
+// buffer from which it can serve the next rank while it is still receiving. A part is one participant's work.
 //
-// The bytes can come in two orders. A worker normally sends them in file order. A device that has taken the witness over
-// supplies it in panel order, a few columns at a time (see package handover), and a spool can pass that order on.
+// The bytes normally travel in file order. But a worker may hand its witness over to its device, which can give it back
+// only in panel order, a few columns at a time (see package handover). A spool can receive and pass on either order.
 
 var errWrongWitness = fault.New(fault.CodeCorrupt, "witness: the traces from the proving group have the wrong digest")
 
@@ -45,7 +45,9 @@ func (w *Worker) pullToFile(p *part, size int64) (*spool, error) {
 // pullToSpool gets a witness of size bytes into a new spool. The first try asks the preceding rank. A wrong digest may
 // be the fault of any lower rank, so the second try then asks the coordinator directly.
 func (w *Worker) pullToSpool(p *part, size int64, create func(size int64) (*spool, error)) (s *spool, err error) {
-	for _, rank := range []int{int(p.Group.Seat) - 1, 0} {
+	const coordinatorRank = 0
+	ownRank := int(p.Group.Seat)
+	for _, rank := range []int{ownRank - 1, coordinatorRank} {
 		s, err = w.spoolWitness(p, size, create, func(s *spool) error { return w.pullChecked(p, rank, size, s) })
 		if !errors.Is(err, errWrongWitness) {
 			break
@@ -72,10 +74,10 @@ func (w *Worker) pullChecked(p *part, rank int, size int64, s *spool) error {
 	return err
 }
 
-// panelWriter is the destination of a pull that can also take pieces in panel order, if its spool is in a memory file.
+// panelWriter is a destination of a pull that takes both orders.
 type panelWriter struct {
-	io.Writer
-	panels *spool
+	io.Writer        // takes the bytes in file order
+	panels    *spool // takes the pieces in panel order, which is possible only if it is in a memory file
 }
 
 // witnessSender sends a part's witness to another participant. It counts the bytes that the receiver has in file order
@@ -91,7 +93,13 @@ type witnessSender struct {
 // serveWitnessPull answers another participant's pull, from the offsets in its request. It sends from the spool until
 // the witness is complete, or until the device has taken the witness over and supplies the rest.
 func (w *Worker) serveWitnessPull(ctx context.Context, p *part, request *internalv1.Piece, to PieceStream) error {
-	s := &witnessSender{p, to, boundedOffset(request.Offset), boundedOffset(request.PanelOffset), make([]byte, device.MaxPieceBytes)}
+	s := &witnessSender{
+		part:        p,
+		to:          to,
+		offset:      boundedOffset(request.Offset),
+		panelOffset: boundedOffset(request.PanelOffset),
+		buffer:      make([]byte, device.MaxPieceBytes),
+	}
 	defer clear(s.buffer)
 	w.update(func() { p.activePulls++ })
 	defer w.update(func() { p.activePulls-- })
@@ -136,20 +144,24 @@ func (w *Worker) awaitHeldWitness(ctx context.Context, p *part) (held heldWitnes
 // sendNext waits for the next piece from a spool, which may be nil, and sends it. It returns io.EOF at the end.
 func (s *witnessSender) sendNext(ctx context.Context, from *spool) error {
 	for {
-		size, changed, err := from.status()
-		// size counts the bytes in file order, and scatteredBytes those in panel order. io.EOF means a finished spool.
-		hasPanels := from != nil && s.panelOffset < from.scatteredBytes()
+		fileOrderBytes, changed, err := from.status()
+		hasFileOrder := s.offset < fileOrderBytes
+		hasPanelOrder := from != nil && s.panelOffset < from.scatteredBytes()
+		furtherInPanelOrder := s.panelOffset > s.offset
+		spoolFinished := err == io.EOF
+		allSent := spoolFinished && max(s.offset, s.panelOffset) >= fileOrderBytes
 		switch {
-		case errors.Is(err, os.ErrClosed), err == io.EOF && max(s.offset, s.panelOffset) >= size:
+		case errors.Is(err, os.ErrClosed):
 			return err
-		// Use panel order if the receiver has come further in that order, or if file order has nothing to send.
-		case hasPanels && (s.panelOffset > s.offset || s.offset >= size):
+		case allSent:
+			return io.EOF
+		case hasPanelOrder && (furtherInPanelOrder || !hasFileOrder):
 			piece, err := from.gather(s.buffer, s.panelOffset)
 			if err != nil {
 				return err
 			}
 			return wrapSendError(s.sendPanels(piece))
-		case s.offset < size:
+		case hasFileOrder:
 			data, err := from.readAt(ctx, s.buffer, s.offset)
 			if err != nil {
 				return err

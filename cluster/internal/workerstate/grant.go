@@ -15,7 +15,8 @@ import (
 
 // A grant is the leader's message that leases a part (work on one job) to a device. It is handled in two steps. Parse
 // does the slow checks, which need no mutable state. handleGrant then queues the part or declines it. The grant's fence
-// is the ID of the lease, and Grant.Crew is the group of a split proof.
+// is the ID of the lease. Its plan, if any, names the kind of proving key and the mode to use. Grant.Crew is the
+// protocol's name for the group of devices that make a split proof.
 
 // Message is a message from the leader, together with the results of Parse.
 type Message struct {
@@ -98,7 +99,8 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 }
 
 // predictCost returns this worker's own prediction of a grant's cost, or the code and reason for declining the grant.
-// PeakBytes omits the memory that the worker cannot predict, and may be zero.
+// PeakBytes counts only the memory that the worker can predict, which may be none. The grant has the leader's
+// prediction too, and newPart takes the larger of the two.
 func (s *State) predictCost(g *internalv1.Grant, sp *spec.Spec, d *Device) (cost proving.Cost, _ fault.Code, reason string) {
 	// The cost of a job with a registered (user-defined) circuit follows from that circuit, which has not been fetched
 	// yet. The device declines such a job if it does not fit.
@@ -114,16 +116,15 @@ func (s *State) predictCost(g *internalv1.Grant, sp *spec.Spec, d *Device) (cost
 	if isExplicitPlan(g.Plan) {
 		cost.PeakBytes = 0
 	}
-	if group := g.Crew; group != nil {
-		if !s.canJoinGroup(group) || group.LogShards > driver.MaxLogShards {
-			return proving.Cost{}, fault.CodeField, "this worker cannot take that position in a proving group"
-		}
-		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells) // for a participant that holds all shards
-		// Helpers can still join an open group. Only the leader knows this participant's share, so the worker makes
-		// no prediction of its own, and the grant's figure alone counts.
-		if group.Open {
-			cost.PeakBytes = 0
-		}
+	group := g.Crew
+	switch {
+	case group == nil: // The proof is not split.
+	case !s.canJoinGroup(group) || group.LogShards > driver.MaxLogShards:
+		return proving.Cost{}, fault.CodeField, "this worker cannot take that position in a proving group"
+	case group.Open: // Helpers can still join, so only the leader knows this participant's share.
+		cost.PeakBytes = 0
+	default: // Assume that this participant holds all shards.
+		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells)
 	}
 	return cost, "", ""
 }
@@ -143,19 +144,35 @@ func (s *State) checkAggregateNode(sp *spec.Spec, g *internalv1.Grant) (fault.Co
 	return "", ""
 }
 
-// handleGrant queues the part of a grant and starts to fetch its inputs, or declines the grant.
+// handleGrant queues the part of a grant and starts to fetch its inputs, or declines the grant. If the device already
+// has the job under an older fence, that part moves to the new fence, which saves its work, or else is abandoned.
 func (s *State) handleGrant(m Message) {
 	g, p := m.raw.GetGrant(), m.part
 	lease := leaseOr(g.LeaseMs, s.session.Lease)
-	if p != nil {
-		m.code, m.reason = s.admitOrMove(g, p.Device, lease)
-	}
-	if m.code != "" {
+	if p == nil { // Parse has refused the grant.
 		s.send(declinedMessage(g, m.code, m.reason))
 		return
 	}
-	if s.parts[p.fence] != nil {
-		return // The grant is a repeat, or admitOrMove has moved an existing part to this fence.
+	if repeated := s.parts[p.fence]; repeated != nil { // The leader repeats a grant, so it has received no report.
+		s.repeatReportIfAny(repeated)
+		return
+	}
+	switch existing := s.partOfJobOn(p.Device, g.Job); {
+	case existing == nil:
+	case existing.fence.Compare(p.fence) > 0:
+		s.send(declinedMessage(g, fault.CodeStaleFence, "the device already has the job with a newer fence"))
+		return
+	case s.canReuseWork(existing, g):
+		existing.deadline = s.cfg.Now().Add(lease)
+		s.changeFence(existing, p.fence)
+		s.repeatReportIfAny(existing)
+		return
+	default:
+		s.abandon(existing)
+	}
+	if code, reason := s.checkDeviceAccepts(p.Device); code != "" {
+		s.send(declinedMessage(g, code, reason))
+		return
 	}
 	p.deadline = s.cfg.Now().Add(lease)
 	s.parts[p.fence] = p
@@ -163,36 +180,21 @@ func (s *State) handleGrant(m Message) {
 	s.emit(Fetch{p, g})
 }
 
-// admitOrMove returns why a grant must be declined, or an empty code. If the device already has the job under an
-// older fence, it either moves that part to the new fence, which saves its work, or abandons it so that the job starts
-// again.
-func (s *State) admitOrMove(g *internalv1.Grant, d *Device, lease time.Duration) (fault.Code, string) {
-	f := FenceOf(g.Fence)
-	if p := s.parts[f]; p != nil {
-		if p.report != nil { // The leader repeats the grant, so it has not received the report.
-			s.send(reportMessage(p.report))
-		}
-		return "", ""
-	}
+// partOfJobOn returns the device's part of the job with that ID, or nil.
+func (s *State) partOfJobOn(d *Device, job []byte) *Part {
 	for _, p := range s.parts {
-		if p.Device != d || !bytes.Equal(p.Job[:], g.Job) {
-			continue
+		if p.Device == d && bytes.Equal(p.Job[:], job) {
+			return p
 		}
-		if p.fence.Compare(f) > 0 {
-			return fault.CodeStaleFence, "the device already has the job with a newer fence"
-		}
-		if !s.canReuseWork(p, g) {
-			s.abandon(p)
-			break
-		}
-		p.deadline = s.cfg.Now().Add(lease)
-		s.changeFence(p, f)
-		if p.report != nil {
-			s.send(reportMessage(p.report))
-		}
-		return "", ""
 	}
-	return s.checkDeviceAccepts(d)
+	return nil
+}
+
+// repeatReportIfAny sends the report of a part again, if the part has one.
+func (s *State) repeatReportIfAny(p *Part) {
+	if p.report != nil {
+		s.send(reportMessage(p.report))
+	}
 }
 
 // canReuseWork reports whether a part's work also serves a newer grant of the same job. It logs a change of keys.
