@@ -5,6 +5,14 @@ import (
 	"time"
 )
 
+// A proof may be too slow or too large for one device, so the scheduler can split it over a group of devices. The device
+// with rank 0 is the coordinator, and the other participants are helpers. The scheduler gives each participant a lease,
+// and the coordinator decides which participant computes which shard (a range of the proof's rows).
+//
+// This file has the state of groups, starts a group, and handles the loss of a participant. Other files form a group
+// for an oversized job, which fits no single device (group_form.go), add idle devices to a running group (grow.go),
+// recall helpers for other jobs (recall.go), and let a helper take over from a lost coordinator (takeover.go).
+
 const (
 	// groupExclusionTime is how long a device that has failed in a group is excluded from groups. See
 	// excludeFromGroups.
@@ -14,15 +22,12 @@ const (
 	joinableTimeMin = 4 * time.Second
 )
 
-// groups is the policy that splits a proof over a group of devices. The device with rank 0 is the coordinator, and the
-// other participants are helpers. The policy gives each participant a lease, and the coordinator decides which
-// participant computes which shard (a range of the proof's rows). A failure in a group does not normally count against
-// a job that one device can prove. A job that fits no single device is called oversized (group_form.go).
+// groups is the policy that splits proofs. A failure in a group does not normally count against a job that one device
+// can prove.
 //
-// A group is open if none of its workers has WorkerJoined.NoJoins. Idle devices join an open group while it runs
-// (grow.go), and its helpers are recalled when other jobs need their devices (recall.go). A long proof that begins
-// on one device can be an open group with one participant. It is treated as a whole (unsplit) proof until its first
-// helper joins. If a coordinator is lost, a helper may take over and reuse the helpers' results (takeover.go).
+// A group is open if all its workers support joins. Helpers can then be added and recalled while it runs. A long proof
+// that begins on one device can be an open group with one participant. It is treated as a whole (unsplit) proof until
+// its first helper joins.
 //
 // The policy owns jobGroupState, every group, a device's hold and excludedUntil, and a worker's link. These invariants
 // hold after each step:
@@ -160,17 +165,17 @@ func (p *groups) isSplittable(j *job) bool {
 	return divisible && !mustStayWhole && j.checks.proofsWanted == 1
 }
 
-// isJoinable reports whether other devices could join the job if it began on this device alone. That requires a long,
-// splittable job and a worker that supports joins. The device must be able to hold all its blocks (the units in which
-// extended rows are stored) or to coordinate it in frugal mode, which recomputes rows instead of storing them.
-// A job is long if both its size (in cells of the trace) and its predicted time reach a threshold.
+// isJoinable reports whether other devices could join the job if it began on this device alone. The job must be long
+// and splittable, the worker must support joins, and the device must have the memory to begin without helpers.
 func (p *groups) isJoinable(j *job, d *device) bool {
 	long := j.Cells >= p.s.config.SplitCells && d.predictRunTime(j) >= joinableTimeMin
 	if !long || !d.worker.link.supportsJoins || !p.isSplittable(j) {
 		return false
 	}
 	maxBlocks := p.maxBlocksOf(d, &j.Job)
-	return maxBlocks >= j.SplitProfile.Blocks || maxBlocks > 0 && d.canCoordinateFrugally(j)
+	// Extended rows are stored in blocks. Frugal mode recomputes the blocks that do not fit.
+	holdsAllBlocks := maxBlocks >= j.SplitProfile.Blocks
+	return holdsAllBlocks || (maxBlocks > 0 && d.canCoordinateFrugally(j))
 }
 
 // createSoloLease leases the whole job to one device. A joinable job becomes an open group with one participant.
@@ -178,17 +183,18 @@ func (p *groups) createSoloLease(j *job, d *device) *lease {
 	if !p.isJoinable(j, d) {
 		return p.s.createLease(j, d, role{})
 	}
-	r := &group{division: Division{logShardsMax, d.usesGPU()}, open: true, confirmed: true}
+	const allShards = 1 << logShardsMax
+	solo := &group{division: Division{logShardsMax, d.usesGPU()}, open: true, confirmed: true}
 	// Cutting the proof into shards adds serial work, even while the device is alone.
-	r.timeFraction = 1 + j.SerialOn(d.threads).total(1<<logShardsMax, 1)
+	solo.timeFraction = 1 + j.SerialOn(d.threads).total(allShards, 1)
 	if d.maxBlocks(j) < j.SplitProfile.Blocks { // The device cannot store all blocks, so it uses frugal mode.
 		plan, _ := j.frugalPlan(d)
-		r.frugal = true
+		solo.frugal = true
 		// Record the division that the device will choose. A coordinator that takes over, and an audit that repeats the
 		// proof's steps, must use the same division.
-		r.division.Accelerated = !plan.Even
+		solo.division.Accelerated = !plan.Even
 	}
-	return p.addParticipant(j, d, role{group: r}, 1<<logShardsMax)
+	return p.addParticipant(j, d, role{group: solo}, allShards)
 }
 
 // addParticipant creates a lease for the device, and gives it the next rank in leaseRole.group.
@@ -200,16 +206,18 @@ func (p *groups) addParticipant(j *job, d *device, leaseRole role, shards int) *
 }
 
 // startGroup grants the job to a new group.
-func (p *groups) startGroup(j *job, g *groupPlan, reason string) {
-	r := &group{
-		open:         allSupportJoins(g.devices),
+func (p *groups) startGroup(j *job, plan *groupPlan, reason string) {
+	newGroup := &group{
+		open:         allSupportJoins(plan.devices),
 		confirmed:    true,
-		timeFraction: g.timeFraction,
-		keyFraction:  max(p.timeFractionWithKey(j, g)-g.timeFraction, 0),
+		timeFraction: plan.timeFraction,
+		keyFraction:  max(p.timeFractionWithKey(j, plan)-plan.timeFraction, 0),
 	}
-	cut := g.initialCut(j)
-	r.division = Division{cut.LogShards, slices.ContainsFunc(g.devices, (*device).usesGPU)}
-	p.sendGrants(p.addParticipants(j, r, g.devices, cut.Shares), false, reason)
+	cut := plan.initialCut(j)
+	newGroup.division = Division{cut.LogShards, slices.ContainsFunc(plan.devices, (*device).usesGPU)}
+	leases := p.addParticipants(j, newGroup, plan.devices, cut.Shares)
+	const resumes = false // This is not a takeover.
+	p.sendGrants(leases, resumes, reason)
 }
 
 // initialCut returns the division into shards with which a new group begins. An open group with a long proof gets the
@@ -225,12 +233,12 @@ func allSupportJoins(devices []*device) bool {
 	return !slices.ContainsFunc(devices, func(d *device) bool { return !d.worker.link.supportsJoins })
 }
 
-// addParticipants gives each device a lease and a rank in the new group r. The first device is the coordinator. shares
-// has each device's number of shards.
-func (p *groups) addParticipants(j *job, r *group, devices []*device, shares []int) (leases []*lease) {
-	j.groupState.latest, j.groupState.takeoverCandidates = r, nil
+// addParticipants gives each device a lease and a rank in newGroup. The first device is the coordinator. shares has
+// each device's number of shards.
+func (p *groups) addParticipants(j *job, newGroup *group, devices []*device, shares []int) (leases []*lease) {
+	j.groupState.latest, j.groupState.takeoverCandidates = newGroup, nil
 	for i, d := range devices {
-		leaseRole := role{roleKind: asHelper, group: r, timeFraction: r.timeFraction + r.keyFraction}
+		leaseRole := role{roleKind: asHelper, group: newGroup, timeFraction: newGroup.timeFraction + newGroup.keyFraction}
 		if i == 0 {
 			leaseRole.promoteToCoordinator()
 		}
@@ -242,17 +250,17 @@ func (p *groups) addParticipants(j *job, r *group, devices []*device, shares []i
 // sendGrants sends the grants of a new group, and counts the attempt as a split. leases[0] is the coordinator's lease.
 // resumes says that the participants continue from their results for a lost coordinator.
 func (p *groups) sendGrants(leases []*lease, resumes bool, reason string) {
-	g := p.s.recordAttempt(leases[0], "split", reason)
-	g.Resumes = resumes
+	grant := p.s.recordAttempt(leases[0], "split", reason)
+	grant.Resumes = resumes
 	for _, l := range leases {
-		g.Worker = l.device.worker.id
-		g.Device = l.device.id
-		g.Fence = l.fence
-		g.Plan = l.plan
-		g.PeakBytes = l.peakBytes
-		p.s.emit(g)
+		grant.Worker = l.device.worker.id
+		grant.Device = l.device.id
+		grant.Fence = l.fence
+		grant.Plan = l.plan
+		grant.PeakBytes = l.peakBytes
+		p.s.emit(grant)
 		// Only the coordinator's grant can count as the job's first grant.
-		g.First = false
+		grant.First = false
 	}
 	p.s.counters.Splits++
 }
@@ -266,8 +274,12 @@ func (p *groups) handleLeaseLost(l *lease, reason string) {
 		if l.job.leasesNeeded() > 0 { // No takeover is needed while a second attempt (a hedge) still runs.
 			p.holdTakeoverCandidates(l.job, 2*p.s.config.Lease)
 		}
-		// The helpers keep their leases only if the coordinator may reconnect and the job still needs an attempt.
-		if l.group == l.job.groupState.latest && (l.group.participants[0].missingSince.IsZero() || l.job.leasesNeeded() <= 0) {
+		if l.group != l.job.groupState.latest { // The job's helpers belong to another group.
+			return
+		}
+		coordinatorMayReconnect := !l.group.participants[0].missingSince.IsZero()
+		helpersStillUseful := coordinatorMayReconnect && l.job.leasesNeeded() > 0
+		if !helpersStillUseful {
 			p.cancelHelpers(l.job, "the coordinator is gone: "+reason)
 		}
 	}
@@ -283,20 +295,21 @@ func (p *groups) handleHelperLost(l *lease) {
 	if l.job.isAttached() && !l.isFed() { // It never received the caller's witness, so it cannot take over.
 		l.job.groupState.removeTakeoverCandidate(l.device.id)
 	}
-	c := l.job.coordinator(l.group)
-	if c == nil {
+	coordinator := l.job.coordinator(l.group)
+	if coordinator == nil {
 		return
 	}
-	if !c.isInOpenGroup() { // The coordinator may now take as long as it would alone.
-		c.timeFraction = 0
-		c.startClock(c.start, c.device.predictRunTime(c.job))
+	if !coordinator.isInOpenGroup() { // The coordinator may now take as long as it would alone.
+		coordinator.timeFraction = 0
+		coordinator.startClock(coordinator.start, coordinator.device.predictRunTime(coordinator.job))
 		return
 	}
-	p.extendStepAfterHelperLoss(c, l)
+	p.extendStepAfterHelperLoss(coordinator, l)
 	// In an open group, the prediction is adjusted for the time that the others need to redo the helper's work.
-	p.updatePredictedEnd(c, max(l.warmAt.Sub(p.s.now), 0), p.costOfLosing(l).catchUp)
+	warmUpLeft := max(l.warmAt.Sub(p.s.now), 0)
+	p.updatePredictedEnd(coordinator, warmUpLeft, p.costOfLosing(l).catchUp)
 	if participant.Left {
-		p.sendRegroup(c)
+		p.sendRegroup(coordinator)
 	}
 }
 

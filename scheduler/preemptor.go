@@ -5,24 +5,29 @@ import (
 	"time"
 )
 
-// A preemptor is a part (one device's work for a job) that runs while the device's current part is paused; see
-// preempt.go. A device has at most one preemptor.
+// A device can pause its work on one job in order to prove another job first (preempt.go). The lease that runs during
+// the pause is the preemptor. The paused lease remains the device's current lease, and the preemptor is listed behind
+// it in the device's queue. A device has at most one preemptor.
 //
-// A helper (a device that assists in another device's proof) can be paused for a job of any class, so its preemptor may
-// take minutes. A job of the most urgent class, Consensus, may kill such a preemptor instead of waiting. Once the worker
-// has dropped the preemptor, the helper is paused for the consensus job, or recalled, which removes it from its proof.
+// This file finds a device's preemptor, and decides when it must in turn make way for an urgent job. For example:
+//
+//  1. A device works for job A as a helper: it assists in another device's proof.
+//  2. The helper is paused for job B, which takes minutes. B's lease is the preemptor.
+//  3. Job C arrives. It has the most urgent class, Consensus, and should not wait for B.
+//  4. B's lease is killed, and B is queued again.
+//  5. C gets the device: the helper is either paused again, or recalled (removed from A's proof).
 
-// preemptor returns the lease for which the device's running part is paused, or nil.
+// preemptor returns the lease for which the device's current lease is paused, or nil.
 func (d *device) preemptor() *lease {
 	if len(d.queue) < 2 {
 		return nil
 	}
-	head := d.currentLease()
-	if head == nil {
+	current := d.currentLease()
+	if current == nil {
 		return nil
 	}
-	// The head is itself marked as a preemptor if it has outlasted the part that it paused.
-	at := slices.IndexFunc(d.queue, func(l *lease) bool { return l.isPreemptor() && !l.isCancelled() && l != head })
+	// Skip the current lease: a former preemptor keeps its mark when the lease that it paused has ended.
+	at := slices.IndexFunc(d.queue, func(l *lease) bool { return l.isPreemptor() && !l.isCancelled() && l != current })
 	if at < 0 {
 		return nil
 	}
@@ -50,27 +55,35 @@ func (p *preemption) preemptorTimeLeft(d *device) time.Duration {
 }
 
 // killablePreemptor returns the device's preemptor if a consensus job should kill it rather than wait, and otherwise
-// nil. Only a job that has never been killed qualifies, so no preemptor starves. A job is also spared if its
-// client (the caller) would have to send the witness again, but is absent.
+// nil.
 func (p *preemption) killablePreemptor(d *device) *lease {
 	l := d.preemptor()
 	if l == nil || l.job.Class == Consensus || p.preemptorTimeLeft(d) <= longPartThreshold {
 		return nil
 	}
-	if l.job.progressLost > 0 || l.job.caller.absent {
+	killedBefore := l.job.progressLost > 0 // A job that was killed again and again would starve.
+	cannotRestart := l.job.caller.absent   // Its client would have to send the witness again, but is absent.
+	if killedBefore || cannotRestart {
 		return nil
 	}
 	return l
 }
 
-// yieldsAfterPreemptor reports whether the helper could be paused or recalled for a consensus job once its present
-// preemptor is gone. That preemptor may already be cancelled.
+// yieldsAfterPreemptor reports whether the consensus job j could have the helper's device once the preemptor there is
+// gone (step 5 above). That preemptor may already be cancelled.
 func (p *preemption) yieldsAfterPreemptor(helper *lease, j *job) bool {
 	d := helper.device
-	if len(d.queue) != 2 || !d.queue[1].isPreemptor() || !p.s.groups.wouldTakeDevice(j, d) {
+	onlyPreemptorFollows := len(d.queue) == 2 && d.queue[1].isPreemptor()
+	if !onlyPreemptorFollows || !p.s.groups.wouldTakeDevice(j, d) {
 		return false
 	}
-	return helper.canPauseFor(j) && p.mayPause(helper) || p.s.groups.canFinishWithout(helper, true)
+	pausePossible := helper.canPauseFor(j)
+	if pausePossible && p.mayPause(helper) { // mayPause checks the helper's budget of paused time.
+		return true
+	}
+	// Otherwise the helper must be recalled, so its group must manage without it.
+	const urgent = true // j is a consensus job
+	return p.s.groups.canFinishWithout(helper, urgent)
 }
 
 // killPreemptor cancels a preemptor for the consensus job j, which stays queued.

@@ -24,26 +24,33 @@ func (s *Scheduler) checkStranded(e Event) {
 	if !s.isStrandedCheckDue(e) {
 		return
 	}
-	s.strandedCheckAt = s.now.Add(min(cmp.Or(s.config.DeviceWait, strandedCheckInterval), strandedCheckInterval))
+	interval := strandedCheckInterval
+	if s.config.DeviceWait != 0 {
+		interval = min(s.config.DeviceWait, interval)
+	}
+	s.strandedCheckAt = s.now.Add(interval)
 	anyDevice := s.HasDeviceFor(0, 0) // for a job without any requirements
-	affected, lacks := s.strandedJobs()
+	affected, reasons := s.strandedJobs()
 	failed := 0
 	for _, j := range affected {
-		lack := lacks[s.requirementsOf(j)]
-		devicesInadequate := lack != "" && anyDevice
+		reason := reasons[s.requirementsOf(j)]
+		devicesInadequate := reason != "" && anyDevice
 		// A job is not parked while it has a proof that awaits comparison, or helpers from an earlier group.
 		hasPartialWork := len(j.checks.roundResults) > 0 || len(j.groupState.helpers) > 0
-		s.setParked(j, devicesInadequate && !hasPartialWork && !s.groups.awaitsTakeOver(j))
-		if lack == "" { // The job is no longer stranded.
+		shouldPark := devicesInadequate && !hasPartialWork && !s.groups.awaitsTakeOver(j)
+		s.setParked(j, shouldPark)
+		if reason == "" { // The job is no longer stranded.
 			j.strandedSince = time.Time{}
 			s.enqueue(j, waitingFor(WaitTurn))
 			continue
 		}
-		s.enqueue(j, explanation{wait: WaitWorker, detail: lack}) // A parked job gets the text, but stays out of the queue.
+		s.enqueue(j, explanation{wait: WaitWorker, detail: reason}) // A parked job gets the text, but stays out of the queue.
 		j.strandedSince = cmp.Or(j.strandedSince, s.now)
-		if wait, code := s.strandedLimit(j); wait > 0 && s.now.Sub(j.strandedSince) >= wait && failed < strandedFailuresMax {
+		wait, code := s.strandedLimit(j)
+		waitedTooLong := wait > 0 && s.now.Sub(j.strandedSince) >= wait
+		if waitedTooLong && failed < strandedFailuresMax {
 			failed++
-			s.failJob(j, code, fmt.Sprintf("the job has waited %s for a worker: %s", wait, lack))
+			s.failJob(j, code, fmt.Sprintf("the job has waited %s for a worker: %s", wait, reason))
 		}
 	}
 }
@@ -51,7 +58,8 @@ func (s *Scheduler) checkStranded(e Event) {
 // isStrandedCheckDue reports whether it is time for a check, or the event may have brought a device for a parked job.
 func (s *Scheduler) isStrandedCheckDue(e Event) bool {
 	// Without a DeviceWait, the checks begin only once workers have had time to reconnect to a new leader.
-	due := !s.now.Before(s.strandedCheckAt) && (s.config.DeviceWait > 0 || !s.now.Before(s.joinGraceUntil))
+	checksHaveBegun := s.config.DeviceWait > 0 || !s.now.Before(s.joinGraceUntil)
+	due := checksHaveBegun && !s.now.Before(s.strandedCheckAt)
 	switch e.(type) {
 	case WorkerJoined, Drain, DeviceLifted, WorkerLifted, TenantsChanged, PlansKnown:
 		due = due || s.parkedCount > 0
@@ -100,22 +108,22 @@ func (s *Scheduler) requirementsOf(j *job) requirements {
 	}
 }
 
-// strandedJobs returns the queued jobs that are stranded, or were at the last check, oldest first. lacks maps the
+// strandedJobs returns the queued jobs that are stranded, or were at the last check, oldest first. reasons maps the
 // requirements of each queued job to the reason why they cannot be met, or to "" if they can.
-func (s *Scheduler) strandedJobs() (affected []*job, lacks map[requirements]string) {
-	lacks = map[requirements]string{}
+func (s *Scheduler) strandedJobs() (affected []*job, reasons map[requirements]string) {
+	reasons = map[requirements]string{}
 	for _, j := range s.jobs {
 		if j.state != JobQueued {
 			continue
 		}
-		lack, known := lacks[s.requirementsOf(j)]
+		reason, known := reasons[s.requirementsOf(j)]
 		if !known {
 			if n := s.groups.need(&j.Job); n.isStranded() {
-				lack = n.Reason
+				reason = n.Reason
 			}
-			lacks[s.requirementsOf(j)] = lack
+			reasons[s.requirementsOf(j)] = reason
 		}
-		if lack != "" || !j.strandedSince.IsZero() {
+		if reason != "" || !j.strandedSince.IsZero() {
 			affected = append(affected, j)
 		}
 	}
@@ -125,7 +133,7 @@ func (s *Scheduler) strandedJobs() (affected []*job, lacks map[requirements]stri
 		}
 		return 1
 	})
-	return affected, lacks
+	return affected, reasons
 }
 
 // setParked parks or unparks a queued job. After unparking, the caller must put the job back in the queue.
@@ -134,7 +142,8 @@ func (s *Scheduler) setParked(j *job, parked bool) {
 		return
 	}
 	j.parked = parked
-	s.accountJob(j, !parked)
+	countsInPredictedWait := !parked
+	s.accountJob(j, countsInPredictedWait)
 	change := -1
 	if parked {
 		change = 1

@@ -66,32 +66,49 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 	return o
 }
 
+// helloEntry describes a part for Hello.
+func (p *Part) helloEntry() *internalv1.Resident {
+	return &internalv1.Resident{
+		Job:      p.Job[:],
+		Fence:    p.fence.Message(),
+		Device:   p.Device.Name,
+		Started:  p.phase != waiting,
+		Finished: p.phase == finished,
+		Epoch:    p.epoch,
+		Crew:     p.currentGroup(),                   // the group of a split proof
+		Fed:      p.hasWitness(),                     // It has or will inherit its attached witness.
+		Preempts: p.preempts,                         // Another part may be paused for it.
+		Spoiled:  p.report.GetJournal().GetSpoiled(), // The group's combined results were invalid.
+		Plan:     p.plan,
+	}
+}
+
 // OpenSession returns a new session with its Hello. The session is not used until Welcome accepts the leader's answer.
 func (s *State) OpenSession() *Session {
 	session := &Session{openedAt: s.cfg.Now(), helloParts: s.Parts(), unanswered: map[uint64]sentHeartbeat{}}
-	// On the wire, Shares means that the worker supports split proofs, and Grows that helpers can join a running proof
-	// (GrowsFrugally: also in low-memory mode). Process changes when the worker restarts.
 	h := &internalv1.Hello{
-		Version: s.cfg.Version, Build: s.cfg.Build, CommandVersion: s.cfg.CommandVersion, AggregateSet: s.cfg.AggregateSet,
-		Draining: s.draining, Shares: s.cfg.CanSplit, Grows: s.cfg.CanJoin, FreesWitness: !s.cfg.CopiesWholeWitness, Process: uint64(s.createdAt.UnixNano()),
-		GrowsFrugally: s.cfg.CanJoin, KnownPlans: knownPlans(),
+		Version:        s.cfg.Version,
+		Build:          s.cfg.Build,
+		CommandVersion: s.cfg.CommandVersion,
+		AggregateSet:   s.cfg.AggregateSet,
+		Draining:       s.draining,
+		Shares:         s.cfg.CanSplit, // The worker supports split proofs.
+		Grows:          s.cfg.CanJoin,  // Helpers can join a running proof.
+		FreesWitness:   !s.cfg.CopiesWholeWitness,
+		Process:        uint64(s.createdAt.UnixNano()), // It changes when the worker restarts.
+		GrowsFrugally:  s.cfg.CanJoin,                  // Helpers can also join in low-memory mode.
+		KnownPlans:     knownPlans(),
 	}
 	for _, d := range s.Devices {
 		h.Devices = append(h.Devices, d.offer())
 	}
 	// Helpers have their own list, so that a leader without support for split proofs does not take them for attempts.
-	// Crew is the group of a split proof, and Spoiled says that its combined results were invalid. Fed says that
-	// the part has or will inherit its attached witness, and Preempts that another part may be paused for it.
 	for _, p := range session.helloParts {
-		list := &h.Resident
 		if p.IsHelper() {
-			list = &h.Helping
+			h.Helping = append(h.Helping, p.helloEntry())
+		} else {
+			h.Resident = append(h.Resident, p.helloEntry())
 		}
-		*list = append(*list, &internalv1.Resident{
-			Job: p.Job[:], Fence: p.fence.Message(), Device: p.Device.Name, Started: p.phase != waiting, Finished: p.phase == finished,
-			Epoch: p.epoch, Crew: p.currentGroup(), Fed: p.hasWitness(), Preempts: p.preempts, Spoiled: p.report.GetJournal().GetSpoiled(),
-			Plan: p.plan,
-		})
 	}
 	session.Hello = &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: h}}
 	return session
@@ -123,17 +140,17 @@ func (s *State) Welcome(session *Session, first *internalv1.LeaderMessage) error
 // applyDirectives abandons the parts in Hello that the leader does not keep. The other parts get a fresh lease, under a
 // new fence (lease ID) if the leader names one.
 func (s *State) applyDirectives(directives []*internalv1.Directive) {
-	keep := map[Fence]Fence{}
+	newFences := map[Fence]Fence{} // for each part to keep, by its present fence
 	for _, d := range directives {
 		if d.Order == internalv1.Order_ORDER_KEEP_COMPUTING {
-			keep[FenceOf(d.Fence)] = FenceOf(cmp.Or(d.Renewed, d.Fence))
+			newFences[FenceOf(d.Fence)] = FenceOf(cmp.Or(d.Renewed, d.Fence))
 		}
 	}
 	var kept []*Part
 	for _, p := range s.session.helloParts {
-		switch renewed, ok := keep[p.fence]; {
-		case p.abandoned:
-		case !ok:
+		switch renewed, keep := newFences[p.fence]; {
+		case p.abandoned: // It has been abandoned since the Hello.
+		case !keep:
 			s.cfg.Log.Info("part abandoned: the leader no longer needs it", "fence", p.fence)
 			s.abandon(p)
 		default:
@@ -175,10 +192,11 @@ func (s *State) SessionEnded(jitter float64) time.Duration {
 	if s.session != nil && s.cfg.Now().Sub(s.session.openedAt) > ReconnectDelayMax {
 		s.failedSessions = 0
 	}
-	d := min(reconnectDelayMin<<min(s.failedSessions, 10), ReconnectDelayMax) // The 10 only prevents an overflow.
+	const doublingsMax = 10 // This only prevents an overflow.
+	delay := min(reconnectDelayMin<<min(s.failedSessions, doublingsMax), ReconnectDelayMax)
 	s.session = nil
 	s.failedSessions++
-	return d/2 + time.Duration(jitter*float64(d/2))
+	return delay/2 + time.Duration(jitter*float64(delay/2))
 }
 
 func (s *Session) enqueue(m *internalv1.WorkerMessage) {
