@@ -63,11 +63,13 @@ func (p *fairness) catchUpToBaseline(t *tenant, c Class) {
 	if c == Consensus {
 		t.consensusVirtualTime = max(t.consensusVirtualTime, p.baseline.consensusVirtualTime)
 	}
-	// State is the class after Consensus, so the slice has all classes but Consensus.
-	if !anyQueued(t.queues[State:]...) {
+	if !t.hasQueuedNonConsensus() {
 		t.virtualTime = max(t.virtualTime, p.baseline.virtualTime)
 	}
 }
+
+// hasQueuedNonConsensus reports whether the tenant has a queued job of any class after Consensus, the first class.
+func (t *tenant) hasQueuedNonConsensus() bool { return anyQueued(t.queues[State:]...) }
 
 func anyQueued(queues ...*tenantQueue) bool {
 	return slices.ContainsFunc(queues, func(q *tenantQueue) bool { return q != nil && q.count > 0 })
@@ -77,24 +79,36 @@ func anyQueued(queues ...*tenantQueue) bool {
 func (t *tenant) virtualCost(d time.Duration) float64 { return d.Seconds() / float64(t.limits.Weight) }
 
 // recordGrant is called just before a queued job is granted. It advances the baseline to the tenant's virtual time,
-// less the charges in advance. A consensus job also uses up some of the tenant's allowance.
+// less the charges in advance.
 func (p *fairness) recordGrant(j *job) {
 	t := j.tenant
 	if j.Class == Consensus {
 		p.baseline.consensusVirtualTime = max(p.baseline.consensusVirtualTime, t.consensusVirtualTime-t.virtualCost(t.consensusPrepaid))
-		// The tenant's share of the cluster is its weight divided by totalWeight, and the job takes that much longer on
-		// it.
-		timeOnShare := clampDuration(float64(p.s.clusterTimeFor(j)) * float64(p.totalWeight) / float64(t.limits.Weight))
-		debt := max(t.consensusPaidUntil.Sub(p.s.now), 0) + timeOnShare
-		// The debt is capped at twice the allowance, which bounds how long a burst costs the tenant its precedence.
-		t.consensusPaidUntil = p.s.now.Add(min(debt, 2*burstSteps*p.s.config.AgeStep))
+		p.spendConsensusAllowance(j)
 	} else {
 		p.baseline.virtualTime = max(p.baseline.virtualTime, t.virtualTime-t.virtualCost(t.prepaid))
-		// The tenant forfeits any lag beyond creditMax, which limits how long it can go before all others.
-		excessLag := max(p.baseline.virtualTime-creditMax.Seconds()-t.virtualTime, 0)
-		p.charge(j, clampDuration(excessLag*float64(t.limits.Weight)*1e9).Truncate(time.Second))
+		p.forfeitExcessLag(j)
 	}
 	p.recordOvertake(j)
+}
+
+// spendConsensusAllowance advances the tenant's consensusPaidUntil by the time that j would take on the tenant's share
+// of the cluster, which is its weight divided by totalWeight.
+func (p *fairness) spendConsensusAllowance(j *job) {
+	t := j.tenant
+	timeOnShare := clampDuration(float64(p.s.clusterTimeFor(j)) * float64(p.totalWeight) / float64(t.limits.Weight))
+	ahead := max(t.consensusPaidUntil.Sub(p.s.now), 0) + timeOnShare
+	// The cap of twice the allowance bounds how long a burst costs the tenant its precedence.
+	t.consensusPaidUntil = p.s.now.Add(min(ahead, 2*burstSteps*p.s.config.AgeStep))
+}
+
+// forfeitExcessLag charges j's tenant for any lag behind the baseline beyond creditMax. That limits how long the tenant
+// can go before all others.
+func (p *fairness) forfeitExcessLag(j *job) {
+	t := j.tenant
+	excessLag := max(p.baseline.virtualTime-creditMax.Seconds()-t.virtualTime, 0)
+	deviceTime := clampDuration(excessLag * float64(t.limits.Weight) * 1e9) // the inverse of virtualCost
+	p.charge(j, deviceTime.Truncate(time.Second))
 }
 
 // isWithinConsensusShare reports whether the tenant's consensus jobs are within its share, so that they go before other
@@ -147,9 +161,11 @@ func (p *fairness) refund(l *lease) {
 func (p *fairness) credit(j *job, d time.Duration) {
 	t := j.tenant
 	p.charge(j, -d)
-	follow := func(baseline, own float64) float64 { return min(baseline, max(own, baseline-t.virtualCost(d))) }
-	// State is the class after Consensus, so the slice has all classes but Consensus.
-	if anyQueued(t.queues[State:]...) {
+	follow := func(baseline, own float64) float64 {
+		lowest := baseline - t.virtualCost(d)
+		return min(baseline, max(own, lowest))
+	}
+	if t.hasQueuedNonConsensus() {
 		p.baseline.virtualTime = follow(p.baseline.virtualTime, t.virtualTime)
 	}
 	if j.Class == Consensus && anyQueued(t.queues[Consensus]) {

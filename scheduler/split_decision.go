@@ -50,13 +50,11 @@ func (p *groups) planSplit(j *job, first *device) (_ *groupPlan, why string) {
 		return nil, fmt.Sprintf("the tenant's limit on devices is %d", j.tenant.limits.Devices)
 	case j.Cells < p.s.config.SplitCells:
 		return nil, fmt.Sprintf("the job has %d cells of work, and limits.split_cells is %d", j.Cells, p.s.config.SplitCells)
-	case j.progressLost > 0 && j.groupState.latest != nil && !j.groupState.latest.open:
-		// The job has been killed for a more urgent job. Its group could not be paused instead, because it was not
-		// open (helpers could not join and leave it). A new group would be killed again.
+	case j.lostClosedGroup(): // A new group would be killed again.
 		return nil, "its last group was pre-empted"
 	case j.hasFailedAttempt():
 		return nil, "an attempt has failed"
-	case j.groupState.moreComing || p.otherJobsWait(j):
+	case j.groupState.moreComing || p.otherJobsWait(j): // moreComing: the client is about to submit further jobs.
 		return nil, "other jobs are waiting"
 	case !p.s.allows(forParticipant, j, first):
 		return nil, p.s.filter(j, forParticipant).whyRejected(first)
@@ -77,11 +75,20 @@ func (p *groups) planSplit(j *job, first *device) (_ *groupPlan, why string) {
 		jobKind(j.RateKey, j.Class), len(g.devices), roundDuration(p.latencyWithKey(j, g)), roundDuration(alone), p.describePrediction(j, g))
 }
 
+// lostClosedGroup reports whether the job has been killed for a more urgent job, and its latest group was closed. Helpers
+// cannot join or leave a closed group, so it cannot be paused instead.
+func (j *job) lostClosedGroup() bool {
+	wasKilled, group := j.progressLost > 0, j.groupState.latest
+	return wasKilled && group != nil && !group.open
+}
+
 // hasFailedAttempt reports whether the job bears any mark of an earlier attempt that rules out a new split: a failure,
 // a proof that must be repeated, or helpers that still have leases.
 func (j *job) hasFailedAttempt() bool {
 	failed := j.groupState.splitDisabled || j.blame.mustRunAlone || len(j.blame.avoided) > 0
-	return failed || j.checks.proofsWanted > 1 || len(j.groupState.helpers) > 0
+	mustRepeatProof := j.checks.proofsWanted > 1
+	hasOldHelpers := len(j.groupState.helpers) > 0
+	return failed || mustRepeatProof || hasOldHelpers
 }
 
 const reasonNoHelper = "no idle device can help"
@@ -120,15 +127,18 @@ func (p *groups) appendIdleHelpers(j *job, devices []*device) []*device {
 
 // appendHelpers is like appendIdleHelpers, but chooses from the given candidates, which may be busy.
 func (p *groups) appendHelpers(j *job, devices, candidates []*device) []*device {
-	first, given := devices[0], len(devices)
+	coordinator, given := devices[0], len(devices)
 	for _, d := range candidates {
-		if !slices.Contains(devices, d) && p.canHelp(first, d) && !slices.ContainsFunc(devices, d.sharesGPU) {
+		if !slices.Contains(devices, d) && p.canHelp(coordinator, d) && !slices.ContainsFunc(devices, d.sharesGPU) {
 			devices = append(devices, d)
 		}
 	}
-	spreadOverWorkers(devices[:given], devices[given:])
-	slices.SortStableFunc(devices[given:], func(a, b *device) int {
-		return cmp.Or(cmp.Compare(slowness(a, first, j), slowness(b, first, j)), cmp.Compare(b.maxBlocks(j), a.maxBlocks(j)))
+	helpers := devices[given:]
+	spreadOverWorkers(devices[:given], helpers) // This order breaks the ties of the stable sort.
+	slices.SortStableFunc(helpers, func(a, b *device) int {
+		fasterFirst := cmp.Compare(slowness(a, coordinator, j), slowness(b, coordinator, j))
+		largerFirst := cmp.Compare(b.maxBlocks(j), a.maxBlocks(j))
+		return cmp.Or(fasterFirst, largerFirst)
 	})
 	return devices
 }
@@ -137,12 +147,13 @@ func (p *groups) appendHelpers(j *job, devices, candidates []*device) []*device 
 // devices of a worker share its cores and its memory bandwidth, and they fail together. For example, the devices a/0,
 // a/1, b/0 of two idle workers are sorted as a/0, b/0, a/1.
 func spreadOverWorkers(chosen, candidates []*device) {
-	inUse := map[*worker]int{}
-	neighbours := make(map[*device]int, len(candidates))
+	inUse := map[*worker]int{}                           // busy or chosen devices, and the candidates so far
+	neighbours := make(map[*device]int, len(candidates)) // inUse at each candidate's turn
 	for _, d := range candidates {
 		if _, counted := inUse[d.worker]; !counted {
 			for _, e := range d.worker.devices {
-				if slices.Contains(chosen, e) || e.leaseCount() > 0 && !slices.Contains(candidates, e) {
+				busyOutsider := e.leaseCount() > 0 && !slices.Contains(candidates, e)
+				if slices.Contains(chosen, e) || busyOutsider {
 					inUse[d.worker]++
 				}
 			}
@@ -217,10 +228,16 @@ const clientCells, clientCellsPerByte = 1e6, 0.012
 // latency predicts the time that a client waits if proving takes the fraction share of the device's time for the whole
 // proof. The client is assumed to have one core like those of the device's worker.
 func (p *groups) latency(j *job, d *device, share float64) time.Duration {
-	client := float64((clientCells + float64(clientCellsPerByte*float64(j.witnessBytes()))) * d.host(j).coreCellTime())
-	return clampDuration(client + float64(p.uploadSeconds(j, d)*1e9) + float64(float64(d.predictRunTime(j))*share))
+	// Times are in nanoseconds. Converting each product to float64 keeps the compiler from fusing it with an addition,
+	// which would round differently on some processors.
+	clientWork := clientCells + float64(clientCellsPerByte*float64(j.witnessBytes()))
+	client := float64(clientWork * d.host(j).coreCellTime())
+	upload := float64(p.uploadSeconds(j, d) * 1e9)
+	proving := float64(float64(d.predictRunTime(j)) * share)
+	return clampDuration(client + upload + proving)
 }
 
+// latencyWithKey predicts the latency of a group, including the time to make the proving key on devices that lack it.
 func (p *groups) latencyWithKey(j *job, g *groupPlan) time.Duration {
 	return p.latency(j, g.devices[0], p.timeFractionWithKey(j, g))
 }
@@ -265,22 +282,22 @@ func rateRatio(d, coordinator *device, j *job) float64 {
 	return 1
 }
 
-// otherJobsWait reports whether a job other than j waits or could move, and could use a device that is idle now. If no
-// device is idle, any such job counts. So does every admitted job that Raft has not committed yet. As a side effect, it
-// removes expired reservations.
+// otherJobsWait reports whether a split of j would take devices that other jobs could use. It first removes the expired
+// reservations, which are the places in the queue of jobs that have been admitted but not yet committed by Raft.
 func (p *groups) otherJobsWait(j *job) bool {
 	p.s.reservations.removeExpired(p.s)
-	if p.s.reservations.count() > 0 {
+	if p.s.reservations.count() > 0 { // Another job is about to arrive.
 		return true
 	}
 	idle, movable := p.idleDevicesAndMovableJobs()
 	others := p.appendQueuedJobs(movable, j)
 	return slices.ContainsFunc(others, func(k *job) bool {
-		// A job whose tenant is at its limit of devices could not start anyway, unless it may replace one of that
-		// tenant's helpers.
-		if k.tenant.remainingDevices() <= 0 && !p.canDisplaceOwnHelper(k) {
+		// A job whose tenant is at its limit of devices can start only by replacing one of that tenant's helpers.
+		mayStart := k.tenant.remainingDevices() > 0 || p.canDisplaceOwnHelper(k)
+		if !mayStart {
 			return false
 		}
+		// If there are idle devices, k counts only if it is too large for a single device, or could use one of them.
 		return len(idle) == 0 || p.isOversized(k) || slices.ContainsFunc(idle, p.s.filter(k, forCapacity).allows)
 	})
 }
@@ -295,7 +312,7 @@ func (p *groups) idleDevicesAndMovableJobs() (idle []*device, movable []*job) {
 			unstarted := !l.isCancelled() && !l.hasBegun()
 			tiedToDevice := l.isPreemptor() || l.isHelper() || l.job.isAttached()
 			couldMove := unstarted && !tiedToDevice
-			if couldMove || l == d.currentLease() && p.s.isUntrustedAndLate(l) {
+			if couldMove || (l == d.currentLease() && p.s.isUntrustedAndLate(l)) {
 				movable = append(movable, l.job)
 			}
 		}
@@ -303,22 +320,23 @@ func (p *groups) idleDevicesAndMovableJobs() (idle []*device, movable []*job) {
 	return idle, movable
 }
 
-// appendQueuedJobs appends jobs that represent the queued jobs other than j. A blocked queue is represented only if its
-// tenant is at its limit of devices.
+// appendQueuedJobs appends the first job of each flow (a queue of similar jobs), which stands for the whole flow. It
+// omits a flow that holds only j.
 func (p *groups) appendQueuedJobs(jobs []*job, j *job) []*job {
-	for _, k := range p.waitingJobs() {
-		// waitingJobs returns just the first job of each flow (a queue of similar jobs). If that is j, it stands in for
-		// any jobs behind it.
-		if k != j || k.queuePosition.flow.jobs.len() > 1 {
-			jobs = append(jobs, k)
+	for _, head := range p.waitingJobs() {
+		holdsOnlyJ := head == j && head.queuePosition.flow.jobs.len() <= 1
+		if !holdsOnlyJ {
+			jobs = append(jobs, head)
 		}
 	}
-	// waitingJobs omits the tenant queues that the running placement pass has set aside.
+	// waitingJobs omits the queues that the running placement pass has set aside as blocked. Add those that may be
+	// blocked only by their tenant's limit on devices, because their jobs might replace a helper of the same tenant.
 	for _, q := range p.s.blockedQueues {
+		if q.tenant.remainingDevices() > 0 {
+			continue
+		}
 		for _, f := range q.flows {
-			if q.tenant.remainingDevices() <= 0 { // It may have been blocked only by that limit.
-				jobs = append(jobs, f.jobs.first())
-			}
+			jobs = append(jobs, f.jobs.first())
 		}
 	}
 	return jobs

@@ -12,10 +12,12 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// To save memory, the device of a split or frugal (low-memory) proof takes over a witness that is in a memory file, and
-// the worker keeps no copy. If another participant of the proof downloads (pulls) the witness afterwards, the device
-// recovers it one panel at a time. A panel is a few whole columns of a table, so the bytes come in panel order instead
-// of file order (see package handover).
+// The participants of a split proof download (pull) the witness from each other. A worker normally serves pulls from
+// the memory file that holds its witness. To save memory, however, the device of a split or frugal (low-memory) proof
+// takes the witness over, and the worker closes the file (handOverWitness).
+//
+// Later pulls are served by the device (sendFromDevice), which recovers the witness one panel at a time. A panel is a
+// few whole columns of a table, so the bytes come in panel order instead of file order (see package handover).
 
 // handoverTimeout is how long a device waits for the pulls that are under way, in addition to the time that its own
 // witness took to arrive (not counting idle gaps). A pull that takes longer starts again in panel order.
@@ -59,16 +61,21 @@ func (s *witnessSender) sendFromDevice(ctx context.Context, owned OwnedWitness, 
 // lockPanel waits for this pull's turn, and keeps the receiver from timing out meanwhile. If it returns an error, the
 // lock is not held.
 func (s *witnessSender) lockPanel(ctx context.Context) error {
-	acquire := func(ctx context.Context) (noPiece handover.Piece, err error) {
+	var lockErr error
+	sendErr := s.withKeepAlive(ctx, func(ctx context.Context) {
 		select {
 		case s.part.panelLock <- struct{}{}:
-			return noPiece, nil
 		case <-ctx.Done():
-			return noPiece, ctx.Err()
+			lockErr = ctx.Err()
 		}
+	})
+	if sendErr != nil {
+		if lockErr == nil {
+			s.unlockPanel()
+		}
+		return sendErr
 	}
-	_, err := s.withKeepAlive(ctx, acquire, s.unlockPanel)
-	return err
+	return lockErr
 }
 
 func (s *witnessSender) unlockPanel() { <-s.part.panelLock }
@@ -95,42 +102,44 @@ func (s *witnessSender) sendPanelFromDevice(ctx context.Context, owned OwnedWitn
 // A device cannot answer while it extends a matrix, so the wait for a piece has no fixed timeout. It fails if the device
 // is paused or lost, or if the device's Pulses (periodic signs of life) stop for peerTimeout.
 func (s *witnessSender) recoverPiece(ctx context.Context, owned OwnedWitness, size int64) (handover.Piece, error) {
-	piece, err := s.withKeepAlive(ctx, func(ctx context.Context) (handover.Piece, error) {
+	var piece handover.Piece
+	var err error
+	sendErr := s.withKeepAlive(ctx, func(ctx context.Context) {
 		ctx, cancel := untilStalled(ctx, &s.part.Pulses, s.part.peerTimeout)
 		defer cancel()
-		return owned.Recover(ctx, s.panelOffset)
-	}, func() {})
-	// sendPanels needs whole runs within the witness, each of which fits one message.
-	if (err == nil && !piece.Fits(len(piece.Data), size)) || piece.Run > device.MaxPieceBytes {
+		piece, err = owned.Recover(ctx, s.panelOffset)
+	})
+	if sendErr != nil {
+		return handover.Piece{}, sendErr
+	}
+	// sendPanels needs whole runs (rows of the panel) within the witness, each of which fits one message.
+	misplaced := err == nil && !piece.Fits(len(piece.Data), size)
+	if misplaced || piece.Run > device.MaxPieceBytes {
 		return piece, errors.New("its answer lies outside the witness")
 	}
 	return piece, err
 }
 
-// withKeepAlive calls get, and meanwhile sends empty pieces so that the receiver does not time out. If such a send
-// fails, it cancels get, and calls undo if get has succeeded nevertheless.
-func (s *witnessSender) withKeepAlive(ctx context.Context, get func(context.Context) (handover.Piece, error), undo func()) (piece handover.Piece, err error) {
+// withKeepAlive runs wait, and meanwhile sends empty pieces so that the receiver does not time out. If such a send
+// fails, it cancels wait's context and returns the send's error. It never returns before wait has returned.
+func (s *witnessSender) withKeepAlive(ctx context.Context, wait func(context.Context)) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		piece, err = get(ctx)
+		wait(ctx)
 	}()
 	for {
 		select {
 		case <-done:
-			return piece, err
+			return nil
 		case <-time.After(keepAliveInterval):
 		}
-		failure := s.to.Send(&internalv1.Piece{})
-		if failure != nil {
+		if err := s.to.Send(&internalv1.Piece{}); err != nil {
 			cancel()
 			<-done
-			if err == nil {
-				undo()
-			}
-			return handover.Piece{}, failure
+			return err
 		}
 	}
 }
