@@ -13,22 +13,23 @@ import (
 // isolateAfter is the number of workers that must vanish during a job before the job runs alone.
 const isolateAfter = 2
 
-// handleWorkerVanished ends a lease whose worker has disappeared, and may count that against a job whose attempt was
-// running. An announced shutdown does not count. If the device had paused one part (its work for a job) to run another,
-// the preemptor, only the preemptor's job is blamed.
+// handleWorkerVanished ends a lease whose worker has disappeared. It blames the job if the device was computing the
+// job's proof at the time, alone or as its coordinator. It is called once for each of the worker's leases.
 func (p *blame) handleWorkerVanished(l *lease, reason string) {
 	j := l.job
 	d := l.device
-	// When the running part's lease expires, the next part is presumed to start at that instant. It has not really run.
-	ran := l.isRunning() || l.hasBegun() && l.start.Before(p.s.now)
-	// A paused part and its preemptor end in separate calls of this function. After the first call, the device no
-	// longer shows a pause, so both leases are marked now.
+	// A part (a device's work for a job) is presumed to start when the lease before it ends. If that was only now, the
+	// part has not really run.
+	ran := l.isRunning() || (l.hasBegun() && l.start.Before(p.s.now))
+	// If the device had paused one part to run another, the preemptor, only the preemptor was computing. Mark both
+	// leases now, because the device no longer shows the pause once either has ended.
 	if preemptor := d.preemptor(); preemptor != nil {
 		d.currentLease().wasPaused, preemptor.wasPreemptor = true, true
 	}
 	wasComputing := (ran || l.wasPreemptor) && !l.wasPaused && !l.finished
 	isLiveAttempt := !l.isCancelled() && !l.isBeingRevoked() && !l.isHelper()
-	excused := d.worker.isLeaving() || j.isSampleCheck() // A job in a sample check has already been proved once.
+	// The job is not to blame if the worker announced its shutdown, or if it only repeats a finished proof as a check.
+	excused := d.worker.isLeaving() || j.isSampleCheck()
 	countsAgainstJob := wasComputing && isLiveAttempt && !excused
 	if l.isHelper() && !l.isCancelled() {
 		p.s.groups.recordHelperVanished(l)
@@ -47,9 +48,10 @@ func (p *blame) blameJobForVanishing(l *lease) {
 	if len(j.blame.lostWorkers) >= isolateAfter && j.state != JobEnded {
 		j.blame.avoid(d)
 		p.isolate(j)
-		// The device was proving alone, but in a form that helpers can join, which needs more memory. That may be the
-		// cause unless the worker is to blame, so the next attempts use an ordinary, unsplit proof.
-		if l.isInOpenGroup() && !l.isCoordinator() && !p.onlyWorkerAtFault(j, w) {
+		// A proof that helpers can join (an open group) needs more memory, even while it has no helpers. That may be
+		// the cause, so the next attempts use an ordinary, unsplit proof.
+		wasAloneInOpenGroup := l.isInOpenGroup() && !l.isCoordinator()
+		if wasAloneInOpenGroup && !p.onlyWorkerAtFault(j, w) {
 			j.blame.vanishedInOpenGroup = true
 		}
 	}
@@ -59,8 +61,10 @@ func (p *blame) blameJobForVanishing(l *lease) {
 func (p *blame) countLostWorker(j *job, process workerProcess) {
 	j.blame.lostWorkers = append(j.blame.lostWorkers, process)
 	p.anyLostWorkers = true
-	// The limit exceeds isolateAfter, so that the job gets a chance to run alone. A job with a lease may yet succeed.
-	if lost := len(j.blame.lostWorkers); lost >= max(p.s.config.AttemptsMax, isolateAfter+1) && len(j.leases) == 0 {
+	lost := len(j.blame.lostWorkers)
+	limit := max(p.s.config.AttemptsMax, isolateAfter+1) // The job must get a chance to run alone.
+	mayYetSucceed := len(j.leases) > 0
+	if lost >= limit && !mayYetSucceed {
 		p.s.failJob(j, CodeAttempts, fmt.Sprintf("a worker has vanished %d times while it ran the job, most recently %s; the job may exceed the memory of a worker's machine or container", lost, process.worker))
 	}
 }
@@ -71,7 +75,9 @@ func (p *blame) countLostWorker(j *job, process workerProcess) {
 func (p *blame) recordProgress(l *lease, w Work) {
 	if b := &l.job.blame; !l.isHelper() && w.Done > b.furthestProgress {
 		b.furthestProgress = w.Done
-		b.lostWorkers = b.lostWorkers[min(len(b.lostWorkers), 1):]
+		if len(b.lostWorkers) > 0 {
+			b.lostWorkers = b.lostWorkers[1:]
+		}
 	}
 }
 

@@ -7,22 +7,26 @@ import "errors"
 // The width:any directive above says that this file does not depend on the width of a field element, so the generator
 // of prover/goldilocks (the prover for a 64-bit field) does not copy it.
 
-// TraceMemory is what the owner of the traces adds to the memory of a proof. The zero value stands for traces of which the
-// proof has the only copy.
+// TraceMemory describes the memory in which a proof's traces arrive, so that the prediction of the proof's memory
+// (Dimensions) can count it. Each source of traces returns one from Traces.Memory. The zero value means that the proof
+// has the only copy of the traces, so there is nothing more to count.
+//
+// Traces may arrive inside a witness that is already in memory (HandoverTraces). Some attempts at the proof take that
+// witness over: they copy the traces out, and free its bytes. Other attempts need the witness beside their own memory.
 type TraceMemory struct {
-	// InPlace says that a participant of a split reads the traces from memory that Dimensions.OtherBytes includes.
+	// InPlace says that a participant of a split proof reads the traces where they are. Dimensions.OtherBytes already
+	// counts that memory.
 	InPlace bool
-	// HeldBytes is the size of a witness that the proof may take over (see HandoverTraces), which means that it moves the
-	// traces out and frees their bytes. A proof does so if it is split among processes, or is frugal (recomputes rows to
-	// save memory). Any other proof needs HeldBytes beside its own memory. Dimensions.OtherBytes does not include it.
+	// HeldBytes is the size of the witness that an attempt may take over, or 0. Dimensions.OtherBytes does not count it.
 	HeldBytes int64
-	// FreesLate says that such a witness is freed only when all of it has been copied.
+	// FreesLate says that a witness that is taken over is freed only when all of it has been copied.
 	FreesLate bool
-	// MappedBytes is the size of a file that is mapped outside the Go heap, unless a proof takes it over.
+	// MappedBytes is the size of the file that is mapped outside the Go heap, unless an attempt takes it over.
 	MappedBytes int64
 }
 
-// TakenOver reports whether an attempt in a mode takes the witness over.
+// TakenOver reports whether an attempt in mode m takes the witness over. It does if there is such a witness, and the
+// attempt is split among processes or is frugal (recomputes rows to save memory).
 func (t TraceMemory) TakenOver(m Mode) bool { return t.HeldBytes > 0 && m.HoldsPartialLDE() }
 
 // ErrTracesConsumed says that an attempt has used up the only copy of the traces.

@@ -5,14 +5,20 @@ import (
 	"time"
 )
 
-// This file models how a coordinator runs the steps of a proof (see prover/split). Each step is a barrier: it ends when
-// every shard has a result, so a stalled member delays the whole group until another member has computed its shards.
-// A shard is a range of the committed rows, and a block is a run of shards whose rows are extended (by the low-degree
-// extension) together. A bitSet has one bit for each shard or block. members[0] is the coordinator, and the other
-// members are its helpers. The host is the simulation that drives the model.
+// This file simulates how a group of devices, the members, works through the steps of one proof (as prover/split does
+// in reality). members[0] is the coordinator, and the others are its helpers. The host is the simulation that drives
+// the model.
 //
-// Shards move in two ways. A helper with too few shards steals some, after a warm-up in which it extends their blocks.
-// An idle member hedges, which means that it computes a late helper's shard too, and the first result counts.
+// The committed rows are cut into shards, each of which has an owner. Each step is a barrier: it ends when every shard
+// has a result. Before a member computes a shard, it must extend (by the low-degree extension) the shard's block, which
+// is a run of neighbouring shards. A bitSet has one bit for each shard or block.
+//
+// After beginStep, dispatch gives each idle member a task, and collectResults completes the tasks that are due. There
+// are three kinds of task:
+//
+//   - requested: the member computes its own shards.
+//   - warming: a helper with too few shards extends the blocks of some more, and then steals them (handOver).
+//   - hedged: the member computes a late helper's shard too, and the first result counts.
 
 const (
 	// hedgeSlack is how long an idle participant waits for a shard, beyond the time in which it could compute the shard itself.
@@ -24,9 +30,8 @@ const (
 	longCommit = 20 * time.Second
 )
 
-// beginStep starts a step. After a change of coordinator, a step that commits may be partly or wholly done already:
-// members may have its Merkle subtrees, or its crown (the top of the tree, above the shards' subtrees). The other steps
-// are computed again.
+// beginStep starts a step. After a change of coordinator, members may still have results of a step that commits: the
+// Merkle subtrees of some shards, or the crown (the top of the tree, above all subtrees). These count as done.
 func (p *Proof) beginStep(step int) {
 	p.step = step
 	p.done = 0
@@ -37,7 +42,7 @@ func (p *Proof) beginStep(step int) {
 			continue
 		}
 		p.done |= m.computed[step]
-		if m.NeedsConfirmation { // byGPUs records the results that came from such members.
+		if m.NeedsConfirmation { // It is a GPU, whose results are tracked in byGPUs.
 			p.byGPUs[step] |= m.computed[step]
 		}
 		if step < m.crownSteps { // The member has the crown, so no shard needs to be computed.
@@ -47,13 +52,17 @@ func (p *Proof) beginStep(step int) {
 	}
 	for _, m := range p.members {
 		m.evictBlocks()
-		if step < QueryStep || m.Device.Answers() {
-			continue
+		if step >= QueryStep && !m.Device.Answers() {
+			p.waitForSubtreesOf(m)
 		}
-		// This member is silent. It gets the shards of which no answering member has a subtree, so the queries wait for it.
-		for k := range proofSteps {
-			p.setOwner(m.computed[k]&p.unavailableSubtrees(k, p.members[0]), m)
-		}
+	}
+}
+
+// waitForSubtreesOf makes the queries wait for a silent member, by giving it the shards for which it has a subtree that
+// no answering member has.
+func (p *Proof) waitForSubtreesOf(silent *Member) {
+	for step := range proofSteps {
+		p.setOwner(silent.computed[step]&p.unavailableSubtrees(step, p.members[0]), silent)
 	}
 }
 
@@ -91,13 +100,13 @@ func (p *Proof) collectResults() {
 	}
 }
 
-// handOver gives a member the shards for which it has warmed up. In the running step, an earlier owner that has the
-// rows of such a shard still computes it, unless the new owner becomes idle first (takeUnstartedShard).
+// handOver makes a member the owner of the shards for which it has warmed up. An earlier owner that has their rows, or
+// is extending them, remains responsible for them until the step ends. Member.stillComputes records these shards.
 func (p *Proof) handOver(shards bitSet, to *Member) {
 	for _, m := range p.members {
 		if m != to {
-			blocks := m.extended[traceStep] | p.Fractions.blocksOf(m.task.shards|m.task.toExtend)
-			m.stillComputes |= shards & m.owned & p.Fractions.shardsOf(blocks)
+			readyBlocks := m.extended[traceStep] | p.Fractions.blocksOf(m.task.shards|m.task.toExtend)
+			m.stillComputes |= shards & m.owned & p.Fractions.shardsOf(readyBlocks)
 		}
 	}
 	p.setOwner(shards, to)
@@ -106,8 +115,9 @@ func (p *Proof) handOver(shards bitSet, to *Member) {
 // takeUnstartedShard lets an idle member compute one of its new shards that the earlier owner has not begun.
 func (p *Proof) takeUnstartedShard(to *Member) {
 	for _, m := range p.members {
-		if waiting := m.stillComputes & to.owned &^ p.done &^ m.task.shards; waiting != 0 {
-			m.stillComputes &^= 1 << waiting.last() // The shard is now pending for its owner (pendingShards).
+		handedOver := m.stillComputes & to.owned
+		if unstarted := handedOver &^ (p.done | m.task.shards); unstarted != 0 {
+			m.stillComputes &^= 1 << unstarted.last() // The shard is now pending for its owner (pendingShards).
 			return
 		}
 	}
@@ -154,15 +164,15 @@ func (p *Proof) shardsInProgress(m *Member, kind taskKind) (shards bitSet) {
 	return shards
 }
 
-// pendingShards returns the shards whose results this step expects from a member. These are the unfinished shards that
-// it owns or still computes after a theft, except those that another member still computes or has been asked for. The
-// unfinished shards of its own running request count too.
+// pendingShards returns the unfinished shards whose results this step expects from a member.
 func (p *Proof) pendingShards(m *Member) bitSet {
+	// A shard is expected from its owner, unless an earlier owner is still responsible for it (handOver).
 	shards := m.owned
 	for _, other := range p.members {
 		shards &^= other.stillComputes
 	}
 	shards = (shards | m.stillComputes) &^ p.done
+	// Whoever owns it, a shard that has been requested is expected from the member that was asked.
 	if shards != 0 {
 		shards &^= p.shardsInProgress(m, requested)
 	}
@@ -210,7 +220,8 @@ func (p *Proof) startNextTask(m *Member) {
 		p.request(m, shards)
 		return
 	}
-	if shards := p.inheritedShards(m); shards != 0 { // It extends their rows before a later step waits for them.
+	if shards := p.inheritedShards(m); shards != 0 {
+		// The member owns these shards but lacks their rows. It only extends them now, so that no later step waits.
 		m.startTask(0, shards, requested)
 		return
 	}
@@ -227,13 +238,14 @@ func (p *Proof) startNextTask(m *Member) {
 // extends the blocks of the later batches (see shardsToExtend).
 func (p *Proof) request(m *Member, pending bitSet) {
 	shards := pending
-	switch took := m.predictTime(pending, 0); {
+	predicted := m.predictTime(pending, 0)
+	switch {
 	case p.step == traceStep: // The first step has one shard in each request.
 		shards = 1 << pending.first()
 	case !p.Open || p.step >= SettledStep: // No shard can be stolen, so one request has them all.
-	case p.step == evaluateStep && took > longStep:
+	case p.step == evaluateStep && predicted > longStep:
 		shards = firstBatch(pending)
-	case p.step != evaluateStep && took > longCommit:
+	case p.step != evaluateStep && predicted > longCommit: // Round the batch up to whole blocks.
 		shards = pending & p.Fractions.shardsOf(p.Fractions.blocksOf(firstBatch(pending)))
 	}
 	m.startTask(shards, p.shardsToExtend(m, pending), requested)
@@ -243,17 +255,18 @@ func (p *Proof) request(m *Member, pending bitSet) {
 // are about to steal. In the first step, a coordinator that has begun alone expects joiners, so it extends in stages:
 // the first eighth of the shards, then up to a half, and then the rest.
 func (p *Proof) shardsToExtend(m *Member, pending bitSet) bitSet {
-	worth := pending &^ p.allWarmingShards()
+	kept := pending &^ p.allWarmingShards()
 	expectsJoiners := p.step == traceStep && p.Open && p.beganAlone
 	if !expectsJoiners || m != p.members[0] {
-		return worth
+		return kept
 	}
-	for _, end := range [...]int{p.Fractions.Shards / 8, p.Fractions.Shards / 2} {
-		if pending.first() < end {
-			return worth & (1<<end - 1)
+	for _, stageEnd := range [...]int{p.Fractions.Shards / 8, p.Fractions.Shards / 2} {
+		if pending.first() < stageEnd {
+			shardsBeforeEnd := bitSet(1)<<stageEnd - 1
+			return kept & shardsBeforeEnd
 		}
 	}
-	return worth
+	return kept
 }
 
 // firstBatch returns the lowest 1/batchDivisor of the shards, rounded up.
@@ -275,11 +288,13 @@ func (p *Proof) hedge(m *Member) {
 		if late == m || pending == 0 {
 			continue
 		}
-		if wait := m.idleSince + m.predictTime(late.owned|pending, 0) + hedgeSlack - p.now; wait > 0 {
+		hedgeAt := m.idleSince + m.predictTime(late.owned|pending, 0) + hedgeSlack
+		if wait := hedgeAt - p.now; wait > 0 {
 			p.host.Wake(wait)
 			continue
 		}
-		for i := range (pending &^ p.shardsInProgress(m, hedged)).all() {
+		unhedged := pending &^ p.shardsInProgress(m, hedged)
+		for i := range unhedged.all() {
 			if p.fits(m, 1<<i, overloadFactor) {
 				p.host.Observe(ShardHedged, m)
 				m.startTask(1<<i, 0, hedged)
