@@ -5,17 +5,17 @@ import (
 	"slices"
 )
 
-// This file finds the faulty device when two proofs of one job differ, or when the Raft voters reject a proof. A proof
-// is a pure function of the job, so two different digests mean that a device computes wrongly.
+// A proof is a pure function of its job, so a device may be faulty if two proofs of one job differ, or if a proof does
+// not verify. This file finds that device, and decides how the job continues.
 //
-//   - If both devices run the same build, a voter makes a reference proof with the portable CPU kernels, if it can. A
-//     device whose unsplit proof differs from the reference is quarantined.
-//   - If the builds differ, nothing happens to either device until the voters have verified and released one of the
-//     proofs. See compareAcrossBuilds.
+// A job is proved in rounds. A round collects one or two proofs, and "assembles" one of them: it sends it to the Raft
+// voters, which verify it and then either release it to the client or reject it. A round wants two proofs after a
+// rejection, or as a sample check, in which another device repeats a GPU's proof. If two proofs differ, the devices'
+// builds (software versions) decide what happens:
 //
-// A job is proved in rounds (see jobChecks). A round may want two proofs after a rejection, or as a sample check, in
-// which another device repeats a GPU's proof. The proof that a round chooses is assembled, which means that it is sent
-// to the voters. They verify it, and either release it to the client or reject it.
+//   - With the same build, a dispute opens. A voter makes a reference proof with the portable CPU kernels, and a device
+//     whose own proof differs from the reference is quarantined.
+//   - With different builds, no device is blamed until the voters have released a proof (compareAcrossBuilds).
 
 // dispute is a disagreement that waits for a voter's reference result. It outlives its job, so that a faulty device is
 // still found after the job has ended.
@@ -57,22 +57,27 @@ func (p *checks) compareAcrossBuilds(j *job, r result) {
 	}
 }
 
-// mostTrustedResult returns the proof of this round that goes to the voters if no reference proof decides. It avoids,
-// in this order, a proof from the worker whose proof was rejected, from a build that is not the cluster's, and from the
-// GPU that is being sampled.
+// mostTrustedResult returns the proof of this round that goes to the voters if no reference proof decides.
 func (p *checks) mostTrustedResult(j *job) result {
-	first, last := j.checks.roundResults[0], j.checks.roundResults[len(j.checks.roundResults)-1]
-	// The first result wins by default. In a sample check, that should be the repetition and not the GPU's proof.
-	if j.isSampleCheck() {
-		first, last = last, first
+	results := j.checks.roundResults
+	preferred, other := results[0], results[len(results)-1]
+	if j.isSampleCheck() { // Prefer the repetition to the proof of the GPU that is being checked.
+		preferred, other = other, preferred
 	}
+	suspect, clusterBuild := j.checks.rejectedFrom, p.s.config.Build
 	switch {
-	case first.digest == last.digest, last.worker == j.checks.rejectedFrom:
-		return first
-	case first.worker == j.checks.rejectedFrom, first.build != p.s.config.Build && last.build == p.s.config.Build:
-		return last
+	case preferred.digest == other.digest:
+		return preferred
+	// Above all, avoid the worker whose proof was rejected.
+	case other.worker == suspect:
+		return preferred
+	case preferred.worker == suspect:
+		return other
+	// Then avoid a build that is not the cluster's.
+	case preferred.build != clusterBuild && other.build == clusterBuild:
+		return other
 	}
-	return first
+	return preferred
 }
 
 // requestReference opens a dispute about two or more results, or adds them to the job's open dispute. It returns false
@@ -102,7 +107,8 @@ func (p *checks) requestReference(j *job, disputed ...result) bool {
 		p.s.emit(RunReference{Job: j.ID, Reason: reason})
 	}
 	for _, r := range disputed {
-		if len(d.results) < resultsMax && !slices.ContainsFunc(d.results, func(known result) bool { return known.fence == r.fence }) {
+		isRecorded := slices.ContainsFunc(d.results, func(known result) bool { return known.fence == r.fence })
+		if !isRecorded && len(d.results) < resultsMax {
 			d.results = append(d.results, r)
 		}
 	}
@@ -134,7 +140,7 @@ func (p *checks) handleReferenceResult(e ReferenceResult) {
 	}
 	winner := p.blameDifferingResults(d, e)
 	switch {
-	case !waiting:
+	case !waiting: // The job has continued or ended without the reference proof.
 	case winner >= 0:
 		p.concludeRound(j, d.results[winner])
 	default:
@@ -206,9 +212,9 @@ func (p *checks) handleProofRejected(e ProofRejected) {
 	p.newRound(j, 2, reason)
 }
 
-// retryElsewhere queues the job for another worker if the invalid proof r comes from the same worker as the first
-// rejected proof, because that worker may be the cause. The retry costs an attempt. It reports whether the job was
-// queued.
+// retryElsewhere gives a job another round if both the invalid proof r and the first rejected proof come from one
+// worker, because that worker may be the cause. It reports whether it has queued the job, which needs another worker
+// and a remaining attempt. If it returns false, it may still have changed the job, which the caller must then fail.
 func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
 	if r.worker != j.checks.rejectedFrom {
 		return false
@@ -217,9 +223,9 @@ func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
 		j.blame.avoid(d)
 	}
 	j.checks.roundResults = nil
-	others := p.s.hasAlternative(j, func(d *device) bool { return d.worker.id == r.worker })
+	hasOtherWorker := p.s.hasAlternative(j, func(d *device) bool { return d.worker.id == r.worker })
 	// hasAlternative finds only devices that hold the whole job, so an oversized job is retried regardless.
-	if !others && !p.s.groups.isOversized(j) {
+	if !hasOtherWorker && !p.s.groups.isOversized(j) {
 		return false
 	}
 	exhausted := p.s.blame.countAttempt(j)
@@ -234,8 +240,9 @@ func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
 // tryResolveRound compares the proofs of a round that wants two. It concludes the round, or opens a dispute if the
 // proofs differ under the same build. It returns false, and does nothing, while a second proof may still arrive.
 func (p *checks) tryResolveRound(j *job) bool {
-	if len(j.checks.roundResults) < j.checks.proofsWanted && (len(j.leases) > 0 || p.s.hasUntriedWorker(j)) {
-		return false
+	lacksProof := len(j.checks.roundResults) < j.checks.proofsWanted
+	if lacksProof && (len(j.leases) > 0 || p.s.hasUntriedWorker(j)) {
+		return false // A device is making the second proof, or another worker still can.
 	}
 	p.s.dequeue(j)
 	p.s.cancelJobLeases(j, "the comparison is done")
@@ -267,9 +274,8 @@ func (p *checks) tryResolveWithOneProof(j *job) bool {
 	return p.tryResolveRound(j)
 }
 
-// concludeRound ends a comparison with r as the chosen result. Normally it assembles r, and blames the devices that
-// made a rejected proof. If r is itself a rejected proof, no device is blamed. The job then fails, unless only one
-// worker has made that proof and another worker can try.
+// concludeRound ends a round with r as the chosen proof. Normally it sends r to the voters, and blames the devices that
+// made a rejected proof.
 func (p *checks) concludeRound(j *job, r result) {
 	if j.isSampleCheck() && p.s.quarantine.isQuarantined(r.device, r.worker) {
 		p.newRound(j, 1, "the device was quarantined while its proof waited for the sample check")
@@ -277,16 +283,7 @@ func (p *checks) concludeRound(j *job, r result) {
 	}
 	j.checks.proofsWanted = 1
 	if slices.Contains(j.checks.rejectedDigests, r.digest) {
-		reason := fmt.Sprintf("%s made the same proof that the voters rejected", r.device)
-		confirmed := slices.ContainsFunc(j.checks.roundResults, func(other result) bool { return other.worker != r.worker && other.digest == r.digest })
-		if confirmed {
-			p.s.failJob(j, CodeProofRejected, reason)
-			return
-		}
-		retried := p.retryElsewhere(j, r, reason)
-		if !retried {
-			p.s.failJob(j, CodeProofRejected, reason)
-		}
+		p.retryOrFailRejectedProof(j, r)
 		return
 	}
 	p.blameRejected(j, r)
@@ -295,6 +292,21 @@ func (p *checks) concludeRound(j *job, r result) {
 		reason = fmt.Sprintf("sample check, proved by %s", plural(len(j.checks.roundResults), "device"))
 	}
 	p.assemble(j, r, reason)
+}
+
+// retryOrFailRejectedProof handles a round whose chosen proof r is one that the voters have already rejected. No device
+// is quarantined. The job fails, unless only one worker has made that proof and another worker can try.
+func (p *checks) retryOrFailRejectedProof(j *job, r result) {
+	reason := fmt.Sprintf("%s made the same proof that the voters rejected", r.device)
+	confirmed := slices.ContainsFunc(j.checks.roundResults, func(other result) bool { return other.worker != r.worker && other.digest == r.digest })
+	if confirmed {
+		p.s.failJob(j, CodeProofRejected, reason)
+		return
+	}
+	retried := p.retryElsewhere(j, r, reason)
+	if !retried {
+		p.s.failJob(j, CodeProofRejected, reason)
+	}
 }
 
 // blameRejected quarantines the devices whose proofs the voters rejected, if they run the build that made the different

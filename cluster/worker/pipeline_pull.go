@@ -13,10 +13,12 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// This file is the receiving side of the pipeline in pipeline.go. A helper in a split proof downloads (pulls) a
-// payload, the witness or the quotient, from a participant of lower rank. If that source fails, the helper continues
-// from another source, at the offset that it has reached. Rank 0 is the coordinator. On the wire, Cargo names the
-// payload, and Seats lists the participants.
+// The helpers of a split proof need two large payloads: the witness and the quotient. The participants pass them on to
+// each other in pieces. Each participant has a rank, and the coordinator has rank 0. A helper downloads (pulls) a
+// payload from a participant of lower rank, its source. If that source fails, the helper continues from another, at the
+// offset that it has reached. This file is the receiving side, and pipeline.go is the sending side.
+//
+// In the protocol, a Piece is both the request and the reply, Cargo names the payload, and Seats lists the participants.
 
 // fallbackDelay is the time between the requests to further sources, after a helper's first source has failed or is
 // late. The requests overlap, so that several silent sources cost only one timeout.
@@ -53,16 +55,20 @@ func (w *Worker) pull(p *part, rank int, payload internalv1.Cargo, maxBytes int6
 			download.ranks = append(download.ranks, rank)
 		}
 	}
-	for headStart := stretch.Timeout(workerstate.AnswerTimeout); len(download.ranks) > 0 && p.ctx.Err() == nil; headStart = fallbackDelay {
+	// Only the preferred source gets a long time to answer before the next source is asked too.
+	headStart := stretch.Timeout(workerstate.AnswerTimeout)
+	for len(download.ranks) > 0 && p.ctx.Err() == nil {
 		complete := download.resume(headStart)
 		if complete {
 			return nil
 		}
+		headStart = fallbackDelay
 	}
 	return errors.Join(download.err, p.ctx.Err())
 }
 
-// resume reads from the first source that answers, and reports whether the payload is complete.
+// resume reads from the first source that answers, and reports whether the payload is complete. It drops the
+// sources that fail.
 func (download *payloadPull) resume(headStart time.Duration) bool {
 	reply, closeLink := download.firstToAnswer(headStart)
 	if reply == nil {
@@ -76,29 +82,31 @@ func (download *payloadPull) resume(headStart time.Duration) bool {
 	return reply.err == nil
 }
 
-// firstToAnswer sends a request to the preferred source. After headStart, and then after each fallbackDelay, it adds a
-// request to the next source; a failure adds the next request at once. It returns the first successful reply and
-// cancels the other requests, or returns nil if all sources fail.
+// firstToAnswer asks the sources in order of preference, until one answers. It asks the second source after headStart,
+// each further source after fallbackDelay, and the next source at once after a failure. It returns the first successful
+// reply, whose link the caller must close, and cancels the other requests. It returns nil if all sources fail.
 func (download *payloadPull) firstToAnswer(headStart time.Duration) (_ *sourceReply, closeLink context.CancelFunc) {
-	ranks := slices.Clone(download.ranks)
-	results := make(chan *sourceReply, len(ranks))
-	requests := map[int]context.CancelFunc{}
+	unasked := slices.Clone(download.ranks)
+	replies := make(chan *sourceReply, len(unasked))
+	pending := map[int]context.CancelFunc{} // the unanswered requests, by rank
 	defer func() {
-		for _, cancel := range requests {
+		for _, cancel := range pending {
 			cancel()
 		}
 	}()
-	for delay := headStart; len(ranks)+len(requests) > 0; delay = fallbackDelay {
-		var next <-chan time.Time
-		if len(ranks) > 0 {
-			requests[ranks[0]] = download.requestFrom(ranks[0], results)
-			ranks, next = ranks[1:], time.After(delay)
+	for delay := headStart; len(unasked) > 0 || len(pending) > 0; delay = fallbackDelay {
+		var askNext <-chan time.Time // stays nil, and so never fires, if no source is left to ask
+		if len(unasked) > 0 {
+			rank := unasked[0]
+			unasked = unasked[1:]
+			pending[rank] = download.requestFrom(rank, replies)
+			askNext = time.After(delay)
 		}
 		select {
-		case <-next:
-		case reply := <-results:
-			closeLink = requests[reply.rank]
-			delete(requests, reply.rank)
+		case <-askNext:
+		case reply := <-replies:
+			closeLink = pending[reply.rank]
+			delete(pending, reply.rank)
 			if reply.err == nil {
 				return reply, closeLink
 			}
@@ -135,16 +143,16 @@ func (download *payloadPull) dropSource(reply *sourceReply) {
 
 // read stores the pieces of a source until the last piece, or until the source is silent for the peer timeout.
 func (download *payloadPull) read(reply *sourceReply) error {
-	for m := reply.first; ; {
-		if len(m.Data) > 0 {
+	for piece := reply.first; ; {
+		if len(piece.Data) > 0 {
 			download.recordDataGap()
 		}
-		err := storePiece(download.dst, m, download.next, download.maxBytes)
-		if err != nil || m.Last {
+		err := storePiece(download.dst, piece, download.next, download.maxBytes)
+		if err != nil || piece.Last {
 			return err
 		}
 		silence := time.AfterFunc(download.part.peerTimeout, reply.link.Close)
-		m, err = reply.link.Receive()
+		piece, err = reply.link.Receive()
 		silence.Stop()
 		if err != nil {
 			return err
@@ -162,22 +170,23 @@ func (download *payloadPull) recordDataGap() {
 	download.lastDataAt = now
 }
 
-// storePiece writes a piece of a payload to dst, and advances the request's offset. A piece with an extent is in panel
-// order (a few columns at a time, see package handover), which has a separate offset.
-func storePiece(dst io.Writer, m, request *internalv1.Piece, maxBytes uint64) error {
-	if e := m.Extent; e != nil {
+// storePiece writes a piece of a payload to dst, and records the progress in request, from which a pull can resume.
+// An ordinary piece is appended, and advances Offset. A piece with an Extent is in panel order (a few columns at a time,
+// see package handover); it is scattered to its places in the file, and advances PanelOffset.
+func storePiece(dst io.Writer, piece, request *internalv1.Piece, maxBytes uint64) error {
+	if e := piece.Extent; e != nil {
 		file, ok := dst.(panelWriter)
 		if !ok || file.panels.file == nil {
 			return errors.New("it sends the payload in panel order")
 		}
-		err := file.panels.scatter(handover.Extent{Offset: e.Offset, Run: e.Run, Stride: e.Stride}, m.Data)
+		err := file.panels.scatter(handover.Extent{Offset: e.Offset, Run: e.Run, Stride: e.Stride}, piece.Data)
 		request.PanelOffset = uint64(file.panels.scatteredBytes())
 		return err
 	}
-	if request.Offset+uint64(len(m.Data)) > maxBytes {
+	if request.Offset+uint64(len(piece.Data)) > maxBytes {
 		return errors.New("it sends too many bytes")
 	}
-	n, err := dst.Write(m.Data)
+	n, err := dst.Write(piece.Data)
 	request.Offset += uint64(n)
 	return err
 }

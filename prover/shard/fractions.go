@@ -16,81 +16,87 @@ import (
 //
 // The width directive keeps this file out of the generated copy of the package in prover/goldilocks.
 
-// addFractionOutputs defines the outputs of the program; each assertion in the graph is one output. They are the D
-// coefficients of every fraction column, the D coefficients of their sum, and then the norm and the count of each
-// denominator. A message with count 0 contributes nothing, even if its denominator is 0, because inverse maps 0 to 0.
-// For any other message, fillPacket checks that the norm is not 0.
+// addFractionOutputs defines the outputs of the program. It uses the graph's assertions only to mark outputs, so the
+// values need not be zero. The outputs are, in order:
+//
+//  1. The D coefficients of each fraction column.
+//  2. The D coefficients of the sum of those columns.
+//  3. The norm and the count of each division, with which fillPacket detects a division by zero.
+//
+// A lookup message with count 0 contributes nothing, even if its denominator is 0, because inverse maps 0 to 0.
 func (g *lookupGraph) addFractionOutputs() {
-	var total extExpr
-	var checks []air.Expr
-	quotient := func(count air.Expr, denominator extExpr) extExpr {
+	var normsAndCounts []air.Expr
+	divide := func(count air.Expr, denominator extExpr) extExpr {
 		conjugates, norm := g.norm(denominator)
-		checks = append(checks, norm, count)
+		normsAndCounts = append(normsAndCounts, norm, count)
 		return g.scale(conjugates, g.inverse(norm).Mul(count))
 	}
-	total = g.lift(g.b.Const(0))
+	total := g.lift(g.b.Const(0))
 	for k := range g.table.Columns {
 		c := &g.table.Columns[k]
 		f := g.lift(g.b.Const(0))
 		if c.Exclusive { // At most one of the column's messages (Tuples) is active in a row, so one division suffices.
 			d, count := g.activeBranch(c)
-			f = quotient(count, d)
+			f = divide(count, d)
 		} else {
 			for i := range c.Tuples {
 				tp := &c.Tuples[i]
-				f = g.add(f, quotient(g.b.Node(tp.Count), g.denominator(c, tp)))
+				f = g.add(f, divide(g.b.Node(tp.Count), g.denominator(c, tp)))
 			}
 		}
 		g.assertZero(f)
 		total = g.add(total, f)
 	}
 	g.assertZero(total)
-	for _, e := range checks {
+	for _, e := range normsAndCounts {
 		g.b.AssertZero(e)
 	}
 }
 
-// inverse returns a^(p-2), which is 1/a, and 0 for 0. Both fields have p - 2 = 2^31 - 2^k - 1, whose binary digits are
-// mostly long runs of ones, so the exponent is processed one run at a time.
+// inverse returns a^(p-2), which is 1/a, and 0 for 0. Both 31-bit fields have p - 2 = 2^31 - 2^k - 1, whose binary
+// digits are mostly long runs of ones. This is therefore square-and-multiply, with one step for a whole run.
 func (g *extGraph) inverse(a air.Expr) air.Expr {
-	e := g.x.Base.Modulus() - 2
-	// run(n) is a^(2^n - 1), and ones caches it.
-	ones := map[int]air.Expr{1: a}
-	var run func(n int) air.Expr
-	run = func(n int) air.Expr {
-		if v, ok := ones[n]; ok {
+	exponent := g.x.Base.Modulus() - 2
+	isOne := func(bit int) bool { return (exponent>>bit)&1 == 1 }
+
+	// powerOfRun(n) is a^(2^n - 1), whose exponent is a run of n ones.
+	cache := map[int]air.Expr{1: a}
+	var powerOfRun func(n int) air.Expr
+	powerOfRun = func(n int) air.Expr {
+		if v, ok := cache[n]; ok {
 			return v
 		}
 		half := n / 2
-		v := squareRepeatedly(run(half), half).Mul(run(half))
+		v := squareRepeatedly(powerOfRun(half), half).Mul(powerOfRun(half))
 		if n%2 == 1 {
 			v = squareRepeatedly(v, 1).Mul(a)
 		}
-		ones[n] = v
+		cache[n] = v
 		return v
 	}
-	var out air.Expr
-	started := false
+
+	var power air.Expr // a to the power of the digits read so far
+	started := false   // whether the leading one has been read
 	for bit := 31; bit >= 0; {
-		if e>>bit&1 == 0 {
+		if !isOne(bit) {
 			if started {
-				out = squareRepeatedly(out, 1)
+				power = squareRepeatedly(power, 1)
 			}
 			bit--
 			continue
 		}
-		n := 0
-		for n <= bit && e>>(bit-n)&1 == 1 {
-			n++
+		ones := 0 // the length of the run that begins at bit
+		for ones <= bit && isOne(bit-ones) {
+			ones++
 		}
 		if started {
-			out = squareRepeatedly(out, n).Mul(run(n))
+			power = squareRepeatedly(power, ones).Mul(powerOfRun(ones))
 		} else {
-			out, started = run(n), true
+			power, started = powerOfRun(ones), true
 		}
-		bit -= n
+		bit -= ones
 	}
-	return out
+	return power
 }
 
 func squareRepeatedly(a air.Expr, n int) air.Expr {
@@ -127,19 +133,19 @@ func (w *fractionWorker[T]) fillRows(from, to int) bool {
 // fillPacket is fillRows for the n rows that the machine has loaded. addFractionOutputs gives the order of the outputs.
 func (w *fractionWorker[T]) fillPacket(from, n int) bool {
 	d := w.p.job.Sys.Ext.D
-	fractions := w.columns.Width - d // the number of outputs that are coefficients of fractions
-	var norm []field.Elem
+	firstNorm := w.columns.Width // The outputs before this one are stored in the matrix.
+	var norm []field.Elem        // the latest norm, by row
 	ok := true
 	// The machine calls back for each output k in order, with that output's value in each of the n rows.
 	w.machine.Run(n, func(k int, values []field.Elem) {
 		switch {
-		case k < w.columns.Width:
+		case k < firstNorm: // a coefficient of a fraction or of the sum
 			at := (k + d) % w.columns.Width // the sum is output after the fractions, but is stored before them
 			column := w.columns.Values[from*w.columns.Width+at:]
 			for i, v := range values {
 				column[i*w.columns.Width] = v
 			}
-		case (k-fractions-d)%2 == 0: // a denominator's norm
+		case (k-firstNorm)%2 == 0: // a denominator's norm
 			norm = append(norm[:0], values...)
 		default: // the count that belongs to that norm
 			for i, count := range values {

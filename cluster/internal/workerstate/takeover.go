@@ -7,12 +7,13 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// When the coordinator of a split proof is lost, the leader revokes the helpers' parts (their devices' work on the
-// job), and grants new parts that resume the proof from the helpers' results. That is a takeover.
+// A split proof has one coordinator and several helpers, and each one's work on its device is a part. If the
+// coordinator is lost, the leader revokes the helpers' parts, and grants new parts that resume the proof from the
+// helpers' results. That is a takeover.
 //
-// A stopped (abandoned) helper therefore finishes its current step first, which can take many minutes. Killing its
-// process would lose the traces and results that the new part needs. A part is attached if the submitting
-// program sends its witness to the worker, and is fed once that witness has arrived (see feed.go).
+// Killing a revoked helper's process would lose the traces and results that the new part needs. The helper is therefore
+// only stopped (Part.abandoned): it may finish its current step, which can take many minutes, while the new part waits
+// in the device's queue. This file decides how long the helper may go on, and what the new part inherits from it.
 
 // TakeoverWait is how long a helper keeps its traces and results for a takeover that has not been granted.
 const TakeoverWait = 15 * time.Second
@@ -26,10 +27,13 @@ func (p *Part) takesOverStoppedHelper() bool {
 	return p.Group.GetResumes() && p.Job == old.Job
 }
 
-// hasWitness reports whether an attached part has been fed, or will inherit the witness of the stopped helper whose
-// work it takes over.
+// hasWitness reports whether the part's witness is on this worker. It concerns jobs whose submitting program sends
+// ("feeds") the witness to the worker (feed.go). The part has either been fed, or takes over from a helper that was.
 func (p *Part) hasWitness() bool {
-	return p.feed == fed || p.takesOverStoppedHelper() && p.Device.running.feed == fed
+	if p.feed == fed {
+		return true
+	}
+	return p.takesOverStoppedHelper() && p.Device.running.feed == fed
 }
 
 // markWitnessInherited marks the queued parts that rely on the witness of p. It must be called before p leaves its
@@ -39,15 +43,18 @@ func (p *Part) markWitnessInherited() {
 		return
 	}
 	for _, next := range p.Device.queue {
-		next.inheritsWitness = next.inheritsWitness || next.takesOverStoppedHelper()
+		if next.takesOverStoppedHelper() {
+			next.inheritsWitness = true
+		}
 	}
 }
 
 // ErrWitnessLost ends a coordinator whose inherited witness is gone.
 var ErrWitnessLost = fault.New(fault.CodeFeedStalled, "the device lost the traces before it could take over")
 
-// NeedsKeptWitness reports whether the part must fail with ErrWitnessLost unless its device has kept the witness. The
-// leader counts such a coordinator as fed, so the submitting program would never send the witness again.
+// NeedsKeptWitness reports whether the part is a coordinator whose only source of the witness is the copy that its
+// device has kept from a stopped helper. The leader counts the part as fed, so the witness is never sent again. If the
+// copy is gone, the caller must fail the part with ErrWitnessLost.
 func (p *Part) NeedsKeptWitness() bool { return p.inheritsWitness && p.feed == unfed && !p.IsHelper() }
 
 // OtherJobIsReady reports whether the device's running part has been stopped, and another job is ready for the device.
@@ -64,18 +71,28 @@ func (d *Device) BlocksOtherPart() bool {
 	if d.running == nil || !d.running.abandoned {
 		return false
 	}
-	excluded := func(p *Part) bool { return p.Exclusive() || d.running.Exclusive() }
-	return len(d.queue) > 0 || slices.ContainsFunc(d.Siblings, func(slot *Device) bool { return slices.ContainsFunc(slot.queue, excluded) })
+	if len(d.queue) > 0 {
+		return true
+	}
+	for _, slot := range d.Siblings {
+		for _, waiting := range slot.queue {
+			if waiting.Exclusive() || d.running.Exclusive() {
+				return true
+			}
+		}
+	}
+	return false
 }
 
-// MayFinishStep reports whether a stopped helper gets more time for its step. The worker calls it after each
-// TakeoverWait, with the value that Part.Pulses (a count of signs of life) had at the start of that wait.
-//
-// A takeover must be queued, and one of the following must hold:
-//   - The helper belongs to an open group (one that helpers can join), and has shown a sign of life during the wait.
-//   - The helper is paused for an urgent part (the preemptor), and so cannot show signs of life.
-func (p *Part) MayFinishStep(pulses uint64) bool {
+// MayFinishStep reports whether a stopped helper gets more time for its step. It does if a takeover is queued, and the
+// helper is alive or paused. The worker asks after each TakeoverWait. pulsesBefore is the value that Part.Pulses, a
+// count of signs of life, had at the start of that wait.
+func (p *Part) MayFinishStep(pulsesBefore uint64) bool {
 	d := p.Device
-	isAlive := p.Group.GetOpen() && p.Pulses.Load() != pulses
-	return slices.ContainsFunc(d.queue, (*Part).takesOverStoppedHelper) && (isAlive || d.preemptor != nil)
+	// Signs of life count only in an open group, which is one that helpers can join.
+	isAlive := p.Group.GetOpen() && p.Pulses.Load() != pulsesBefore
+	// A helper that is paused for an urgent part, the preemptor, cannot show signs of life.
+	isPaused := d.preemptor != nil
+	takeoverQueued := slices.ContainsFunc(d.queue, (*Part).takesOverStoppedHelper)
+	return takeoverQueued && (isAlive || isPaused)
 }
