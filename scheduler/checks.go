@@ -22,8 +22,7 @@ type checks struct {
 // jobChecks is the checks policy's state for one job. A job is proved in rounds, each of which collects proofsWanted
 // proofs and chooses one of them. Another round begins if the job must be proved again.
 type jobChecks struct {
-	// proofsWanted is the number of proofs that this round needs. It is 2 for a sample, and after a rejection unless
-	// repeatedOnce is set. Otherwise it is 1.
+	// proofsWanted is the number of proofs that this round needs: normally 1, or 2 if they are to be compared.
 	proofsWanted int
 	// roundResults has the results of this round, and results has the latest resultsMax results of all rounds.
 	roundResults, results []result
@@ -66,29 +65,31 @@ func (c *jobChecks) recordResult(r result) {
 // repeatOnce lets a single attempt repeat a rejected proof, instead of two.
 func (c *jobChecks) repeatOnce() { c.proofsWanted, c.repeatedOnce = 1, true }
 
-// handleProof handles a device's proof. The proof goes straight to the voters, unless it is chosen as a sample or the
-// round already wants two proofs. In those cases, tryResolveRound compares the proofs once both have arrived.
-//
-// Each path records r once. compareWithEarlier records it and may open a dispute, so it is skipped in a round that
-// already wants two proofs, where tryResolveRound makes that decision.
+// handleProof handles a device's proof. It goes straight to the voters, unless the round needs a second proof to compare
+// it with.
 func (p *checks) handleProof(j *job, r result) {
 	j.checks.roundResults = append(j.checks.roundResults, r)
 	sampled := p.takeSample(j, r)
-	if sampled {
-		p.compareWithEarlier(j, r)
+	switch {
+	case sampled: // From now on, the round needs a second proof.
+		p.compareWithEarlier(j, r) // This also records r.
 		j.checks.proofsWanted = 2
-	} else if j.checks.proofsWanted > 1 {
+		p.resolveRoundOrRequeue(j)
+	case j.checks.proofsWanted > 1: // The round already needed two proofs, which are compared when it is resolved.
 		j.checks.recordResult(r)
+		p.resolveRoundOrRequeue(j)
+	default: // One proof is enough.
+		p.compareWithEarlier(j, r)
+		p.assemble(j, r, "proved by "+string(r.device))
 	}
-	if j.checks.proofsWanted > 1 {
-		resolved := p.tryResolveRound(j)
-		if !resolved {
-			p.s.requeueIfNeeded(j, "a second device must repeat the proof")
-		}
-		return
+}
+
+// resolveRoundOrRequeue ends a round that wants two proofs if it can. Otherwise, it asks for the second proof.
+func (p *checks) resolveRoundOrRequeue(j *job) {
+	resolved := p.tryResolveRound(j)
+	if !resolved {
+		p.s.requeueIfNeeded(j, "a second device must repeat the proof")
 	}
-	p.compareWithEarlier(j, r)
-	p.assemble(j, r, "proved by "+string(r.device))
 }
 
 // assemble makes r the job's proof, cancels the other attempts, and sends the proof to the voters.

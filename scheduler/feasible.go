@@ -6,19 +6,13 @@ import (
 	"time"
 )
 
-// This file defines where a job may be placed. A placement decision filters the devices by the rules for its
-// purpose (filter.go), and then only ranks the devices that remain. A rule applies to every purpose that it does not
-// exempt. For example, the rule "responsive" keeps a grant away from a silent device, but exempts forCapacity, so that
-// the device still counts when a job is admitted.
+// Many decisions put a job on a device: a grant, a steal, a hedge, and so on. So that they agree on what is allowed,
+// this file has one table of rules, each of which can keep a job off a device. A decision names its purpose, drops the
+// devices that a rule for that purpose rejects (filter.go), and ranks the rest. For example, the rule "responsive"
+// keeps a grant away from a silent device. It exempts forCapacity, so the device still counts when a job is admitted.
 //
 // A part is one device's work for a job: the whole proof, or a share of a proof that a group (a coordinator and its
-// helpers) makes together. A device is held while a group is being formed for a job that fits no single device. It is
-// reserved while it is being emptied for a job that must run alone, because that job is suspected of causing a failure.
-// A worker is reclaimed when it shuts down at an announced time. Devices that share a GPU are its slots. A lease is the
-// scheduler's record of a part. Consensus is the most urgent class of jobs.
-//
-// The comment beside an exemptPurposes gives the reason for the exemption. With allBut, "these" are the listed purposes,
-// to which the rule does apply.
+// helpers) makes together. A lease is the scheduler's record of a part.
 
 // purpose says why a job is compared with a device. Purposes can be combined into a set.
 type purpose uint16
@@ -44,13 +38,12 @@ const (
 	inGroup = forGroupHold | forParticipant | forJoin | forBusyTakeover
 )
 
-// allBut returns every purpose outside p. A rule with exemptPurposes allBut(p) therefore applies only to p.
-func allBut(p purpose) purpose { return ^p }
-
-// rule is one condition that keeps a job off a device.
+// rule is one condition that keeps a job off a device. It applies to every purpose, unless its entry in the table sets
+// either onlyPurposes or exemptPurposes.
 type rule struct {
-	name           string // as in the table of docs/internals/scheduling.md
-	exemptPurposes purpose
+	name           string  // as in the table of docs/internals/scheduling.md
+	onlyPurposes   purpose // The rule applies to these purposes alone.
+	exemptPurposes purpose // The rule does not apply to these purposes.
 	// appliesTo, which may be nil, reports whether the rule applies to the job at all.
 	appliesTo func(*job) bool
 	rejects   func(*Scheduler, *job, *device) bool   // true if the job may not use the device
@@ -68,7 +61,14 @@ var rules []rule
 
 // init fills the table. An initial value for the variable would be an initialisation cycle, because some rules use a
 // filter, which reads the table.
-func init() { rules = slices.Concat(deviceRules(), jobRules(), groupMemberRules(), occupancyRules()) }
+func init() {
+	rules = slices.Concat(deviceRules(), jobRules(), groupMemberRules(), occupancyRules())
+	for i := range rules {
+		if r := &rules[i]; r.onlyPurposes != 0 {
+			r.exemptPurposes = ^r.onlyPurposes // A filter reads only exemptPurposes.
+		}
+	}
+}
 
 // These rules have constants for their names, because groups.need skips them and checks their subjects in more detail.
 const (
@@ -76,7 +76,8 @@ const (
 	ruleWholeProof = "whole proof"
 )
 
-// deviceRules are about the device's condition and abilities.
+// deviceRules are about the device's condition and abilities. A GPU may be shared by several devices, its slots. A
+// worker that is to be reclaimed shuts down at an announced time.
 func deviceRules() []rule {
 	return []rule{{
 		name:    ruleInService,
@@ -117,10 +118,10 @@ func deviceRules() []rule {
 		},
 		reason: reasonWithDevice("will be reclaimed before the job would finish"),
 	}, {
-		name:           "not reclaimed",
-		exemptPurposes: allBut(forPreempt | inGroup), // Only these put other work at risk.
-		rejects:        func(_ *Scheduler, _ *job, d *device) bool { return !d.worker.reclaimAt.IsZero() },
-		reason:         func(_ *Scheduler, _ *job, d *device) string { return string(d.worker.id) + " will soon be reclaimed" },
+		name:         "not reclaimed",
+		onlyPurposes: forPreempt | inGroup, // Only these put other work at risk.
+		rejects:      func(_ *Scheduler, _ *job, d *device) bool { return !d.worker.reclaimAt.IsZero() },
+		reason:       func(_ *Scheduler, _ *job, d *device) string { return string(d.worker.id) + " will soon be reclaimed" },
 	}}
 }
 
@@ -139,16 +140,17 @@ func jobRules() []rule {
 		rejects:        func(_ *Scheduler, j *job, d *device) bool { return !j.tenant.mayUse(d) },
 		reason:         reasonWithDevice("would exceed the tenant's limit on devices"),
 	}, {
+		// A device gets one attempt at a job. If two proofs are to be compared, so does its whole worker.
 		name:           "one attempt",
 		exemptPurposes: ignoringTransient | inGroup, // The members of a group share one attempt.
 		appliesTo:      func(j *job) bool { return len(j.leases)+len(j.checks.roundResults) > 0 },
 		rejects:        func(_ *Scheduler, j *job, d *device) bool { return j.hasAttemptOn(d) },
 		reason:         reasonWithDevice("cannot check the proof of its own worker"),
 	}, {
-		name:           "other worker",
-		exemptPurposes: allBut(forHedge), // The cause of a delay is often the machine.
-		rejects:        func(_ *Scheduler, j *job, d *device) bool { return j.hasLeaseOnWorker(d.worker) },
-		reason:         reasonWithDevice("belongs to the worker that is late"),
+		name:         "other worker",
+		onlyPurposes: forHedge, // The cause of a delay is often the machine.
+		rejects:      func(_ *Scheduler, j *job, d *device) bool { return j.hasLeaseOnWorker(d.worker) },
+		reason:       reasonWithDevice("belongs to the worker that is late"),
 	}, {
 		name:           "best retry",
 		exemptPurposes: ignoringTransient | inGroup, // A group ranks such devices last.
@@ -156,11 +158,11 @@ func jobRules() []rule {
 		rejects:        (*Scheduler).hasBetterRetryDevice,
 		reason:         reasonWithDevice("is likely to repeat the failure of an earlier attempt"),
 	}, {
-		name:           "no failure",
-		exemptPurposes: allBut(forSteal | forHedge | forJoin), // These are optional, so they are not worth a risk.
-		appliesTo:      hasFailed,
-		rejects:        func(_ *Scheduler, j *job, d *device) bool { return j.blame.avoids(d) },
-		reason:         reasonWithDevice("belongs to a worker on which the job has failed"),
+		name:         "no failure",
+		onlyPurposes: forSteal | forHedge | forJoin, // These are optional, so they are not worth a risk.
+		appliesTo:    hasFailed,
+		rejects:      func(_ *Scheduler, j *job, d *device) bool { return j.blame.avoids(d) },
+		reason:       reasonWithDevice("belongs to a worker on which the job has failed"),
 	}, {
 		name:           "suspects apart",
 		exemptPurposes: ignoringTransient,
@@ -173,31 +175,38 @@ func jobRules() []rule {
 // groupMemberRules apply only to the members of groups.
 func groupMemberRules() []rule {
 	return []rule{{
-		name:           "share of a proof",
-		exemptPurposes: allBut(inGroup),
-		rejects:        func(s *Scheduler, j *job, d *device) bool { return s.groups.maxBlocksOf(d, &j.Job) == 0 },
-		reason:         func(s *Scheduler, j *job, d *device) string { return s.groups.whyNoCapacity(d, &j.Job) },
+		name:         "share of a proof",
+		onlyPurposes: inGroup,
+		rejects:      func(s *Scheduler, j *job, d *device) bool { return s.groups.maxBlocksOf(d, &j.Job) == 0 },
+		reason:       func(s *Scheduler, j *job, d *device) string { return s.groups.whyNoCapacity(d, &j.Job) },
 	}, {
-		name:           "reliable member",
-		exemptPurposes: allBut(forParticipant | forJoin), // A job that needs a group may have no other devices.
-		rejects:        func(s *Scheduler, _ *job, d *device) bool { return s.now.Before(d.excludedUntil) },
-		reason:         reasonWithDevice("has recently failed in a group"),
+		name:         "reliable member",
+		onlyPurposes: forParticipant | forJoin, // Not forGroupHold: such a job may have no other devices.
+		rejects:      func(s *Scheduler, _ *job, d *device) bool { return s.now.Before(d.excludedUntil) },
+		reason:       reasonWithDevice("has recently failed in a group"),
 	}, {
-		name:           "whole GPU",
-		exemptPurposes: allBut(forParticipant | forJoin), // The predicted end of a whole job includes this wait.
+		// A member must not wait for the other slots of its GPU. A whole job may, as its predicted end includes the wait.
+		name:         "whole GPU",
+		onlyPurposes: forParticipant | forJoin,
 		rejects: func(s *Scheduler, j *job, d *device) bool {
 			return s.waitForGPU(d, j) > 0 || d.wouldOvertakeOtherSlot(j)
 		},
 		reason: reasonWithDevice("needs its whole GPU for the job, but another slot has a job"),
 	}, {
-		name:           "can join",
-		exemptPurposes: allBut(forJoin),
-		rejects:        func(_ *Scheduler, _ *job, d *device) bool { return !d.worker.link.supportsJoins },
-		reason:         reasonWithDevice("runs a release that cannot join a running proof"),
+		name:         "can join",
+		onlyPurposes: forJoin,
+		rejects:      func(_ *Scheduler, _ *job, d *device) bool { return !d.worker.link.supportsJoins },
+		reason:       reasonWithDevice("runs a release that cannot join a running proof"),
 	}}
 }
 
-// occupancyRules are about the other jobs that have the device, or wait for it.
+// occupancyRules are about the other jobs that have the device, or wait for it. A job can claim a device ahead of
+// time in two ways:
+//
+//   - The device is reserved while it is emptied for a job that must run alone, as it is suspected of causing a failure.
+//   - The device is held while a group is formed for a job that fits no single device. No other group may use it ("not
+//     held"). Only a job of the most urgent class, Consensus, may take it away ("urgent on held"). Whole jobs may fill
+//     its idle time ("backfill").
 func occupancyRules() []rule {
 	held := reasonWithDevice("is held for the group of another job")
 	return []rule{{
@@ -206,39 +215,41 @@ func occupancyRules() []rule {
 		rejects:        (*Scheduler).reservedForAnother,
 		reason:         reasonWithDevice("is being emptied for a suspected job"),
 	}, {
-		name:           "not held",
-		exemptPurposes: allBut(inGroup), // Whole jobs may use a held device, within the next two rules.
-		rejects:        (*Scheduler).heldForAnother,
-		reason:         held,
+		name:         "not held",
+		onlyPurposes: inGroup,
+		rejects:      (*Scheduler).heldForAnother,
+		reason:       held,
 	}, {
-		name:           "urgent on held",
-		exemptPurposes: allBut(forReserve | forDisplace), // The group would lose the device.
-		appliesTo:      func(j *job) bool { return j.Class != Consensus },
-		rejects:        (*Scheduler).heldForAnother,
-		reason:         held,
+		name:         "urgent on held",
+		onlyPurposes: forReserve | forDisplace, // The group would lose the device.
+		appliesTo:    func(j *job) bool { return j.Class != Consensus },
+		rejects:      (*Scheduler).heldForAnother,
+		reason:       held,
 	}, {
-		// A job may fill the idle time of a held device. The exempt purposes add nothing to the end of its queue.
-		name:           "backfill",
-		exemptPurposes: ignoringTransient | inGroup | forQueue | forPreempt | forDisplace,
-		rejects:        func(s *Scheduler, j *job, d *device) bool { return !s.groups.admitsDespiteHold(d, j) },
-		reason:         held,
+		name:         "backfill",
+		onlyPurposes: forGrant | forSteal | forHedge | forReserve,
+		rejects:      func(s *Scheduler, j *job, d *device) bool { return !s.groups.admitsDespiteHold(d, j) },
+		reason:       held,
 	}, {
-		name:           "space in queue",
-		exemptPurposes: allBut(forGrant | forSteal), // Only these queue the job behind other parts.
-		rejects:        func(s *Scheduler, j *job, d *device) bool { return d.leaseCount() > 0 && !s.canQueueOn(j, d) },
-		reason:         reasonWithDevice("is busy"),
+		name:         "space in queue",
+		onlyPurposes: forGrant | forSteal, // Only these queue the job behind other parts.
+		rejects:      func(s *Scheduler, j *job, d *device) bool { return d.leaseCount() > 0 && !s.canQueueOn(j, d) },
+		reason:       reasonWithDevice("is busy"),
 	}, {
-		name:           "empty",
-		exemptPurposes: allBut(forParticipant), // The other members would wait for it.
-		rejects:        func(_ *Scheduler, _ *job, d *device) bool { return d.leaseCount() > 0 },
-		reason:         reasonWithDevice("is still busy"),
+		name:         "empty",
+		onlyPurposes: forParticipant, // The other members would wait for it.
+		rejects:      func(_ *Scheduler, _ *job, d *device) bool { return d.leaseCount() > 0 },
+		reason:       reasonWithDevice("is still busy"),
 	}, {
 		name: "only a preemptor",
 		// The only part that the device may have is a preemptor (the job for which the former helper was paused),
 		// because a preemptor has its own process. Any other part would replace the helper's traces.
-		exemptPurposes: allBut(forBusyTakeover),
+		onlyPurposes: forBusyTakeover,
 		rejects: func(_ *Scheduler, _ *job, d *device) bool {
-			return d.leaseCount() > 1 || d.leaseCount() == 1 && !slices.ContainsFunc(d.queue, (*lease).isPreemptor)
+			if d.leaseCount() == 1 {
+				return !slices.ContainsFunc(d.queue, (*lease).isPreemptor)
+			}
+			return d.leaseCount() > 1
 		},
 		reason: reasonWithDevice("is busy with another job"),
 	}}
@@ -307,34 +318,40 @@ func (s *Scheduler) hasMoreCapableDevice(j *job, d *device) bool {
 	})
 }
 
-// hasBetterRetryDevice reports whether a job that has failed has a better device than d for its next attempt. The job
-// avoids the following, in this order, as long as it has an alternative:
-//
-//   - devices with no more memory than the job has already exhausted;
-//   - the worker whose proof the voters rejected;
-//   - the workers on which the job has failed;
-//   - the individual devices on which the job has failed.
+// hasBetterRetryDevice reports whether a job that has failed has a better device than d for its next attempt. It tests
+// d for four drawbacks, the worst first. A drawback counts only if the job has an alternative without it.
 func (s *Scheduler) hasBetterRetryDevice(j *job, d *device) bool {
-	small := func(e *device) bool { return j.exhaustedBytes() > 0 && e.memoryBytes <= j.exhaustedBytes() }
-	failed := func(e *device) bool { return slices.Contains(j.blame.avoided, e.id) }
-	madeRejectedProof := func(e *device) bool { return e.worker.id == j.checks.rejectedFrom }
-	// hasBetter reports whether the job has an alternative for which worse is false. A device that is too small cannot
-	// replace a d that is large enough.
-	hasBetter := func(worse func(*device) bool) bool {
-		return s.hasAlternative(j, func(e *device) bool { return worse(e) || small(e) && !small(d) })
+	tooSmall := func(e *device) bool { return j.exhaustedBytes() > 0 && e.memoryBytes <= j.exhaustedBytes() }
+	// canAvoid reports whether the job has an alternative without the drawback. A device that is too small is no
+	// alternative to one that is large enough.
+	canAvoid := func(drawback func(*device) bool) bool {
+		return s.hasAlternative(j, func(e *device) bool { return drawback(e) || (tooSmall(e) && !tooSmall(d)) })
 	}
-	switch {
-	case small(d) && hasBetter(small):
+
+	// 1. The device has no more memory than the job has already exhausted.
+	if tooSmall(d) && canAvoid(tooSmall) {
 		return true
-	case !j.blame.avoids(d): // The job has not failed on d's worker, so the remaining criteria do not count against d.
+	}
+	// The other drawbacks concern only the workers on which the job has failed.
+	onFailedWorker := j.blame.avoids
+	if !onFailedWorker(d) {
 		return false
-	case madeRejectedProof(d) && hasBetter(madeRejectedProof):
-		return true
-	case hasBetter(j.blame.avoids):
+	}
+	// 2. The voters have rejected a proof from the device's worker.
+	onRejectedWorker := func(e *device) bool { return e.worker.id == j.checks.rejectedFrom }
+	if onRejectedWorker(d) && canAvoid(onRejectedWorker) {
 		return true
 	}
-	noBetterThanD := func(e *device) bool { return failed(e) || madeRejectedProof(e) && !madeRejectedProof(d) }
-	return failed(d) && hasBetter(noBetterThanD)
+	// 3. The job has failed on the device's worker.
+	if canAvoid(onFailedWorker) {
+		return true
+	}
+	// 4. The job has failed on the device itself. The alternative must not bring in drawback 2.
+	isFailedDevice := func(e *device) bool { return slices.Contains(j.blame.avoided, e.id) }
+	if onRejectedWorker(d) {
+		return isFailedDevice(d) && canAvoid(isFailedDevice)
+	}
+	return isFailedDevice(d) && canAvoid(func(e *device) bool { return isFailedDevice(e) || onRejectedWorker(e) })
 }
 
 // hasAlternative reports whether a device that is not excluded could make a further attempt at the job, now or soon.

@@ -11,11 +11,17 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// A group is the set of devices that compute one split proof. Its participants are numbered by rank: rank 0 is the
-// coordinator, and the others are helpers. This file translates a group for the device, and accepts connections from
-// other participants; connect_group.go dials them. On the wire, Crew is the group, Crew.Seats lists the participants,
-// Crew.Seat is this worker's rank, and Cargo names a payload to download (the witness or the quotient). The leader
-// may add helpers to an open group while the proof runs.
+// A proof can be split among a group of devices on several workers. The participants are numbered by rank: rank 0 is the
+// coordinator, and the others are helpers. The leader may add helpers to an open group while the proof runs.
+//
+// This file turns the leader's description of a group into instructions for the local device, and accepts connections
+// from other participants (connect_group.go dials them). The wire messages use these names:
+//
+//	Crew        the group
+//	Crew.Seats  its participants, by rank
+//	Crew.Seat   this worker's rank
+//	Piece       one message on a stream between two workers
+//	Cargo       a payload to download: the witness or the quotient
 
 // initialParticipants returns the participants with which a group starts. It omits trailing entries that have left,
 // which only name the workers of an earlier group.
@@ -35,40 +41,44 @@ func sharesOf(participants []*internalv1.Seat) (shares []uint8) {
 	return shares
 }
 
-// CutOf returns how a group's devices divide the proof into shards. group may be nil. The shares, which are the
-// participants' numbers of shards, are set only for the coordinator. They are left empty, which means equal shares, if
-// the group resumes an earlier group's work and is not open.
+// CutOf returns how a group's devices divide the proof into shards (ranges of rows). group may be nil. Only the
+// coordinator is given the participants' shares.
 func CutOf(group *internalv1.Crew) device.Cut {
 	cut := device.Cut{LogShards: uint8(group.GetLogShards()), Accelerated: group.GetAccelerated()}
-	if group.GetSeat() == 0 && (!group.GetResumes() || group.GetOpen()) {
+	isCoordinator := group.GetSeat() == 0
+	usesEqualShares := group.GetResumes() && !group.GetOpen() // An empty Shares means equal shares.
+	if isCoordinator && !usesEqualShares {
 		cut.Shares = sharesOf(initialParticipants(group))
 	}
 	return cut
 }
 
-// roleOf returns a device's role in its group, and its links to other participants, with nil entries replaced by
-// closedLink. A coordinator gets the role Whole, an unsplit proof, which is faster, if it has no link, has no earlier
-// results to resume, and is not in an open group.
+// roleOf returns a device's role in its group, and the links to other participants that the device is to use. It
+// replaces the nil entries of links with closedLink, in place.
 func roleOf(group *internalv1.Crew, links []Link) (device.Role, []Link) {
-	role, alone := device.Coordinates, true
+	hasLink := false
 	for i, l := range links {
 		if l == nil {
 			links[i] = closedLink{}
 		} else {
-			alone = false
+			hasLink = true
 		}
 	}
+	role, mayGainHelpers := device.Coordinates, false
 	if group.GetSeat() > 0 {
 		role = device.Helps
 	} else if group.GetOpen() {
-		role, alone = role|device.AcceptsHelpers, false
+		role |= device.AcceptsHelpers
+		mayGainHelpers = true
 	}
-	if group.GetResumes() {
+	switch {
+	case group.GetResumes(): // The group continues an earlier group's work.
 		return role | device.Resumes, links
-	} else if alone {
+	case hasLink || mayGainHelpers:
+		return role, links
+	default: // The device will stay alone, so an unsplit proof is faster.
 		return device.Whole, nil
 	}
-	return role, links
 }
 
 // ServePeer serves a stream from another worker, whose authenticated identity is caller. The first piece names a part
@@ -89,6 +99,11 @@ func (w *Worker) ServePeer(ctx context.Context, caller [32]byte, stream PieceStr
 	if first.Cargo != internalv1.Cargo_CARGO_UNSPECIFIED {
 		return w.servePull(ctx, p, first, stream)
 	}
+	return serveCoordinatorLink(ctx, p, stream)
+}
+
+// serveCoordinatorLink hands the stream to the helper's part p as a link, and sends the link's pieces until it ends.
+func serveCoordinatorLink(ctx context.Context, p *part, stream PieceStream) error {
 	l := &helperLink{PieceStream: stream, out: make(chan *internalv1.Piece)}
 	l.ctx, l.cancel = context.WithCancel(p.ctx)
 	defer l.cancel()
@@ -112,29 +127,34 @@ func (w *Worker) ServePeer(ctx context.Context, caller [32]byte, stream PieceStr
 // caller may have received its grant first. A helper accepts only one link from its coordinator.
 func (w *Worker) claimRequestedPart(ctx context.Context, caller [32]byte, first *internalv1.Piece) (*part, error) {
 	// Piece.Seat is the fence (the lease's identifier) of the requested part, and not a rank.
-	f, find := workerstate.FenceOf(first.Seat), w.state.HelperPart
-	pulls := first.Cargo != internalv1.Cargo_CARGO_UNSPECIFIED
-	if pulls {
-		find = w.state.PartForPeer
+	fence, findPart := workerstate.FenceOf(first.Seat), w.state.HelperPart
+	isDownload := first.Cargo != internalv1.Cargo_CARGO_UNSPECIFIED
+	if isDownload {
+		findPart = w.state.PartForPeer
 	}
 	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(grantWait))
 	defer cancel()
 	var p *part
 	claimed := w.await(ctx, func() bool {
-		p = w.parts[find(caller, f)]
-		free := p != nil && (pulls || !p.coordinatorConnected)
-		if free && !pulls {
-			p.coordinatorConnected = true
+		p = w.parts[findPart(caller, fence)]
+		switch {
+		case p == nil:
+			return false
+		case isDownload:
+			return true
+		case p.coordinatorConnected:
+			return false
 		}
-		return free
+		p.coordinatorConnected = true
+		return true
 	})
 	if !claimed {
-		return nil, fault.New(fault.CodeNoLease, "this worker has no part with fence %s in a proof that the caller coordinates or helps with", f)
+		return nil, fault.New(fault.CodeNoLease, "this worker has no part with fence %s in a proof that the caller coordinates or helps with", fence)
 	}
 	return p, nil
 }
 
-// helperLink is a helper's end of the link to its coordinator. Send passes each piece to the loop in ServePeer.
+// helperLink is a helper's end of the link to its coordinator. Send passes each piece to serveCoordinatorLink.
 type helperLink struct {
 	PieceStream
 	out    chan *internalv1.Piece

@@ -46,7 +46,7 @@ func (t *Term) handleReport(s *Session, report scheduler.Report, m Message) {
 		t.refuseCorruptProof(s, &report, wire.Epoch, m.proofErr)
 	}
 	job, p := t.replicatedJob(id), t.parts[report.Fence]
-	t.refuseIfEpochOver(s, &report, job, reportedEpoch(wire, p))
+	t.refuseIfEpochOver(s, &report, job, reportedEpoch(wire, p)) // Either refusal turns report into a failure.
 	if p != nil && p.worker != s.worker {
 		t.cfg.Log.Warn("a worker reported a part that another worker holds", "worker", s.worker, "fence", report.Fence, "holder", p.worker)
 		// Acknowledge the report, so that the sender stops repeating it, but leave the real holder's record alone.
@@ -54,8 +54,8 @@ func (t *Term) handleReport(s *Session, report scheduler.Report, m Message) {
 		return
 	}
 
-	// A proof file is kept only if it comes from a lease on this job. Otherwise any worker could displace the real
-	// proof from receivedProofs with garbage.
+	// A proof file is kept only if it comes from rank 0 of a lease on this job. Otherwise any worker could displace the
+	// real proof from receivedProofs with garbage.
 	isKnownLease := p != nil
 	mayDeliverProof := isKnownLease && p.job == id && p.group.GetSeat() == 0
 	keepsProof := report.Outcome == scheduler.Proved && t.schedulerHas(id) && mayDeliverProof
@@ -64,8 +64,9 @@ func (t *Term) handleReport(s *Session, report scheduler.Report, m Message) {
 		t.parts[report.Fence] = p
 	}
 
-	// A repeated report, or one that names another job than its lease does, stays out of the job's history.
-	if !p.reported && p.job == id {
+	// Only the first report on the part's own job enters that job's history.
+	isFirstReport := !p.reported
+	if isFirstReport && p.job == id {
 		if isKnownLease {
 			t.recordWitnessViolation(id, wire)
 			t.observeAttempt(p, job, report, wire)
@@ -84,9 +85,10 @@ func (t *Term) handleReport(s *Session, report scheduler.Report, m Message) {
 	if wire.Journal != nil {
 		t.compareJournals(id)
 	}
-	// If the scheduler now suspects a worker, the acknowledgement may have to wait until that is in the Raft log. The
-	// step has then set awaitsCommit (see suspects.go).
-	if !keepsProof && !p.awaitsCommit {
+	// The worker must keep its report while the leader has an unreleased proof from it, or while the suspects that it has
+	// caused are not yet in the Raft log. In the latter case, t.step has set awaitsCommit (see suspects.go).
+	ackLater := keepsProof || p.awaitsCommit
+	if !ackLater {
 		t.ackReport(report.Fence)
 	}
 }
@@ -137,9 +139,8 @@ func (p *part) devicesAtRanks(ranks []uint32) (devices []scheduler.DeviceID) {
 	return devices
 }
 
-// observeAttempt passes the result of an attempt to the Observer, at most once for each part. Like the worker's own
-// metrics, it leaves out the failures that another participant of a group may have caused, and the grants that a worker
-// declines without an attempt.
+// observeAttempt counts an attempt's proof or failure in the metrics (Observer), at most once for each part. Like the
+// worker's own metrics, it counts a failure only if it is this device's own.
 func (t *Term) observeAttempt(p *part, job *fsm.Job, report scheduler.Report, wire *internalv1.PartReport) {
 	if job == nil || p.resultObserved {
 		return
@@ -155,9 +156,9 @@ func (t *Term) observeAttempt(p *part, job *fsm.Job, report scheduler.Report, wi
 	case scheduler.InvalidWitness, scheduler.Crashed, scheduler.OutOfMemory:
 		failed = true
 	case scheduler.TimeLimit:
-		failed = !isHelper
+		failed = !isHelper // Another participant may have held a helper up.
 	case scheduler.Declined:
-		failed = report.Wall > 0
+		failed = report.Wall > 0 // A grant that is declined at once is no attempt.
 	case scheduler.Unavailable: // Count only the worker's own outcome, not a proof that handleReport has refused.
 		failed = wire.Outcome == internalv1.Outcome_OUTCOME_UNAVAILABLE
 	}
