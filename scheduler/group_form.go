@@ -7,27 +7,22 @@ import (
 	"time"
 )
 
-// This file forms groups for oversized jobs. A job is oversized if no single device has the memory for it. It runs only
-// on a group of devices, even while other jobs wait. The devices must all be free at the same time, which might never
-// happen in a busy cluster, so they are held (reserved) for the job:
+// A job is oversized if no single device has the memory for it. It can run only on a group of devices (a coordinator
+// and its helpers), which must all be free at the same time. That might never happen by chance in a busy cluster, so
+// placeOversized holds (reserves) the devices that will be free first, and grants the job once they are all empty.
+// Only one job at a time (formingJob) holds devices in this way, so two jobs never wait for each other's devices.
 //
-//   - When the job's turn in the queue comes, the devices that will be free first are held for it. A held device that
-//     can still take work is replaced only by an empty device.
-//   - A held device finishes the work that it has. It accepts only consensus jobs (the most urgent class), and jobs
-//     that are predicted to end before the last held device is free. So it stays idle no longer than the other held
-//     devices need for their work.
-//   - New jobs cannot delay the group for ever. Once the work from before the hold has ended, a held device accepts
-//     only consensus jobs, and after Config.AgeStep only those that are predicted to end before the last held
-//     device is free.
-//   - Only one group forms at a time, so two jobs never wait for each other's devices.
-//   - A device counts as free if it only helps a group that can finish without it. That helper is recalled when the
-//     other held devices are empty.
-//   - No device is held while the group would exceed the tenant's limit on devices. The tenant's later jobs, except
-//     consensus jobs, must then leave enough of that limit unused.
+// These rules keep held devices useful, without letting new jobs delay the group for ever (hold.go):
 //
-// Holds have a second use. The helpers of a long proof are held so that one of them can take over from a lost
-// coordinator: for Config.SilentAfter when a helper loses the coordinator, and for at most two lease periods when it
-// fails or the leader loses it. hold.go implements both kinds of hold.
+//   - A held device finishes the work that it has. Meanwhile it accepts consensus jobs (the most urgent class), and
+//     jobs that fit the gap: they are predicted to end before the last held device is free.
+//   - Once the work from before the hold has ended, it accepts only consensus jobs. After Config.AgeStep, those must
+//     fit the gap too.
+//   - If it only helps a group that can finish without it, it is recalled when the other held devices are empty.
+//   - While it can still take work, it is replaced only by an empty device.
+//
+// No device is held while the group would exceed the tenant's limit on devices. The tenant's later jobs, except
+// consensus jobs, must then leave enough of that limit unused.
 
 // Devices are chosen for a group in the order of these tiers.
 const (
@@ -40,8 +35,8 @@ const (
 // earliestGroup returns the devices with which the job can begin first, or nil. The first device is the coordinator,
 // and can connect to all others.
 func (p *groups) earliestGroup(j *job) []*device {
-	candidates, empty := p.candidates(j)
-	group := p.earliestGroupAmong(j, candidates, empty)
+	candidates, emptyCount := p.candidates(j)
+	group := p.earliestGroupAmong(j, candidates, emptyCount)
 	p.chooseCoordinator(j, group)
 	if group == nil || p.allReachCoordinator(group) {
 		return group
@@ -49,9 +44,10 @@ func (p *groups) earliestGroup(j *job) []*device {
 	// Some device cannot work with that coordinator. Try each candidate as the coordinator, with only the devices that
 	// can help it.
 	for _, coordinator := range candidates {
-		unfit := func(d *device) bool { return !p.canHelp(coordinator, d) }
-		others := slices.DeleteFunc(slices.Clone(candidates), unfit)
-		group = p.earliestGroupAmong(j, others, len(slices.DeleteFunc(slices.Clone(candidates[:empty]), unfit)))
+		cannotHelp := func(d *device) bool { return !p.canHelp(coordinator, d) }
+		compatible := slices.DeleteFunc(slices.Clone(candidates), cannotHelp)
+		compatibleEmpty := slices.DeleteFunc(slices.Clone(candidates[:emptyCount]), cannotHelp)
+		group = p.earliestGroupAmong(j, compatible, len(compatibleEmpty))
 		if at := slices.Index(group, coordinator); at > 0 {
 			group[0], group[at] = group[at], group[0]
 		}
@@ -62,21 +58,21 @@ func (p *groups) earliestGroup(j *job) []*device {
 	return nil
 }
 
-// chooseCoordinator moves the device that should coordinate to the front of group. The second rule overrides the first:
-//
-//   - A worker whose proof of the job was rejected should only help, because an audit, which repeats the steps
-//     of an invalid proof, can check a helper's results.
-//   - An indispensable device coordinates, unless it has recently failed. A device is indispensable if the others could
-//     not cover all blocks (ranges of rows) of the proof, even if each took overloadFactor times the blocks that fit
-//     its memory. If it hung as a helper, the proof would stall, and a coordinator of release 0.5.0 would be blamed,
-//     because that release does not report which helper it waits for.
+// chooseCoordinator moves the device that should coordinate to the front of group. It applies two rules, of which the
+// second overrides the first.
 func (p *groups) chooseCoordinator(j *job, group []*device) {
+	// A worker whose proof of the job was rejected should only help, because an audit can check a helper's results.
 	if i := slices.IndexFunc(group, func(d *device) bool { return d.worker.id != j.checks.rejectedFrom }); i > 0 {
 		group[0], group[i] = group[i], group[0]
 	}
-	maxBlocks := totalMaxBlocks(j, group)
+	// A device is indispensable if the others cannot cover all blocks (ranges of rows) of the proof, even when
+	// overloaded. It should coordinate: if it hung as a helper, the proof would stall, and a coordinator of release
+	// 0.5.0, which does not report which helper it waits for, would get the blame.
+	groupBlocks := totalMaxBlocks(j, group)
 	for i, d := range group {
-		if overloadFactor*(maxBlocks-d.maxBlocks(j)) < j.SplitProfile.Blocks && !p.hasRecentlyFailed(j, d) {
+		othersBlocks := groupBlocks - d.maxBlocks(j)
+		indispensable := overloadFactor*othersBlocks < j.SplitProfile.Blocks
+		if indispensable && !p.hasRecentlyFailed(j, d) {
 			group[0], group[i] = d, group[0]
 		}
 	}
@@ -88,12 +84,17 @@ func (p *groups) hasRecentlyFailed(j *job, d *device) bool {
 }
 
 func (p *groups) allReachCoordinator(group []*device) bool {
-	return !slices.ContainsFunc(group, func(d *device) bool { return !p.canHelp(group[0], d) })
+	for _, d := range group {
+		if !p.canHelp(group[0], d) {
+			return false
+		}
+	}
+	return true
 }
 
 // candidates returns the devices that a group for the job may use, ordered by tier and then by the time at which they
 // will be empty. It also returns the number of devices in tierEmpty, which come first.
-func (p *groups) candidates(j *job) (devices []*device, empty int) {
+func (p *groups) candidates(j *job) (devices []*device, emptyCount int) {
 	type candidate struct {
 		*device
 		tier    int
@@ -111,7 +112,7 @@ func (p *groups) candidates(j *job) (devices []*device, empty int) {
 			c.tier = tierRecentlyFailed
 		}
 		if d.leaseCount() > 0 { // Sort it after an empty device, even if its work is about to end.
-			c.emptyAt = c.emptyAt.Add(1)
+			c.emptyAt = c.emptyAt.Add(time.Nanosecond)
 		}
 		list = append(list, c)
 	}
@@ -120,18 +121,18 @@ func (p *groups) candidates(j *job) (devices []*device, empty int) {
 	for _, c := range list {
 		devices = append(devices, c.device)
 		if c.tier == tierEmpty {
-			empty++
+			emptyCount++
 		}
 	}
-	return devices, empty
+	return devices, emptyCount
 }
 
-// earliestGroupAmong chooses a group among the candidates, or returns nil. It prefers a group from candidates[:empty],
+// earliestGroupAmong chooses a group among the candidates, or returns nil. It prefers a group from candidates[:emptyCount],
 // which are the empty devices.
-func (p *groups) earliestGroupAmong(j *job, candidates []*device, empty int) []*device {
+func (p *groups) earliestGroupAmong(j *job, candidates []*device, emptyCount int) []*device {
 	limit := p.sizeLimit(&j.Job)
-	spreadOverWorkers(nil, candidates[:empty])
-	if group := p.firstGroupThatFits(&j.Job, candidates[:empty], min(limit, j.tenant.remainingDevices())); group != nil {
+	spreadOverWorkers(nil, candidates[:emptyCount])
+	if group := p.firstGroupThatFits(&j.Job, candidates[:emptyCount], min(limit, j.tenant.remainingDevices())); group != nil {
 		return group
 	}
 	group := p.firstGroupThatFits(&j.Job, candidates, limit)
@@ -139,9 +140,8 @@ func (p *groups) earliestGroupAmong(j *job, candidates []*device, empty int) []*
 	// tenant already uses. In that case, prefer a group of held devices.
 	if !j.tenant.mayUseAll(group) {
 		held := slices.DeleteFunc(slices.Clone(candidates), func(d *device) bool { return d.hold.job != j })
-		held = p.firstGroupThatFits(&j.Job, held, limit)
-		if held != nil {
-			return held
+		if heldGroup := p.firstGroupThatFits(&j.Job, held, limit); heldGroup != nil {
+			return heldGroup
 		}
 	}
 	return group
@@ -173,16 +173,18 @@ func (p *groups) placeOversized(j *job) bool {
 		p.cancelOldHelpers(j)
 		return false
 	}
-	mustWait := p.s.deferForEarlierWorker(j, devices[0]) // This also sets j.decision.
+	hasLeases := func(d *device) bool { return d.leaseCount() > 0 }
+	awaitsEarlierWorker := p.s.deferForEarlierWorker(j, devices[0]) // This also sets j.decision.
 	switch {
-	case mustWait:
+	case awaitsEarlierWorker:
 		p.stopFormingGroup(j)
-	case !j.tenant.mayUseAll(devices) || j.isAttached() && !p.s.attachments.mayFeed(j):
+	case !j.tenant.mayUseAll(devices) || (j.isAttached() && !p.s.attachments.mayFeed(j)):
+		// Free devices would not help yet: the tenant is at its limit, or the client may not send the witness yet.
 		p.releaseHolds(j)
 		p.addPending(j, len(devices))
 		p.recallOwnHelpers(j, len(devices))
 		j.decision = waitingForGroup(WaitGroupLimit, j, devices)
-	case !slices.ContainsFunc(devices, func(d *device) bool { return d.leaseCount() > 0 }):
+	case !slices.ContainsFunc(devices, hasLeases):
 		p.grantOversized(j, devices)
 		return true
 	case p.formingJob == nil || p.formingJob == j:
@@ -212,7 +214,8 @@ func (p *groups) cancelOldHelpers(j *job) {
 func (p *groups) optionalHelper(d *device) *lease {
 	l := helperOn(d)
 	onlyHelps := l != nil && d.leaseCount() == 1
-	if onlyHelps && l.isInOpenGroup() && p.canFinishWithout(l, false) {
+	const forUrgentJob = false
+	if onlyHelps && l.isInOpenGroup() && p.canFinishWithout(l, forUrgentJob) {
 		return l
 	}
 	return nil
@@ -225,8 +228,9 @@ func (p *groups) vacateHeldDevices(devices []*device) {
 	overdue := func(l *lease) bool {
 		return l.isBackfill && l.isUnfed() && p.s.now.Sub(l.grantedAt) > l.job.feedTime()
 	}
+	mustFinish := func(l *lease) bool { return !l.isCancelled() && !overdue(l) }
 	for _, d := range devices {
-		if p.optionalHelper(d) == nil && slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.isCancelled() && !overdue(l) }) {
+		if p.optionalHelper(d) == nil && slices.ContainsFunc(d.queue, mustFinish) {
 			return
 		}
 	}
@@ -243,17 +247,17 @@ func (p *groups) vacateHeldDevices(devices []*device) {
 
 // recallOwnHelpers recalls optional helpers of the job's tenant until the tenant's limit allows the given number of
 // further devices. It recalls no helper if all of them together would not be enough.
-func (p *groups) recallOwnHelpers(j *job, devices int) {
-	own := func(d *device) bool {
+func (p *groups) recallOwnHelpers(j *job, needed int) {
+	hasOwnOptionalHelper := func(d *device) bool {
 		l := p.optionalHelper(d)
 		return l != nil && l.job.tenant == j.tenant
 	}
-	optional := slices.DeleteFunc(slices.Clone(p.s.devices), func(d *device) bool { return !own(d) })
-	if j.tenant.remainingDevices()+len(optional) < devices {
+	optional := slices.DeleteFunc(slices.Clone(p.s.devices), func(d *device) bool { return !hasOwnOptionalHelper(d) })
+	if j.tenant.remainingDevices()+len(optional) < needed {
 		return
 	}
 	for _, d := range optional {
-		if j.tenant.remainingDevices() < devices && own(d) {
+		if j.tenant.remainingDevices() < needed && hasOwnOptionalHelper(d) {
 			p.recallHelper(helperOn(d), "another job of the tenant needs a group")
 		}
 	}
@@ -261,10 +265,10 @@ func (p *groups) recallOwnHelpers(j *job, devices int) {
 
 // grantOversized grants an oversized job to the devices, and may add idle devices if no other job waits or is coming.
 func (p *groups) grantOversized(j *job, devices []*device) {
-	g := p.planGroup(j, devices)
+	plan := p.planGroup(j, devices)
 	othersNeedDevices := j.groupState.moreComing || p.otherJobsWait(j)
 	if !othersNeedDevices {
-		g = p.bestEnlargement(j, p.appendIdleHelpers(j, devices), g)
+		plan = p.bestEnlargement(j, p.appendIdleHelpers(j, devices), plan)
 	}
 	p.s.fairness.recordGrant(j)
 	p.s.fairness.recordClassServed(j.Class)
@@ -272,8 +276,8 @@ func (p *groups) grantOversized(j *job, devices []*device) {
 	if j.checks.proofsWanted > 1 { // A rejected proof is repeated by one group, not by two.
 		j.checks.repeatOnce()
 	}
-	p.startGroup(j, g, fmt.Sprintf("%s, split over %d devices, because no single device has the %d MiB: predicted %s; %s",
-		jobKind(j.RateKey, j.Class), len(g.devices), j.bytesOn(devices[0])>>20, roundDuration(p.latencyWithKey(j, g)), p.describePrediction(j, g)))
+	p.startGroup(j, plan, fmt.Sprintf("%s, split over %d devices, because no single device has the %d MiB: predicted %s; %s",
+		jobKind(j.RateKey, j.Class), len(plan.devices), j.bytesOn(devices[0])>>20, roundDuration(p.latencyWithKey(j, plan)), p.describePrediction(j, plan)))
 	p.s.dequeue(j)
 }
 

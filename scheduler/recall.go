@@ -12,6 +12,9 @@ import (
 //   - The helper is recalled: its lease is cancelled, and the rest of its group repeats its work. It may join again.
 //
 // mayPauseHelperFor chooses between them, mainly by which delays the group less (helper_cost.go).
+//
+// displaceHelpers is the entry point. A recall does not grant the device: it is "being freed" until the helper has
+// stopped, and meanwhile one waiting job claims it, so that no second helper is recalled for the same job.
 
 // waitingJobs returns the first job of each flow of similar queued jobs (queue.go), ordered by class and then by the
 // tenants' turns. It returns at most flowsTriedMax jobs, and omits those in Scheduler.blockedQueues.
@@ -65,21 +68,21 @@ func (p *groups) displaceHelpers() {
 	if p.s.now.Before(p.s.holdOffUntil) { // Nothing is granted until the workers have announced their running work.
 		return
 	}
-	helpers, freeing := p.helpersAndFreeingDevices()
+	helpers, unclaimed := p.helpersAndFreeingDevices()
 	if len(helpers) == 0 {
 		return
 	}
 	for _, j := range p.waitingJobs() {
-		freeing = p.displaceForFlow(j, helpers, freeing)
+		unclaimed = p.displaceForFlow(j, helpers, unclaimed)
 	}
-	if len(freeing) == 0 { // Otherwise a spare device is already being freed.
+	if len(unclaimed) == 0 { // Otherwise a spare device is already being freed.
 		p.recallForHedge(helpers)
 	}
 	p.displaceForGroups(helpers)
 }
 
 // helpersAndFreeingDevices returns the helpers on the usable devices, and the devices whose helper has been recalled.
-func (p *groups) helpersAndFreeingDevices() (helpers []*lease, freeing []*device) {
+func (p *groups) helpersAndFreeingDevices() (helpers []*lease, beingFreed []*device) {
 	for _, d := range p.s.devices {
 		if len(d.queue) == 0 || !p.s.isUsable(d) {
 			continue
@@ -87,27 +90,28 @@ func (p *groups) helpersAndFreeingDevices() (helpers []*lease, freeing []*device
 		if l := helperOn(d); l != nil {
 			helpers = append(helpers, l)
 		} else if p.isBeingFreed(d) {
-			freeing = append(freeing, d)
+			beingFreed = append(beingFreed, d)
 		}
 	}
-	return helpers, freeing
+	return helpers, beingFreed
 }
 
 // displaceForFlow pauses helpers for the jobs of j's flow while it can, beginning with j, and then recalls helpers for
-// the remaining jobs. It returns the devices of freeing on which the flow does not count.
-func (p *groups) displaceForFlow(j *job, helpers []*lease, freeing []*device) []*device {
+// the remaining jobs. unclaimed lists the devices that are being freed, and that no job has claimed yet. It returns
+// those that the flow does not claim either.
+func (p *groups) displaceForFlow(j *job, helpers []*lease, unclaimed []*device) []*device {
 	f := j.queuePosition.flow
 	if f.jobs.len() <= p.finishingSoonCount(j) {
-		return freeing
+		return unclaimed
 	}
 	for {
 		paused := p.tryPauseHelper(j, helpers)
 		if !paused {
-			return p.recallFor(j, f.jobs.len(), helpers, freeing)
+			return p.recallFor(j, f.jobs.len(), helpers, unclaimed)
 		}
 		// A pause grants the job at once, so continue with the flow's next job.
 		if f.jobs.len() == 0 {
-			return freeing
+			return unclaimed
 		}
 		j = f.jobs.first()
 	}
@@ -134,6 +138,7 @@ func (p *groups) displaceForGroups(helpers []*lease) {
 // displacing a helper. Only a long job waits in this way. A short job may pause a helper at once.
 func (p *groups) finishingSoonCount(j *job) (devices int) {
 	for _, d := range p.s.devices {
+		// last is the work after which the device is available: its only lease, or the one for which it has paused another.
 		last := d.preemptor()
 		if d.leaseCount() == 1 {
 			last = d.currentLease()
@@ -157,7 +162,7 @@ func (p *groups) tryPauseHelper(j *job, helpers []*lease) bool {
 		return false
 	}
 	var best *lease
-	bestCost := 0
+	bestDelayed := 0
 	for _, h := range helpers {
 		if h.isCancelled() || h.job == j {
 			continue
@@ -169,17 +174,17 @@ func (p *groups) tryPauseHelper(j *job, helpers []*lease) bool {
 		if awaitsWorker {
 			continue
 		}
-		cost := len(h.job.groupState.helpers)
+		newlyDelayed := len(h.job.groupState.helpers)
 		if slices.ContainsFunc(h.job.groupState.helpers, func(l *lease) bool { return l.device.preemptor() != nil }) {
-			cost = 0
+			newlyDelayed = 0 // The group is waiting for a paused helper anyway.
 		}
 		better := best == nil || cmp.Or(
-			cost-bestCost,
+			newlyDelayed-bestDelayed,
 			cmp.Compare(h.device.predictRunTime(j), best.device.predictRunTime(j)),
 			cmp.Compare(h.pausedFor, best.pausedFor),
 		) < 0
 		if better {
-			best, bestCost = h, cost
+			best, bestDelayed = h, newlyDelayed
 		}
 	}
 	if best == nil {
@@ -190,18 +195,21 @@ func (p *groups) tryPauseHelper(j *job, helpers []*lease) bool {
 	return true
 }
 
-// recallFor recalls up to one helper for each of the given number of jobs, which are similar to j. It first counts on
-// the devices in freeing, whose helpers are already recalled, and returns the devices of freeing that it has not used.
-func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device) []*device {
+// recallFor finds devices for jobsLeft jobs that are similar to j. The jobs first claim devices of unclaimed, which are
+// already being freed, and then up to one helper is recalled for each remaining job. It returns the devices that are
+// still unclaimed.
+func (p *groups) recallFor(j *job, jobsLeft int, helpers []*lease, unclaimed []*device) []*device {
 	spare := j.tenant.remainingDevices()
-	freeing = slices.DeleteFunc(freeing, func(d *device) bool {
-		if jobs == 0 || spare <= 0 || !p.wouldTakeDevice(j, d) {
+	tryClaim := func(d *device) bool {
+		if jobsLeft == 0 || spare <= 0 || !p.wouldTakeDevice(j, d) {
 			return false
 		}
-		jobs, spare = jobs-1, spare-1
+		jobsLeft--
+		spare--
 		return true
-	})
-	for ; jobs > 0; jobs-- {
+	}
+	unclaimed = slices.DeleteFunc(unclaimed, tryClaim)
+	for ; jobsLeft > 0; jobsLeft-- {
 		best := p.cheapestHelperToRecall(j, helpers, spare)
 		if best == nil || p.prefersToWait(j, best.device) {
 			break
@@ -212,7 +220,7 @@ func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device
 		p.recordWastedTime(best)
 		p.recallHelper(best, "another job is waiting for the device")
 	}
-	return freeing
+	return unclaimed
 }
 
 // cheapestHelperToRecall returns the helper to recall for the job, or nil. spare is the number of further devices that
@@ -249,9 +257,14 @@ func (p *groups) canDisplaceOwnHelper(j *job) bool {
 	})
 }
 
-// isWorthInterrupting reports false if the helper is about to finish, unless the job is of a more urgent (lower) class.
+// isWorthInterrupting reports whether the job is of a more urgent (lower) class than the helper's job, or the helper is
+// still far from finishing.
 func (p *groups) isWorthInterrupting(helper *lease, j *job) bool {
-	return j.Class < helper.job.Class || !helper.hasBegun() || helper.remainingSinceStart(p.s.now) > min(helper.predicted/2, longPartThreshold)
+	if j.Class < helper.job.Class || !helper.hasBegun() {
+		return true
+	}
+	nearlyDone := min(helper.predicted/2, longPartThreshold)
+	return helper.remainingSinceStart(p.s.now) > nearlyDone
 }
 
 // prefersToWait reports whether the job would wait for a faster device even if this device were idle.
@@ -302,7 +315,7 @@ func (p *groups) canFinishWithout(helper *lease, urgent bool) bool {
 func (p *groups) recallForHedge(helpers []*lease) {
 	for _, d := range p.s.devices {
 		l := d.currentLease()
-		if l == nil || l.isSplit() && !l.stall.overdue {
+		if l == nil || (l.isSplit() && !l.stall.overdue) {
 			continue
 		}
 		if !p.s.needsHedge(l) || !p.s.isWithinHedgeBudget(l.job) || p.s.bestHedgeDevice(l.job) != nil {
@@ -325,7 +338,8 @@ func (p *groups) shouldYieldToHedge(helper, late *lease) bool {
 		return false
 	}
 	endsSoon := helper.remainingSinceStart(p.s.now) <= longPartThreshold
-	if endsSoon || !p.canFinishWithout(helper, false) {
+	const forUrgentJob = false
+	if endsSoon || !p.canFinishWithout(helper, forUrgentJob) {
 		return false
 	}
 	return d.predictRunTime(j) < late.remainingSinceStart(p.s.now) && p.s.allows(forHedge, j, d) && p.wouldTakeDevice(j, d)

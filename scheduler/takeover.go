@@ -5,12 +5,19 @@ import (
 	"time"
 )
 
-// This file handles the loss of the coordinator of a split proof. The helpers have most of the results, so they can take
-// over: one of them becomes the coordinator of a new group, which resumes the proof. The takeover candidates are the
-// helpers' devices that may still have results, and the successors are the candidates that are chosen.
+// A split proof is made by a group of devices: a coordinator and its helpers. If the coordinator is lost, the helpers
+// still have the witness and most of the results, so they can take over instead of starting again:
 //
-// A coordinator whose lease has only expired may still be proving. Its helpers therefore normally keep their leases
-// for as long as an unsplit job would wait for its worker to reconnect.
+//  1. The job waits a while, because a coordinator whose lease has only expired may still be proving
+//     (deferForCoordinator).
+//  2. The helpers' leases are cancelled (cancelHelpersIfAbandoned). Their devices, the takeover candidates, may be held
+//     (reserved) for the job.
+//  3. When those leases are released, some candidates are chosen as successors (chooseSuccessors). They form a new
+//     group, in which one of them coordinates (resumeGroup).
+//
+// takeOver is called when the job is to be placed, and goes through as many of these stages as it can.
+// A job's caller is the client that sends the witness directly to a worker. While caller.absenceAllowed is set, that
+// client is away, and the helpers have the only available copy.
 
 // crashesMax is the number of crashed coordinators after which no helper takes over, because the split may be the cause.
 // A hang is more often a wrong prediction or a faulty machine, so its limit is Config.AttemptsMax.
@@ -23,11 +30,10 @@ func (p *groups) mayTakeOver(j *job) bool {
 }
 
 // holdTakeoverCandidates keeps other jobs off the devices that may take over from a coordinator, if that is worthwhile,
-// for at most the given time. The helpers already have the witness, so meanwhile the job does not need its caller, the
-// client that would otherwise supply it.
-func (p *groups) holdTakeoverCandidates(j *job, most time.Duration) {
+// for at most holdTime. It also lets the job's caller be absent for that time, because the helpers have the witness.
+func (p *groups) holdTakeoverCandidates(j *job, holdTime time.Duration) {
 	if p.mayTakeOver(j) {
-		p.s.attachments.allowAbsence(j, most)
+		p.s.attachments.allowAbsence(j, holdTime)
 	}
 	for _, id := range j.groupState.takeoverCandidates {
 		d := p.s.deviceByID[id]
@@ -38,8 +44,8 @@ func (p *groups) holdTakeoverCandidates(j *job, most time.Duration) {
 		if hasOtherJob {
 			continue
 		}
-		if k := p.heldFor(d); k == nil || k == j {
-			d.hold = hold{job: j, expires: p.s.now.Add(most)}
+		if holder := p.heldFor(d); holder == nil || holder == j {
+			d.hold = hold{job: j, expires: p.s.now.Add(holdTime)}
 			j.groupState.holdsDevices = true
 		}
 	}
@@ -66,17 +72,24 @@ func (p *groups) isWorthHolding(j *job, helper *device) bool {
 	return p.s.isLongOn(j, helper) || p.isOversized(j) || j.caller.absenceAllowed
 }
 
+// hasMissingCoordinator reports whether the coordinator (participants[0]) of the job's latest group has no lease, but
+// may still be proving.
+func (j *job) hasMissingCoordinator() bool {
+	latest := j.groupState.latest
+	return latest != nil && !latest.participants[0].missingSince.IsZero()
+}
+
 // deferForCoordinator reports whether the job should still wait for the coordinator of its latest group to reconnect. It
 // may update the job's decision and the time of the next wake-up; see deferForEarlierWorker.
 func (p *groups) deferForCoordinator(j *job) bool {
 	latest := j.groupState.latest
-	// The coordinator is participants[0]. Its missingSince is set while it has no lease but may still be proving.
-	if latest == nil || latest.participants[0].missingSince.IsZero() || len(p.s.devices) == 0 {
+	if !j.hasMissingCoordinator() || len(p.s.devices) == 0 {
 		return false
 	}
 	// If no helper can reach the coordinator either, the coordinator gets only the time that any worker needs to
 	// reconnect after an outage of the leader itself.
-	if j.groupState.coordinatorLost == latest {
+	helpersLostItToo := j.groupState.coordinatorLost == latest
+	if helpersLostItToo {
 		return p.s.now.Sub(p.s.reachableSince) < p.s.config.SilentAfter
 	}
 	// A new leader that knows the group only from its helpers gives the coordinator's worker time to reconnect.
@@ -84,20 +97,22 @@ func (p *groups) deferForCoordinator(j *job) bool {
 		return true
 	}
 	// The wait depends on the job's predicted time, so some device must stand in for the coordinator's.
-	timed := p.s.devices[0]
+	standIn := p.s.devices[0]
 	if len(j.groupState.helpers) > 0 {
-		timed = j.groupState.helpers[0].device
+		standIn = j.groupState.helpers[0].device
 	}
-	return p.s.deferForEarlierWorker(j, timed)
+	return p.s.deferForEarlierWorker(j, standIn)
 }
 
-// cancelHelpersIfAbandoned cancels the helpers of a coordinator that has not reconnected in time. It also cancels them
-// if a connected worker has been granted a new attempt. An adopted attempt, which a reconnecting worker brought back,
-// does not end the wait, because the order in which workers reconnect says nothing about their progress.
+// cancelHelpersIfAbandoned gives up a missing coordinator and cancels its helpers, once the wait is over or a new
+// attempt has replaced it.
 func (p *groups) cancelHelpersIfAbandoned(j *job) {
 	latest := j.groupState.latest
-	replaced := slices.ContainsFunc(j.leases, func(l *lease) bool { return !l.adopted && l.device.worker.connected })
-	if latest == nil || latest.participants[0].missingSince.IsZero() {
+	// An adopted lease, which a reconnecting worker brought back, is no replacement: the order in which workers
+	// reconnect says nothing about their progress.
+	isReplacement := func(l *lease) bool { return !l.adopted && l.device.worker.connected }
+	replaced := slices.ContainsFunc(j.leases, isReplacement)
+	if !j.hasMissingCoordinator() {
 		return
 	}
 	if !replaced {
@@ -136,12 +151,12 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 	if othersWait && !slices.ContainsFunc(j.groupState.takeoverCandidates, worthIt) {
 		return false, false
 	}
-	// A helper on a usable device has yet to release its former lease.
-	if slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return p.s.isUsable(l.device) }) {
+	awaitsFormerLeases := slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return p.s.isUsable(l.device) })
+	if awaitsFormerLeases {
 		return false, true
 	}
 	successors := p.chooseSuccessors(j, forParticipant)
-	// The caller is absent, so only the former helpers have the witness. Even busy devices must then do.
+	// The caller is absent, so only the former helpers have the witness. Accept busy devices too.
 	if successors == nil && j.caller.absenceAllowed {
 		successors = p.chooseSuccessors(j, forBusyTakeover)
 	}
@@ -191,18 +206,20 @@ func (p *groups) chooseSuccessors(j *job, usedFor purpose) (devices []*device) {
 	if i := slices.IndexFunc(devices, j.groupState.latest.hasResults); i > 0 { // A coordinator without results would start over.
 		devices[0], devices[i] = devices[i], devices[0]
 	}
-	all := devices
+	withJoiners := devices
 	if allSupportJoins(devices) {
-		all = p.limitToMaxWorkers(j, j.groupState.latest, p.appendIdleHelpers(j, slices.Clone(devices)), len(devices))
+		withJoiners = p.limitToMaxWorkers(j, j.groupState.latest, p.appendIdleHelpers(j, slices.Clone(devices)), len(devices))
 	}
 	// A block is a piece of the extended rows. A device may own overloadFactor times as many blocks as fit its memory,
 	// because it can recompute them.
-	if overloadFactor*totalMaxBlocks(j, all[:min(len(all), limit)]) < j.SplitProfile.Blocks {
+	withJoiners = withJoiners[:min(len(withJoiners), limit)]
+	if overloadFactor*totalMaxBlocks(j, withJoiners) < j.SplitProfile.Blocks {
 		return nil
 	}
 	return devices
 }
 
+// totalMaxBlocks returns how many of the job's blocks fit the memory of the devices together.
 func totalMaxBlocks(j *job, devices []*device) (blocks int) {
 	for _, d := range devices {
 		blocks += d.maxBlocks(j)
@@ -218,22 +235,24 @@ func (p *groups) resumeGroup(j *job, devices []*device, open bool, reason string
 	next := &group{division: last.division, open: open, resumed: true, confirmed: true}
 	shares := make([]int, len(devices))
 	next.predecessors = last.contributors()
-	if g := p.planWithDivision(j, devices, next); g != nil && open {
-		shares = g.cut.Shares
+	if plan := p.planWithDivision(j, devices, next); plan != nil && open {
+		shares = plan.cut.Shares
 	}
 	leases := p.addParticipants(j, next, devices, shares)
 	leases[0].stall.longestStep = j.groupState.longestStep
 	if open {
 		next.addFormerParticipants(last.participants)
 	}
-	p.sendGrants(leases, true, reason)
+	const resumes = true
+	p.sendGrants(leases, resumes, reason)
 }
 
-// needsTieBreakRun reports whether the device must repeat an invalid split proof with the same steps. An audit finds
-// the faulty participant by comparing journals, which are the participants' records of their steps. Two workers cannot
-// outvote each other, so a third journal is needed. A voter (Raft member) normally supplies it, but not for a job
-// above AuditCellsMax, or for an attached job, whose witness the cluster does not store. The device must then supply
-// it, and needs the memory for all blocks.
+// needsTieBreakRun reports whether the device must repeat all steps of an invalid proof that two workers made. If so,
+// the job is resumed on that device alone.
+//
+// The faulty worker is found by a majority of journals (records of the steps' results), so a third journal is needed.
+// A voter (Raft member) normally supplies it. The device does so if the job is too large for a voter, or is attached
+// (the cluster does not store its witness).
 func (p *groups) needsTieBreakRun(j *job, d *device) bool {
 	pairFailed := j.groupState.hadInvalidProof && j.groupState.splitDisabled && len(j.groupState.latest.workers()) == 2
 	if !pairFailed || j.blame.avoids(d) {

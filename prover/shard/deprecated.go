@@ -10,10 +10,18 @@ import (
 	"rpp-node/prover/system"
 )
 
-// This file keeps the older task API working for programs outside this module, by translating each task into a step
-// (step.go). A task is for one shard (a range of the committed rows), and depends on the tasks before it. A step
-// carries all its inputs. The width directive above leaves this file out of the generated copy for the 64-bit
-// Goldilocks field.
+// This file keeps the older task API working for programs outside this module. In that API, a coordinator makes a proof
+// by sending tasks to participants. Each task is one operation on one shard (a range of the committed rows):
+//
+//   - Commit hashes the shard's rows.
+//   - Reduce combines the shard's openings into the first codeword of FRI.
+//   - CommitFold and Fold, once in each round of FRI, hash the current codeword and fold it.
+//   - Query returns rows and Merkle nodes.
+//
+// A task relies on the tasks before it, but a participant now runs steps (step.go), which carry all their inputs. Run
+// therefore remembers the inputs of each shard's earlier tasks, and builds a step from them.
+//
+// The width directive above leaves this file out of the generated copy for the 64-bit Goldilocks field.
 
 // TaskOf is one kernel over one shard. Only the fields that its Kind reads are set. The coordinator commits to the
 // quotient and opens it. From Reduce on, the tasks of a shard must run in order, on one participant.
@@ -47,50 +55,50 @@ type Executor interface {
 	Run(tasks []Task) ([]Result, error)
 }
 
-// Run translates a task into a step, and runs it. A task carries only the latest claims (opened values) or challenge,
-// so Run accumulates them by shard. The participant's caches assume that those inputs are fixed, but a task may change
-// them, so Run first drops what the task invalidates.
+// Run translates a task into a step, and runs it. A task may change inputs that the participant's caches assume to be
+// fixed, so Run first drops the cached results that the task invalidates.
 func (p *participant[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
+	// seen collects the claims (opened values) and folding challenges of the shard's tasks. Reduce starts it afresh.
 	if p.taskSeenByShard[t.Shard] == nil || t.Kind == Reduce {
 		p.taskSeenByShard[t.Shard] = &SeenOf[T]{Claims: t.Claims}
 	}
-	seen, id := p.taskSeenByShard[t.Shard], t.Tree
+	seen, treeID := p.taskSeenByShard[t.Shard], t.Tree
 	switch t.Kind {
 	case Commit:
-		id = TreeID{Round: t.Round}
+		treeID = TreeID{Round: t.Round}
 	case Reduce:
 		p.restartFRI(t, seen)
 	case CommitFold:
-		id = p.setFoldArity(len(seen.Betas), t.LogArity)
-		if key := (treeKey{id, t.Shard}); p.trees[key] != nil { // it may be of another codeword or arity
+		treeID = p.setFoldArity(len(seen.Betas), t.LogArity)
+		if key := (treeKey{treeID, t.Shard}); p.trees[key] != nil { // it may be of another codeword or arity
 			p.trees[key].Release()
 			delete(p.trees, key)
 		}
-		p.taskTreeIDs[t.Tree] = id
+		p.taskTreeIDs[t.Tree] = treeID
 	case Fold:
-		id = p.setFoldArity(len(seen.Betas), t.LogArity)
+		treeID = p.setFoldArity(len(seen.Betas), t.LogArity)
 		seen.Betas = append(seen.Betas, t.Beta) // This begins the next folding round.
 	case Query:
 		// The caller chose the ID of a folding tree in CommitFold, but the tree is stored under its folding round.
-		if storedID, ok := p.taskTreeIDs[id]; ok && id.Folding {
-			id = storedID
+		if storedID, ok := p.taskTreeIDs[treeID]; ok && treeID.Folding {
+			treeID = storedID
 		}
 	}
-	return p.doShard(&StepOf[T]{Kind: t.Kind, Seen: *seen, Tree: id, Rows: t.Rows, Nodes: t.Nodes}, t.Shard)
+	return p.doShard(&StepOf[T]{Kind: t.Kind, Seen: *seen, Tree: treeID, Rows: t.Rows, Nodes: t.Nodes}, t.Shard)
 }
 
 // restartFRI drops the codewords of a Reduce task's shard, and recomputes its reduced openings from the task's claims
 // and addends.
 func (p *participant[T]) restartFRI(t *TaskOf[T], seen *SeenOf[T]) {
 	maps.DeleteFunc(p.codewords, func(k codewordKey, _ []T) bool { return k.shard == t.Shard })
-	for _, h := range p.job.CutHeights() {
-		delete(p.reducedOpenings, codewordKey{h, t.Shard})
-		delete(p.claimsVerified, h)
-		cached := p.reduce(seen, h, t.Shard) // This is the cache's own slice, so later steps see the addends.
+	for _, logHeight := range p.job.CutHeights() { // the log heights of the matrices that are divided into shards
+		delete(p.reducedOpenings, codewordKey{logHeight, t.Shard})
+		delete(p.claimsVerified, logHeight)
+		cached := p.reduce(seen, logHeight, t.Shard) // This is the cache's own slice, so later steps see the addends.
 		// reduce may derive another shard's values from this shard's. Prevent that, because each task has its own
 		// claims and addends.
-		delete(p.directlyReducedShard, h)
-		if add := t.Addends[h]; add != nil {
+		delete(p.directlyReducedShard, logHeight)
+		if add := t.Addends[logHeight]; add != nil {
 			p.x.ScaleAddVec(cached, p.x.One(), add)
 		}
 	}
