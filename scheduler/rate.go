@@ -9,6 +9,9 @@ import (
 // This file predicts how long jobs take. A job's work is counted in cells (field elements of its traces), and a rate is
 // a device's speed in cells a second. The speed depends on the circuit, so a device has one rate for each Job.RateKey.
 // A rate begins as the worker's calibration, and is corrected by the proofs that the device makes.
+//
+// A device stores each rate as its inverse, the cell time, in nanoseconds. Rate keys are numbered (rates.index), and
+// the tables of rates are indexed by that number.
 
 // rates assigns an index to each rate key, and caches the total rate of the cluster for each key.
 type rates struct {
@@ -34,8 +37,9 @@ func (r *rates) index(key string) int {
 	if len(r.byName) == rateKeysMax {
 		return 0
 	}
-	parent := len(r.byName)
-	if names := strings.SplitN(key, "/", 3); len(names) > 1 {
+	parent := len(r.byName) // A family is its own parent, and this will be its index.
+	const keyLevels = 3     // the family, the variant, and all the rest
+	if names := strings.SplitN(key, "/", keyLevels); len(names) > 1 {
 		parent = r.index(strings.Join(names[:len(names)-1], "/"))
 		if len(r.byName) == rateKeysMax {
 			return 0
@@ -53,12 +57,15 @@ func (r *rates) index(key string) int {
 func (d *device) cellTime(rate int) float64 {
 	parent := d.rates.parentKey
 	for _, r := range [...]int{rate, parent[rate], parent[parent[rate]]} {
-		if r < len(d.cellTimes) && d.cellTimes[r] > 0 {
+		if d.hasCellTime(r) {
 			return d.cellTimes[r]
 		}
 	}
 	return d.defaultCellTime
 }
+
+// hasCellTime reports whether the device has a time for exactly this rate key.
+func (d *device) hasCellTime(rate int) bool { return rate < len(d.cellTimes) && d.cellTimes[rate] > 0 }
 
 // setCellTime sets the nanoseconds for one cell, clamped to a rate between 1 and rateMax cells a second.
 func (d *device) setCellTime(rate int, ns float64) {
@@ -96,13 +103,13 @@ func (s *Scheduler) applyOfferedRates(d *device, offer Device) {
 	}
 	slices.Sort(keys)
 	keys = keys[:min(len(keys), rateKeysMax)]
-	least := 1e9 // the shortest offered time for a cell, in nanoseconds
+	bestCellTime := 1e9 // the shortest offered time for a cell, in nanoseconds
 	for _, key := range keys {
 		ns := 1e9 / offer.Rates[key]
 		// The cells of tenants' own circuits are a count of work rather than cells of a trace, so their rate is the
 		// default only if there is no other.
 		if key != registeredFamily || len(keys) == 1 {
-			least = min(least, ns)
+			bestCellTime = min(bestCellTime, ns)
 		}
 		i := s.rates.index(key)
 		if i >= len(d.cellTimes) || d.cellTimes[i] == 0 {
@@ -114,7 +121,7 @@ func (s *Scheduler) applyOfferedRates(d *device, offer Device) {
 	if len(keys) > 0 {
 		// Assume the best offered rate for circuits that have not been measured. Proof-of-work grinding is a large part
 		// of a small calibration proof, which makes the device look slower than it is for a large proof.
-		d.defaultCellTime = least
+		d.defaultCellTime = bestCellTime
 	} else {
 		d.defaultCellTime = d.hostCellTime
 	}
@@ -128,14 +135,16 @@ func (s *Scheduler) applyOfferedRates(d *device, offer Device) {
 // It returns zero if the part began before this leader adopted it, because the leader has then observed only the end of
 // the work.
 func (s *Scheduler) plausibleRunTime(l *lease, wall time.Duration) time.Duration {
-	if l.adopted && wall > s.now.Sub(l.grantedAt) {
+	sinceGrant := s.now.Sub(l.grantedAt)
+	if l.adopted && wall > sinceGrant {
 		return 0
 	}
 	least := s.now.Sub(l.unblockedAt())/2 - wallSlack
 	if l.job.isAttached() && !l.hasBegun() { // The leader does not know when the witness arrived.
 		least = 0
 	}
-	return min(max(wall, least), max(s.now.Sub(l.grantedAt), time.Microsecond))
+	most := max(sinceGrant, time.Microsecond)
+	return min(max(wall, least), most)
 }
 
 // updateRate corrects the device's rate by the time of a whole proof, and ignores a time of zero. The moving average is
@@ -145,45 +154,48 @@ func (s *Scheduler) updateRate(d *device, j *job, wall time.Duration) {
 		return
 	}
 	ns := float64(wall) / float64(j.Cells) / d.slowdown(j)
-	// The measurement replaces a missing time, or an estimate of lowerUntrustedRate. Otherwise the two are averaged.
-	if j.rateIndex < len(d.cellTimes) && d.cellTimes[j.rateIndex] > 0 && !d.rateOverridden {
+	// Average the measurement with the present time, unless that is missing or only a guess of lowerUntrustedRate.
+	if d.hasCellTime(j.rateIndex) && !d.rateOverridden {
 		w := s.config.RateWeight
 		// The conversions forbid a fused multiply-add, so that the result is the same on every architecture.
 		ns = float64(w*ns) + float64((1-w)*d.cellTimes[j.rateIndex])
 	}
 	d.setCellTime(j.rateIndex, ns)
 	d.rateOverridden = false
+	// Keep the cached total up to date. A stale cache is recomputed anyway.
 	if !s.rates.capacityStale && j.rateIndex < len(s.rates.capacity) {
 		s.rates.capacity[j.rateIndex] = s.sumRates(j.rateIndex)
 	}
 }
 
-// updateRatesFromReport corrects the rates of the devices that have made a proof. For a split proof, the coordinator's
-// time is first converted to the time that its device would have needed alone.
+// updateRatesFromReport corrects the rates of the devices that have made a proof. A rate describes one device, so the
+// time of a split proof is first converted to the time that the reporting device would have needed alone.
 func (s *Scheduler) updateRatesFromReport(l *lease, r Report) {
 	took := s.plausibleRunTime(l, r.Wall)
-	whole := l.wholeProofTime(took)
-	beganAlone := l.initialShards == 1<<logShardsMax // It began with all shards (ranges of rows) of the proof.
-	switch {
-	case !l.isCoordinator(): // Only the rate of this device changes.
-	case beganAlone && took > l.device.predictRunTime(l.job):
-		// Despite its helpers, the proof took longer than predicted for this device alone, so the device is at least
-		// this slow. Without this correction, a device that seems too fast to need helpers would always seem so.
-		whole = took
-	case r.StolenShards == 0: // No work has moved between the devices.
-		s.updateHelperRates(l, whole)
+	timeAlone := l.wholeProofTime(took)
+	if l.isCoordinator() {
+		const allShards = 1 << logShardsMax // A shard is a range of the proof's rows.
+		beganAlone := l.initialShards == allShards
+		switch {
+		case beganAlone && took > l.device.predictRunTime(l.job):
+			// Despite its helpers, the proof took longer than predicted for this device alone, so the device is at least
+			// this slow. Without this correction, a device that seems too fast to need helpers would always seem so.
+			timeAlone = took
+		case r.StolenShards == 0: // No work has moved between the devices.
+			s.updateHelperRates(l, timeAlone)
+		}
 	}
-	s.updateRate(l.device, l.job, whole)
+	s.updateRate(l.device, l.job, timeAlone)
 }
 
 // updateHelperRates corrects the rates of the helpers of coordinator c by the same factor as the coordinator's rate,
 // because all of them have kept the same pace. Otherwise the next group would be coordinated by a former helper that
 // only seems faster, because its rate is still a guess.
-func (s *Scheduler) updateHelperRates(c *lease, whole time.Duration) {
-	if whole <= 0 { // The time is unknown, as in every group that a helper has left or joined.
+func (s *Scheduler) updateHelperRates(c *lease, timeAlone time.Duration) {
+	if timeAlone <= 0 { // The time is unknown, as in every group that a helper has left or joined.
 		return
 	}
-	factor := float64(whole) / float64(c.device.predictRunTime(c.job))
+	factor := float64(timeAlone) / float64(c.device.predictRunTime(c.job))
 	for _, id := range c.group.helpers() {
 		if d := s.deviceByID[id]; d != nil && d != c.device && !d.rateOverridden {
 			s.updateRate(d, c.job, clampDuration(float64(d.predictRunTime(c.job))*factor))
@@ -203,6 +215,7 @@ func (s *Scheduler) sumRates(rate int) float64 {
 }
 
 // totalRate returns the cells a second of all devices in service for a rate key, or zero if there are no such devices.
+// It first recomputes the cached totals if they are stale.
 func (s *Scheduler) totalRate(rate int) float64 {
 	if s.rates.capacityStale {
 		s.rates.capacity = slices.Grow(s.rates.capacity[:0], len(s.rates.byName))[:len(s.rates.byName)]

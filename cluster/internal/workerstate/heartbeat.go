@@ -7,12 +7,12 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
-// Heartbeats renew the leases of a worker's parts (its devices' work on jobs), and report their progress. They must
-// never wait for the lock of the State, so State.Effects publishes an immutable snapshot, and Session.QueueHeartbeat
-// builds each heartbeat from the latest snapshot and from atomic progress counters. A fence is the ID of a lease.
+// A part is a device's work on one job. The worker holds it under a lease, whose ID is called a fence. The leader ends
+// a lease unless the worker's heartbeats keep listing it, so a heartbeat must never wait for the lock of the State:
 //
-// A part is abandoned once it has been told to stop, and heartbeats then no longer list its lease. A witness is attached
-// if the submitting program sends it directly to the worker.
+//  1. State.Effects publishes an immutable snapshot of the State.
+//  2. Session.QueueHeartbeat builds a heartbeat from the latest snapshot and from the parts' atomic progress counters.
+//  3. Session.ackHeartbeat matches the leader's answer with the heartbeat that was sent.
 
 // snapshot is a copy of the fields of State that a heartbeat needs. It never changes once it is published.
 type snapshot struct {
@@ -26,14 +26,14 @@ type snapshot struct {
 type deviceSnapshot struct {
 	*Device
 	runningFence *Fence // nil if no part runs
-	part         *Part  // the running part, even if it is paused, or else the preemptor
-	// stopping is an abandoned helper of a split proof that is still finishing a step or building its proving key, while
-	// a waiting part is about to take over its work (see takeover.go). It is nil otherwise.
+	part         *Part  // the part of runningFence
+	// stopping is nil unless a queued part is about to take over from a helper of a split proof (see takeover.go). It is
+	// then that helper, which has been told to stop but is still finishing a step or building its proving key.
 	stopping *Part
 	runClock
 	unreached []uint32 // the ranks in its group that the running part could not connect to
 	waiting   []Fence  // the queued parts, and an urgent part that runs while the running part is paused
-	fed       []Fence  // the parts whose attached witness has arrived or will be inherited
+	fed       []Fence  // the parts that have, or will inherit, a witness sent directly by the submitting program
 	queued    []fencedPart
 }
 
@@ -49,8 +49,10 @@ func (s *State) snapshot() *snapshot {
 // addDevice adds a device and its parts to a snapshot that is not published yet.
 func (s *snapshot) addDevice(dev *Device) {
 	d := deviceSnapshot{Device: dev}
+	// A device can have two started parts: the running one, and an urgent part (the preemptor) for which that is paused.
+	// A heartbeat can list only one as running, so it lists the second as waiting (see preemptor.go).
 	for _, p := range [...]*Part{dev.running, dev.preemptor} {
-		if p == nil || p.abandoned {
+		if p == nil || p.abandoned { // An abandoned part has been told to stop, so its lease is not renewed.
 			continue
 		}
 		f := p.fence
@@ -58,7 +60,7 @@ func (s *snapshot) addDevice(dev *Device) {
 		if d.runningFence == nil {
 			d.runningFence, d.part = &f, p
 			d.runClock, d.unreached = p.runClock, p.unreached
-		} else { // A heartbeat can list only one running part for a device (see preemptor.go).
+		} else {
 			d.waiting = append(d.waiting, f)
 		}
 		if p.hasWitness() {
@@ -143,7 +145,7 @@ type sentHeartbeat struct {
 	steps  map[Fence]int // for each part, how many timeline steps the leader has once this heartbeat has arrived
 }
 
-// QueueHeartbeat builds a heartbeat for Next. The heartbeat overtakes all queued messages, and replaces an earlier
+// QueueHeartbeat builds a heartbeat, which Session.Next will return for sending. The heartbeat overtakes all queued messages, and replaces an earlier
 // heartbeat that has not been sent yet.
 func (s *Session) QueueHeartbeat(now time.Time) {
 	s.mu.Lock()
@@ -161,12 +163,12 @@ func (s *Session) QueueHeartbeat(now time.Time) {
 func (s *Session) ackHeartbeat(sequence uint64) (sentHeartbeat, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	a, ok := s.unanswered[sequence]
+	sent, ok := s.unanswered[sequence]
 	if ok {
-		s.ackedSteps = a.steps
+		s.ackedSteps = sent.steps
 	}
 	maps.DeleteFunc(s.unanswered, func(n uint64, _ sentHeartbeat) bool { return n <= sequence })
-	return a, ok
+	return sent, ok
 }
 
 // listQueuedReports adds the leases of the queued reports to a heartbeat that goes ahead of them. Otherwise the leader
