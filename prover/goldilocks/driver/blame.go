@@ -4,7 +4,6 @@ package driver
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -18,6 +17,14 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
+// When an attempt gives no valid proof, the cause may be the witness, the circuit, a GPU, this machine, or a helper
+// (another process that shares a split proof). This file tells them apart with two experiments: it checks the witness
+// row by row, and it repeats the proof on this CPU alone. The job's Policy decides what the results mean:
+//
+//	BuiltIn  our own circuit              every valid witness has a proof
+//	Local    a user's, on their machine   the CPU's proof or error is final
+//	Tenant   a user's, in a cluster       there may be no proof, even if every row is valid
+
 // maxProofBytes is the size of the largest proof that the verifier accepts, by Policy.
 var maxProofBytes = [...]int{BuiltIn: codec.MaxProofBytes, Local: definition.MaxProofBytes, Tenant: container.MaxRegisteredProofBytes}
 
@@ -28,10 +35,8 @@ func indicatesInvalidProof(err error) bool {
 		errors.Is(err, system.ErrZeta) || errors.Is(err, challenger.ErrUnsolvable) || errors.Is(err, divided.ErrCommitment)
 }
 
-// blame finds out why the first attempt, in mode m, gave no valid proof. The cause may be the witness, the circuit, a
-// GPU, a helper or this machine. If the witness is suspect, blame first checks it row by row (see diagnose). If the
-// attempt used a GPU without helpers, or if the policy is Tenant, blame then repeats the proof on this CPU alone where
-// that is possible, and compares the outcomes.
+// blame finds out why the first attempt, in mode m, gave no valid proof, and returns an error that names the cause. It
+// returns a proof in one case only: under the policy Local, the CPU has reproduced the GPU's proof.
 func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	if m.Split && o.Stop != nil { // A caller that stops a split also ends its links, which may be why the attempt failed.
 		if err := o.Stop(); err != nil {
@@ -42,14 +47,14 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	if errors.Is(first.proofErr, divided.ErrCommitment) {
 		return nil, j.blameKey(m, o)
 	}
-	satisfied, err := j.diagnose(first.proofErr)
+	rowsValid, err := j.diagnose(first.proofErr)
 	if err != nil {
 		return nil, err
 	}
 	// A second attempt is needless if participants have contradicted each other, and impossible if it does not fit in
 	// memory.
-	if first.resultsDiffer || m.Split && !j.fitsAlone() {
-		return nil, faultError(first.proofErr, m, satisfied)
+	if first.resultsDiffer || (m.Split && !j.fitsAlone()) {
+		return nil, faultError(first.proofErr, m, rowsValid)
 	}
 	// If no helper has contributed a result, the attempt counts as this process's alone.
 	m.Split = m.Split && !first.coordinatorOnly
@@ -59,29 +64,36 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	last := first
 	gpuAlone := m.GPU && !m.Split
 	if gpuAlone || j.Policy == Tenant {
-		// A Local repetition is not verified, because the CPU's proof is final under that policy.
-		last, err = j.attempt(j.chooseMode(Mode{Frugal: o.Frugal}), o, j.Policy != Local)
-		if err == nil && !satisfied {
-			satisfied, err = j.diagnose(last.proofErr)
+		cpuAlone := j.chooseMode(Mode{Frugal: o.Frugal})
+		verify := j.Policy != Local // Under Local, the CPU's proof is final.
+		last, err = j.attempt(cpuAlone, o, verify)
+		if err == nil && !rowsValid {
+			rowsValid, err = j.diagnose(last.proofErr)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
-	return j.verdict(m, first, last, satisfied)
+	return j.verdict(m, first, last, rowsValid)
 }
 
 // verdict returns the result of blame if the row check has found no cause. m is the mode of the first attempt. last is
-// the repetition if there was one, and otherwise the first attempt. satisfied says that all rows were found valid.
-func (j *Job) verdict(m Mode, first, last outcome, satisfied bool) ([]byte, error) {
+// the repetition if there was one, and otherwise the first attempt. rowsValid says that all rows were found valid.
+func (j *Job) verdict(m Mode, first, last outcome, rowsValid bool) ([]byte, error) {
 	gpuAlone := m.GPU && !m.Split
-	switch failed := last.proofErr != nil; {
-	case failed && j.Policy == Tenant: // Proving is deterministic, so two failures point to the circuit.
-		return nil, fmt.Errorf("%w: %v", ErrUnprovable, last.proofErr)
-	case failed && j.Policy == Local && !m.Split: // The CPU's error is final.
-		return nil, last.proofErr
-	case failed || !gpuAlone: // Nothing singles out the GPU.
-		return nil, faultError(cmp.Or(last.proofErr, first.proofErr), m, satisfied)
+	if last.proofErr != nil {
+		switch {
+		case j.Policy == Tenant: // Proving is deterministic, so two failures point to the circuit.
+			return nil, fmt.Errorf("%w: %v", ErrUnprovable, last.proofErr)
+		case j.Policy == Local && !m.Split: // The CPU's error is final.
+			return nil, last.proofErr
+		}
+		return nil, faultError(last.proofErr, m, rowsValid)
+	}
+	// The repetition on the CPU has succeeded, so the first attempt is in question.
+	switch {
+	case !gpuAlone: // Nothing singles out a GPU.
+		return nil, faultError(first.proofErr, m, rowsValid)
 	case j.Policy == Local && bytes.Equal(last.proof, first.proof): // The GPU was right, although our verifier refuses the proof.
 		return last.proof, nil
 	}
@@ -101,18 +113,19 @@ func (j *Job) discardExtendedRows(m Mode) {
 	}
 }
 
-// blameKey handles a divided key (see NewDividedKey) that did not match its commitment during a proof. It computes the
-// commitment again on this device. If that differs too, the preprocessed values are wrong. Otherwise a participant has
-// hashed them wrongly. A Local proof without a split is not checked again.
+// blameKey handles a divided key, whose preprocessed columns the participants hash during the proof, if their hashes
+// did not match the key's commitment. It computes the commitment again on this device. If that differs too, the key's
+// values are wrong. Otherwise a participant has hashed them wrongly.
 func (j *Job) blameKey(m Mode, o stark.Options) error {
-	if j.Policy == Local && !m.Split {
+	if j.Policy == Local && !m.Split { // The first result is final.
 		return divided.ErrCommitment
 	}
 	commitment := CommitKey(j.Key, o.Device)
 	if !slices.Equal(commitment, j.Key.Sys.PrepCap) {
 		return divided.ErrCommitment
 	}
-	return faultError(errors.New("a Merkle subtree of the preprocessed columns is wrong"), m, false)
+	const rowsValid = false // The rows have not been checked.
+	return faultError(errors.New("a Merkle subtree of the preprocessed columns is wrong"), m, rowsValid)
 }
 
 // fitsAlone reports whether this process could repeat the proof without its group.
@@ -123,7 +136,7 @@ func (j *Job) fitsAlone() bool {
 // diagnose checks the traces row by row, if the policy is Tenant or the prover has found a contradiction. It reports
 // whether the check has run and found all rows valid. An error of the check, such as a violated constraint, is
 // returned.
-func (j *Job) diagnose(proofErr error) (satisfied bool, err error) {
+func (j *Job) diagnose(proofErr error) (rowsValid bool, err error) {
 	witnessIsSuspect := j.Policy == Tenant || errors.Is(proofErr, stark.ErrContradiction)
 	if j.Diagnose == nil || !witnessIsSuspect {
 		return false, nil
@@ -135,9 +148,9 @@ func (j *Job) diagnose(proofErr error) (satisfied bool, err error) {
 	return err == nil, err
 }
 
-// faultError wraps proofErr in ErrFault, for a proof in mode m. satisfied says that diagnose has found all rows valid.
-func faultError(proofErr error, m Mode, satisfied bool) error {
-	if satisfied {
+// faultError wraps proofErr in ErrFault, for a proof in mode m. rowsValid says that diagnose has found all rows valid.
+func faultError(proofErr error, m Mode, rowsValid bool) error {
+	if rowsValid {
 		proofErr = fmt.Errorf("the witness satisfies the circuit, but %w", proofErr)
 	}
 	if m.Split {

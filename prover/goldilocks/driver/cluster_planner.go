@@ -8,21 +8,24 @@ import (
 	"rpp-node/prover/goldilocks/stark"
 )
 
-// Workload describes the memory needs of a cluster's job. Its method Plans derives every way in which a device can run
-// the job. A plan (ClusterPlan) is a kind of proving key, a mode, and the memory that they need. The main modes are:
+// To place a job, a cluster's scheduler must know each way in which a device could prove it, and the memory for that
+// way. This file lists those ways. Each is a plan (ClusterPlan): a kind of proving key, a mode, and their memory. The
+// main modes are:
 //
 //	normal   one device holds the whole low-degree extension (LDE)
 //	frugal   it holds one block of the LDE's rows at a time, and recomputes the others
 //	split    several devices, called members here, share the rows
 //
-// A plan or key is implied if a device may choose it by itself when the scheduler names none. In this file, workers is
-// a device's number of threads, and a worker node is a machine of the cluster.
+// If the scheduler names no plan, the device chooses one itself. The plans and the key that it may choose are called
+// implied. Nodes of release 0.7.0 know only implied plans, so those plans keep the larger memory predictions of that
+// release. A plan may therefore be listed twice: as implied, and in a leaner form that the scheduler must name.
+
+// Workload describes the memory needs of a cluster's job. Throughout, workers is a device's number of threads.
 type Workload struct {
 	// Dimensions returns the dimensions from which a device with that many threads and that kind of key chooses its
 	// mode.
 	Dimensions func(workers int, key KeyKind) Dimensions
-	// ImpliedBytes, if set, returns the memory that a worker node of release 0.7.0 predicts in addition to Dimensions.
-	// The implied plans, which such a node chooses by itself (see ClusterPlan.Implied), include that memory.
+	// ImpliedBytes, if set, returns the memory that an implied plan adds to the prediction of Dimensions.
 	ImpliedBytes func(workers int) int64
 	// LoadBytes, if set, returns the memory of a device while it makes the key.
 	LoadBytes func(workers int, key KeyKind) int64
@@ -38,13 +41,18 @@ type Workload struct {
 
 // Plans lists the plans of the job. The leader, the capacity planner and 'circuits inspect' all use this list.
 //
-// The plans for a whole proof on a CPU are first. They are in the order of Dimensions.Plans, by which a device chooses
-// its mode, so a device that is given the key of the first plan that fits also chooses that plan's mode. Among the
-// plans for a GPU or for a split, the implied key is first.
+// The plans for a whole proof on a CPU are first, followed by those for a GPU and for a split.
 func (w Workload) Plans() []ClusterPlan {
-	base := w.Dimensions(1, KeyOrdinary)
+	base := w.Dimensions(1, KeyOrdinary) // for the properties that depend on neither the threads nor the key
 	keys := base.clusterKeys()
-	var plans []ClusterPlan
+	plans := w.usefulCPUPlans(base, keys)
+	return append(plans, w.gpuAndSplitPlans(base, keys)...)
+}
+
+// usefulCPUPlans lists the plans for a whole proof on a CPU that are implied, or that save memory. They are in the order
+// of Dimensions.Plans, by which a device chooses its mode. A device that is given the key of the first plan that fits
+// therefore also chooses that plan's mode.
+func (w Workload) usefulCPUPlans(base Dimensions, keys []KeyPlan) (plans []ClusterPlan) {
 	for _, m := range CPUModes() {
 		for _, key := range keys {
 			for _, p := range w.cpuPlans(base.clusterPlan(m, key.Kind()), key) {
@@ -54,6 +62,11 @@ func (w Workload) Plans() []ClusterPlan {
 			}
 		}
 	}
+	return plans
+}
+
+// gpuAndSplitPlans lists the plans for a GPU and for a split, in the order of the keys.
+func (w Workload) gpuAndSplitPlans(base Dimensions, keys []KeyPlan) (plans []ClusterPlan) {
 	for _, key := range keys {
 		// A GPU and a member of a split need a key that can supply every row of the LDE.
 		if !key.Kind().Traits().ReadsAllRows {
@@ -72,8 +85,8 @@ func (w Workload) Plans() []ClusterPlan {
 	return plans
 }
 
-// cpuPlans returns the result of wholePlans. If p is implied and includes memory that only older worker nodes need, it
-// appends the same plans without that memory, which are not implied.
+// cpuPlans fills in the memory of a plan for a CPU. An implied plan that includes ImpliedBytes is followed by its leaner
+// form.
 func (w Workload) cpuPlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 	plans := w.wholePlans(p, key)
 	if p.Implied && w.ImpliedBytes != nil && w.ImpliedBytes(PlannedWorkers) > 0 {
@@ -144,30 +157,30 @@ func (s Dimensions) clusterPlan(m Mode, key KeyKind) ClusterPlan {
 // plan that includes that memory comes first. Sizes are rounded up to whole mebibytes, because a device rounds likewise
 // when it compares them with its limit.
 func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
-	workers := w.Dimensions(1, p.Key).workersMax()
-	withExtraMemory := p
-	p.HostBytes, withExtraMemory.HostBytes = make([]int64, workers), make([]int64, workers)
-	for i := range workers {
-		f := w.dimensionsOf(&p, i+1).plan(p.Mode, key).Footprint
+	workersMax := w.Dimensions(1, p.Key).workersMax()
+	withSpare := p
+	p.HostBytes, withSpare.HostBytes = make([]int64, workersMax), make([]int64, workersMax)
+	for i := range workersMax {
+		workers := i + 1
+		f := w.dimensionsOf(&p, workers).plan(p.Mode, key).Footprint
 		var load, spare int64
 		if w.LoadBytes != nil {
-			load = w.LoadBytes(i+1, p.Key)
+			load = w.LoadBytes(workers, p.Key)
 		}
 		if w.SpareBytes != nil && !p.Mode.HoldsPartialLDE() {
 			spare = w.SpareBytes(f)
 		}
 		p.HostBytes[i] = Mebibytes(max(f.Peak, load)) << 20
-		withExtraMemory.HostBytes[i] = Mebibytes(max(f.Peak+spare, load)) << 20
+		withSpare.HostBytes[i] = Mebibytes(max(f.Peak+spare, load)) << 20
 	}
-	if slices.Equal(withExtraMemory.HostBytes, p.HostBytes) {
+	if slices.Equal(withSpare.HostBytes, p.HostBytes) {
 		return []ClusterPlan{p}
 	}
-	return []ClusterPlan{withExtraMemory, p}
+	return []ClusterPlan{withSpare, p}
 }
 
-// splitPlans returns the plans for a member in normal mode, and for a coordinator that begins alone in frugal mode, in
-// which it holds one block of rows at a time. An implied member plan has the memory that older worker nodes predict,
-// so it may be followed by a leaner plan for newer nodes.
+// splitPlans returns up to three plans: for a member in normal mode, its leaner form, and for a coordinator that begins
+// alone in frugal mode.
 func (w Workload) splitPlans(base Dimensions, key KeyKind) []ClusterPlan {
 	member := base.clusterPlan(Mode{Split: true}, key)
 	plans := []ClusterPlan{w.memberPlan(base, member)}
@@ -195,9 +208,11 @@ func (w Workload) splitPlans(base Dimensions, key KeyKind) []ClusterPlan {
 func (w Workload) memberPlan(base Dimensions, p ClusterPlan) ClusterPlan {
 	for workers := 1; workers <= base.workersMax(); workers++ {
 		memory := w.memberMemory(&p, workers)
-		p.HostBytes = append(p.HostBytes, memory.Bytes(0))
+		withoutBlocks := memory.Bytes(0)
+		p.HostBytes = append(p.HostBytes, withoutBlocks)
 		// The memory of a block does not depend on the threads.
-		p.BlockBytes, p.AllBlocksBytes = memory.Bytes(1)-memory.Bytes(0), memory.Bytes(memory.Blocks)-memory.Bytes(0)
+		p.BlockBytes = memory.Bytes(1) - withoutBlocks
+		p.AllBlocksBytes = memory.Bytes(memory.Blocks) - withoutBlocks
 	}
 	return p
 }

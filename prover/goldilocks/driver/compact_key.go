@@ -16,17 +16,23 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// CompactKey is a proving key that stores the preprocessed LDE only on the quotient domain. Of the other
-// rows, a proof needs only those that its queries open, and recomputes them with a pruned NTT. The key serves
-// proofs on one CPU, in normal or frugal mode (which recomputes rows to save memory), and is safe for concurrent use.
+// CompactKey is a proving key that saves memory. A proof reads the low-degree extension (LDE) of the preprocessed
+// columns in full only on the quotient domain, so the key stores only those rows. It recomputes the few other rows that
+// the queries open, with a pruned NTT. The Merkle tree has three layers, from the root down:
+//
+//   - The top levels are stored in Prep.Tree.
+//   - Below them, each coset of the LDE has a stored subtree.
+//   - The lowest levels may be missing from the subtrees. They are hashed again for the leaf group of each query.
+//
+// The key serves proofs on one CPU, in normal or frugal mode (which recomputes rows to save memory). It is safe for
+// concurrent use.
 type CompactKey struct {
 	*stark.Key
 	tables   []keyTable
 	subtrees []*tree.Tree // the Merkle subtree of each coset; Prep.Tree has the levels above them
 }
 
-// logLeafGroup is the number of levels at the bottom of a subtree that package tree may omit. They are hashed
-// again from the group of 2^logLeafGroup leaves around each query.
+// A leaf group is an aligned run of 2^logLeafGroup leaves. Package tree may omit the levels below the groups' roots.
 const logLeafGroup = 2
 
 // NewCompactKey commits to the preprocessed values of a system that package definition has read, one coset at
@@ -41,56 +47,66 @@ func NewCompactKey(p KeyPlan, dev device.Device, x KeyExchange) *CompactKey {
 }
 
 // open implements shard.Preprocessed.Open. It returns each table's row at each of the leaves, and the digests of the
-// nodes. The subtrees may omit their lowest levels, so open also computes the other rows of each leaf's group of
-// 2^logLeafGroup leaves, and hashes the group again.
+// nodes.
 func (k *CompactKey) open(dev device.Device, leaves []int, nodes []tree.Node) (map[int][][]field.Elem, []merkle.Digest) {
-	b := k.Sys.FRI.LogBlowup
-	logMax := ntt.Log(k.subtrees[0].Width()) + b // log of the number of leaves, which is the height of the tallest LDE
-	opened := map[int][][]field.Elem{}
-	groups := make([][]matrix.Matrix, len(leaves)) // by query, the tables' rows and salts in its group
-	for m, t := range k.tables {
-		// A shorter table has one row for every 2^logHeightGap leaves.
-		logHeightGap := logMax - t.logLDE
-		n := max(1, 1<<logLeafGroup>>logHeightGap) // the table's rows in a group
-		var wanted []int
+	logCosets := k.Sys.FRI.LogBlowup
+	logLeaves := ntt.Log(k.subtrees[0].Width()) + logCosets // The tallest LDE has one row for each leaf.
+	opened, groupRows := k.openRows(dev, leaves, logLeaves)
+
+	// Hash the lowest levels of each leaf group again. The subtree has the group's root, so stop at its two children.
+	const rootChildren = 2
+	suite, groupTrees := k.Sys.Suite(), map[int]*tree.Tree{}
+	for query, leaf := range leaves {
+		groupTrees[leaf>>logLeafGroup] = tree.Build(suite, tree.Sequential, nil, groupRows[query], rootChildren)
+	}
+
+	// Look each node up in its layer of the tree. A node is named by the width of its level and its index there.
+	logGroups := logLeaves - logLeafGroup
+	digests := make([]merkle.Digest, len(nodes))
+	for i, n := range nodes {
+		nodesPerGroup, nodesPerCoset := n.Width>>logGroups, n.Width>>logCosets
+		switch {
+		case n.Width <= k.Prep.Tree.Width():
+			digests[i] = k.Prep.Tree.At(n.Width, n.Index)
+		case nodesPerGroup > 1:
+			digests[i] = groupTrees[n.Index/nodesPerGroup].At(nodesPerGroup, n.Index%nodesPerGroup)
+		default:
+			digests[i] = k.subtrees[n.Index/nodesPerCoset].At(nodesPerCoset, n.Index%nodesPerCoset)
+		}
+	}
+	return opened, digests
+}
+
+// openRows returns the rows that the queries need from a tree of 2^logLeaves leaves. opened[leaf] has each table's row
+// at that leaf. groupRows[query] has the rows and salts from which the leaf group of leaves[query] is hashed.
+func (k *CompactKey) openRows(dev device.Device, leaves []int, logLeaves int) (opened map[int][][]field.Elem, groupRows [][]matrix.Matrix) {
+	opened = map[int][][]field.Elem{}
+	groupRows = make([][]matrix.Matrix, len(leaves))
+	for mat, t := range k.tables {
+		logLeavesPerRow := logLeaves - t.logLDE // It is 0 for the tallest table.
+		rowsPerGroup := max(1, (1<<logLeafGroup)>>logLeavesPerRow)
+		var wanted []int // the numbers of the table's rows in all queried groups
 		for _, leaf := range leaves {
-			for i := range n {
-				wanted = append(wanted, (leaf>>logHeightGap)&^(n-1)+i) // row i of the leaf's group
+			row := leaf >> logLeavesPerRow
+			firstRow := row &^ (rowsPerGroup - 1) // Round down to the start of the group.
+			for i := range rowsPerGroup {
+				wanted = append(wanted, firstRow+i)
 			}
 		}
 		slices.Sort(wanted)
 		wanted = slices.Compact(wanted)
-		rows := k.rows(dev, m, wanted)
-		for q, leaf := range leaves {
-			at, _ := slices.BinarySearch(wanted, leaf>>logHeightGap)
+		rows := k.rows(dev, mat, wanted)
+		for query, leaf := range leaves {
+			at, _ := slices.BinarySearch(wanted, leaf>>logLeavesPerRow)
 			opened[leaf] = append(opened[leaf], slices.Clone(rows.Row(at)))
-			// wanted consists of whole groups, so rounding down gives the group's first row. A table with one row in a
-			// group enters the tree at or above the group's root, so the rebuilt levels do not need it.
-			if first := at &^ (n - 1); n > 1 {
-				groups[q] = t.appendSalted(k.Sys, groups[q], rows.Rows(first, first+n), wanted[first])
+			// A table with only one row in a group enters the tree at or above the group's root, which is stored.
+			if rowsPerGroup > 1 {
+				first := at &^ (rowsPerGroup - 1) // wanted consists of whole groups, so this is the group's start.
+				groupRows[query] = t.appendSalted(k.Sys, groupRows[query], rows.Rows(first, first+rowsPerGroup), wanted[first])
 			}
 		}
 	}
-	// Rebuild the lowest levels of each group, up to the 2 nodes below its root. The subtree has the root.
-	suite, bottoms := k.Sys.Suite(), map[int]*tree.Tree{}
-	for q, leaf := range leaves {
-		bottoms[leaf>>logLeafGroup] = tree.Build(suite, tree.Sequential, nil, groups[q], 2)
-	}
-	digests := make([]merkle.Digest, len(nodes))
-	for i, n := range nodes {
-		// A node is named by its level's width and its index. It lies in the levels above the subtrees, in the rebuilt
-		// levels of a group, or in the subtree of a coset. inGroup and inCoset count the level's nodes in one group and
-		// one coset.
-		switch inGroup, inCoset := n.Width>>(logMax-logLeafGroup), n.Width>>b; {
-		case n.Width <= k.Prep.Tree.Width():
-			digests[i] = k.Prep.Tree.At(n.Width, n.Index)
-		case inGroup > 1:
-			digests[i] = bottoms[n.Index/inGroup].At(inGroup, n.Index%inGroup)
-		default:
-			digests[i] = k.subtrees[n.Index/inCoset].At(inCoset, n.Index%inCoset)
-		}
-	}
-	return opened, digests
+	return opened, groupRows
 }
 
 // rows returns some rows of the LDE with index mat. The row numbers in wanted must ascend. Stored rows are copied, and
@@ -98,21 +114,24 @@ func (k *CompactKey) open(dev device.Device, leaves []int, nodes []tree.Node) (m
 func (k *CompactKey) rows(dev device.Device, mat int, wanted []int) matrix.Matrix {
 	f, t, stored := k.Sys.Ext.Base, k.tables[mat], k.Prep.LDE[mat]
 	rows := matrix.New(len(wanted), t.width)
-	known, _ := slices.BinarySearch(wanted, stored.Height())
-	for i, row := range wanted[:known] {
+	storedCount, _ := slices.BinarySearch(wanted, stored.Height())
+	for i, row := range wanted[:storedCount] {
 		copy(rows.Row(i), stored.Row(row))
 	}
-	// each is dev.For with at most t.queryWorkers threads.
-	each := func(n int, body func(from, to int)) {
+	// limitedFor is dev.For with at most t.queryWorkers threads.
+	limitedFor := func(n int, body func(from, to int)) {
 		workers := min(dev.Workers(), t.queryWorkers())
 		dev.For(workers, func(from, to int) { body(from*n/workers, to*n/workers) })
 	}
-	ntt.ExtendRows(f, each, rows.Values[known*t.width:], wanted[known:], stored.Rows(0, 1<<t.logHeight).Values,
+	missingValues, missingRows := rows.Values[storedCount*t.width:], wanted[storedCount:]
+	firstCoset := stored.Rows(0, 1<<t.logHeight)
+	ntt.ExtendRows(f, limitedFor, missingValues, missingRows, firstCoset.Values,
 		t.width, t.logHeight, k.Sys.FRI.LogBlowup, ntt.Reversed, f.Generator(), f.Generator())
 	return rows
 }
 
-// WithValues returns a copy of the key's system that has all its preprocessed values again.
+// WithValues returns a copy of the key's system that has all its preprocessed values again, including those that
+// NewCompactKey removed.
 func (k *CompactKey) WithValues(dev device.Device) *system.System {
 	s, circuit, f := *k.Sys, *k.Sys.Circuit, k.Sys.Ext.Base
 	s.Circuit, circuit.Tables = &circuit, slices.Clone(circuit.Tables)

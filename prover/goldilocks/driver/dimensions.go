@@ -11,24 +11,27 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// Dimensions holds everything on which the memory of a proof depends. Its methods predict that memory for each Mode.
-// Package footprint models the prover's own buffers, and this file adds what depends on the caller and on a user's
-// circuit: the witness, the periodic columns and the encoded proof. All sizes are in bytes.
+// A caller must know the memory of a proof before it starts, in order to choose a Mode and a kind of proving key that
+// fit. Package footprint predicts the prover's own buffers. This file adds the rest: the witness, the periodic columns,
+// the encoded proof, and whatever else the process holds. All sizes are in bytes.
 //
-// A plan is a mode together with a kind of proving key. A split is a proof that several processes (participants) share.
-// Each holds some blocks, which are ranges of the extended rows. A frugal proof recomputes rows instead of storing them.
+// Two modes save memory. A frugal proof recomputes extended rows instead of storing them. A split proof is shared among
+// several processes (participants), each of which holds some ranges (blocks) of the extended rows.
+
+// Dimensions holds everything on which the memory of a proof depends. Its methods predict that memory for each Mode.
 type Dimensions struct {
 	Sys        *system.System
 	Statement  *verifier.Statement
 	Workers    int   // the device's threads
 	OtherBytes int64 // the memory that the process needs beside the proof
 	Traces     TraceMemory
-	// Keys is the set of kinds of key that Plans may use. If the key already exists, the set has only its kind. The
-	// zero value stands for KeyOrdinary. Unless KeySetupInOtherBytes is set, Footprint and ParticipantMemory predict an
-	// ordinary key for every kind but KeyDivided.
+	// Keys is the set of kinds of key from which Plans may choose. If the key already exists, the set has only its kind.
+	// The zero value stands for KeyOrdinary.
 	Keys KeyKind
-	// KeySetupInOtherBytes says that OtherBytes includes the preprocessed values and the building of the key, as it does for a
-	// cluster's job. The footprint of each plan is then exactly the result of Footprint.
+	// KeySetupInOtherBytes says that OtherBytes includes the preprocessed values and the building of the key, as it does
+	// for a cluster's job. If it is set, each result of Plans has exactly the footprint that Footprint returns.
+	// If it is not, Footprint and ParticipantMemory assume an ordinary key for every kind but KeyDivided, and Plans
+	// corrects for the real kind.
 	KeySetupInOtherBytes bool
 	// BuiltIn says that the circuit is part of this program (a circuit family, or a node of an aggregate) and not a user's.
 	// Its traces are generated outside the Go heap from a small witness, and its proof is small. Only the heights of the
@@ -44,9 +47,10 @@ func (s Dimensions) footprintInput() footprint.Proof {
 		Workers:    s.Workers,
 		DividedKey: s.Keys == KeyDivided,
 	}
-	// Without KeySetupInOtherBytes, Dimensions.plan makes this correction instead, and for every kind of key.
-	keyIsUnmodelled := s.Keys.Name() != "" && !s.Keys.Traits().ModelledByFootprint
-	if keyIsUnmodelled && s.KeySetupInOtherBytes {
+	// Package footprint assumes an ordinary key in place of a kind that it does not model, so give it the difference.
+	// Without KeySetupInOtherBytes, that is left to Dimensions.plan.
+	isSingleKind := s.Keys.Name() != ""
+	if s.KeySetupInOtherBytes && isSingleKind && !s.Keys.Traits().ModelledByFootprint {
 		input.MoreKeyBytes = PlanKey(s.Sys, s.Keys).Memory(s.Workers).FootprintCorrection(s.Keys)
 	}
 	return input
@@ -64,8 +68,7 @@ func (s Dimensions) KeyBytes(m Mode) int64 {
 	}
 }
 
-// Footprint predicts the memory of the process. Unlike the proofs of built-in circuits, a user's proof
-// can have long periodic columns, and can itself be large.
+// Footprint predicts the memory of a process that proves in the given mode.
 func (s Dimensions) Footprint(m Mode) stark.Footprint { return s.correctedFootprint(m, 0) }
 
 // correctedFootprint is Footprint for a key that is keyCorrection bytes larger than Footprint assumes, or smaller if
@@ -81,7 +84,7 @@ func (s Dimensions) correctedFootprint(m Mode, keyCorrection int64) stark.Footpr
 		f.Peak += builtInWitnessBytes + s.OtherBytes
 		return f
 	}
-	extended, heap := s.extraBytes(false)
+	extended, heap := s.periodicAndProofBytes(m)
 	f.Peak += extended + heap + s.OtherBytes
 	f.Buffers += extended
 	f.Heap += heap
@@ -104,23 +107,30 @@ func (s Dimensions) correctedFootprint(m Mode, keyCorrection int64) stark.Footpr
 // ParticipantMemory predicts the memory of a participant of a split with 2^logShards shards, as a function of the
 // number of blocks of rows that the participant holds.
 func (s Dimensions) ParticipantMemory(logShards int) ParticipantMemory {
-	z := s.footprintInput().Participant(logShards)
+	mem := s.footprintInput().Participant(logShards)
 	if s.BuiltIn {
-		z.Other += builtInWitnessBytes + s.OtherBytes
-		return z
+		mem.Other += builtInWitnessBytes + s.OtherBytes
+		return mem
 	}
-	extended, heap := s.extraBytes(true)
-	z.Other += extended + heap + s.OtherBytes
+	extended, heap := s.periodicAndProofBytes(Mode{Split: true})
+	mem.Other += extended + heap + s.OtherBytes
 	if s.Traces.InPlace { // OtherBytes already includes the traces.
-		z.Traces = 0
+		mem.Traces = 0
 	}
-	z.Mapped += s.panelBytes()
-	// Even with a single block, the prediction must cover the peak while the witness is loaded, so any shortfall is
-	// added. Relayed lies outside this process, so it does not help to cover that peak.
-	surplus := z.WithoutOverlap().Bytes(1) - z.Relayed - s.loadingBytes()
-	z.Traces += max(0, -surplus)
-	z.Overlap = min(z.Overlap, max(0, surplus))
-	return z
+	mem.Mapped += s.panelBytes()
+	return s.coverLoadingPeak(mem)
+}
+
+// coverLoadingPeak raises a participant's prediction, if necessary, so that even with a single block it covers the peak
+// while the witness is loaded.
+func (s Dimensions) coverLoadingPeak(mem ParticipantMemory) ParticipantMemory {
+	oneBlockBytes := mem.WithoutOverlap().Bytes(1) - mem.Relayed // Relayed lies outside this process.
+	surplus := oneBlockBytes - s.loadingBytes()
+	shortfall := max(0, -surplus)
+	mem.Traces += shortfall
+	// Overlap is subtracted from the prediction, so it may take no more than the surplus.
+	mem.Overlap = min(mem.Overlap, max(0, surplus))
+	return mem
 }
 
 // loadingBytes returns the memory of the process while it moves the traces out of a witness that is freed only
@@ -145,31 +155,33 @@ func (s Dimensions) panelBytes() (peak int64) {
 	return peak
 }
 
-// extraBytes returns the memory of the extended periodic columns, which lie outside the Go heap, and the heap memory of
-// the periodic values and of the proof itself.
-func (s Dimensions) extraBytes(split bool) (extended, heap int64) {
-	var periods int64
+// periodicAndProofBytes returns the memory of the extended periodic columns, which lie outside the Go heap, and the heap
+// memory of the periodic values and of the proof itself. Of the periodic columns, only the largest table's count.
+func (s Dimensions) periodicAndProofBytes(m Mode) (extended, heap int64) {
+	var largestValuesBytes int64
 	for i, columns := range s.Statement.Periodic {
 		longest := 0
 		for _, column := range columns {
 			longest = max(longest, len(column))
 		}
-		period := int64(field.WordBytes * len(columns) * longest)
-		periods, extended = max(periods, period), max(extended, period<<s.Sys.Layout.Tables[i].LogChunks)
-		if split { // the shards evaluate constraints on every coset
-			extended = max(extended, period<<s.Sys.LogCosets())
+		valuesBytes := int64(field.WordBytes * len(columns) * longest)
+		largestValuesBytes = max(largestValuesBytes, valuesBytes)
+		extended = max(extended, valuesBytes<<s.Sys.Layout.Tables[i].LogChunks)
+		if m.Split { // The shards evaluate constraints on every coset.
+			extended = max(extended, valuesBytes<<s.Sys.LogCosets())
 		}
 	}
 	// The proof exists as values and as bytes, and the bytes are copied as they grow.
 	const proofCopies = 4
-	return extended, periods + proofCopies*s.Sys.LeastProofBytes(s.Statement.LogHeights)
+	return extended, largestValuesBytes + proofCopies*s.Sys.LeastProofBytes(s.Statement.LogHeights)
 }
 
 // cpuFallbackBytes is the size of the values from which the commitments are extended. The CPU keeps these
 // values if it has to finish the proof of a GPU.
 func (s Dimensions) cpuFallbackBytes() (n int64) {
 	for _, r := range s.Sys.Rounds(s.Statement.LogHeights) {
-		if r.Kind == system.Preprocessed || r.Kind == system.Main && !s.Sys.Hides() { // counted by baseFootprint
+		inBaseFootprint := r.Kind == system.Preprocessed || (r.Kind == system.Main && !s.Sys.Hides())
+		if inBaseFootprint {
 			continue
 		}
 		for _, m := range r.Mats {
@@ -193,7 +205,8 @@ func BuiltInDimensions(s *system.System, logHeights []int, workers int) Dimensio
 
 // baseFootprint predicts the memory that the proof of any circuit takes without a split.
 func baseFootprint(p footprint.Proof, m Mode) stark.Footprint {
-	f := p.Whole(true, true) // The proof may consume the traces, and they lie outside the Go heap.
+	const consumesTraces, tracesOutsideHeap = true, true
+	f := p.Whole(consumesTraces, tracesOutsideHeap)
 	if m.Frugal {
 		f = p.Frugal()
 	}
@@ -204,8 +217,9 @@ func baseFootprint(p footprint.Proof, m Mode) stark.Footprint {
 			cells += int64(p.Sys.Circuit.Tables[i].Width) << h
 		}
 		f.Peak = ParticipantBytes(f.Peak, uint64(cells))
+		const bytesPerCell = 6 // an estimate for the traces, the lookup columns and the quotient's chunks
 		for stage := range f.Mapped {
-			f.Mapped[stage] += 6 * cells // estimated bytes per cell for traces, lookup columns and the quotient's chunks
+			f.Mapped[stage] += bytesPerCell * cells
 		}
 	}
 	return f

@@ -19,17 +19,17 @@ import (
 	"rpp-node/prover/internal/hidden"
 )
 
-// EarlyCommitment commits to the traces in the background while the caller is still loading the circuit's constraints.
-// It needs only an outline, which is a system with the circuit's scheme and the widths of its tables. The work is done
-// by a shard.ParticipantOf, which holds the extended rows and their Merkle tree, and with which the proof later
-// continues.
+// EarlyCommitment saves time by committing to the traces in the background, while the caller is still loading the
+// circuit's constraints. A commitment needs only an outline: a system with the circuit's scheme and the widths of its
+// tables. A participant (shard.ParticipantOf) extends and hashes the rows, and the proof later continues with it.
 //
-// EarlyCommitment implements Traces for a key whose system satisfies Matches. Like OwnedTraces, it serves only one
-// attempt on a CPU. It is in one of three states:
-//   - Pending: participant is set, and fallback.supplied is not. An attempt with the zero Mode and with
-//     shard.DefaultPlan (one shard) continues from the commitment. Any other attempt, and Inspect, abandon it.
-//   - Used: participant and fallback.supplied are set. Supply and Inspect return ErrTracesConsumed.
-//   - Abandoned or released: participant is nil, and fallback handles all calls.
+// The caller calls CommitEarly, checks the loaded system with Matches, uses the EarlyCommitment as the Traces of one
+// attempt on a CPU, and calls Release. Only an ordinary attempt, with the zero Mode and shard.DefaultPlan, can use the
+// commitment. Any other attempt, and Inspect, abandon it and get the plain traces from fallback. The states are:
+//
+//	pending                participant is set, and fallback.supplied is false
+//	used by an attempt     participant is set, and fallback.supplied is true; Supply and Inspect return ErrTracesConsumed
+//	abandoned or released  participant is nil, and fallback handles all calls
 //
 // The background goroutine has exclusive use of the participant until it closes done.
 type EarlyCommitment struct {
@@ -54,7 +54,10 @@ type earlyParticipant interface {
 // because masks are derived from the whole definition. hasLookups says whether the circuit will have lookups. The
 // caller must call Release.
 func CommitEarly(outline *system.System, hasLookups bool, traces []matrix.Matrix, dev device.Device) *EarlyCommitment {
-	e := &EarlyCommitment{traceHeaders: traces, fallback: NewOwnedTraces(nil), outline: outline, hasLookups: hasLookups, plan: shard.DefaultPlan(), done: make(chan struct{})}
+	e := &EarlyCommitment{
+		traceHeaders: traces, fallback: NewOwnedTraces(nil), outline: outline, hasLookups: hasLookups,
+		plan: shard.DefaultPlan(), done: make(chan struct{}),
+	}
 	if outline.Ext.Wide() {
 		beginEarly[field.EWide](e, dev)
 	} else {
@@ -66,7 +69,8 @@ func CommitEarly(outline *system.System, hasLookups bool, traces []matrix.Matrix
 // beginEarly creates the participant, and starts the goroutine that commits to the main traces.
 func beginEarly[T field.Element](e *EarlyCommitment, dev device.Device) {
 	job := shard.NewJob(e.outline, nil, nil, LogHeights(e.traceHeaders), nil, e.plan)
-	if e.hasLookups { // Lookup columns are made from the traces after their extension.
+	// Lookup columns are made from the traces later, so with lookups the participant must not consume the traces.
+	if e.hasLookups {
 		e.fallback = NewOwnedTraces(e.traceHeaders)
 	}
 	participant := shard.NewParticipantOf[T](job, e.traceHeaders, dev, shard.Part{Alone: true, Consume: !e.hasLookups})
@@ -78,9 +82,10 @@ func beginEarly[T field.Element](e *EarlyCommitment, dev device.Device) {
 				e.failure = cause
 			}
 		}()
-		// The coordinator of the proof hashes a tree that is too small to cut into shards.
-		if id := (shard.TreeID{Round: system.Main}); job.Cut(id) {
-			if _, err := participant.Do(&shard.StepOf[T]{Kind: shard.Commit, Tree: id}, 0); err != nil {
+		// A tree that is too small to cut into shards is not committed early. The proof hashes it later.
+		mainTree := shard.TreeID{Round: system.Main}
+		if job.Cut(mainTree) {
+			if _, err := participant.Do(&shard.StepOf[T]{Kind: shard.Commit, Tree: mainTree}, 0); err != nil {
 				e.failure = err
 			}
 		}
@@ -102,7 +107,8 @@ func encodeScheme(s *system.System) []byte {
 	return definition.EncodeBody(&bare)
 }
 
-// wait returns when the commitment has ended. A panic, such as for a lack of memory, continues on the caller's goroutine.
+// wait blocks until the commitment has ended. If it has failed, for example for lack of memory, wait panics with the
+// cause.
 func (e *EarlyCommitment) wait() {
 	<-e.done
 	if e.failure != nil {
@@ -156,7 +162,8 @@ func (e *EarlyCommitment) Release() {
 func (*EarlyCommitment) Reclaim()            {}
 func (*EarlyCommitment) Memory() TraceMemory { return TraceMemory{} }
 
-// prove is ProveUnchecked with the participant of the commitment.
+// prove makes the proof of the attempt that Supply has begun. It continues from the commitment if the attempt has the
+// same plan of shards, and otherwise starts again from the plain traces.
 func (e *EarlyCommitment) prove(k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
 	if o.Plan != e.plan {
 		e.abandon()
@@ -164,7 +171,7 @@ func (e *EarlyCommitment) prove(k *stark.Key, w *stark.Witness, o stark.Options)
 		w.Traces, o.Consume = supplied.Traces, true
 		return ProveUnchecked(k, w, o)
 	}
-	e.fallback.supplied = true
+	e.fallback.supplied = true // The commitment is now used.
 	if k.Sys.Ext.Wide() {
 		return proveEarly[field.EWide](e, k, w, o)
 	}
@@ -173,20 +180,20 @@ func (e *EarlyCommitment) prove(k *stark.Key, w *stark.Witness, o stark.Options)
 
 // proveEarly runs the proof with the participant of the commitment.
 func proveEarly[T field.Element](e *EarlyCommitment, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
-	// The prover calls o.Stop before its first step, so that hook is used to wait for the commitment. Waiting no
-	// earlier lets the prover compile the constraints while the commitment is still running.
-	adopt := sync.OnceFunc(func() {
+	// The prover can compile the constraints while the commitment is still running, so wait as late as possible: in
+	// the first call of o.Stop, the cancellation check that the prover makes before its first step.
+	waitAndAdopt := sync.OnceFunc(func() {
 		e.wait()
-		hidden.Of(e.participant).(earlyParticipant).Adopt(shardJob(k, w, o))
-		e.fallback.traces = nil // The participant now owns the traces, and frees them.
+		hidden.Of(e.participant).(earlyParticipant).Adopt(shardJob(k, w, o)) // This replaces the job of the outline.
+		e.fallback.traces = nil                                              // The participant now owns the traces, and frees them.
 	})
-	stop := o.Stop
+	callerStop := o.Stop
 	o.Stop = func() error {
-		adopt()
-		if stop == nil {
+		waitAndAdopt()
+		if callerStop == nil {
 			return nil
 		}
-		return stop()
+		return callerStop()
 	}
 	o.Consume = false // The participant has the traces.
 	p, err := stark.ConductOf(k, w, o, e.participant.(*shard.ParticipantOf[T]), nil)

@@ -14,13 +14,19 @@ import (
 	"rpp-node/prover/internal/parallel"
 )
 
-// auditWriter sends an Auditor the data that replace the tallest LDEs in KeyPlan.ExportCommitment: the weighted sum of
-// each of their rows, and the rows that the auditor samples. It works on one coset at a time.
+// KeyPlan.ExportCommitment sends the commitment to the preprocessed columns to an Auditor, which checks it. The auditor
+// does not get the tallest low-degree extensions (LDEs) in full. It chooses a weight for each of their columns, and gets
+// the weighted sum of every row, and the whole of those rows that it samples.
+//
+// The export consists of numbered output streams, called parts: one for each LDE, one for each level of the Merkle tree,
+// and one for the sums.
+
+// auditWriter writes the sums and the sampled rows, one coset at a time.
 type auditWriter struct {
 	Auditor
 	field    *field.Field
 	tallest  []auditedLDE
-	sumsPart int          // the output stream for the sums, which follows those of the LDEs and of the tree's levels
+	sumsPart int          // the output stream for the sums
 	sums     []field.Elem // of the latest coset
 }
 
@@ -34,7 +40,8 @@ type auditedLDE struct {
 // newAuditWriter gets the weights from the auditor. The buffers, one for each table, must hold the rows of the current
 // coset whenever writeSums or writeSample is called.
 func newAuditWriter(auditor Auditor, f *field.Field, buffers []matrix.Matrix, logLeaves int) (*auditWriter, error) {
-	a := &auditWriter{Auditor: auditor, field: f, sumsPart: len(buffers) + logLeaves + 1}
+	treeLevelCount := logLeaves + 1
+	a := &auditWriter{Auditor: auditor, field: f, sumsPart: len(buffers) + treeLevelCount}
 	height := maxHeight(buffers)
 	for part, rows := range buffers {
 		if rows.Height() == height {
@@ -56,6 +63,7 @@ func newAuditWriter(auditor Auditor, f *field.Field, buffers []matrix.Matrix, lo
 	return a, nil
 }
 
+// columns returns the total width of the tallest LDEs.
 func (a *auditWriter) columns() (n int) {
 	for _, lde := range a.tallest {
 		n += lde.rows.Width
@@ -86,12 +94,13 @@ func (a *auditWriter) writeSums(dev device.Device, coset int) error {
 	return nil
 }
 
-// writeSample gets the auditor's sample of a coset whose leaves have been written, and writes the sampled rows. It
-// interleaves the LDEs in batches, as exporter.writeRows does.
+// writeSample gets the auditor's sample of a coset whose leaves have been written, and writes the sampled rows. The
+// rows go out in batches, and each batch is written for every LDE before the next begins.
 func (a *auditWriter) writeSample(coset int) error {
-	first := coset * len(a.sums)
-	// before counts the rows sampled in earlier cosets, so it is the row at which each output stream continues.
-	leaves, before, err := a.Sample(first, len(a.sums))
+	cosetHeight := len(a.sums)
+	firstLeaf := coset * cosetHeight
+	// Each LDE's stream has only the sampled rows, so it continues after those of the earlier cosets.
+	leaves, writtenRows, err := a.Sample(firstLeaf, cosetHeight)
 	if err != nil {
 		return err
 	}
@@ -100,11 +109,11 @@ func (a *auditWriter) writeSample(coset int) error {
 		for _, lde := range a.tallest {
 			cells = cells[:0]
 			for _, leaf := range batch {
-				cells = append(cells, lde.rows.Row(leaf-first)...)
+				cells = append(cells, lde.rows.Row(leaf-firstLeaf)...)
 			}
-			a.Write(lde.part, field.WordBytes*int64(lde.rows.Width)*int64(before), field.Bytes(cells))
+			a.Write(lde.part, field.WordBytes*int64(lde.rows.Width)*int64(writtenRows), field.Bytes(cells))
 		}
-		before += len(batch)
+		writtenRows += len(batch)
 	}
 	return nil
 }

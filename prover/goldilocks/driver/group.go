@@ -31,8 +31,7 @@ type Group struct {
 }
 
 // SplitState is the data that a participant holds of one proof. It outlives an attempt, so that a later attempt with
-// the same plan (division into shards) can continue with it. The zero value is empty. The state is loaded while its
-// field Job, which is a shard.Job and not this package's Job, is not nil.
+// the same plan (division into shards) can continue with it. The zero value is empty, and Job.LoadState loads it.
 type SplitState struct {
 	split.ParticipantState
 	// Listener, if set, admits helpers to the next proof that this participant coordinates. Release keeps it.
@@ -45,6 +44,9 @@ type (
 	Listener = split.Listener
 	Joiner   = split.Joiner
 )
+
+// hasLoadedJob reports whether the state is loaded. s.Job, a shard.Job, then describes the proof and its plan.
+func (s *SplitState) hasLoadedJob() bool { return s.Job != nil }
 
 // Made returns the work that the participant has done so far.
 func (s *SplitState) Made() shard.Work {
@@ -70,9 +72,12 @@ func (s *SplitState) freeBuffers() {
 
 // LoadState loads the witness into Group.State, and returns it. If the state is already loaded for o.Plan, it is
 // reused.
+//
+// The traces come from j.Traces, which says whether the participant only borrows them or consumes (overwrites and frees)
+// them. If it consumes the only copy, j.Traces may keep a handle on the participant, to reclaim them for a later attempt.
 func (j *Job) LoadState(o stark.Options) (*stark.Witness, error) {
 	s, k := j.Group.State, j.Key
-	if s.Job != nil && s.Job.Plan == o.Plan {
+	if s.hasLoadedJob() && s.Job.Plan == o.Plan {
 		s.Job.Progress = o.Progress
 		return s.witness, nil
 	}
@@ -99,20 +104,30 @@ func (j *Job) LoadState(o stark.Options) (*stark.Witness, error) {
 	blocks := j.splitMode(Mode{Frugal: o.Frugal}, o.Plan).Blocks
 	s.Load(shardJob(k, w, o), w.Traces, o.Device, shard.Part{Consume: supplied.Consume, Frugal: o.Frugal, Blocks: blocks, Accelerator: o.Accelerator})
 	if supplied.onStateLoaded != nil {
-		// Give the traces' owner the participant's internal methods, with which it can take the traces back.
-		supplied.onStateLoaded(hidden.Of(s.Participant.(hidden.Carrier)).(traceHolder))
+		// The methods that take the traces back are not public, so they are reached through package hidden.
+		carrier := s.Participant.(hidden.Carrier)
+		holder := hidden.Of(carrier).(traceHolder)
+		supplied.onStateLoaded(holder)
 	}
 	return w, nil
 }
 
 // maxBlocks is the number of blocks of rows that this participant may hold under a plan, or 0 for any number.
-func (j *Job) maxBlocks(p shard.Plan) int { return j.splitMode(Mode{}, p).Blocks }
+func (j *Job) maxBlocks(p shard.Plan) int {
+	if !j.limitsBlocks() {
+		return 0
+	}
+	return j.ParticipantMemory(p.LogShards).MaxBlocks(j.MemoryLimit)
+}
 
-// splitMode returns m with the plan's number of shards, and with the number of blocks that MemoryLimit allows.
+// limitsBlocks reports whether the job has both a memory limit and a prediction to compare it with.
+func (j *Job) limitsBlocks() bool { return j.ParticipantMemory != nil && j.MemoryLimit != 0 }
+
+// splitMode completes m for a plan: it sets LogShards, and Blocks if memory limits them. It changes no other field.
 func (j *Job) splitMode(m Mode, p shard.Plan) Mode {
 	m.LogShards = p.LogShards
-	if j.ParticipantMemory != nil && j.MemoryLimit != 0 {
-		m.Blocks = j.ParticipantMemory(p.LogShards).MaxBlocks(j.MemoryLimit)
+	if j.limitsBlocks() {
+		m.Blocks = j.maxBlocks(p)
 		// In frugal mode, hold one block even if more would fit. The remaining memory lets an urgent job pause this proof
 		// instead of killing it.
 		if m.Frugal {
@@ -130,7 +145,7 @@ func (j *Job) shouldStartFrugal(p shard.Plan) bool {
 	if j.Dimensions == nil || len(g.Helpers) > 0 {
 		return false
 	}
-	helpersMayJoin, isLoaded := g.State.Listener != nil, g.State.Job != nil
+	helpersMayJoin, isLoaded := g.State.Listener != nil, g.State.hasLoadedJob()
 	if !helpersMayJoin || isLoaded {
 		return false
 	}
@@ -140,19 +155,21 @@ func (j *Job) shouldStartFrugal(p shard.Plan) bool {
 
 // planShards chooses the number of shards if o.Plan has none, and validates the plan. By default, the shards are the
 // cosets of the trace domain, which are independent of each other. There are more shards if the participants outnumber
-// the cosets.
+// the cosets. On a CPU, the default plan is also even: it gives each shard an equal part of the quotient and the
+// openings.
 func (j *Job) planShards(o *stark.Options) error {
 	helpers := len(j.Group.Helpers)
-	if o.Frugal { // The caller may not ask for it, although the coordinator may choose it (shouldStartFrugal).
+	// Only the coordinator itself may choose frugal mode, which it does after this call (shouldStartFrugal). The error
+	// names the options of package proving that lead to a split proof.
+	if o.Frugal {
 		return errors.New("proving: Frugal cannot be combined with Helpers or a Seat")
 	}
 	if o.Plan.LogShards == 0 {
 		o.Plan.LogShards = max(min(j.Key.Sys.FRI.LogBlowup, MaxLogShards), bits.Len(uint(helpers)))
 		o.Plan.Even = o.Accelerator == nil
 	}
-	// An even plan gives each shard an equal part of the quotient and the openings. In an earlier attempt, a frugal
-	// coordinator may have chosen a plan that is not even. Keep that choice, because a loaded state is reused only for
-	// the same plan.
+	// In an earlier attempt, a frugal coordinator may have chosen a plan that is not even. Keep that choice, because a
+	// loaded state is reused only for the same plan.
 	if held := j.Group.State.Job; held != nil && held.Plan.LogShards == o.Plan.LogShards {
 		o.Plan.Even = o.Plan.Even && held.Plan.Even
 	}
@@ -202,10 +219,11 @@ func (j *Job) Help(stream io.ReadWriteCloser, o stark.Options) error {
 	if in.Plan != o.Plan {
 		return fmt.Errorf("%w: the coordinator's plan is %v, want %v", shard.ErrPlan, in.Plan, o.Plan)
 	}
-	// chooseMode may fall back on another mode. Keep only its choice between GPU and CPU, because a helper cannot prove
-	// alone. If the split does not fit into memory, admitAndLoadState refuses it.
-	mode := j.chooseMode(j.splitMode(Mode{GPU: o.Accelerator != nil, Split: true}, o.Plan))
-	mode = j.splitMode(Mode{GPU: mode.GPU, Split: true}, o.Plan)
+	// chooseMode may fall back from the GPU to the CPU, or to proving alone. A helper cannot prove alone, so it takes only
+	// the choice of processor. If the split does not fit into memory, admitAndLoadState refuses it.
+	preferred := j.splitMode(Mode{GPU: o.Accelerator != nil, Split: true}, o.Plan)
+	useGPU := j.chooseMode(preferred).GPU
+	mode := j.splitMode(Mode{GPU: useGPU, Split: true}, o.Plan)
 	_, onStage, err := j.admitAndLoadState(mode, optionsForMode(mode, o))
 	if err != nil {
 		return err

@@ -12,9 +12,15 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// KeyPlan says how much of the preprocessed LDE a proving key stores, and predicts the key's memory. An ordinary key
-// stores all of the LDE, a compact key only the rows of the quotient domain, and a divided key only the preprocessed
-// values (see KeyKind). A plan with only Sys set is for an ordinary key.
+// A proving key holds a circuit's preprocessed columns, whose low-degree extension (LDE) can take much memory. The three
+// kinds of key (KeyKind) trade that memory for time:
+//
+//   - An ordinary key stores the whole LDE.
+//   - A compact key stores only the rows of the quotient domain. A proof recomputes any other row that it queries.
+//   - A divided key stores only the columns' values. Each participant of a proof extends the part that it needs.
+
+// KeyPlan says how much of the LDE a key stores, and predicts the key's memory before it is built. A plan with only Sys
+// set is for an ordinary key.
 type KeyPlan struct {
 	Sys *system.System
 	// Compact marks the tables whose LDE is stored only on the quotient domain. It is nil for an ordinary key.
@@ -42,13 +48,14 @@ func PlanKey(s *system.System, kind KeyKind) KeyPlan {
 	if kind != KeyCompact {
 		return KeyPlan{Sys: s, divided: kind == KeyDivided && s.HasPreprocessed()}
 	}
-	const logHeightMin = 10 // each coset has its own subtree, which must be worth its overhead
-	ordinary, compact := KeyPlan{Sys: s}, KeyPlan{Sys: s, Compact: make([]bool, len(s.Circuit.Tables))}
+	const logHeightMin = 10 // Each coset has its own Merkle subtree, which must be worth its overhead.
+	ordinary := KeyPlan{Sys: s}
+	compact := KeyPlan{Sys: s, Compact: make([]bool, len(s.Circuit.Tables))}
 	for _, t := range ordinary.tables() {
-		// A table is compact if it is wide enough for one recomputing thread, high enough for its subtrees, and higher
-		// than the crown, so that its rows are divided among the subtrees.
-		compact.Compact[t.index] = ntt.Panels(t.width) >= panelsPerWorker && t.logHeight >= logHeightMin &&
-			t.logLDE > defaultCrownLog(s)
+		wideEnough := ntt.Panels(t.width) >= panelsPerWorker // for one recomputing thread
+		highEnough := t.logHeight >= logHeightMin
+		// Only a table that is higher than the crown has its rows divided among the subtrees.
+		compact.Compact[t.index] = wideEnough && highEnough && t.logLDE > defaultCrownLog(s)
 	}
 	if !slices.ContainsFunc(compact.tables(), keyTable.isPartlyStored) {
 		return ordinary
@@ -64,10 +71,12 @@ func defaultCrownLog(s *system.System) int {
 
 // keyTable is the shape of one table's preprocessed columns in a key.
 type keyTable struct {
-	index, width int // the table's index in the circuit, and its number of preprocessed columns
-	// The logs of the heights of one coset (with the zero rows of a hiding circuit), of the stored rows, and of the LDE.
-	logHeight, logStored, logLDE int
-	dropsValues                  bool // the key discards the values, which a proof needs only for lookups
+	index       int  // in the circuit
+	width       int  // the number of preprocessed columns
+	logHeight   int  // of one coset, including the zero rows with which a hiding circuit pads the values
+	logStored   int  // of the rows of the LDE that the key stores
+	logLDE      int  // of all rows of the LDE
+	dropsValues bool // the key discards the values, which a proof needs only for lookups
 }
 
 func (t keyTable) bytes(logRows int) int64 { return field.WordBytes * int64(t.width) << logRows }
@@ -100,48 +109,60 @@ func (p KeyPlan) reusesValues(t keyTable) bool {
 	return t.dropsValues && t.logStored == t.logHeight && !p.Sys.Hides()
 }
 
+// withFootprintAllowance adds the fifth that package footprint allows for garbage.
+func withFootprintAllowance(bytes int64) int64 { return bytes * 6 / 5 }
+
 // Memory predicts the memory of the key, for a device with that many threads.
 func (p KeyPlan) Memory(workers int) (m KeyMemory) {
-	s, b := p.Sys, p.Sys.FRI.LogBlowup
+	s, logBlowup := p.Sys, p.Sys.FRI.LogBlowup
 	if !s.HasPreprocessed() {
 		return m
 	}
-	// FootprintShare has a factor of 6/5, which is the allowance that package footprint makes for garbage.
 	if p.divided {
 		values := definition.ValuesBytes(s)
-		return KeyMemory{Heap: values, FootprintShare: values * 6 / 5, Building: CommitKeyBytes(s, workers)}
+		return KeyMemory{Heap: values, FootprintShare: withFootprintAllowance(values), Building: CommitKeyBytes(s, workers)}
 	}
 	for _, t := range p.tables() {
-		values, salts := t.bytes(t.logHeight-s.LogMasking()), field.WordBytes*s.PrepSaltElements(t.index)
-		m.Heap += t.bytes(t.logStored) + salts
-		m.FootprintShare += (t.bytes(t.logLDE) + salts) * 6 / 5
-		m.Omitted += t.bytes(t.logLDE) - t.bytes(t.logStored)
-		if t.dropsValues {
-			m.Dropped += t.bytes(t.logHeight)
-		} else {
-			m.Heap += values
-		}
-		// While the key is built, it also holds the values that it then drops, or a hiding circuit's padded copy.
-		if t.dropsValues && !p.reusesValues(t) {
-			m.Building += values
-		} else if p.Compact == nil && s.Hides() {
-			m.Building += t.bytes(t.logHeight)
-		}
-		if t.isPartlyStored() {
-			m.Querying = max(m.Querying, int64(rowsScratchBytes(t.width, t.logHeight, b, min(workers, t.queryWorkers()))))
-		}
+		p.addTableMemory(&m, t, workers)
 	}
-	// newWalk(n) describes committing to the LDE in 2^n pieces, each with its own subtree. A compact key is built coset by
-	// coset, but its NTTs are predicted as for one piece: the key's rows enlarge the Go heap, so the garbage collector may
-	// not run before the NTT constants of all cosets have accumulated.
-	whole := p.newWalk(0).memory(workers)
-	m.Building += whole.transforms
-	m.Tree = whole.subtree
-	m.FootprintShare += m.Tree
-	if p.Compact != nil {
-		m.Tree = p.newWalk(b).memory(workers).subtree << b
+	// newWalk(n) describes committing to the LDE in 2^n pieces, each with its own subtree.
+	onePiece := p.newWalk(0).memory(workers)
+	// This holds for a compact key too, although it is built coset by coset: the garbage collector may not run before the
+	// NTT constants of all cosets have accumulated.
+	m.Building += onePiece.transforms
+	m.FootprintShare += onePiece.subtree
+	m.Tree = onePiece.subtree
+	if p.Compact != nil { // A compact key has one subtree for each coset.
+		m.Tree = p.newWalk(logBlowup).memory(workers).subtree << logBlowup
 	}
 	return m
+}
+
+// addTableMemory adds to m the rows, values and salts of one table of an ordinary or a compact key.
+func (p KeyPlan) addTableMemory(m *KeyMemory, t keyTable, workers int) {
+	s := p.Sys
+	values, paddedValues := t.bytes(t.logHeight-s.LogMasking()), t.bytes(t.logHeight)
+	storedRows, allRows := t.bytes(t.logStored), t.bytes(t.logLDE)
+	salts := field.WordBytes * s.PrepSaltElements(t.index)
+
+	m.Heap += storedRows + salts
+	m.FootprintShare += withFootprintAllowance(allRows + salts)
+	m.Omitted += allRows - storedRows
+	if t.dropsValues {
+		m.Dropped += paddedValues
+	} else {
+		m.Heap += values
+	}
+	// While the key is built, it also holds the values that it then drops, or a hiding circuit's padded copy.
+	if t.dropsValues && !p.reusesValues(t) {
+		m.Building += values
+	} else if p.Compact == nil && s.Hides() {
+		m.Building += paddedValues
+	}
+	if t.isPartlyStored() {
+		scratch := rowsScratchBytes(t.width, t.logHeight, s.FRI.LogBlowup, min(workers, t.queryWorkers()))
+		m.Querying = max(m.Querying, int64(scratch))
+	}
 }
 
 // DeviceValuesBytes is the memory of the copies of the preprocessed values that a worker's device keeps beside a key of

@@ -13,13 +13,13 @@ import (
 )
 
 // HandoverTraces supplies a job's traces to each attempt (run of the prover), from a file of traces that lies within a
-// witness in memory. An ordinary attempt copies the traces from the file. An attempt that is split among devices or
-// frugal (it recomputes rows instead of storing them; see Mode) is meant to save memory, so it takes the witness over:
-// it moves the traces out, and the witness frees their bytes.
+// witness in memory. Copying the traces would keep them in memory twice, so an attempt gets them in one of three ways:
+//   - An ordinary attempt copies them from the file all the same.
+//   - An attempt that is meant to save memory (a split or frugal one; see Mode) takes the witness over. The traces
+//     move out of the witness, which frees their bytes, and a witnessOwner tracks the only copy.
+//   - After such a takeover, every attempt recovers them from the witnessOwner.
 //
-// From then on, the traces exist only once, and a witnessOwner tracks them. Later attempts and jobs recover them from
-// the earlier attempt's participant (its shard.ParticipantOf), which can compute them from its extended rows. Releasing
-// the witness frees them.
+// Releasing the witness frees the traces, wherever they are.
 type HandoverTraces struct {
 	FileTraces
 	Bytes   []byte // of the file
@@ -50,7 +50,7 @@ func (h HandoverTraces) Supply(m Mode) (AttemptTraces, error) {
 	return AttemptTraces{Traces: traces, Consume: true, prove: owner.prove, onStateLoaded: owner.setHolder}, err
 }
 
-// takeOver moves the traces out of the witness.
+// takeOver moves the traces out of the witness, and records owner as the witness's holder.
 func (h HandoverTraces) takeOver(owner *witnessOwner) (traces []matrix.Matrix, err error) {
 	_, tableBytes, err := definition.SplitTraces(h.Bytes, h.Sys, h.LogHeights)
 	if err != nil {
@@ -69,9 +69,11 @@ func (h HandoverTraces) takeOver(owner *witnessOwner) (traces []matrix.Matrix, e
 	return traces, err
 }
 
-// recoverTraces takes the traces back from their owner. It checks their digest, because a fault that made an
-// attempt fail may also have corrupted the rows from which they are recovered, and the witness must not be blamed for
-// that.
+// recoverTraces takes the traces from their owner, which recomputes them from an earlier attempt's extended rows if
+// necessary. The caller then owns them.
+//
+// A fault that made that attempt fail may also have corrupted the rows. recoverTraces therefore checks the digest, so
+// that the witness is not blamed for the fault.
 func (h HandoverTraces) recoverTraces(owner *witnessOwner) ([]matrix.Matrix, error) {
 	owner.reclaim()
 	traces := owner.traces

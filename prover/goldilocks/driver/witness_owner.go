@@ -13,15 +13,17 @@ import (
 	"rpp-node/prover/internal/hidden"
 )
 
-// A participant is the object that computes the steps of a proof from the traces, and stores their extended rows (the
-// LDE). To save memory it may overwrite the traces, which must then be recovered for a second attempt or a diagnosis.
+// A job's traces can be too large to keep twice. An attempt that must save memory therefore gives the only copy to its
+// participant, the object that computes the steps of the proof, which may overwrite the traces with their extended
+// rows (the LDE). A second attempt or a diagnosis needs the traces again. This file keeps the participant alive after
+// the attempt, so that it can recover them from those rows.
 
 // witnessOwner tracks the only copy of a job's traces, after HandoverTraces has moved them out of the witness. It
-// implements handover.Holder. The traces are in one of three places:
-//   - In holder, during an attempt and after it. The holder is the attempt's shard.ParticipantOf, which can recover the
-//     traces from the rows that it has extended.
-//   - In traces, after reclaim has recovered them.
-//   - With an attempt that has received them but has not yet called setHolder. Both fields are then nil.
+// implements handover.Holder, through which the witness reads and frees them. The traces move in this order:
+//
+//  1. HandoverTraces.Supply gives them to an attempt. Both traces and holder are nil.
+//  2. The attempt gives them to its participant, and calls setHolder. They stay in holder after the attempt.
+//  3. reclaim recovers them into traces, from where the next attempt takes them.
 type witnessOwner struct {
 	traces []matrix.Matrix // nil while an attempt or its participant has them
 
@@ -37,30 +39,31 @@ type traceHolder interface {
 }
 
 // swapHolder replaces the participant that has the traces, and returns the previous participant. Either may be nil.
-func (c *witnessOwner) swapHolder(holder traceHolder) (previous traceHolder) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	previous, c.holder = c.holder, holder
+func (owner *witnessOwner) swapHolder(holder traceHolder) (previous traceHolder) {
+	owner.mu.Lock()
+	defer owner.mu.Unlock()
+	previous, owner.holder = owner.holder, holder
 	return previous
 }
 
-// reclaim recovers the traces from the holder into c.traces, and releases the holder. It must precede any other release
+// reclaim recovers the traces from the holder into owner.traces, and releases the holder. It must precede any other release
 // of that participant, which would lose the traces.
-func (c *witnessOwner) reclaim() {
-	holder := c.swapHolder(nil)
+func (owner *witnessOwner) reclaim() {
+	holder := owner.swapHolder(nil)
 	if holder != nil {
-		c.traces = holder.ReleaseToTraces()
+		owner.traces = holder.ReleaseToTraces()
 	}
 }
 
 // setHolder records the participant that has the traces from now on.
-func (c *witnessOwner) setHolder(holder traceHolder) { c.swapHolder(holder) }
+func (owner *witnessOwner) setHolder(holder traceHolder) { owner.swapHolder(holder) }
 
-// Columns implements handover.Holder.
-func (c *witnessOwner) Columns(table, first, width int) (rows []byte, free func(), ok bool) {
-	c.mu.Lock()
-	holder := c.holder
-	c.mu.Unlock()
+// Columns implements handover.Holder. It returns some columns of a trace, and the function that frees them. ok is false
+// unless a participant has the traces and can supply those columns.
+func (owner *witnessOwner) Columns(table, first, width int) (rows []byte, free func(), ok bool) {
+	owner.mu.Lock()
+	holder := owner.holder
+	owner.mu.Unlock()
 	if holder == nil {
 		return nil, nil, false
 	}
@@ -69,39 +72,39 @@ func (c *witnessOwner) Columns(table, first, width int) (rows []byte, free func(
 }
 
 // Release implements handover.Holder. It also releases the participant that has the traces.
-func (c *witnessOwner) Release() {
-	holder := c.swapHolder(nil)
+func (owner *witnessOwner) Release() {
+	holder := owner.swapHolder(nil)
 	if holder != nil {
 		holder.Release()
 	}
-	PutTraces(c.traces)
-	c.traces = nil
+	PutTraces(owner.traces)
+	owner.traces = nil
 }
 
-// prove is ProveUnchecked with a participant that keeps the traces after the proof has ended.
-func (c *witnessOwner) prove(k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
+// prove makes and encodes the proof of w, like ProveUnchecked. Its participant takes the traces and becomes the holder,
+// whether or not the proof succeeds.
+func (owner *witnessOwner) prove(k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
 	if k.Sys.Ext.Wide() {
-		return proveKeepingTraces[field.EWide](c, k, w, o)
+		return proveKeepingTraces[field.EWide](owner, k, w, o)
 	}
-	return proveKeepingTraces[field.E](c, k, w, o)
+	return proveKeepingTraces[field.E](owner, k, w, o)
 }
 
 // proveKeepingTraces is prove for the type T of the extension field's elements.
-func proveKeepingTraces[T field.Element](c *witnessOwner, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
+func proveKeepingTraces[T field.Element](owner *witnessOwner, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
 	part := shard.Part{Alone: o.Accelerator == nil, Consume: true, Frugal: o.Frugal, Accelerator: o.Accelerator}
-	// An even plan, which gives each shard an equal share of the work, would make the participant ignore part.Alone.
-	o.Plan.Even = false
-	o.Consume = false              // The participant owns the traces.
+	o.Plan.Even = false            // A plan that spreads the work evenly over shards would make the participant ignore part.Alone.
+	o.Consume = false              // Only the participant may overwrite the traces (part.Consume).
 	if part.Alone && part.Frugal { // A frugal participant holds one coset at a time, so each coset is a shard.
 		o.Plan.LogShards = k.Sys.FRI.LogBlowup
 	}
 	participant := shard.NewParticipantOf[T](shardJob(k, w, o), w.Traces, o.Device, part)
-	c.setHolder(hidden.Of(participant).(traceHolder))
-	p, err := stark.ConductOf(k, w, o, participant, nil)
+	owner.setHolder(hidden.Of(participant).(traceHolder))
+	proof, err := stark.ConductOf(k, w, o, participant, nil)
 	if err != nil {
 		return nil, err
 	}
-	return codec.EncodeOf(k.Sys.Codec(), nil, p), nil
+	return codec.EncodeOf(k.Sys.Codec(), nil, proof), nil
 }
 
 // shardJob describes the proof of w for a participant. The heights of the traces must have been checked.

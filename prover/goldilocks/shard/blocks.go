@@ -14,13 +14,14 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// A proof is divided into shards, which are equal ranges of the committed rows, and a participant (one device) computes
-// some of them. A commitment is also called a round, and mat is the index of a matrix in it.
+// The low-degree extension (LDE) of the committed matrices may be too large for one device. Its rows are therefore
+// divided into equal ranges, the shards, and a participant (one device) extends only the rows that it needs, on demand.
 //
-// This file computes the low-degree extension (LDE) of the matrices on demand, in blocks. A block is the unit that a
-// participant extends and stores: one shard, or one coset of the trace's height if shards are smaller than that. A slot
-// is the buffer that holds a block. If memory is limited, several blocks take turns in the last slot (see buffers). At
-// blow-up 2 with 4 shards, a trace of N rows has this layout:
+// It extends and stores them in blocks. A block is one shard, or one coset of the trace's height if shards are smaller
+// than that. A slot is the buffer that holds a block. If memory is limited, several blocks take turns in the last slot
+// (see buffers). Below, k names a commitment (also called a round), and mat is the index of a matrix in it.
+//
+// At blow-up 2 with 4 shards, a trace of N rows has this layout:
 //
 //	rows    0         N/2       N         3N/2      2N
 //	shard   |    0    |    1    |    2    |    3    |
@@ -48,38 +49,40 @@ func (p *participant[T]) slotRows(k system.RoundKind, mat, shard int) matrix.Mat
 // extensionSource is the input of an LDE. The destination (Rows) is not set yet.
 type extensionSource struct {
 	device.Extension
-	isCoefficients bool          // Values are the coefficients of the polynomials
-	reusable       matrix.Matrix // the buffer of the values, if nothing needs it after this extension
+	isCoefficients bool // Values are the coefficients of the polynomials
+	// reusable is the buffer of Values if the source owns it, and is empty if Values are borrowed. The user of the source
+	// may extend into it (takeBuffer), and must call its Put method after the extension.
+	reusable matrix.Matrix
 }
 
-// extensionSource returns the data from which a matrix can be extended. It takes the first of these that exists:
+// ownsBuffer reports whether the source has a buffer to free after the extension.
+func (e *extensionSource) ownsBuffer() bool { return e.reusable.Width != 0 }
+
+// extensionSource prepares the data from which a matrix can be extended.
 //
-//  1. a coset in a block that the participant holds;
-//  2. for preprocessed columns, the first coset of the LDE in the proving key;
-//  3. for preprocessed columns, a copy of the circuit's values;
-//  4. the values that this proof has computed for the matrix (sourceValues).
-//
-// blockHeight is the height of the result if it will be kept as a block. In case 4, the result may then take over the
-// values' buffer. A blockHeight of 0 preserves those values.
+// blockHeight is the height of the result if it will be kept as a block, and otherwise 0. A kept block can stand in for
+// the matrix's values, so the source then takes their buffer from the participant, unless another step needs them.
 func (p *participant[T]) extensionSource(k system.RoundKind, mat, blockHeight int) (e extensionSource) {
 	j, f := p.job, p.job.Sys.Ext.Base
 	m := &j.Round(k).Mats[mat]
-	if p.extendsWhole(k) {
+	if p.extendsWhole(k) { // A participant that is alone extends the whole commitment once, and then holds every coset.
 		p.extendAll(k)
 	}
 	coset, held := p.heldCoset(k, mat)
 	switch {
-	case held:
+	case held: // Borrow a coset that is already extended.
 		e.Extension = device.Extension{Values: coset.values, Order: coset.order, From: coset.shift}
-	case j.keyHoldsRows(k):
+	case j.keyHoldsRows(k): // Borrow the first coset of the preprocessed LDE in the proving key.
 		e.Extension = device.Extension{Values: j.Prep.LDE[mat].Rows(0, 1<<m.LogHeight), Order: ntt.Reversed, From: f.Generator()}
-	case k == system.Preprocessed:
+	case k == system.Preprocessed: // The key has no LDE, so copy the circuit's values.
 		e.reusable = divided.CopyValues(j.Sys, m.Table, blockHeight, p.dev.For)
 		e.Extension = device.Extension{Values: e.reusable, Order: ntt.Natural, From: f.One()}
-	default:
+	default: // Use the values that this proof has computed.
 		e.Extension = p.extensionOfValues(k, mat)
 		e.isCoefficients = k == system.Quotient && j.isQuotientSampled(m.Table) // see even.go
-		if values, isLastUse := p.sourceValues(k); isLastUse && blockHeight > 0 {
+		values, isLastUse := p.sourceValues(k)
+		if resultIsKept := blockHeight > 0; isLastUse && resultIsKept {
+			// values is the participant's own list, so this moves the buffer from the participant to the source.
 			e.reusable = values[mat]
 			values[mat] = matrix.Matrix{}
 		}
@@ -95,11 +98,12 @@ func (p *participant[T]) heldCoset(k system.RoundKind, mat int) (traceForm, bool
 	if !ok {
 		return traceForm{}, false
 	}
-	return traceForm{held.Rows(0, 1<<m.LogHeight), ntt.Reversed, j.rowPoint(j.LDELog(m), held.index*held.Height())}, true
+	firstRow := held.index * held.Height()
+	return traceForm{values: held.Rows(0, 1<<m.LogHeight), order: ntt.Reversed, shift: j.rowPoint(j.LDELog(m), firstRow)}, true
 }
 
-// missingBlocks lists the blocks of some shards that a matrix lacks. Among blocks that share a slot, it considers only
-// the first. It assigns slots, and first fills empty slots of a preprocessed matrix from the key's cache.
+// missingBlocks gives the blocks of some shards their slots, and fills the empty slots of a preprocessed matrix from the
+// key's cache. It returns the blocks that must still be extended. Of blocks that share a slot, only the first counts.
 func (p *participant[T]) missingBlocks(k system.RoundKind, mat int, shards []int) (missing []int) {
 	var taken []int
 	for _, shard := range shards {
@@ -130,7 +134,7 @@ func (j *Job) shardedMatrices(k system.RoundKind) (mats []int) {
 }
 
 // extendShards computes the blocks of the given shards for every sharded matrix of a commitment, as far as the slots
-// allow. It does nothing for a commitment whose rows are not kept in blocks.
+// allow. It does nothing if the proving key has the rows, or if the participant is alone and extends them all at once.
 func (p *participant[T]) extendShards(k system.RoundKind, shards ...int) {
 	p.extendSelected(k, func(*system.Mat) bool { return true }, shards...)
 }
@@ -144,21 +148,34 @@ func (p *participant[T]) extendSelected(k system.RoundKind, needs func(*system.M
 	p.extendMatrices(k, slices.DeleteFunc(p.job.shardedMatrices(k), func(mat int) bool { return !needs(&r.Mats[mat]) }), shards)
 }
 
-// extendMatrices is extendShards for some matrices.
+// extendMatrices is extendShards for some matrices. It overwrites the slice mats.
 func (p *participant[T]) extendMatrices(k system.RoundKind, mats, shards []int) {
 	mats = slices.DeleteFunc(mats, func(mat int) bool { return p.missingBlocks(k, mat, shards) == nil })
 	if len(mats) == 0 {
 		return
 	}
-	if k != system.Preprocessed {
-		p.sourceValues(k) // In a hiding proof, this masks the values, which takes the lock below, so it comes first.
-	}
+	p.ensureValuesMasked(k) // Masking takes the same lock as the next line, so it must come first.
 	defer p.lockTraceForms(k)()
-	p.hasUnfilledSlots = true // It stays set if a refused allocation interrupts this function.
+	// A refused allocation panics (memory.ExhaustedError). The flag then stays set, so that no unfilled slot is cached.
+	p.hasUnfilledSlots = true
+	p.extendMissingBlocks(k, mats, shards)
+	p.hasUnfilledSlots = false
+	memory.Shed() // Return surplus free buffers to the operating system.
+}
+
+// ensureValuesMasked masks the values of a commitment in a hiding (zero-knowledge) proof, if that has not happened yet.
+func (p *participant[T]) ensureValuesMasked(k system.RoundKind) {
+	if k != system.Preprocessed {
+		p.sourceValues(k) // It masks them at their first use.
+	}
+}
+
+// extendMissingBlocks allocates and fills the blocks that the matrices lack. The caller holds lockTraceForms.
+func (p *participant[T]) extendMissingBlocks(k system.RoundKind, mats, shards []int) {
 	j := p.job
 	// A narrow matrix occupies few threads, so matrices are extended side by side where that needs little scratch memory:
 	//
-	//   - batched: one block from values whose buffer need not be freed afterwards. These share one call of Extend.
+	//   - batched: one block from borrowed values, which leaves nothing to free. These share one call of Extend.
 	//   - concurrent: the source is coefficients, or is too narrow to keep the threads busy (ntt.InBlocks).
 	//   - Any other matrix is extended at once, by itself.
 	var batched []device.Extension
@@ -171,7 +188,7 @@ func (p *participant[T]) extendMatrices(k system.RoundKind, mats, shards []int) 
 			e.reusable.Put()
 		}
 		switch {
-		case len(blocks) == 1 && !e.isCoefficients && e.reusable.Width == 0:
+		case len(blocks) == 1 && !e.isCoefficients && !e.ownsBuffer():
 			e.Rows = blocks[0].Matrix
 			e.Shift = j.rowPoint(j.LDELog(m), blocks[0].index*j.blockHeight(m))
 			batched = append(batched, e.Extension)
@@ -185,8 +202,6 @@ func (p *participant[T]) extendMatrices(k system.RoundKind, mats, shards []int) 
 	if batched != nil {
 		p.dev.Extend(j.Sys.Ext.Base, batched)
 	}
-	p.hasUnfilledSlots = false
-	memory.Shed()
 }
 
 // allocateBlocks puts the buffers for some blocks of a matrix into their slots. The caller extends the returned source
@@ -232,7 +247,7 @@ func (j *Job) cosetsOf(m *system.Mat, blocks ...block) [][]field.Elem {
 	return cosets
 }
 
-// wholeRows returns all rows of a matrix of a commitment that is kept in blocks.
+// wholeRows returns a matrix's whole LDE. The first call extends it into an extra slot, allRows, which keeps it.
 func (p *participant[T]) wholeRows(k system.RoundKind, mat int) matrix.Matrix {
 	key := slotKey{k, mat, allRows}
 	if _, ok := p.blocks[key]; !ok {
@@ -250,7 +265,7 @@ func (p *participant[T]) wholeRows(k system.RoundKind, mat int) matrix.Matrix {
 // once, together with those of its earlier shards.
 func (p *participant[T]) assignSlots(shards []int) bool {
 	for _, shard := range shards {
-		p.slotOf(p.job.blockOf(shard))
+		p.slotOf(p.job.blockOf(shard)) // A block's first lookup assigns its slot.
 	}
 	return !p.sharesSlot()
 }

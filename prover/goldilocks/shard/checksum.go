@@ -16,14 +16,17 @@ import (
 	"rpp-node/prover/internal/parallel"
 )
 
-// A checksum lets the coordinator of a hiding (zero-knowledge) proof compare the inputs of two participants for one
-// Merkle subtree, although only one of them has built it (docs/operate/security.md). It covers every cell (matrix
-// entry), which finds a wrong trace, a lost mask and a single wrong cell. It also covers the first node that the subtree
-// has in the crown (the top levels, which the coordinator builds), which finds wrong salts and a wrong hash function. It
-// detects faults, but not an attack. It depends on secrets, and must not appear in an error.
+// In a hiding (zero-knowledge) proof, one participant may build a shard's Merkle subtree, and another may answer the
+// queries for it. The two must have the same rows and salts, but building the subtree twice is expensive. Instead, each
+// computes a cheap checksum, and the coordinator compares them (docs/operate/security.md). A checksum covers:
+//
+//   - every cell of the shard's rows, to find a wrong trace, a lost mask or a single wrong cell;
+//   - the first of the subtree's top nodes, to find wrong salts or a wrong hash function.
+//
+// A checksum detects faults, but not an attack. It depends on secrets, and must not appear in an error.
 
-// Checksum returns the checksum of a subtree that the CPU has built or answered a query for. It is zero for any other
-// subtree, and unless needsChecksum holds. Package split calls it.
+// Checksum returns the checksum that was recorded when the CPU built the subtree or answered a query for it, or zero if
+// none was recorded (see needsChecksum). Package split calls it.
 func (p *participant[T]) Checksum(id TreeID, shard int) [32]byte {
 	return p.checksums[treeKey{id, shard}]
 }
@@ -54,10 +57,12 @@ func newRowChecksum(rows []matrix.Matrix) *rowChecksum {
 func (s *rowChecksum) add(mat, from, to int) {
 	m := s.rows[mat]
 	var sum uint64
-	// Start at from, rounded up to a multiple of rowsPerCRC. Each CRC is mixed with the position of its piece.
-	for first := (from + rowsPerCRC - 1) &^ (rowsPerCRC - 1); first < to; first += rowsPerCRC {
-		crc := crc32.Checksum(field.Bytes(m.Rows(first, min(first+rowsPerCRC, m.Height())).Values), s.table)
-		sum += mix64(mix64(uint64(mat)<<32|uint64(first)) + uint64(crc))
+	start := (from + rowsPerCRC - 1) &^ (rowsPerCRC - 1) // from, rounded up to a multiple of rowsPerCRC
+	for first := start; first < to; first += rowsPerCRC {
+		piece := m.Rows(first, min(first+rowsPerCRC, m.Height()))
+		crc := crc32.Checksum(field.Bytes(piece.Values), s.table)
+		position := uint64(mat)<<32 | uint64(first) // is mixed in so that swapping two pieces changes the sum
+		sum += mix64(mix64(position) + uint64(crc))
 	}
 	s.total.Add(sum)
 }
@@ -70,7 +75,7 @@ func (s *rowChecksum) addAll(each tree.For) {
 	}
 }
 
-// finish completes the sum with the first node that the subtree has in the crown.
+// finish returns the checksum: a hash of the sum and of the first of the subtree's top nodes.
 func (s *rowChecksum) finish(first merkle.Digest) [32]byte {
 	b := binary.LittleEndian.AppendUint64(nil, s.total.Load())
 	for _, word := range first {

@@ -14,10 +14,13 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// This file computes FRI's folding rounds for single shards. A codeword is in bit-reversed order, so the 2^logArity
-// values that fold into one are adjacent, and a shard needs no values of other shards. The inputs of FRI are the
-// reduced openings (reduce.go), one for each matrix height. The tallest input is the first codeword. A shorter input is
-// added ("rolled in") when the folded codeword reaches its length.
+// This file computes FRI's folding rounds for single shards. A shard is a range of the committed rows, and each
+// participant of a proof has some of the shards.
+//
+// A codeword is in bit-reversed order, so the 2^logArity values that fold into one are adjacent, and a shard needs no
+// values of other shards. The inputs of FRI are the reduced openings (reduce.go), one for each matrix height. The
+// tallest input is the first codeword. A shorter input is added ("rolled in") when the folded codeword reaches its
+// length.
 
 // CodewordRowsOf lays a codeword out as the matrix that a folding round commits to: rows
 // of 2^logArity neighbours, each element as its D coefficients. If T has exactly D coefficients, the codeword already
@@ -75,9 +78,8 @@ const copyValuesPerTask = 1 << 13
 
 type codewordKey struct{ logHeight, shard int }
 
-// codeword returns a shard's part of the codeword after the given number of rounds, and computes it if necessary. It
-// includes the input of the same height if the matrices of that height are sharded (Job.CutHeights lists those heights).
-// seen has the values of the transcript so far, such as each round's folding challenge β.
+// codeword returns a shard's part of the codeword after the given number of rounds. If that part is missing, it is
+// computed and cached in p.codewords. seen has the transcript's values so far, such as each round's challenge β.
 func (p *participant[T]) codeword(seen *SeenOf[T], rounds, shard int) []T {
 	key := codewordKey{p.job.logFolded(p.arities[:rounds]), shard}
 	switch {
@@ -91,26 +93,35 @@ func (p *participant[T]) codeword(seen *SeenOf[T], rounds, shard int) []T {
 	return p.codewords[key]
 }
 
-// fold computes, in parallel, the missing codewords of some shards after the given number of rounds.
+// fold caches in p.codewords the given shards' parts of the codeword after that many rounds, which must be at least 1.
+// It folds the missing parts in parallel. It rolls in the input of the new height if that input is sharded, which is so
+// for the heights in Job.CutHeights.
 func (p *participant[T]) fold(seen *SeenOf[T], rounds int, shards []int) {
-	log, a, beta := p.job.logFolded(p.arities[:rounds]), p.arities[rounds-1], seen.Betas[rounds-1]
-	shards = slices.DeleteFunc(slices.Clone(shards), func(shard int) bool { return p.codewords[codewordKey{log, shard}] != nil })
-	codewords, inputs := make([][]T, len(shards)), make([][]T, len(shards))
-	for i, shard := range shards {
+	logHeight := p.job.logFolded(p.arities[:rounds]) // of the whole codeword after the last round
+	logArity, beta := p.arities[rounds-1], seen.Betas[rounds-1]
+	missing := slices.DeleteFunc(slices.Clone(shards), func(shard int) bool { return p.codewords[codewordKey{logHeight, shard}] != nil })
+
+	// Each codeword is replaced by its folded form below. An input stays empty if there is nothing to roll in.
+	codewords, inputs := make([][]T, len(missing)), make([][]T, len(missing))
+	for i, shard := range missing {
 		codewords[i] = p.codeword(seen, rounds-1, shard)
-		if slices.Contains(p.job.CutHeights(), log) {
-			inputs[i] = p.reduce(seen, log, shard)
+		if slices.Contains(p.job.CutHeights(), logHeight) {
+			inputs[i] = p.reduce(seen, logHeight, shard)
 		}
 	}
-	device.Each(p.dev, len(shards), func(i int) {
-		// a is the round's log arity. inputs[i] is empty if nothing is rolled in at this height.
-		folded := FoldWordOf(p.dev, p.x, codewords[i], log+a, a, shards[i]*(len(codewords[i])>>a), beta)
-		parallel.Blocks(p.dev.For, len(inputs[i]), copyValuesPerTask, func(from, to int) { RollInOf(p.x, folded[from:to], inputs[i][from:to], a, beta) })
+	device.Each(p.dev, len(missing), func(i int) {
+		foldedPerShard := len(codewords[i]) >> logArity
+		firstIndex := missing[i] * foldedPerShard
+		folded := FoldWordOf(p.dev, p.x, codewords[i], logHeight+logArity, logArity, firstIndex, beta)
+		parallel.Blocks(p.dev.For, len(inputs[i]), copyValuesPerTask, func(from, to int) {
+			RollInOf(p.x, folded[from:to], inputs[i][from:to], logArity, beta)
+		})
 		codewords[i] = folded
 	})
-	for i, shard := range shards {
-		p.codewords[codewordKey{log, shard}] = codewords[i]
-		delete(p.reducedOpenings, codewordKey{log, shard}) // The input is rolled in, and can be recomputed.
+	for i, shard := range missing {
+		key := codewordKey{logHeight, shard}
+		p.codewords[key] = codewords[i]
+		delete(p.reducedOpenings, key) // The input is rolled in, and can be recomputed.
 	}
 }
 

@@ -10,10 +10,16 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// This file handles the preprocessed columns, which belong to the proving key. An ordinary key stores their whole LDE
-// and Merkle tree. A divided key stores only their values: each participant extends the blocks (ranges of rows) of its
-// shards, and leaves them in the key's cache for the next proof. A slot is a participant's buffer for one block (see
-// buffers). The crown is the top of a tree, which the coordinator builds from the shards' nodes.
+// The preprocessed columns are the same in every proof, so a proving key saves work by storing their LDE and Merkle
+// tree. That takes much memory, so there are three kinds of key:
+//
+//   - An ordinary key stores the whole LDE and tree.
+//   - A compact key stores only a part of them. Its participant must prove alone.
+//   - A divided key stores only the columns' values, and has a cache. Each participant extends just the blocks (ranges
+//     of rows) that its shards need, and leaves them in the cache for the next proof.
+//
+// This file moves blocks between that cache and the participant's slots, which are its buffers for one block each. It
+// also supplies the key's nodes for the crown, the top of the tree, which the coordinator builds.
 
 // keyCache returns nil unless the job's key is divided (see package divided).
 func (j *Job) keyCache() *divided.Cache {
@@ -31,14 +37,14 @@ func (j *Job) keyHoldsRows(k system.RoundKind) bool {
 // keyTree names the tree over the preprocessed columns.
 var keyTree = TreeID{Round: system.Preprocessed}
 
-// acceptsTreeSteps reports whether a participant answers the steps of a tree. That is normally so if the tree is sharded
-// (Cut). A participant with an ordinary key also answers for the key's tree, because the coordinator's key may be
-// divided. A compact key (Prep.Open is set) stores too few rows and nodes for that.
+// acceptsTreeSteps reports whether a participant may be asked to commit to its shards of a tree, or to open them.
 func (j *Job) acceptsTreeSteps(id TreeID) bool {
 	if id != keyTree || j.Prep == nil {
-		return j.Cut(id)
+		return j.Cut(id) // The tree is divided into shards.
 	}
-	return j.Prep.Open == nil && j.ShardedRound(j.Round(id.Round))
+	// A coordinator with a divided key needs these steps even from a participant with an ordinary key.
+	isCompact := j.Prep.Open != nil
+	return !isCompact && j.ShardedRound(j.Round(id.Round))
 }
 
 // keyBlock names a block of a preprocessed matrix for the cache.
@@ -67,17 +73,31 @@ func (p *participant[T]) evictCachedRows(mat int, blockIndices []int) {
 	}
 }
 
-// cacheKeyBlocks leaves the participant's rows of the key for the next proof. It does so only if this proof has reached
-// its queries, because the coordinator has then compared the openings with the constraints. The participant's own
-// digests are not cached: they are unchecked if the coordinator has used another participant's result.
+// cacheKeyBlocks updates a divided key's cache when the participant is released. It discards the cache if this proof
+// casts doubt on it, and stores the participant's blocks if this proof has confirmed them.
 func (p *participant[T]) cacheKeyBlocks() {
-	j := p.job
-	// A proof that never reached Evaluate may have failed when the key's digests were compared with the circuit's
-	// commitment, so a cached digest may be wrong.
-	if p.usedCachedKeyNodes && p.runCounts[Evaluate] == 0 {
-		j.keyCache().Clear()
+	p.clearSuspectKeyCache()
+	p.storeConfirmedKeyBlocks()
+}
+
+// clearSuspectKeyCache empties the cache if the proof used its nodes and then ended before the Evaluate step. The
+// reason may be that those nodes did not match the circuit's commitment.
+func (p *participant[T]) clearSuspectKeyCache() {
+	reachedEvaluate := p.runCounts[Evaluate] > 0
+	if p.usedCachedKeyNodes && !reachedEvaluate { // Only a divided key has cached nodes, so the cache is not nil.
+		p.job.keyCache().Clear()
 	}
-	if j.keyCache() == nil || p.runCounts[Query] == 0 || p.hasUnfilledSlots {
+}
+
+// storeConfirmedKeyBlocks moves the participant's blocks of a divided key to the cache, if the proof has reached its
+// queries. By then, the coordinator has compared the openings with the constraints.
+func (p *participant[T]) storeConfirmedKeyBlocks() {
+	j := p.job
+	reachedQueries := p.runCounts[Query] > 0
+	if j.keyCache() == nil || !reachedQueries {
+		return
+	}
+	if p.hasUnfilledSlots { // A refused allocation interrupted the extension, so some blocks are incomplete.
 		return
 	}
 	p.takeBlocks(system.Preprocessed, func(key slotKey, held block) {
@@ -91,18 +111,23 @@ func (p *participant[T]) cacheKeyBlocks() {
 
 // keyCrownNodes returns a shard's nodes in the widest level of the crown of the key's tree. It reads them from
 // an ordinary key's tree or a divided key's cache, or else hashes the shard's rows once.
+//
+// It never adds nodes to the cache, which accepts only nodes that have been checked against the circuit's commitment
+// (divided.Cache.PutDigests). This participant's nodes stay unchecked if the coordinator uses another's result.
 func (p *participant[T]) keyCrownNodes(shard int) []merkle.Digest {
 	j := p.job
-	width := 1 << (j.logCrown - j.Plan.LogShards)
+	crownWidth := 1 << j.logCrown
+	nodesPerShard := 1 << (j.logCrown - j.Plan.LogShards)
+	firstNode := shard * nodesPerShard
 	if j.keyHoldsRows(keyTree.Round) {
-		return divided.CrownNodes(j.Suite, j.Prep.Tree, 1<<j.logCrown, shard*width, width)
+		return divided.CrownNodes(j.Suite, j.Prep.Tree, crownWidth, firstNode, nodesPerShard)
 	}
-	if top := j.keyCache().Digests(1<<j.logCrown, shard*width, width); top != nil {
+	if cached := j.keyCache().Digests(crownWidth, firstNode, nodesPerShard); cached != nil {
 		p.usedCachedKeyNodes = true
-		return top
+		return cached
 	}
 	if p.keyCrownNodesByShard[shard] == nil {
-		t := j.buildTree(p.dev, keyTree, nil, p.subtreeRows(keyTree, shard), shard, width)
+		t := j.buildTree(p.dev, keyTree, nil, p.subtreeRows(keyTree, shard), shard, nodesPerShard)
 		defer t.Release()
 		p.keyCrownNodesByShard[shard] = slices.Clone(t.Top())
 		p.work.LeavesHashed += int64(t.Width())

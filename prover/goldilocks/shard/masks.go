@@ -13,9 +13,13 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// masker makes the masked polynomials of a hiding proof (docs/internals/protocol.md, "Hiding"). Each of
-// them has twice as many values as its trace has rows. The masks come from named pseudorandom streams (Job.Masks), which
-// can be read at any offset, so the threads fill their ranges independently.
+// A hiding (zero-knowledge) proof must not reveal the witness through the values that it opens. So the prover adds
+// randomness (masks) to each polynomial before committing to it, which doubles its number of values. A trace gets random
+// rows between its own rows. A chunk of the quotient gets a random multiple of its vanishing polynomial. Both also get
+// random columns. See docs/internals/protocol.md, "Hiding". The entry point is maskedMatrices.
+
+// masker computes masked polynomials. The masks come from named pseudorandom streams (Job.Masks), which can be read at
+// any offset, so the threads fill their ranges independently.
 type masker struct {
 	*Job
 	dev device.Device
@@ -47,9 +51,9 @@ func (k masker) maskTrace(dst, trace matrix.Matrix, kind system.RoundKind, mat i
 	extra := dst.Width - trace.Width
 	columns := k.randomMatrix(trace.Height(), extra, maskStream(mask.Columns, kind, mat))
 	defer columns.Put()
-	// The stream is generated in blocks. A piece of this many rows spans about 16 of them, so little is wasted on a block
-	// that it uses only in part.
-	piece := min(trace.Height(), max(1, 16*mask.BlockElements/dst.Width))
+	// The stream is generated in blocks. A piece of rows spans many, so that little is wasted on a partly used block.
+	const blocksPerPiece = 16
+	piece := min(trace.Height(), max(1, blocksPerPiece*mask.BlockElements/dst.Width)) // in rows
 	k.dev.For((trace.Height()+piece-1)/piece, func(a, b int) {
 		rows := matrix.Get(piece, dst.Width)
 		defer rows.Put()
@@ -68,19 +72,23 @@ func (k masker) maskTrace(dst, trace matrix.Matrix, kind system.RoundKind, mat i
 
 // maskQuotient masks the chunks of one table's quotient. first is the index of chunk 0 among the commitment's matrices.
 //
-// Chunk c has N values of a polynomial q on a coset s·H, where Z = (X/s)^N - 1 vanishes. It gets random columns, and
-// then becomes q + Z·t for a random t of degree below N. The t of the last chunk is the negated sum
-// of the others. The masks then cancel in the quotient, because all chunks have the same Lagrange
-// constant. dst[c] receives the values on the coset of 2N points through s, in bit-reversed order.
-// If the chunks are coefficients (see even.go), so is dst.
+// A chunk is a polynomial q of degree below N, for a coset s·H on which Z = (X/s)^N - 1 vanishes. It gets random
+// columns, and then becomes q + Z·t for a random t of degree below N. The t of all chunks sum to zero. They therefore
+// cancel in the quotient, in which all chunks have the same Lagrange constant.
+//
+// dst[c] has 2N rows, whose halves are called low and high. It gets the same form as the chunks:
+//
+//   - Coefficients, if the quotient is sampled (see even.go). As q + Z·t = (q - t) + X^N·t/s^N, low is q - t and high
+//     is t/s^N.
+//   - Otherwise values, on the coset of 2N points through s, in bit-reversed order. Low is q on s·H, where Z is 0. High
+//     is q - 2t on the other N points, where Z is -2.
 func (k masker) maskQuotient(dst, chunks []matrix.Matrix, first int) {
 	f, mats := k.Sys.Ext.Base, k.Round(system.Quotient).Mats[first:]
 	n, width, log := chunks[0].Height(), dst[0].Width, ntt.Log(chunks[0].Height())
 	coefficients := k.isQuotientSampled(mats[0].Table)
-	// The halves of dst[c] are called low and high. With coefficients, q + Z·t = (q - t) + X^N·t/s^N gives them directly.
-	// With values, low stays q, because Z is 0 on s·H. high receives the coefficients of q, then those of q - 2t, and
-	// finally their values on the other N points.
 	scales := make([]field.Elem, len(chunks)) // 1/s^N, by chunk
+
+	// Step 1: set low to q. For values, also set high to the coefficients of q.
 	device.Each(k.dev, len(chunks), func(c int) {
 		shift := k.chunkShift(&mats[c])
 		scales[c] = f.Inv(f.Exp2(shift, log))
@@ -89,6 +97,8 @@ func (k masker) maskQuotient(dst, chunks []matrix.Matrix, first int) {
 			ntt.Interpolate(f, k.dev.For, dst[c].Rows(n, 2*n).Values, dst[c].Rows(0, n).Values, width, log, ntt.Reversed, shift)
 		}
 	})
+
+	// Step 2: apply the coefficients of t.
 	k.eachChunkMask(first, len(chunks), n*width, func(c, at int, t []field.Elem) {
 		low, high := dst[c].Values[at:][:len(t)], dst[c].Values[n*width+at:][:len(t)]
 		if coefficients {
@@ -96,13 +106,15 @@ func (k masker) maskQuotient(dst, chunks []matrix.Matrix, first int) {
 			f.ScaleVec(high, t, scales[c])
 			return
 		}
-		// The second half of the points is s·w·H with w^N = -1, where Z is -2.
+		// Subtract t twice, to get the coefficients of q - 2t.
 		f.SubVec(high, high, t)
 		f.SubVec(high, high, t)
 	})
 	if coefficients {
 		return
 	}
+
+	// Step 3, for values only: evaluate q - 2t on the other N points, which are s·w·H with w^N = -1.
 	device.Each(k.dev, len(chunks), func(c int) {
 		high := dst[c].Rows(n, 2*n).Values
 		ntt.Evaluate(f, k.dev.For, high, high, width, log, f.Mul(k.chunkShift(&mats[c]), f.Root(log+1)), log)
@@ -154,9 +166,9 @@ func (k masker) eachChunkMask(first, chunks, elements int, use func(chunk, at in
 	})
 }
 
-// maskedMatrices returns the masked matrices of a commitment, and computes them at the first call. It frees their
-// sources if nothing else needs them. If p.alone is set, the buffers have the capacity for their
-// extension. The matrices that an accelerator computes stay empty, because the participant may not have their source.
+// maskedMatrices returns the masked matrices of a commitment. The first call computes them, and frees their sources if
+// nothing else needs those. The matrices that an accelerator computes stay empty, because the participant may not have
+// their source.
 func (p *participant[T]) maskedMatrices(kind system.RoundKind) []matrix.Matrix {
 	if made := p.maskedValues[kind]; made != nil {
 		return made
@@ -170,7 +182,7 @@ func (p *participant[T]) maskedMatrices(kind system.RoundKind) []matrix.Matrix {
 			continue
 		}
 		rowCapacity := 1 << mats[i].LogHeight
-		if p.alone {
+		if p.alone { // Leave space for the LDE in the same buffer.
 			rowCapacity = 1 << p.job.LDELog(&mats[i])
 		}
 		out[i] = matrix.GetWithin(1<<mats[i].LogHeight, rowCapacity, mats[i].Width)
@@ -185,7 +197,8 @@ func (p *participant[T]) maskedMatrices(kind system.RoundKind) []matrix.Matrix {
 		case kind != system.Quotient:
 			k.maskTrace(out[i], source[i], kind, i)
 		case m.Chunk == 0: // A table's chunks are adjacent, and are masked together with the first.
-			end := i + 1<<p.job.Sys.Layout.Tables[m.Table].LogChunks
+			chunkCount := 1 << p.job.Sys.Layout.Tables[m.Table].LogChunks
+			end := i + chunkCount
 			k.maskQuotient(out[i:end], source[i:end], i)
 		}
 	}

@@ -14,9 +14,11 @@ import (
 //
 //	f(z) = Σ w_x·f(x) over x in s·H,   w_x = ((z/s)^N - 1)/N · x/(z - x)
 //
-// Each shard sums over its rows of the coset, and the coordinator adds the partial sums. The committed rows are in
-// bit-reversed order, so each aligned run of N rows is such a coset. Under Plan.Even, which gives the shards equal work,
-// every shard uses a smaller coset instead, called its sample (even.go).
+// The sum can be divided: each shard sums over its rows of the coset, and the coordinator adds the partial sums. The
+// committed rows are in bit-reversed order, so each aligned run of N rows is such a coset. Under Plan.Even, which gives
+// the shards equal work, every shard uses a smaller coset instead, called its sample (even.go).
+//
+// The participant selects the rows (open, openedRows), and an OpenerOf computes their weights and their sum.
 
 // opening is one shard's rows of one matrix, which begin at the committed row from.
 type opening struct {
@@ -32,7 +34,7 @@ func (p *participant[T]) open(s *StepOf[T], shards ...int) []ResultOf[T] {
 	out := make([]ResultOf[T], len(shards))
 	var tasks []func()
 	for i, shard := range shards {
-		for _, sameHeight := range p.openings(s, shard, &out[i]) {
+		for _, sameHeight := range p.prepareOpenings(s, shard, &out[i]) {
 			tasks = append(tasks, func() {
 				o := NewOpenerOf(p.job, p.dev.For, p.challenges.Zeta)
 				for _, part := range sameHeight {
@@ -45,16 +47,16 @@ func (p *participant[T]) open(s *StepOf[T], shards ...int) []ResultOf[T] {
 	return out
 }
 
-// openings groups the rows that a shard opens by log height, because the matrices of one height share their weights. It
-// adds an empty sum to the result for each of them.
-func (p *participant[T]) openings(s *StepOf[T], shard int, out *ResultOf[T]) map[int][]opening {
+// prepareOpenings computes the rows that a shard opens, if they are missing, and appends an empty sum to out for each
+// matrix. It returns the openings by log height, because the matrices of one height share their weights.
+func (p *participant[T]) prepareOpenings(s *StepOf[T], shard int, out *ResultOf[T]) map[int][]opening {
 	byHeight := map[int][]opening{}
 	for _, r := range p.job.Rounds {
 		isOpened := func(m *system.Mat) bool {
 			from, to := p.job.openedRows(s.Spread, m, shard)
 			return from < to && s.Seen.includesRound(r.Kind)
 		}
-		p.extendSelected(r.Kind, isOpened, shard) // Compute the shard's committed rows if they are missing.
+		p.extendSelected(r.Kind, isOpened, shard)
 		for i := range r.Mats {
 			m := &r.Mats[i]
 			if !isOpened(m) {
@@ -62,8 +64,9 @@ func (p *participant[T]) openings(s *StepOf[T], shard int, out *ResultOf[T]) map
 			}
 			from, to := p.job.openedRows(s.Spread, m, shard)
 			rows := p.shardRows(r.Kind, i, shard)
-			first := shard * rows.Height()
-			byHeight[m.LogHeight] = append(byHeight[m.LogHeight], opening{m, rows.Rows(from-first, to-first), from, len(out.Sums)})
+			shardStart := shard * rows.Height()
+			part := opening{mat: m, rows: rows.Rows(from-shardStart, to-shardStart), from: from, sumIndex: len(out.Sums)}
+			byHeight[m.LogHeight] = append(byHeight[m.LogHeight], part)
 			out.Sums = append(out.Sums, OpenSumOf[T]{Round: r.Kind, Mat: i})
 		}
 	}
@@ -83,9 +86,8 @@ func (j *Job) Opens(s *StepOf[field.E], m *system.Mat, shard int) (from, to int)
 	return j.openedRows(s.Spread, m, shard)
 }
 
-// openedRows returns the committed rows of a matrix that a shard sums in an Open step: its sample, or its intersection
-// with one coset. The range is empty if from >= to. The coset is the first, unless spread selects it by the matrix's
-// height. Matrices of one height use the same coset, so that they can share their weights.
+// openedRows returns the committed rows of a matrix that a shard sums in an Open step: its sample, or else its rows in
+// the one coset on which the matrix is opened. The range is empty if from >= to. spread is StepOf.Spread.
 func (j *Job) openedRows(spread bool, m *system.Mat, shard int) (from, to int) {
 	if set, ok := j.matrixSamples(m); ok {
 		return set.Rows(shard)
@@ -96,8 +98,9 @@ func (j *Job) openedRows(spread bool, m *system.Mat, shard int) (from, to int) {
 		// on cyclically, so that the work falls on different shards.
 		coset = (j.LogMax() - j.LDELog(m)) % (1 << j.Sys.FRI.LogBlowup)
 	}
-	from, to = j.Among(m, j.LDELog(m), shard)
-	return max(from, coset<<m.LogHeight), min(to, (coset+1)<<m.LogHeight)
+	shardFrom, shardTo := j.Among(m, j.LDELog(m), shard)
+	cosetFrom, cosetTo := coset<<m.LogHeight, (coset+1)<<m.LogHeight
+	return max(shardFrom, cosetFrom), min(shardTo, cosetTo)
 }
 
 // OpenerOf evaluates committed matrices outside their domain, as weighted sums of the rows of one coset
@@ -105,16 +108,16 @@ func (j *Job) openedRows(spread bool, m *system.Mat, shard int) (from, to int) {
 // OpenerOf caches the weights, and is not safe for concurrent use.
 type OpenerOf[T field.Element] struct {
 	j       *Job
-	each    func(n int, body func(from, to int))
+	each    func(n int, body func(from, to int)) // runs ranges of [0, n) in parallel
 	zeta    T
 	weights map[weightsKey][]T
 }
 
-// weightsKey identifies the weights of the committed rows [from, from+n), in a coset of 2^log points, for matrices with
-// 2^logHeight trace rows. next selects the next row's point instead of ζ.
+// weightsKey identifies the weights of the committed rows [from, from+n), in a coset of 2^logCoset points, for matrices
+// with 2^logHeight trace rows. next selects the next row's point instead of ζ.
 type weightsKey struct {
-	logHeight, log, from, n int
-	next                    bool
+	logHeight, logCoset, from, n int
+	next                         bool
 }
 
 // NewOpenerOf prepares to open at zeta.
@@ -132,31 +135,34 @@ func (o *OpenerOf[T]) Sums(m *system.Mat, rows matrix.Matrix, from int) [][]T {
 	return o.sums(m, rows.Rows(0, n), from, m.LogHeight)
 }
 
-// sums is Sums for rows that lie within any one coset of 2^log points, and for the polynomials through that coset.
-func (o *OpenerOf[T]) sums(m *system.Mat, rows matrix.Matrix, from, log int) [][]T {
+// sums returns the weighted sums of rows, by opening point and column. rows begins at the committed row from, and lies
+// within one coset of 2^logCoset points.
+func (o *OpenerOf[T]) sums(m *system.Mat, rows matrix.Matrix, from, logCoset int) [][]T {
 	x, n := field.Over[T](o.j.Sys.Ext), rows.Height()
-	var weights [][]T
+	var weights [][]T // by opening point and row
 	for k, z := range openingPoints(o.j, m, o.zeta) {
-		key := weightsKey{m.LogHeight, log, from, n, k == 1}
+		key := weightsKey{logHeight: m.LogHeight, logCoset: logCoset, from: from, n: n, next: k == 1}
 		w, ok := o.weights[key]
 		if !ok {
-			w = o.rowWeights(o.j.LDELog(m), log, from, n, z)
+			w = o.rowWeights(o.j.LDELog(m), logCoset, from, n, z)
 			o.weights[key] = w
 		}
 		weights = append(weights, w)
 	}
-	parts := scratchPool[*field.RowSumOf[T]]{newValue: func() *field.RowSumOf[T] { return x.NewRowSum(m.Width, len(weights)) }}
-	o.each((n+openRowsPerTask-1)/openRowsPerTask, func(a, b int) {
-		part := parts.take()
-		lo, hi := a*openRowsPerTask, min(b*openRowsPerTask, n)
+	// Each worker adds its rows to an accumulator, and the accumulators are then merged.
+	accumulators := scratchPool[*field.RowSumOf[T]]{newValue: func() *field.RowSumOf[T] { return x.NewRowSum(m.Width, len(weights)) }}
+	taskCount := (n + openRowsPerTask - 1) / openRowsPerTask
+	o.each(taskCount, func(fromTask, toTask int) {
+		accumulator := accumulators.take()
+		lo, hi := fromTask*openRowsPerTask, min(toTask*openRowsPerTask, n)
 		w := make([][]T, len(weights))
 		for k := range weights {
 			w[k] = weights[k][lo:hi]
 		}
-		part.Add(rows.Values[lo*m.Width:hi*m.Width], m.Width, w)
-		parts.put(part)
+		accumulator.Add(rows.Values[lo*m.Width:hi*m.Width], m.Width, w)
+		accumulators.put(accumulator)
 	})
-	total := o.merge(parts.idle)
+	total := o.merge(accumulators.idle)
 	out := make([][]T, len(weights))
 	for k := range out {
 		out[k] = total.Sum(k)
@@ -164,13 +170,16 @@ func (o *OpenerOf[T]) sums(m *system.Mat, rows matrix.Matrix, from, log int) [][
 	return out
 }
 
-// merge adds up the sums of all workers, as a tree of fan-in 8 whose groups are added in parallel.
+// merge adds all parts into parts[0], and returns it. It works in passes: each pass adds every group of fanIn remaining
+// parts into the group's first part, with the groups in parallel.
 func (o *OpenerOf[T]) merge(parts []*field.RowSumOf[T]) *field.RowSumOf[T] {
-	const group = 8
-	for step := 1; step < len(parts); step *= group {
-		o.each((len(parts)+step*group-1)/(step*group), func(a, b int) {
-			for first := a * step * group; first < b*step*group; first += step * group {
-				for i := first + step; i < min(first+step*group, len(parts)); i += step {
+	const fanIn = 8
+	for stride := 1; stride < len(parts); stride *= fanIn { // The remaining parts are stride apart.
+		groupSpan := stride * fanIn
+		groupCount := (len(parts) + groupSpan - 1) / groupSpan
+		o.each(groupCount, func(fromGroup, toGroup int) {
+			for first := fromGroup * groupSpan; first < toGroup*groupSpan; first += groupSpan {
+				for i := first + stride; i < min(first+groupSpan, len(parts)); i += stride {
 					parts[first].Merge(parts[i])
 				}
 			}
@@ -182,19 +191,22 @@ func (o *OpenerOf[T]) merge(parts []*field.RowSumOf[T]) *field.RowSumOf[T] {
 // openRowsPerTask is the minimum number of rows that a worker takes at a time.
 const openRowsPerTask = 256
 
-// rowWeights returns the barycentric weights at z of the committed rows [from, from+n), which lie in one coset of 2^log
-// points among 2^logRows rows. z must not be in that coset. The cosets lie in the base field, and checkStep refuses a ζ
-// in the base field, which is drawn only with negligible probability.
-func (o *OpenerOf[T]) rowWeights(logRows, log, from, n int, z T) []T {
+// rowWeights returns the barycentric weights at z of the committed rows [from, from+n). The matrix has 2^logRows
+// committed rows, and these lie in one coset of 2^logCoset points.
+//
+// z must not be in that coset. That holds because the cosets lie in the base field, where checkStep allows no ζ.
+func (o *OpenerOf[T]) rowWeights(logRows, logCoset, from, n int, z T) []T {
 	x, f := field.Over[T](o.j.Sys.Ext), o.j.Sys.Ext.Base
-	shift := o.j.rowPoint(logRows, from>>log<<log) // The point of the coset's first row is its shift.
-	from %= 1 << log
+	cosetStart := from >> logCoset << logCoset
+	shift := o.j.rowPoint(logRows, cosetStart) // The point of the coset's first row is its shift.
+	offsetInCoset := from % (1 << logCoset)
 	w := make([]T, n)
-	o.each((n+reduceRowsPerTask-1)/reduceRowsPerTask, func(a, b int) {
-		lo, hi := a*reduceRowsPerTask, min(b*reduceRowsPerTask, n)
+	taskCount := (n + reduceRowsPerTask - 1) / reduceRowsPerTask
+	o.each(taskCount, func(fromTask, toTask int) {
+		lo, hi := fromTask*reduceRowsPerTask, min(toTask*reduceRowsPerTask, n)
 		points := make([]field.Elem, hi-lo)
-		f.CosetReversed(points, shift, log, from+lo)
-		x.BarycentricWeights(w[lo:hi], z, shift, log, points)
+		f.CosetReversed(points, shift, logCoset, offsetInCoset+lo)
+		x.BarycentricWeights(w[lo:hi], z, shift, logCoset, points)
 	})
 	return w
 }

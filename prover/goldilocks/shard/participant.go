@@ -25,17 +25,19 @@ import (
 // on demand, and caches them. A step's result never depends on the contents of these caches. One goroutine at a time
 // uses a participant; only forms has a lock.
 //
-// A participant is in one of three modes. If alone is set, it extends each matrix once, into one buffer. If frugal is
-// set, it holds one coset of each matrix, and converts that in place into the coset that it needs next. Otherwise, it
-// may be given any shards, and holds their rows in blocks (see buffers) or passes the steps to an accelerator.
+// A participant is in one of three modes:
+//
+//   - alone: it does all shards, and extends each matrix once, into one buffer.
+//   - frugal: it does all shards, but holds only one coset of each matrix, which it converts in place into the next.
+//   - neither: it does the shards that it is given. It holds their rows in blocks (see buffers), or passes the steps to
+//     an accelerator (a GPU).
 type participant[T field.Element] struct {
 	job        *Job
 	x          field.Arithmetic[T]
 	dev        device.Device
 	challenges system.Challenges[T]
 
-	// Either flag means that the participant does all shards of all steps. At most one of them is set.
-	alone, frugal bool
+	alone, frugal bool // the mode; at most one is set
 
 	accel             AcceleratedOf[T]            // nil without an accelerator, or after its failure
 	accelShards       []int                       // the shards for which the accelerator has done a Commit step
@@ -57,11 +59,14 @@ type participant[T field.Element] struct {
 	reduceShardCount     int                 // the number of shards requested in the latest Reduce step
 	prunedByShard        map[int]prunedRows  // by shard, during a Query step
 
-	arities         []int              // Job.Arities, unless deprecated tasks (TaskOf) override them
-	taskSeenByShard map[int]*SeenOf[T] // the claims and challenges that deprecated tasks have supplied
-	taskTreeIDs     map[TreeID]TreeID  // maps a deprecated task's ID of a folding tree to the internal ID
-	runCounts       map[Kind]int       // the number of shards run, by kind of step
-	work            Work
+	// These serve the deprecated interface that passes work as tasks (TaskOf) instead of steps.
+	arities         []int              // Job.Arities, unless tasks override them
+	taskSeenByShard map[int]*SeenOf[T] // the claims and challenges that tasks have supplied
+	taskTreeIDs     map[TreeID]TreeID  // maps a task's ID of a folding tree to the internal ID
+
+	// Statistics, for Ran and Made.
+	runCounts map[Kind]int // the number of shards run, by kind of step
+	work      Work
 }
 
 // Part says how much of a job a participant does.
@@ -84,13 +89,17 @@ type Part struct {
 	Accelerator Accelerator
 }
 
+// newParticipant chooses the mode. Plan.Even or an accelerator overrides part.Alone, and the mode overrides part.Blocks.
+// It may write to the traces, and hands them to the accelerator if there is one.
 func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.Device, part Part) *participant[T] {
 	if j.Plan.Even {
-		part.Accelerator, part.Alone = acceleratorFor(j.Plan, part.Accelerator), false
+		part.Accelerator = acceleratorFor(j.Plan, part.Accelerator)
+		part.Alone = false
 	}
-	// Some traces may have cells that are not computed yet (Job.Deferred). Compute them now, unless the accelerator can
-	// do that and the proof is not hiding (zero-knowledge).
-	if j.Sys.Hides() || !FillsPermutations(part.Accelerator, j.Sys.Ext.Base) {
+	// Some cells of the traces may not be computed yet (Job.Deferred). Only a proof that is not hiding (zero-knowledge)
+	// can leave them to the accelerator.
+	acceleratorCompletesTraces := !j.Sys.Hides() && FillsPermutations(part.Accelerator, j.Sys.Ext.Base)
+	if !acceleratorCompletesTraces {
 		j.completeTraces(traces, dev)
 	}
 	var accel AcceleratedOf[T]
@@ -98,12 +107,13 @@ func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.
 		accel, _ = part.Accelerator.Take(j, traces).(AcceleratedOf[T])
 		part.Alone = false
 	}
-	frugal := part.Frugal && part.Alone && j.Plan.LogShards == j.Sys.FRI.LogBlowup
+	shardsAreCosets := j.Plan.LogShards == j.Sys.FRI.LogBlowup
+	frugal := part.Frugal && part.Alone && shardsAreCosets
 	switch {
 	case frugal:
 		part.Blocks = 1
 	case part.Alone:
-		part.Blocks = 0
+		part.Blocks = 0 // no limit
 	}
 	p := &participant[T]{
 		job:                  j,
@@ -146,6 +156,7 @@ func (p *participant[T]) Ran() map[Kind]int { return p.runCounts }
 
 func (p *participant[T]) Made() Work { return p.work }
 
+// Holds lists the shards whose subtree of the traces' commitment has been built here.
 func (p *participant[T]) Holds() (shards []int) {
 	for i := range p.job.Shards() {
 		if p.trees[treeKey{TreeID{Round: system.Main}, i}] != nil || slices.Contains(p.accelShards, i) {
@@ -155,10 +166,13 @@ func (p *participant[T]) Holds() (shards []int) {
 	return shards
 }
 
+// Expect extends the shards' rows ahead of the steps that will need them.
 func (p *participant[T]) Expect(shards []int) {
 	for _, r := range p.job.Rounds {
+		if len(shards) == 0 || !p.canExtend(r.Kind) {
+			continue
+		}
 		switch {
-		case len(shards) == 0 || !p.canExtend(r.Kind):
 		case p.accel != nil:
 			p.extendOnAccelerator(r.Kind)
 		case r.Kind == system.Main || !p.sharesSlot(): // A shared slot would be overwritten before its use.
@@ -222,7 +236,8 @@ func (p *participant[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) 
 	order := p.orderHeldBlockFirst(p.sharedSlotBlockFor(s), shards)
 	if !p.runsOnAccelerator(s) && len(shards) > 0 {
 		results := p.doBatch(s, shards, order[0])
-		if results != nil {
+		stepIsComplete := results != nil
+		if stepIsComplete {
 			p.runCounts[s.Kind] += len(shards)
 			return results, nil
 		}
@@ -246,9 +261,9 @@ func (p *participant[T]) setChunks(chunks []matrix.Matrix) {
 func (p *participant[T]) doEachShard(s *StepOf[T], shards, order []int) ([]ResultOf[T], error) {
 	defer clear(p.prunedByShard)
 	out := make([]ResultOf[T], len(shards))
-	for k, i := range order {
+	for doneCount, i := range order {
 		if s.Kind == Commit && s.Tree.Round != system.Random {
-			p.reportProgress(k, k+1, len(shards))
+			p.reportProgress(doneCount, doneCount+1, len(shards))
 		}
 		var err error
 		out[i], err = p.doShard(s, shards[i])
@@ -335,7 +350,8 @@ func (p *participant[T]) doShard(s *StepOf[T], shard int) (r ResultOf[T], err er
 		}
 	case Grind:
 		from, to := j.NoncesOf(s.Bits, s.Batch, shard)
-		r.Nonce, err = j.Sys.Challenger().Solve(s.Puzzle, j.Sys.Ext.Base, cmp.Or(s.Bits, j.Sys.FRI.QueryPoWBits), from, to, p.dev.Workers())
+		bits := cmp.Or(s.Bits, j.Sys.FRI.QueryPoWBits)
+		r.Nonce, err = j.Sys.Challenger().Solve(s.Puzzle, j.Sys.Ext.Base, bits, from, to, p.dev.Workers())
 	case Confirm:
 		r.Checksum = p.maskChecksum(s.Tree)
 	default:

@@ -13,16 +13,23 @@ import (
 // ParticipantOf computes the steps of one job on one device, for the shards (ranges of committed rows) that it is
 // given. It caches rows and Merkle subtrees between steps. It is not safe for concurrent use.
 //
-// A step is one phase of the proof, which the coordinator requests once it has drawn the challenges for it. This type
-// is the exported wrapper; the work is done in participant.go.
+// A step is one phase of the proof, which the coordinator requests once it has drawn the challenges for it. Call Do for
+// each step, and Release at the end. The other methods are optional, and fall into three groups:
+//   - Expect, Start and SetChallenges begin work ahead of Do.
+//   - Split, Terminals, Quotient, NewReducer and Whole serve the work that the coordinator does between the steps.
+//   - Ran, Made and Holds report what has been done, and change nothing.
+//
+// This type is the exported wrapper; the work is done in participant.go.
 type ParticipantOf[T field.Element] struct {
 	job  *Job
 	impl participantMethods[T]
-	// hiddenValue holds impl again, so that the driver can recover the traces (recover.go) without an exported method.
+	// hiddenValue gives the driver access to impl's methods for recovering the traces (recover.go), which are not part of
+	// the public API. NewParticipantOf stores impl here with hidden.Set, and the driver reads it with hidden.Of.
 	//lint:ignore U1000 The package hidden reaches it through a promoted method.
 	hiddenValue
 }
 
+// hiddenValue is an alias, so that the embedded field has an unexported name.
 type hiddenValue = hidden.Value
 
 // participantMethods hides the type participant from importers. Go compiles all methods of a generic
@@ -68,14 +75,15 @@ func participantFor(stride int, j *Job, traces []matrix.Matrix, dev device.Devic
 // Ran returns the number of shards that the participant has run, by kind of step.
 func (p *ParticipantOf[T]) Ran() map[Kind]int { return p.impl.Ran() }
 
-// Made returns the work done so far. It is meaningful only if the participant shares the job (Part.Alone is false).
+// Made counts the rows extended and the leaves hashed so far. It is meaningful only if the participant shares the job
+// (Part.Alone is false).
 func (p *ParticipantOf[T]) Made() Work { return p.impl.Made() }
 
 // Holds lists the shards whose trace rows the participant has hashed, or for which its accelerator has done a Commit.
 func (p *ParticipantOf[T]) Holds() (shards []int) { return p.impl.Holds() }
 
 // Expect extends the traces in advance for shards that steps will request one by one, so that the shards share one
-// interpolation. It also extends the later commitments whose values an earlier step has determined.
+// interpolation. It may also extend the lookup columns and the quotient's chunks, once these have been computed.
 func (p *ParticipantOf[T]) Expect(shards []int) { p.impl.Expect(shards) }
 
 // SetChallenges records the challenges drawn so far, and computes the lookup columns as soon as the lookup challenges
@@ -97,9 +105,10 @@ func (p *ParticipantOf[T]) Release() { p.impl.Release() }
 // does nothing without an accelerator, or for a step that Do refuses.
 func (p *ParticipantOf[T]) Start(s *StepOf[T], shards ...int) { p.impl.Start(s, shards...) }
 
-// Split divides the quotients into the chunks for Seen.Chunks. The results must have the values of every table, unless
-// the accelerator has kept them. The participant keeps the ownership of the chunks, and may extend them in place if it
-// does every shard (Part.Alone).
+// Split cuts the quotient polynomials into chunks, which later steps take as their input Seen.Chunks. results are those
+// of the Evaluate step, and must cover every table unless the accelerator has kept the values.
+//
+// The chunks still belong to the participant, which may overwrite them if it does every shard (Part.Alone).
 func (p *ParticipantOf[T]) Split(results []ResultOf[T]) []matrix.Matrix { return p.impl.Split(results) }
 
 // Terminals returns the total of each table's lookup fractions, or nil for a table without lookups.

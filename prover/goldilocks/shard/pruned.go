@@ -15,11 +15,12 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// A participant with limited memory holds only some blocks (ranges of committed rows) of each matrix: several blocks
-// take turns in one buffer, the shared slot (see buffers). The queries read a few rows of every block, and loading each
-// block in turn would take a full NTT. A pruned NTT instead computes only the queried rows of the absent blocks. It
-// takes only memory that the proof has freed or reserved. That budget is p.unusedBytes, which either Discard or
-// reserveForQueries provides.
+// This file answers the FRI queries cheaply on a participant (one device of a proof) that has little memory.
+//
+// Such a participant holds only some blocks (ranges of committed rows) of a matrix: several blocks take turns in one
+// buffer, the shared slot (see buffers). The queries read a few rows of every block, and to load each block would take a
+// full NTT. A pruned NTT instead computes only the queried rows of the absent blocks. Its memory budget is
+// p.unusedBytes, which either Discard or reserveForQueries provides.
 //
 // computePrunedRows plans and runs these NTTs once for a Query step. overlayPrunedRows then swaps a shard's rows into
 // the slot while the shard's queries are answered.
@@ -34,10 +35,10 @@ type prunedRows struct {
 // prunedMatrix is the plan for the pruned NTT of one matrix.
 type prunedMatrix struct {
 	*system.Mat
-	index             int
-	rows              []int
-	missingBlockCount int // the number of requested blocks that are not held
-	workers           int
+	index             int   // of the matrix in its commitment
+	rows              []int // the rows to compute, in ascending order
+	missingBlockCount int   // the number of requested blocks that are not held
+	workers           int   // the number of threads; assignWorkers sets it
 }
 
 // Discard frees the rows and subtrees of a commitment whose queries have been answered, if the participant is frugal
@@ -51,15 +52,19 @@ func (p *participant[T]) Discard(k system.RoundKind) {
 	}
 }
 
-// reserveForQueries adds a fixed allowance, an eighth of one block of each matrix, to p.unusedBytes. It replaces
-// Discard for a frugal coordinator that shares the proof with other participants, which cannot discard anything because
-// its steps may be repeated. Package footprint counts this memory.
+// reserveForQueries adds a fixed allowance, an eighth of one block of each matrix, to p.unusedBytes. Package footprint
+// counts this memory. It is for a frugal coordinator of a split proof, which cannot use Discard because its steps may
+// be repeated.
 func (p *participant[T]) reserveForQueries() {
+	const allowancesPerBlock = 8
 	for _, r := range p.job.Rounds {
 		for _, mat := range p.job.shardedMatrices(r.Kind) {
-			if m := &r.Mats[mat]; !p.job.keyHoldsRows(r.Kind) {
-				p.unusedBytes += int64(field.WordBytes*m.Width*p.job.blockHeight(m)) / 8
+			m := &r.Mats[mat]
+			if p.job.keyHoldsRows(r.Kind) {
+				continue
 			}
+			blockBytes := int64(field.WordBytes * m.Width * p.job.blockHeight(m))
+			p.unusedBytes += blockBytes / allowancesPerBlock
 		}
 	}
 }
@@ -68,20 +73,22 @@ func (p *participant[T]) reserveForQueries() {
 // subtree, because its answer then needs long ranges of rows, and its checksum needs all rows.
 func (p *participant[T]) planPruning(s *StepOf[T], shards []int) (plan []prunedMatrix) {
 	j, k := p.job, s.Tree.Round
-	if slices.ContainsFunc(shards, func(shard int) bool { return p.trees[treeKey{s.Tree, shard}] == nil }) {
+	lacksSubtree := func(shard int) bool { return p.trees[treeKey{s.Tree, shard}] == nil }
+	if slices.ContainsFunc(shards, lacksSubtree) {
 		return nil
 	}
 	for _, mat := range j.shardedMatrices(k) {
 		m := &j.Round(k).Mats[mat]
-		absent := map[int]bool{}
+		absentBlocks := map[int]bool{}
 		for _, shard := range shards {
 			missing := p.missingBlocks(k, mat, []int{shard})
 			if missing != nil {
-				absent[j.blockOf(shard)] = true
+				absentBlocks[j.blockOf(shard)] = true
 			}
 		}
-		rows := slices.DeleteFunc(p.queriedRows(s, m), func(row int) bool { return !absent[row/j.blockHeight(m)] })
-		plan = append(plan, prunedMatrix{Mat: m, index: mat, rows: rows, missingBlockCount: len(absent)})
+		needsNoNTT := func(row int) bool { return !absentBlocks[row/j.blockHeight(m)] }
+		rows := slices.DeleteFunc(p.queriedRows(s, m), needsNoNTT)
+		plan = append(plan, prunedMatrix{Mat: m, index: mat, rows: rows, missingBlockCount: len(absentBlocks)})
 	}
 	return plan
 }
@@ -144,14 +151,15 @@ func (p *participant[T]) queriedRows(s *StepOf[T], m *system.Mat) (rows []int) {
 	j := p.job
 	leaves, height := 1<<j.LogLeaves(s.Tree), 1<<j.LDELog(m)
 	for _, leaf := range s.Rows {
-		rows = append(rows, leaf/(leaves/height))
+		leavesPerRow := leaves / height // more than 1 if the matrix is shorter than the tree
+		rows = append(rows, leaf/leavesPerRow)
 	}
 	keptWidth := j.widestKeptLevel(leaves)
 	for _, n := range s.Nodes {
 		if n.Width > keptWidth {
-			below := height / n.Width
-			for i := range below {
-				rows = append(rows, n.Index*below+i)
+			rowsPerNode := height / n.Width
+			for i := range rowsPerNode {
+				rows = append(rows, n.Index*rowsPerNode+i)
 			}
 		}
 	}
@@ -182,9 +190,10 @@ func (p *participant[T]) assignWorkers(plan []prunedMatrix) bool {
 		}
 		heap += field.WordBytes*int64(len(m.rows)*m.Width) + ntt.ConstantBytes(m.LogHeight) + ntt.ConstantBytes(p.job.LDELog(m.Mat))
 	}
+	budget := p.unusedBytes + scratch - heap
 	for i := range plan {
 		m := &plan[i]
-		fitting := (p.unusedBytes + scratch - heap) / int64(prunedWorkerBytes(m.Width, m.LogHeight))
+		fitting := budget / int64(prunedWorkerBytes(m.Width, m.LogHeight))
 		m.workers = min(workers, ntt.Panels(m.Width), int(fitting))
 		if m.workers < 1 || m.LogHeight == 0 { // A single row has no NTT to prune.
 			return false
@@ -205,9 +214,11 @@ func prunedIsFaster(plan []prunedMatrix, workers int) bool {
 	)
 	var pruned, holding float64
 	for _, m := range plan {
-		panels := (ntt.Panels(m.Width) + m.workers - 1) / m.workers
-		pruned += float64(panels*panelBytes<<m.LogHeight) * (inverseCost + cosetCost*float64(m.missingBlockCount))
-		holding += float64(field.WordBytes*m.Width<<m.LogHeight) * float64(2*m.missingBlockCount) / float64(workers)
+		panelsPerWorker := (ntt.Panels(m.Width) + m.workers - 1) / m.workers
+		bytesPerWorker := float64((panelsPerWorker * panelBytes) << m.LogHeight)
+		blockBytes := float64((field.WordBytes * m.Width) << m.LogHeight)
+		pruned += bytesPerWorker * (inverseCost + cosetCost*float64(m.missingBlockCount))
+		holding += blockBytes * float64(2*m.missingBlockCount) / float64(workers)
 	}
 	return pruned < holding
 }
@@ -227,10 +238,10 @@ func (p *participant[T]) overlayPrunedRows(pruned prunedRows) (restore func()) {
 			}
 		}
 	}
-	done := p.lockTraceForms(system.Main)
+	unlock := p.lockTraceForms(system.Main)
 	swap()
 	return func() {
 		swap()
-		done()
+		unlock()
 	}
 }

@@ -17,29 +17,36 @@ import (
 // stores as a unit (see buffers). A quotientEvaluator collects the rows of one table, and its quotientWorkers run the
 // compiled constraints on packets, which are small batches of rows.
 
-// evaluate computes the shards' values of the quotient of each table for which Job.EvaluatedByShards holds.
+// evaluate returns, for each of the shards, its values of the tables' quotients. It omits the tables that the
+// coordinator evaluates itself (see Job.EvaluatedByShards).
 func (p *participant[T]) evaluate(shards []int) []ResultOf[T] {
 	j := p.job
 	out := make([]ResultOf[T], len(shards))
-	var block []shardValues[T]
+	// A block may replace the previous one in memory, so begin with the block that is already there, and evaluate
+	// adjacent shards of one block together.
 	order := p.orderHeldBlockFirst(p.sharedSlotBlock, shards)
-	for k, i := range order {
+	var pending []shardValues[T] // the shards of the current block
+	for position, i := range order {
 		out[i].Values = map[int][]T{}
-		block = append(block, shardValues[T]{shards[i], out[i].Values})
-		// Collect adjacent shards of one block, and evaluate them before another block can replace its rows.
-		if k+1 < len(order) && j.blockOf(shards[order[k+1]]) == j.blockOf(shards[i]) {
+		pending = append(pending, shardValues[T]{shards[i], out[i].Values})
+		next := position + 1
+		blockContinues := next < len(order) && j.blockOf(shards[order[next]]) == j.blockOf(shards[i])
+		if blockContinues {
 			continue
 		}
-		p.reportProgress(k+1-len(block), k+1, len(shards))
+		p.reportProgress(next-len(pending), next, len(shards))
+		// Compute the block's committed rows of the tables that it evaluates.
+		firstShard := pending[0].shard
 		for _, kind := range [...]system.RoundKind{system.Main, system.Permutation, system.Preprocessed} {
-			p.extendSelected(kind, func(m *system.Mat) bool { return j.Evaluates(m.Table, block[0].shard) > 0 }, block[0].shard)
+			p.extendSelected(kind, func(m *system.Mat) bool { return j.Evaluates(m.Table, firstShard) > 0 }, firstShard)
 		}
 		for table := range j.Sys.Circuit.Tables {
-			p.evaluateBlock(table, block)
+			p.evaluateBlock(table, pending)
 		}
-		block = nil
+		pending = nil
 	}
-	// For a quotient that is evaluated on samples (even.go), a shard returns coefficients instead of values.
+	// A quotient with a small domain may be sampled: each shard evaluates it on a subset of its own rows (even.go), and
+	// returns coefficients instead of values.
 	device.Each(p.dev, len(shards)*len(j.LogHeights), func(task int) {
 		table, i := task/len(shards), task%len(shards)
 		if j.isQuotientSampled(table) {
@@ -55,12 +62,14 @@ type shardValues[T field.Element] struct {
 	byTable map[int][]T
 }
 
-// evaluateBlock computes a table's quotient for some shards of one block. If the quotient domain exceeds the committed
-// domain, the shards need the same further cosets, each of which is extended only once.
+// evaluateBlock computes a table's quotient for some shards of one block, and stores it in their byTable.
+//
+// The quotient domain consists of parts: one if it fits in the committed domain, and otherwise several of the committed
+// size. A shard has one range of rows in each part. The block is evaluated part by part, so that the rows of a part are
+// extended only once for all its shards.
 func (p *participant[T]) evaluateBlock(table int, block []shardValues[T]) {
 	j := p.job
 	block = slices.DeleteFunc(slices.Clone(block), func(s shardValues[T]) bool { return j.Evaluates(table, s.shard) == 0 })
-	// Such a quotient domain is divided into parts of the committed size, and a shard has one range in each part.
 	var parts []rowRange // each covers all shards' rows in one part of the quotient domain
 	for _, s := range block {
 		for k, rows := range j.evaluatedRows(table, s.shard) {
@@ -100,13 +109,14 @@ func (p *participant[T]) Quotient(table, from, to int) []T {
 func (q *quotientEvaluator[T]) evaluate(from, to int) []T {
 	out := make([]T, to-from)
 	workers := &q.workers
-	one := workers.take() // only to learn the size of a packet
-	size := min(one.packetRows, to-from)
-	workers.put(one)
-	q.p.dev.For((to-from)/size, func(first, last int) {
+	probe := workers.take() // only to learn the size of a packet
+	packetRows := min(probe.packetRows, to-from)
+	workers.put(probe)
+	q.p.dev.For((to-from)/packetRows, func(first, end int) {
 		w := workers.take()
-		for b := first; b < last; b++ {
-			w.evaluatePacket(from+b*size, out[b*size:(b+1)*size])
+		for i := first; i < end; i++ {
+			offset := i * packetRows
+			w.evaluatePacket(from+offset, out[offset:offset+packetRows])
 		}
 		workers.put(w)
 	})
@@ -201,14 +211,14 @@ type quotientWorker[T field.Element] struct {
 	machine    *packet.Machine
 	packetRows int // rows of a packet
 	// The selectors are computed for a batch of rows at a time, and each packet copies its part.
-	selectors                       [3][]field.Elem // from air.OpFirst on; nil if the program does not read it
+	selectors                       [3][]field.Elem // in the order of selectorOps; nil if the program does not read it
 	selectorStart, selectorRowCount int             // the batch's first row (-1 before the first batch) and its length
 }
 
 // selectorRowsPerBatch is the number of rows that share one batch inversion, which makes its cost negligible.
 const selectorRowsPerBatch = 512
 
-// selectorOps are the selectors, in the order of their numbers.
+// selectorOps are the selectors, which restrict a constraint to the first row, the last row or the transitions.
 var selectorOps = [...]air.Op{air.OpFirst, air.OpLast, air.OpTrans}
 
 func (q *quotientEvaluator[T]) newWorker() *quotientWorker[T] {
@@ -229,25 +239,26 @@ func (q *quotientEvaluator[T]) newWorker() *quotientWorker[T] {
 // evaluatePacket computes the quotient on committed rows [from, from+len(out)). The range must be an aligned power of
 // two, within one coset of the trace domain and one shard.
 func (w *quotientWorker[T]) evaluatePacket(from int, out []T) {
+	const currentRow, nextRow = 0, 1
 	for m, s := range w.sources() {
-		s.fill(w.machine.Rows(m, 0), from, len(out))
-		if next := w.machine.Rows(m, 1); next != nil {
+		s.fill(w.machine.Rows(m, currentRow), from, len(out))
+		if next := w.machine.Rows(m, nextRow); next != nil {
 			s.fillNext(next, w.domain, from, len(out))
 		}
 	}
 	if w.periodic.Width > 0 {
-		// The periodic columns follow the main, permutation and preprocessed matrices. The program counts the
-		// preprocessed matrix even where the table has none, but the permutation matrix only if it exists.
-		matrix := 2
+		// The program numbers its matrices: main, permutation (only if it exists), preprocessed (always), periodic.
+		periodicMatrix := 2
 		if w.perm != nil {
-			matrix++
+			periodicMatrix++
 		}
-		w.periodic.fill(w.machine.Rows(matrix, 0), from, len(out))
+		w.periodic.fill(w.machine.Rows(periodicMatrix, currentRow), from, len(out))
 	}
 	w.setSelectors(from, len(out))
 	// Combine the constraints with the coefficients of this coset. folded has one slice for each of the d coordinates.
 	d := w.p.job.Sys.Ext.D
-	folded := w.machine.FoldWide(len(out), d, w.coefs[from>>w.domain.logTrace])
+	coset := from >> w.domain.logTrace
+	folded := w.machine.FoldWide(len(out), d, w.coefs[coset])
 	for e := range d {
 		for i, v := range folded[e] {
 			out[i][e] = v
@@ -255,18 +266,18 @@ func (w *quotientWorker[T]) evaluatePacket(from int, out []T) {
 	}
 }
 
-// setSelectors fills the selectors that the program reads.
+// setSelectors gives the machine the selectors of rows [from, from+n), after computing their batch if it is a new one.
 func (w *quotientWorker[T]) setSelectors(from, n int) {
-	first := from &^ (w.selectorRowCount - 1)
+	batchStart := from &^ (w.selectorRowCount - 1) // from, rounded down to a multiple of the batch size
 	for k, o := range selectorOps {
 		values := w.selectors[k]
 		if values == nil {
 			continue
 		}
-		if first != w.selectorStart {
-			w.domain.selector(values, o, first)
+		if batchStart != w.selectorStart {
+			w.domain.selector(values, o, batchStart)
 		}
-		copy(w.machine.Selector(o)[:n], values[from-first:])
+		copy(w.machine.Selector(o)[:n], values[from-batchStart:])
 	}
-	w.selectorStart = first
+	w.selectorStart = batchStart
 }

@@ -11,22 +11,27 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
+// To evaluate a table's quotient at a row, a worker goroutine needs that row and its successor from each commitment.
+// Usually those are committed rows of the low-degree extension, which the participant gets shard by shard. If the
+// quotient has more chunks than the blow-up, however, its domain is larger than the committed rows. A range that goes
+// beyond them is extended here, into a buffer of its own.
+
 // rowSource supplies the quotient's workers with the extended rows of one table in one commitment. prefetch may compute
 // rows, so it must be called before the workers start. fill and fillNext only read, and may run concurrently.
 type rowSource[T field.Element] struct {
 	p            *participant[T]
-	kind         system.RoundKind
-	mat          int
-	sharded      bool
+	kind         system.RoundKind      // the commitment
+	mat          int                   // the index of the table's matrix in that commitment
+	sharded      bool                  // the rows are read shard by shard, and not from one matrix
 	logShardRows int                   // log of a shard's rows
 	byShard      map[int]matrix.Matrix // the prefetched rows; the only key is allRows unless sharded is set
-	// extraRows holds rows of the quotient domain from extraRowsStart on. It is used only if the requested rows go
-	// beyond the committed rows, which happens if the quotient has more chunks than the blow-up.
+	// extraRows is the buffer for a range that goes beyond the committed rows, and is otherwise empty. It begins at row
+	// extraRowsStart of the quotient domain. The user of the rowSource must return it to the pool.
 	extraRows      matrix.Matrix
 	extraRowsStart int
 }
 
-// newRowSource returns the rows of a table in a commitment, or nil if it has none there.
+// newRowSource returns a source for a range of a table's rows in a commitment, or nil if the table has no matrix there.
 func (p *participant[T]) newRowSource(k system.RoundKind, table int, rows rowRange) *rowSource[T] {
 	r := p.job.Round(k)
 	if r == nil {
@@ -38,7 +43,7 @@ func (p *participant[T]) newRowSource(k system.RoundKind, table int, rows rowRan
 				p: p, kind: k, mat: i, sharded: p.job.Sharded(m),
 				logShardRows: p.job.LDELog(m) - p.job.Plan.LogShards, byShard: map[int]matrix.Matrix{},
 			}
-			if rows.to > 1<<p.job.LDELog(m) {
+			if committedRows := 1 << p.job.LDELog(m); rows.to > committedRows {
 				s.extendExtraRows(m, rows)
 			}
 			return s
@@ -51,13 +56,20 @@ func (p *participant[T]) newRowSource(k system.RoundKind, table int, rows rowRan
 func (s *rowSource[T]) extendExtraRows(m *system.Mat, rows rowRange) {
 	j := s.p.job
 	// The highest bit in which the first and the last row differ gives the smallest aligned range that holds both.
-	log := max(m.LogHeight, bits.Len(uint(rows.from^(rows.to-1))))
-	s.extraRowsStart, s.extraRows = rows.from>>log<<log, matrix.Get(1<<log, m.Width)
-	e := s.p.extensionSource(s.kind, s.mat, 0)
-	defer e.reusable.Put()
-	e.Rows, e.Shift = s.extraRows, j.rowPoint(j.LogQuotient(m.Table), s.extraRowsStart)
-	s.p.dev.Extend(j.Sys.Ext.Base, []device.Extension{e.Extension})
-	s.sharded, s.byShard[allRows] = false, s.extraRows // From now on, all rows are read from extraRows.
+	first, last := rows.from, rows.to-1
+	logCosetRows := max(m.LogHeight, bits.Len(uint(first^last)))
+	s.extraRowsStart = (first >> logCosetRows) << logCosetRows // rounded down to the start of the coset
+	s.extraRows = matrix.Get(1<<logCosetRows, m.Width)
+
+	source := s.p.extensionSource(s.kind, s.mat, 0)
+	defer source.reusable.Put()
+	source.Rows = s.extraRows
+	source.Shift = j.rowPoint(j.LogQuotient(m.Table), s.extraRowsStart)
+	s.p.dev.Extend(j.Sys.Ext.Base, []device.Extension{source.Extension})
+
+	// From now on, all rows are read from extraRows.
+	s.sharded = false
+	s.byShard[allRows] = s.extraRows
 }
 
 // prefetch makes the shard that contains row available to fill and fillNext.
@@ -68,7 +80,7 @@ func (s *rowSource[T]) prefetch(row int) {
 	}
 }
 
-// locate returns a row's shard and its index within that shard.
+// locate returns the key of the matrix in byShard that holds a row, and the row's index within that matrix.
 func (s *rowSource[T]) locate(row int) (shard, at int) {
 	if !s.sharded {
 		return allRows, row - s.extraRowsStart

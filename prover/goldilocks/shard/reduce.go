@@ -24,8 +24,11 @@ import (
 // example, if a matrix of 3 columns is opened at ζ and at the next row's point, and a matrix of 2 columns at ζ only,
 // the three openings start at α^0, α^3 and α^6. The claims are the opened values f(z).
 //
-// A row's value depends only on that row, so each shard (a range of the committed rows) can be reduced directly. For
-// wide tables, it is cheaper to reduce one coset and to extend the result by an NTT (extendReduced).
+// There are two ways to compute a shard (a range of the committed rows) of a codeword, and they give the same result:
+//   - Direct reduction evaluates the sum at each row (ReducerOf).
+//   - Extension reduces only one coset directly, the source coset, and derives the other cosets from it by an NTT
+//     (extendReduced). That is cheaper for wide tables. It works because, if the claims are true, the codeword is a
+//     polynomial that, like the columns, is determined by any one coset.
 
 // NewClaimsOf prepares the opened values for the reduction: values[r][m][k] are those of
 // opening k of matrix m of commitment r. Powers of α are counted for each height.
@@ -68,7 +71,7 @@ func (p *participant[T]) reduce(seen *SeenOf[T], logHeight, shard int) []T {
 	first, codeword := shard-shard%count, make([]T, count*size)
 	extended := p.extendReduced(codeword, seen, logHeight, first)
 	for k := range count {
-		part := codeword[k*size:][:size] // The first part keeps the whole codeword's capacity, for extendReduced.
+		part := codeword[k*size:][:size] // The capacity is not clipped, because cachedSourceCoset needs it.
 		if !extended {
 			parallel.Blocks(p.dev.For, size, 4*copyValuesPerTask, func(from, to int) { clear(part[from:to]) })
 			p.shardReducer(seen, logHeight, first+k).AddTo(part, logHeight, (first+k)*size, p.challenges.Zeta)
@@ -83,9 +86,9 @@ func (p *participant[T]) reduce(seen *SeenOf[T], logHeight, shard int) []T {
 func (p *participant[T]) reduceBatchSize(logHeight int) int {
 	j := p.job
 	perCoset := 1 << (j.Plan.LogShards - j.logBlocks())
-	// Reduce shard by shard if the requested shards amount to less than 1.5 cosets, if a shard has only one row, or if
-	// the extension does not pay.
-	if 2*p.reduceShardCount < 3*perCoset || logHeight-j.Plan.LogShards < 1 || !p.extendsCodeword(logHeight) {
+	fewShards := 2*p.reduceShardCount < 3*perCoset // The requested shards amount to less than 1.5 cosets.
+	singleRowShards := logHeight-j.Plan.LogShards < 1
+	if fewShards || singleRowShards || !p.extendsCodeword(logHeight) {
 		return 1
 	}
 	return perCoset
@@ -135,44 +138,70 @@ func (p *participant[T]) extendsCodeword(logHeight int) bool {
 	return p.sharesSlot() || j.keyLacksRows(logHeight) || ExtendsCodeword(j.Rounds, logHeight-j.Sys.FRI.LogBlowup, p.dev.Workers())
 }
 
-// extendReduced fills codeword, which begins at the given shard, by extending the reduced openings of one coset. That
-// works because, if the claims are true, the codeword is a polynomial that, like the columns, is determined by any one
-// coset. If it returns false, the contents of codeword are unspecified, and the caller must reduce the rows directly.
-func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight, shard int) bool {
+// extendReduced tries to fill codeword, which begins at the given shard, by extending the source coset. If there is no
+// source coset yet, the first coset of codeword becomes the source.
+//
+// It reports whether codeword is complete. If not, its contents are unspecified, and the caller must reduce the rows
+// directly.
+func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight, shard int) (complete bool) {
+	j := p.job
+	cosetRows, shardRows := 1<<(logHeight-j.Sys.FRI.LogBlowup), 1<<(logHeight-j.Plan.LogShards)
+	if len(codeword) < cosetRows || cosetRows < 2 || !p.extendsCodeword(logHeight) {
+		return false // Extension is impossible, or does not pay.
+	}
+	source, sourceShard := p.cachedSourceCoset(logHeight, cosetRows)
+	if source == nil {
+		p.directlyReducedShard[logHeight] = shard
+		if len(codeword) == cosetRows {
+			return false // codeword is only the source coset, which the caller reduces and caches for later calls.
+		}
+		source, sourceShard = codeword[:cosetRows], shard
+		p.shardReducer(seen, logHeight, shard).AddTo(source, logHeight, shard*shardRows, p.challenges.Zeta)
+	}
+	p.extendSourceCoset(codeword, logHeight, shard, source, sourceShard)
+	return p.verifyExtension(codeword, seen, logHeight, shard)
+}
+
+// cachedSourceCoset returns the reduced openings of the source coset, and the shard at which it begins. source is nil
+// if no whole coset has been reduced yet.
+func (p *participant[T]) cachedSourceCoset(logHeight, cosetRows int) (source []T, firstShard int) {
+	firstShard, ok := p.directlyReducedShard[logHeight]
+	// The shards of a batch are consecutive slices of one array, so the first shard's capacity spans the batch.
+	cached := p.reducedOpenings[codewordKey{logHeight, firstShard}]
+	batch := cached[:cap(cached)]
+	if !ok || len(batch) < cosetRows {
+		return nil, 0
+	}
+	return batch[:cosetRows], firstShard
+}
+
+// extendSourceCoset computes the cosets of codeword, which begins at shard, from the coset source, which begins at
+// sourceShard.
+func (p *participant[T]) extendSourceCoset(codeword []T, logHeight, shard int, source []T, sourceShard int) {
 	j := p.job
 	f, logBlowup := j.Sys.Ext.Base, j.Sys.FRI.LogBlowup
-	cosetRows, shardRows := 1<<(logHeight-logBlowup), 1<<(logHeight-j.Plan.LogShards)
-	from := shard * shardRows
-	if len(codeword) < cosetRows || cosetRows < 2 || !p.extendsCodeword(logHeight) {
-		return false
-	}
-	source, ok := p.directlyReducedShard[logHeight]
-	known := p.reducedOpenings[codewordKey{logHeight, source}]
-	// known may be shorter than a coset, but its capacity covers its whole batch (see reduce), so known[:cosetRows] is the
-	// source coset. If no whole coset has been reduced yet, this shard's first coset becomes the source.
-	if !ok || cap(known) < cosetRows {
-		p.directlyReducedShard[logHeight] = shard
-		source = shard
-		if len(codeword) == cosetRows { // There is no other coset to extend to.
-			return false
-		}
-		known = codeword[:cosetRows]
-		p.shardReducer(seen, logHeight, shard).AddTo(known, logHeight, from, p.challenges.Zeta)
-	}
+	cosetRows, shardRows := len(source), 1<<(logHeight-j.Plan.LogShards)
+	firstCoset := shard * shardRows / cosetRows
 	cosets := make([][]field.Elem, 1<<logBlowup) // the destinations; nil for the cosets outside codeword
 	for k := range len(codeword) / cosetRows {
-		cosets[from/cosetRows+k] = field.Flatten(codeword[k*cosetRows:][:cosetRows])
+		cosets[firstCoset+k] = field.Flatten(codeword[k*cosetRows:][:cosetRows])
 	}
-	p.extendCosets(cosets, field.Flatten(known[:cosetRows]), field.Stride[T](), logHeight-logBlowup, ntt.Reversed, j.shardShift(logHeight, source), f.Generator())
+	p.extendCosets(cosets, field.Flatten(source), field.Stride[T](), logHeight-logBlowup, ntt.Reversed, j.shardShift(logHeight, sourceShard), f.Generator())
 	// Free the transform's buffers. If shards are smaller than a coset, the buffers stay for the next coset, and
 	// participant.codeword frees them.
 	if shardRows >= cosetRows {
 		memory.Shed()
 	}
-	// Skip the check below if its rows would cost an NTT, and the claims either were computed by this participant or
-	// have passed the check before.
-	ownClaims := p.frugal || j.keyLacksRows(logHeight) // Both imply that the participant does all shards.
-	if ownClaims || p.sharesSlot() && p.claimsVerified[logHeight] {
+}
+
+// verifyExtension reports whether an extended codeword may be used, and records the result of its check in
+// p.claimsVerified. It skips a check that would cost an NTT, if the claims are already known to be true.
+func (p *participant[T]) verifyExtension(codeword []T, seen *SeenOf[T], logHeight, shard int) bool {
+	// In both of these cases, the participant does all shards, so it has computed the claims itself.
+	if p.frugal || p.job.keyLacksRows(logHeight) {
+		return true
+	}
+	if p.sharesSlot() && p.claimsVerified[logHeight] {
 		return true
 	}
 	p.claimsVerified[logHeight] = p.matchesDirectReduction(codeword, seen, logHeight, shard)

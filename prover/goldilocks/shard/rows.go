@@ -11,9 +11,13 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// This file gives access to the committed rows of a matrix, which are its low-degree extension, and selects the values
-// from which they are extended. A participant that is alone (Part.Alone) and not frugal extends whole matrices. Other
-// participants extend blocks of rows on demand (blocks.go).
+// The prover commits to the low-degree extension of each matrix. Its rows, the committed rows, are computed from the
+// matrix's source values, such as a trace. This file returns committed rows, and computes them on first use. They come
+// from one of three places:
+//
+//   - The proving key may hold them already.
+//   - A participant that is alone (Part.Alone) and not frugal extends whole matrices, in place if it can (extendAll).
+//   - Other participants extend blocks of rows on demand (blocks.go).
 //
 // A matrix is identified by its commitment, k, and its index in that commitment, mat. A shard is one of the equal
 // ranges into which the committed rows are divided, and a block holds the rows of one or more shards.
@@ -57,12 +61,14 @@ func (p *participant[T]) shardRows(k system.RoundKind, mat, shard int) matrix.Ma
 	if shard == allRows {
 		return all
 	}
-	h := 1 << j.LDELog(&j.Round(k).Mats[mat]) >> j.Plan.LogShards // the height of a shard
-	return all.Rows(shard*h, min((shard+1)*h, all.Height()))      // A compact proving key stores only the first rows.
+	logHeight := j.LDELog(&j.Round(k).Mats[mat])
+	shardHeight := (1 << logHeight) >> j.Plan.LogShards
+	end := min((shard+1)*shardHeight, all.Height()) // A compact proving key stores only the first rows.
+	return all.Rows(shard*shardHeight, end)
 }
 
-// sourceValues returns the values from which the matrices of a commitment are extended, and whether their first
-// extension is their last use. In a hiding proof, these are the masked values.
+// sourceValues returns the values from which the matrices of a commitment are extended. In a hiding proof, these are
+// the masked values. isLastUse says that the extension may overwrite or free them.
 func (p *participant[T]) sourceValues(k system.RoundKind) (mats []matrix.Matrix, isLastUse bool) {
 	if p.job.Sys.Hides() {
 		return p.maskedMatrices(k), true
@@ -80,10 +86,9 @@ func (p *participant[T]) unmaskedSourceValues(k system.RoundKind) (mats []matrix
 	case system.Quotient:
 		return p.chunks, p.ownsChunks
 	}
-	// The lookup columns are computed from the traces, so the traces must stay until the CPU has computed those columns.
-	// p.terminals is set once they have been computed, but with an accelerator (p.accel) that does not count.
-	hasLookupColumns := p.terminals != nil && p.accel == nil
-	return p.traces, p.ownsTraces && (!p.job.Sys.Circuit.HasLookups() || hasLookupColumns)
+	// The traces are also the input of the lookup columns, so they must stay until the CPU has computed those columns.
+	cpuHasMadeLookups := p.terminals != nil && p.accel == nil // makeLookups sets p.terminals.
+	return p.traces, p.ownsTraces && (!p.job.Sys.Circuit.HasLookups() || cpuHasMadeLookups)
 }
 
 // extensionOfValues describes the extension of a matrix from its source values. The destination (Rows) is not set.
@@ -103,7 +108,8 @@ func (p *participant[T]) extensionOfValues(k system.RoundKind, mat int) device.E
 
 // shardShift is the evaluation point of a shard's first row, in a matrix that has 2^log committed rows.
 func (j *Job) shardShift(log, shard int) field.Elem {
-	return j.rowPoint(log, shard<<(log-j.Plan.LogShards))
+	firstRow := shard << (log - j.Plan.LogShards)
+	return j.rowPoint(log, firstRow)
 }
 
 // extendAll extends all matrices of a commitment for a participant that is alone. Later calls do nothing.
@@ -113,23 +119,22 @@ func (p *participant[T]) extendAll(k system.RoundKind) {
 	}
 	j := p.job
 	values, isLastUse := p.sourceValues(k)
-	defer p.lockTraceForms(k)()
-	var list []device.Extension
-	var used []matrix.Matrix
+	unlock := p.lockTraceForms(k) // Extending may change the buffers from which the traces can be recovered.
+	defer unlock()
+	var extensions []device.Extension
+	var toFree []matrix.Matrix
 	for i, m := range j.Round(k).Mats {
 		e := extensionSource{Extension: p.extensionOfValues(k, i)}
-		// The values' buffer is taken over: the rows are extended in place if it is large enough, and otherwise it is
-		// freed below. values aliases the participant's own list, so clearing the entry ends its ownership.
-		if isLastUse {
+		if isLastUse { // Move the buffer out of the participant's list, so that it can be extended in place.
 			e.reusable = values[i]
 			values[i] = matrix.Matrix{}
 		}
 		e.Rows = e.takeBuffer(1<<j.LDELog(&m), m.Width)
 		p.blocks[slotKey{k, i, allRows}] = block{Matrix: e.Rows}
-		list = append(list, e.Extension)
-		used = append(used, e.reusable)
+		extensions = append(extensions, e.Extension)
+		toFree = append(toFree, e.reusable) // empty if takeBuffer has reused it
 	}
-	p.dev.Extend(j.Sys.Ext.Base, list)
-	putAll(used)
+	p.dev.Extend(j.Sys.Ext.Base, extensions)
+	putAll(toFree)
 	memory.Shed() // Free the extension's scratch memory before the tree is allocated.
 }

@@ -8,14 +8,18 @@ import (
 	"time"
 )
 
-// This file runs one step of a proof on the group. A step needs one result for every shard (a range of the committed
-// rows), and the next step cannot begin before all results are there. runStep alternates between dispatch, which gives
-// each idle member a request, and waiting for an answer, a joiner or a timer.
+// A group of processes makes one proof in a series of steps. A step needs one result for every shard (a range of the
+// committed rows) before the next step can begin, although members may be slow, fail or join. This file runs one step:
+// runStep gives each idle member a request, waits for an answer, a joiner or a timer, and repeats.
 //
-// The members of the group are the coordinator (members[0], whose link is nil) and its helpers. A call is one request to
-// a member, together with its answer. To extend rows is to compute their low-degree extension (LDE). A frugal member
-// recomputes rows instead of storing them. Some rules apply only to an open group, which helpers can join while it
-// proves (join.go).
+//   - The members are the coordinator (members[0], whose link is nil) and its helpers. Helpers can join an open group
+//     while it proves (join.go).
+//   - A call is one request to a member, together with its answer. A member has at most one call in flight.
+//   - A shard's owner is responsible for it from step to step. Its assignee computes it in this step, and is normally
+//     the owner.
+//   - Before a member computes a shard, it must extend the shard's rows (compute their low-degree extension). A frugal
+//     member does so repeatedly, instead of storing them.
+//   - A request may also list expected shards, which the member only extends, because it will soon need their rows.
 
 const (
 	// If a member's pending shards of a heavy step (the evaluation of the constraints) are estimated to take longer than
@@ -49,8 +53,7 @@ type barrier struct {
 	stepStart time.Time
 	results   []any  // by shard, a shard.ResultOf; nil until the shard is done
 	done      []bool // by shard
-	// assigned has, by shard, the member that computes the shard in this step, whichever member owns it. If an entry is
-	// nil or its member is lost, the owner computes the shard.
+	// assigned overrides the owners for this step, by shard. Read it through assignee.
 	assigned        []*member
 	unownedDeadline time.Time // when the wait for a joiner ends; zero while no shard is unowned
 }
@@ -95,7 +98,7 @@ func (c *Coordinator) runStep(s *step) ([]any, error) {
 		wakeUp := b.dispatch()
 		b.reportProgress()
 		b.reportJournal()
-		b.reportWait(b.awaitedRank())
+		b.reportWait(b.awaitedRank()) // Each case below ends the wait by reporting rank 0.
 		select {
 		case <-wakeUp:
 			b.reportWait(0)
@@ -127,26 +130,25 @@ func (c *Coordinator) runStep(s *step) ([]any, error) {
 	return b.results, nil
 }
 
-// overrideAssignees assigns shards to members other than their owners where that is cheaper. A query goes to the member
-// that has built the Merkle subtree, if that member is idle, so that nothing is hashed twice. The exception is a
-// subtree that the owner must confirm (confirm.go). A proof of work needs no rows, so an open group divides it among
-// the coordinator and all idle helpers that have loaded the traces and are not backing off after being late.
+// overrideAssignees assigns shards to members other than their owners where that is cheaper.
 func (b *barrier) overrideAssignees() {
+	// A query goes to the member that has built the Merkle subtree, so that nothing is hashed twice.
 	if commit := b.commitStepOf(b.step); commit != nil {
-		for i, m := range commit.computedBy {
-			if b.isMember(m) && m.inFlight == nil && !b.ownerMustConfirm(commit, i) {
-				b.assigned[i] = m
+		for i, builder := range commit.computedBy {
+			isIdleMember := b.isMember(builder) && builder.inFlight == nil
+			if isIdleMember && !b.ownerMustConfirm(commit, i) { // See confirm.go.
+				b.assigned[i] = builder
 			}
 		}
 	}
+	// A proof of work needs no rows, so an open group divides it among the coordinator and all available helpers.
 	if b.isSharedGrinding() {
-		candidates := slices.DeleteFunc(slices.Clone(b.members), func(m *member) bool {
-			if m.link == nil { // The coordinator stays a candidate.
-				return false
-			}
-			return m.inFlight != nil || !m.hasLoadedTraces || b.clock.now().Before(m.backoffUntil)
-		})
-		assignRanges(candidates, b.assigned)
+		isUnavailableHelper := func(m *member) bool {
+			isHelper := m.link != nil
+			return isHelper && (m.inFlight != nil || !m.hasLoadedTraces || b.clock.now().Before(m.backoffUntil))
+		}
+		available := slices.DeleteFunc(slices.Clone(b.members), isUnavailableHelper)
+		assignRanges(available, b.assigned)
 	}
 }
 
@@ -182,16 +184,16 @@ func (b *barrier) pendingShards(m *member) (shards []int) {
 // becomes the shard's owner, because it has the rows. A hedged proof of work of an open group moves no shard, because
 // it needs no rows.
 func (b *barrier) acceptResults(r *call) {
-	for k, i := range r.shards {
+	for k, i := range r.shards { // k is the position in the call, and i is the shard.
 		if b.done[i] {
 			continue
 		}
 		if r.isHedge {
 			b.markLate(b.assignee(i))
 			b.unrecordedMoves[i] = Hedged
-		}
-		if r.isHedge && !b.isSharedGrinding() {
-			b.owners[i] = r.member
+			if !b.isSharedGrinding() {
+				b.owners[i] = r.member
+			}
 		}
 		// The journal records a move once, with the first result of the new owner or of the hedge.
 		var moved Move
@@ -237,15 +239,9 @@ func (b *barrier) recordResult(label string, r *call, k int, moved Move) {
 	r.cpu = 0
 }
 
-// dispatch starts a call for each idle member that has work. A member gets the first of these that exists:
-//
-//   - its pending shards of this step;
-//   - the extension of rows that it lacks for shards that it owns;
-//   - a warm-up, in which it extends the rows of shards that it is about to own (join.go);
-//   - a shard of a late member (steal.go).
-//
-// The coordinator comes last, so that the helpers' requests are written before its own work occupies all cores. The
-// returned channel fires when dispatch should run again even if no call has finished.
+// dispatch starts a call for each idle member that has work. The coordinator comes last, so that the helpers' requests
+// are written before its own work occupies all cores. The returned channel fires when dispatch should run again even if
+// no call has finished.
 func (b *barrier) dispatch() <-chan time.Time {
 	if b.checkStop != nil {
 		b.err = cmp.Or(b.err, b.checkStop())
@@ -259,23 +255,27 @@ func (b *barrier) dispatch() <-chan time.Time {
 		}
 		b.takeUnstartedShard(m)
 		r := &call{member: m, barrier: b}
-		expected := b.fillRequest(r)
-		if len(r.shards) == 0 {
-			expected = b.shardsWithoutRows(m)
-			if expected != nil {
-				written = b.startCall(r, expected, written)
-				continue
-			}
-			expected = b.planWarmUp(r)
+
+		// First choice: the member's pending shards of this step.
+		if expected := b.fillRequest(r); len(r.shards) > 0 {
+			written = b.startCall(r, expected, written)
+			continue
 		}
+		// Second choice: extending the rows that it lacks for its own shards. This call yields no results.
+		if expected := b.shardsWithoutRows(m); expected != nil {
+			written = b.startCall(r, expected, written)
+			continue
+		}
+		// Third choice: a warm-up, which extends the rows of shards that it is about to own (join.go).
+		expected := b.planWarmUp(r)
 		if len(r.shards) == 0 {
+			// Last choice: a shard of a late member (steal.go).
 			nextDue := b.stealOrHedge(r)
 			wakeAfter = min(wakeAfter, nextDue)
-			if len(r.shards) == 0 {
-				continue
-			}
 		}
-		written = b.startCall(r, expected, written)
+		if len(r.shards) > 0 {
+			written = b.startCall(r, expected, written)
+		}
 	}
 	// The step has failed and need not wait for anything, so wake runStep at once.
 	if b.err != nil && b.members[0].inFlight == nil {
@@ -291,20 +291,24 @@ func (b *barrier) dispatch() <-chan time.Time {
 func (b *barrier) fillRequest(r *call) (expected []int) {
 	m := r.member
 	r.shards = b.pendingShards(m)
+	if len(r.shards) == 0 {
+		return nil
+	}
+	pendingTime := m.timePerShard * time.Duration(len(r.shards))
 	switch {
-	case len(r.shards) == 0:
 	case b.isFirst: // One shard at a time, so that the others can be stolen from a slow starter.
 		expected = b.shardsToExtendTogether(r.shards)
 		r.shards = r.shards[:1]
 	case !b.isOpen(): // No helper can join, so the member gets all its shards in one request.
 	case !b.fits(m, r.shards[0], 1) && !b.isFrugal(m): // A member whose rows exceed its memory also gets one request.
-	case b.isHeavy && m.timePerShard*time.Duration(len(r.shards)) > batchStepAfter:
+	case b.isHeavy && pendingTime > batchStepAfter:
 		r.shards = b.firstBatch(r.shards, b.extendsExtraCosets)
-	case b.extendsMatrices && m.timePerShard*time.Duration(len(r.shards)) > batchCommitAfter:
+	case b.extendsMatrices && pendingTime > batchCommitAfter:
 		if !b.isFrugal(m) {
 			expected = b.shardsToExtendTogether(r.shards)
 		}
-		r.shards = b.firstBatch(r.shards, true)
+		const wholeBlocks = true
+		r.shards = b.firstBatch(r.shards, wholeBlocks)
 		r.totalShardCount = len(b.shardsOf(m))
 	}
 	// A requested shard stays with this member for the step, even if its owner changes meanwhile.
@@ -314,17 +318,16 @@ func (b *barrier) fillRequest(r *call) (expected []int) {
 	return expected
 }
 
-// shardsWithoutRows returns the shards that an idle member owns and has the capacity for, but has never been asked for.
-// The member has inherited them after they were done in this step. It extends their rows at once, so that the next step
-// does not wait for that. It does so even if a joiner warms up for them, because a warm-up can outlast several steps.
-// The request lists them only as expected shards, and yields no results. It is not made during a query or a proof of
-// work.
+// shardsWithoutRows returns the shards that a member owns and has the capacity for, but has never been asked for,
+// because it inherited them after they were done in this step. Extending their rows now saves the next step that wait.
+// The result is nil during a query or a proof of work.
 func (b *barrier) shardsWithoutRows(m *member) (shards []int) {
 	if b.isGrinding || b.isQuery {
 		return nil
 	}
 	for _, i := range b.shardsOf(m) {
-		if !slices.Contains(m.requestedShards, i) && !slices.Contains(m.heldShards, i) && b.fits(m, i, 1) {
+		requestedOrHeld := slices.Contains(m.requestedShards, i) || slices.Contains(m.heldShards, i)
+		if !requestedOrHeld && b.fits(m, i, 1) {
 			shards = append(shards, i)
 		}
 	}

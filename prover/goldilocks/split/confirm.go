@@ -14,18 +14,17 @@ import (
 // witness. The verifier does not notice this if no query reads the wrong part, so the coordinator checks before it
 // releases the proof.
 //
-// Each shard (a range of the committed rows) has a subtree. The member that has built it usually answers the queries
-// for it too, and FRI's degree check covers that member's rows.
+// Each shard (a range of the committed rows) has a subtree. The member of the group that computes it is its builder, and
+// the member that answers its queries is its answerer. They are usually the same, but differ if the shard has moved to
+// another owner. A CPU returns a checksum of the subtree's inputs in both roles; a GPU returns none. Every subtree must
+// pass one check:
 //
-// This file handles the other cases, which arise when shards move. A CPU returns a checksum of the subtree's
-// inputs both when it builds a subtree and when it answers queries, so two CPUs can be compared without a further step.
-// A GPU returns a zero checksum, but checks its own masks before it answers. The remaining subtrees are built again:
-//
-//	built by   queries answered by   check
-//	CPU        the same member       FRI, or rebuilding if FRI has not covered that member (isUncheckedByFRI)
-//	GPU        the same member       the GPU's own check
-//	CPU        another CPU           the two checksums
-//	any        another member        rebuilding, if either of the two has used a GPU
+//	builder and answerer                  check
+//	one CPU, whose rows FRI has folded    FRI's degree check
+//	one CPU, whose rows it has not        the subtree is built again, and the results are compared
+//	one GPU                               the GPU checks its own masks before it answers
+//	two CPUs                              their checksums are compared
+//	two members, at least one a GPU       the subtree is built again, and the results are compared
 //
 // Below, commit is the step that has built a tree, and query is the step that has opened it.
 
@@ -38,7 +37,7 @@ func (c *Coordinator) confirmTrees() error {
 			continue
 		}
 		for i := range commit.computedBy {
-			if hasChecksums(commit, query, i) && commit.checksums[i] != query.checksums[i] {
+			if commit.hasChecksum(i) && query.hasChecksum(i) && commit.checksums[i] != query.checksums[i] {
 				return fmt.Errorf("%w: two participants have different rows or hashes for shard %d", stark.ErrResult, i)
 			}
 		}
@@ -49,16 +48,16 @@ func (c *Coordinator) confirmTrees() error {
 	return nil
 }
 
-// ownerMustConfirm reports whether a shard's owner should answer the queries even if the builder of the subtree is
-// still a member, so that there are two checksums to compare. FRI folds only the rows of owners, so nothing else finds
-// the wrong traces or masks of a CPU that has lost all its shards.
+// ownerMustConfirm reports whether a shard's owner, instead of its builder, should answer the queries, so that there are
+// two checksums to compare. That is so if the builder is a CPU that escapes FRI's check, which covers only the rows of
+// owners.
 func (c *Coordinator) ownerMustConfirm(commit *step, shard int) bool {
 	builder := commit.computedBy[shard]
-	hasChecksum := commit.checksums[shard] != Digest{}
-	if !hasChecksum || c.owners[shard] == nil {
+	if !commit.hasChecksum(shard) || c.owners[shard] == nil {
 		return false
 	}
-	return !slices.Contains(c.owners, builder) || c.isUncheckedByFRI(builder)
+	builderOwnsNothing := !slices.Contains(c.owners, builder)
+	return builderOwnsNothing || c.isUncheckedByFRI(builder)
 }
 
 // isUncheckedByFRI reports whether the last sharded FRI codeword has been gathered without a result from m. The
@@ -70,28 +69,21 @@ func (c *Coordinator) isUncheckedByFRI(m *member) bool {
 	})
 }
 
-// needsRebuilding reports whether neither FRI, nor a second member's checksum, nor a GPU's own check covers a shard's
-// subtree.
+// needsRebuilding reports whether a shard's subtree can be checked only by building it again (see the table above).
 func (c *Coordinator) needsRebuilding(commit, query *step, shard int) bool {
-	builder := commit.computedBy[shard]
-	if query.computedBy[shard] == builder { // A zero checksum means a GPU, which checks its masks before it answers.
-		return commit.checksums[shard] != Digest{} && c.isUncheckedByFRI(builder)
+	builder, answerer := commit.computedBy[shard], query.computedBy[shard]
+	builtOnCPU := commit.hasChecksum(shard)
+	if answerer == builder {
+		return builtOnCPU && c.isUncheckedByFRI(builder)
 	}
-	return !hasChecksums(commit, query, shard)
+	bothOnCPU := builtOnCPU && query.hasChecksum(shard)
+	return !bothOnCPU
 }
 
-// hasChecksums reports whether both the builder of a subtree and the member that has answered its queries have used a CPU.
-func hasChecksums(commit, query *step, shard int) bool {
-	return commit.checksums[shard] != Digest{} && query.checksums[shard] != Digest{}
-}
+// hasChecksum reports whether the step's result for a shard came with a checksum, as a CPU's does and a GPU's does not.
+func (s *step) hasChecksum(shard int) bool { return s.checksums[shard] != Digest{} }
 
-// rebuildTrees has pickConfirmer's choice build each subtree for which needsRebuilding is true, and compares the
-// results. There are two such cases:
-//   - One member has built the subtree, another has answered its queries, and either has used a GPU. A GPU gives no
-//     checksum, and checks its own masks only before it answers queries.
-//   - A CPU that FRI has not checked has answered the queries for its own subtree, for example by duplicating the work
-//     of a late member.
-//
+// rebuildTrees repeats the commit step for the subtrees that need rebuilding, and returns an error if a result differs.
 // A helper that does not deliver in time is dropped, and the next pass picks another member.
 func (c *Coordinator) rebuildTrees(commit, query *step) error {
 	unconfirmedShardsOf := func(m *member) (shards []int) {
@@ -102,7 +94,8 @@ func (c *Coordinator) rebuildTrees(commit, query *step) error {
 		}
 		return shards
 	}
-	for repeatTimeout := c.repeatTimeout(); ; {
+	repeatTimeout := c.repeatTimeout()
+	for {
 		firstMismatch, complete := c.repeatStep(commit, repeatTimeout, unconfirmedShardsOf)
 		if firstMismatch >= 0 {
 			return fmt.Errorf("%w: two participants have built different Merkle trees for shard %d", stark.ErrResult, firstMismatch)

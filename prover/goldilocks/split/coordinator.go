@@ -8,6 +8,12 @@ import (
 	"time"
 )
 
+// In a split proof, several participants compute the steps of one proof together. The committed rows are divided into
+// ranges, called shards. For each step, the coordinator asks the participants for the results of their shards, and
+// combines them. The other participants are helpers. If a helper fails, its shards go to those that remain.
+//
+// This file has the coordinator's state, and the life of a request to a helper, from the invitation to the dismissal.
+
 // These timeouts limit how long the coordinator waits for a helper.
 const (
 	writeTimeout   = 250 * time.Millisecond // for a helper to read a message, before the coordinator goes on
@@ -21,14 +27,17 @@ const (
 // That goroutine owns the mutable fields, so there is no lock. Each request runs as a call in a goroutine of its own,
 // and comes back through finishedCalls. A member has at most one call in flight.
 //
-// A member is a participant: the coordinator or a helper. A joiner is a helper that arrives during the proof. It
-// usually first gets a warm-up, a call in which it catches up on shards that it is to own. A barrier collects the
-// results of one step, and a crown holds the Merkle nodes that the shards have returned for one tree. The journal
-// records who has computed each result.
+// Every shard has at most one owner, which computes it from step to step. A lost member never stays an owner.
 //
-// Every shard (a range of the committed rows) has at most one owner, which computes it from step to step. A lost
-// member never stays an owner. A group is open if it has a listener, through which helpers join the running proof.
-// In a takeover, a former helper coordinates the proof of a lost coordinator (takeover.go).
+// The fields use these terms:
+//
+//   - A member is a participant: the coordinator or a helper.
+//   - A group is open if it has a listener, through which further helpers, the joiners, enter the running proof.
+//   - A warm-up is a call in which a joiner catches up on shards that it is to own.
+//   - A barrier collects the results of one step.
+//   - A crown holds the Merkle nodes that the shards have returned for one tree.
+//   - The journal records who has computed each result.
+//   - In a takeover, a former helper coordinates the proof of a lost coordinator (takeover.go).
 type Coordinator struct {
 	// OnProgress, if set, is called during the step that does most of a stage's work. done is the fraction of the
 	// shards that have a result, and begun also includes the shards that are being computed.
@@ -217,39 +226,59 @@ func (c *Coordinator) finishCall(r *call) {
 	m := r.member
 	m.inFlight = nil
 	took := c.clock.now().Sub(r.start)
-	// Apply what the kind of call requires. The last three cases are calls of a step, and maintain m.timePerShard.
 	switch {
-	case r.isNotice:
+	case r.isNotice: // There is no answer to apply.
 	case r.maskCheck != nil:
 		if r.err == nil {
 			r.maskCheck.compareAnswer(r)
 		}
 	case r.barrier == nil: // The call is the invitation.
-		c.deduplicateCrowns(r.ready.crowns)
-		m.readyMessage = r.ready
-		if r.err == nil && m.joining {
-			m.joining = false
-			m.requestedShards = slices.Clone(m.heldShards)
-			c.assignUnownedShards()
-		}
-		c.reassignExcessShards(m)
-	case r.barrier.isGrinding && c.isOpen(), len(r.shards) == 0: // These calls say nothing about the cost of a shard.
-	case r.barrier.isFirst, r.isHedge, r.isWarmUp: // These calls compute one shard from the traces up to this step.
-		m.timePerShard = max(m.timePerShard, took)
+		c.finishInvitation(r)
 	default:
-		m.timePerShard += took / time.Duration(max(r.totalShardCount, len(r.shards)))
+		c.updateTimePerShard(r, took)
 	}
-	m.hasLoadedTraces = m.hasLoadedTraces || r.barrier != nil
+	belongsToStep := r.barrier != nil
+	m.hasLoadedTraces = m.hasLoadedTraces || belongsToStep
 	if r.isWarmUp {
 		c.finishWarmUp(r)
 	}
 	if m.link == nil { // The call is the coordinator's own, which belongs to a step.
 		c.err = cmp.Or(c.err, r.err)
 		c.state.updateRecency(r.barrier.kind, r.shards)
-	}
-	if r.err == nil || m.link == nil {
 		return
 	}
+	if r.err != nil {
+		c.dropFailedHelper(m)
+	}
+}
+
+// finishInvitation stores a helper's answer to the invitation, and adjusts the assignment of shards to it.
+func (c *Coordinator) finishInvitation(r *call) {
+	m := r.member
+	c.deduplicateCrowns(r.ready.crowns)
+	m.readyMessage = r.ready
+	if r.err == nil && m.joining {
+		m.joining = false
+		m.requestedShards = slices.Clone(m.heldShards)
+		c.assignUnownedShards()
+	}
+	c.reassignExcessShards(m)
+}
+
+// updateTimePerShard updates a member's timePerShard from the duration of its call for a step.
+func (c *Coordinator) updateTimePerShard(r *call, took time.Duration) {
+	m := r.member
+	switch {
+	case r.barrier.isGrinding && c.isOpen(), len(r.shards) == 0: // These calls say nothing about the cost of a shard.
+	case r.barrier.isFirst, r.isHedge, r.isWarmUp: // These calls compute one shard from the traces up to this step.
+		m.timePerShard = max(m.timePerShard, took)
+	default:
+		m.timePerShard += took / time.Duration(max(r.totalShardCount, len(r.shards)))
+	}
+}
+
+// dropFailedHelper removes a helper from the members for good, and reassigns its shards.
+func (c *Coordinator) dropFailedHelper(m *member) {
 	m.lost = true
 	c.members = slices.DeleteFunc(c.members, func(x *member) bool { return x == m })
 	for _, i := range c.shardsOf(m) {

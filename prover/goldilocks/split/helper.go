@@ -9,8 +9,10 @@ import (
 	"rpp-node/prover/goldilocks/shard"
 )
 
-// This file is the helper's side of the protocol. For each proof, a helper calls Accept, loads its state unless it has
-// kept the state from an earlier coordinator, and calls Serve. Serve answers one request at a time.
+// In a split proof, one device (the coordinator) divides each step of the proof among several devices, and the others
+// (the helpers) compute the shards that it requests. This file is the helper's side. For each proof, a helper calls
+// Accept, loads its state unless it has kept the state from an earlier coordinator, and calls Serve.
+//
 // The kinds of request differ in which fields are empty:
 //
 //	shards  expectedShards  crowns  kind       the helper
@@ -19,10 +21,12 @@ import (
 //	none    none            some    notice     keeps the crowns (crowns.go), and does not answer
 //	none    none            none    dismissal  returns from Serve
 
-// Accept waits for an invitation, and answers with the shards and results that s holds from an earlier coordinator
-// under the same plan (division into shards). If s is not loaded for that plan, the answer instead has the capacity:
-// the number of blocks of rows that fit in memory (shard.Part.Blocks). A nil capacity function means no limit.
-// maxWitnessBytes limits the witness in the invitation. Accept returns io.EOF if the coordinator has closed the stream.
+// Accept waits for a coordinator's invitation, whose witness may have up to maxWitnessBytes, and answers it. It returns
+// io.EOF if the coordinator has closed the stream.
+//
+// If s is already loaded for the invitation's plan (division into shards), the answer lists the shards and results
+// that s holds. Otherwise it gives the capacity: the number of blocks of rows that fit in memory (shard.Part.Blocks).
+// A nil capacity function means no limit.
 func (s *ParticipantState) Accept(l *Link, maxWitnessBytes int, capacity func(shard.Plan) int) (*Invitation, error) {
 	in := &Invitation{}
 	if err := l.receive(encodedBytes(in.visit)+maxWitnessBytes, in.visit); err != nil {
@@ -46,8 +50,9 @@ func (s *ParticipantState) Serve(l, relay *Link, clock *Clock) error {
 
 func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *optionalClock) error {
 	var chunks heldChunks
-	var recordedCPU time.Duration // the CPU time that the journal has accounted for
-	for limit := maxRequestBytes(s.Job); ; {
+	var recordedCPU time.Duration
+	limit := maxRequestBytes(s.Job)
+	for {
 		r := &request[T]{job: s.Job}
 		if err := l.receive(limit, r.visit); err != nil {
 			return err
@@ -68,39 +73,49 @@ func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *optio
 		if r.chunksDigest == chunks.digest { // A request names the chunks that its step needs by their digest.
 			r.step.Seen.Chunks = chunks.matrices
 		}
-		stepID := stepDigest(s.Job, &r.step, r.chunksDigest)
-		began := clock.now()
-		shardResults, frames, err := p.runRequest(r)
-		took := clock.now().Sub(began)
-		s.longestRequest = max(s.longestRequest, took)
-		// The failed step may have changed the participant state, so the journal gets an entry that matches no step.
+		frames, err := p.answerRequest(s, r, clock, &recordedCPU)
 		if err != nil {
-			s.appendJournal(Entry{Name: "refused"})
 			return l.fail(err)
-		}
-		if len(r.shards) == 0 { // The request has only asked to extend rows.
-			s.updateRecency(r.step.Kind, r.expectedShards)
-			frames = []frame{encodeFrame(visitAcknowledgement)}
-		} else if r.step.Kind != shard.Confirm {
-			s.updateRecency(r.step.Kind, r.shards)
-			s.timePerShard += took / time.Duration(len(r.shards))
-		}
-		// The journal records each result, so that a wrong participant can be found if the proof is invalid.
-		for k, result := range shardResults {
-			cpu := clock.cpu() - recordedCPU
-			recordedCPU += cpu
-			s.appendJournal(Entry{
-				Name:   stepLabel(r.step.Kind, r.step.Tree),
-				Shard:  r.shards[k],
-				Step:   stepID,
-				Result: result.digest,
-				CPU:    cpu,
-			})
 		}
 		if err := l.send(frames...); err != nil {
 			return err
 		}
 	}
+}
+
+// answerRequest runs a request, and returns the frames of the answer. It updates the timings in s, and adds the results
+// to the journal. recordedCPU is the CPU time that the journal has accounted for, and advances with each entry.
+func (p *participant[T]) answerRequest(s *ParticipantState, r *request[T], clock *optionalClock, recordedCPU *time.Duration) ([]frame, error) {
+	stepID := stepDigest(s.Job, &r.step, r.chunksDigest)
+	began := clock.now()
+	shardResults, frames, err := p.runRequest(r)
+	took := clock.now().Sub(began)
+	s.longestRequest = max(s.longestRequest, took)
+	// The failed step may have changed the participant state, so the journal gets an entry that matches no step.
+	if err != nil {
+		s.appendJournal(Entry{Name: "refused"})
+		return nil, err
+	}
+	if len(r.shards) == 0 { // The request has only asked to extend rows.
+		s.updateRecency(r.step.Kind, r.expectedShards)
+		frames = []frame{encodeFrame(visitAcknowledgement)}
+	} else if r.step.Kind != shard.Confirm {
+		s.updateRecency(r.step.Kind, r.shards)
+		s.timePerShard += took / time.Duration(len(r.shards))
+	}
+	// The journal records each result, so that a wrong participant can be found if the proof is invalid.
+	for k, result := range shardResults {
+		cpu := clock.cpu() - *recordedCPU
+		*recordedCPU += cpu
+		s.appendJournal(Entry{
+			Name:   stepLabel(r.step.Kind, r.step.Tree),
+			Shard:  r.shards[k],
+			Step:   stepID,
+			Result: result.digest,
+			CPU:    cpu,
+		})
+	}
+	return frames, nil
 }
 
 // heldChunks are a helper's copy of the quotient's chunks, which are sent once and used by all later steps.

@@ -19,8 +19,7 @@ import (
 //   - Warming up: the helper gets the current step for one of those shards, and extends the rows of all of them. The
 //     old owners go on computing the shards, so these do not wait for the helper's answer.
 //   - Owned: when the answer arrives, the helper has the rows, and finishWarmUp makes it the owner. If the rows are out
-//     of date by then, or the shards are pinned (too costly to move this late in the proof), the reservation is
-//     dropped.
+//     of date by then, or the shards are pinned (see below), the reservation is dropped.
 //
 // For example, a coordinator C owns eight shards when J joins with the shares 4 and 4. J's warm-up asks for the result
 // of shard 7, and lists shards 4 to 7 as expected, which means that their rows are to be extended:
@@ -29,6 +28,8 @@ import (
 //	J has joined       CCCCCCCC   --------
 //	J warms up         CCCCCCCC   ----JJJJ
 //	J has answered     CCCCJJJJ   --------
+//
+// Late in the proof, moving a shard costs too much. The shards are then pinned, and stay with their owners.
 //
 // A helper that has lost its shards by being late regains shards in the same way, after a back-off.
 
@@ -84,11 +85,12 @@ func (c *Coordinator) setShares(shares []int) {
 // shards. It leaves r without shards if the helper should not warm up.
 func (b *barrier) planWarmUp(r *call) (expected []int) {
 	m := r.member
-	if !b.isOpen() || m.link == nil || b.clock.now().Before(m.backoffUntil) {
+	isCoordinator := m.link == nil
+	if !b.isOpen() || isCoordinator || b.clock.now().Before(m.backoffUntil) {
 		return nil
 	}
-	// Once the shards are pinned, only the proofs of work can still be shared. They need no rows, but go only to helpers
-	// that have answered a request, so a new helper gets one request that reserves nothing.
+	// Pinned shards cannot be reserved, but a new helper can still share the proof of work, which needs no rows. To
+	// qualify, it must have answered one request, so it gets a warm-up for the last shard.
 	if b.shardsPinned {
 		if b.isGrinding && !m.hasLoadedTraces {
 			r.shards = []int{len(b.owners) - 1}
@@ -101,20 +103,27 @@ func (b *barrier) planWarmUp(r *call) (expected []int) {
 	if b.hasChunks && slices.Contains(b.owners, m) {
 		return nil
 	}
-	for len(b.shardsOf(m))+len(expected) < m.share {
-		i := b.pickSurplusShard(m, expected)
+	expected = b.reserveUpToShare(m)
+	if expected != nil {
+		r.shards = expected[len(expected)-1:] // The request asks for the result of only the last shard.
+		r.isWarmUp = true
+	}
+	return expected
+}
+
+// reserveUpToShare reserves shards for m until it has its share or none is available. It returns them in ascending
+// order, or nil if there are none.
+func (b *barrier) reserveUpToShare(m *member) (reserved []int) {
+	for len(b.shardsOf(m))+len(reserved) < m.share {
+		i := b.pickSurplusShard(m, reserved)
 		if i < 0 {
 			break
 		}
 		b.nextOwners[i] = m
-		expected = append(expected, i)
+		reserved = append(reserved, i)
 	}
-	if expected != nil {
-		slices.Sort(expected)
-		r.shards = expected[len(expected)-1:]
-		r.isWarmUp = true
-	}
-	return expected
+	slices.Sort(reserved)
+	return reserved
 }
 
 // pickSurplusShard returns a shard that m could take in addition to those in taking, or -1. It considers only
@@ -175,9 +184,9 @@ func (c *Coordinator) finishWarmUp(r *call) {
 	}
 }
 
-// keepWithOldOwners is called when a warm-up has ended. Unless the shards are pinned, it assigns, for the current step,
-// each reserved shard to its old owner, if that owner has been asked for the rows of the shard's block. The joiner
-// would otherwise compute all these shards in turn, while their old owners are idle.
+// keepWithOldOwners is called at the end of a warm-up, before the reserved shards change their owner. It leaves their
+// work for the current step with the old owners that have their rows. The joiner would otherwise compute all these
+// shards in turn, while the old owners are idle.
 func (b *barrier) keepWithOldOwners(joiner *member) {
 	if b.shardsPinned {
 		return
@@ -205,14 +214,17 @@ func (b *barrier) takeUnstartedShard(m *member) {
 	}
 }
 
-// markLate starts a back-off for a member from which a shard had to be taken. The back-off is minBackoff plus the
-// member's time for a shard, doubled for each earlier back-off. Shards that are lost during a back-off do not extend
-// it. m may be nil.
+// markLate starts a back-off for a member from which a shard had to be taken, unless it is already backing off. Each
+// earlier back-off doubles the length. m may be nil.
 func (c *Coordinator) markLate(m *member) {
-	if now := c.clock.now(); m != nil && !now.Before(m.backoffUntil) {
-		m.backoffUntil = now.Add((minBackoff + m.timePerShard) << min(m.lateCount, 16)) // The cap prevents an overflow.
-		m.lateCount++
+	const doublingsMax = 16 // prevents an overflow
+	now := c.clock.now()
+	if m == nil || now.Before(m.backoffUntil) {
+		return
 	}
+	firstBackoff := minBackoff + m.timePerShard
+	m.backoffUntil = now.Add(firstBackoff << min(m.lateCount, doublingsMax))
+	m.lateCount++
 }
 
 // assignUnownedShards tries to assign the shards that have no owner.
@@ -238,13 +250,15 @@ func (b *barrier) checkUnownedShards() (left time.Duration) {
 		return time.Hour // There is no deadline, so any long time will do.
 	}
 	if b.unownedDeadline.IsZero() {
-		b.unownedDeadline = now.Add(min(max(now.Sub(b.Coordinator.proofStart)/2, joinWaitMin), joinWaitMax))
+		proofAge := now.Sub(b.Coordinator.proofStart)
+		b.unownedDeadline = now.Add(min(max(proofAge/2, joinWaitMin), joinWaitMax))
 	}
 	deadline := b.unownedDeadline
 	if slices.ContainsFunc(b.members, func(m *member) bool { return m.joining }) {
 		deadline = deadline.Add(joinerLoadTimeout)
 	}
-	if !now.Before(deadline) || !b.clock.hasTimeouts() {
+	canWait := now.Before(deadline) && b.clock.hasTimeouts()
+	if !canWait {
 		b.err = cmp.Or(b.err, ErrTooFew)
 	}
 	left = max(deadline.Sub(now), 0)
@@ -265,10 +279,11 @@ func (b *barrier) shardsToExtendTogether(pending []int) []int {
 	})
 }
 
-// extensionBatchEnd returns the first shard that is not extended together with the given shard. An extension cannot be
-// interrupted, so in the first step the coordinator of an open group that began alone extends an eighth of the shards,
-// then the rest of the first half, and then the second half: of 32 shards, 0-3, 4-15 and 16-31. Each further batch
-// costs an interpolation, but the proof does not wait for rows that joiners will take over.
+// extensionBatchEnd returns the end (exclusive) of the batch of shards that are extended together with the given shard.
+// Normally one batch has all shards, because each batch costs an interpolation.
+//
+// However, an extension cannot be interrupted, and a coordinator that began alone should not spend time on rows that
+// joiners will take over. Its first step therefore has three batches: of 32 shards, 0-3, 4-15 and 16-31.
 func (b *barrier) extensionBatchEnd(shard int) int {
 	shards := len(b.owners)
 	if b.isFirst && b.isOpen() && b.initialMemberCount == 1 {

@@ -54,26 +54,24 @@ func (c *Coordinator) startMaskCheck(s *step) error {
 	return nil
 }
 
-// dueCheck returns the check that a helper should do before its next step, or nil. A helper that has not worked on the
-// proof yet, or does not support Confirm steps, gets no check. Every other helper gets the streams check. Any other
-// check goes to one helper at a time until it is confirmed.
-//
-// That helper must own shards, because a helper without shards would first have to mask all tables. A helper that was
-// asked and has no shards any more may have lost them by being late, so a further helper is asked without waiting for
-// its answer.
+// dueCheck returns the check that a helper should do before its next step, or nil. The streams check goes to every
+// helper that has begun to work on the proof. Any other check goes to one helper at a time, until it is confirmed.
 func (c *Coordinator) dueCheck(m *member) *maskCheck {
-	if !m.hasLoadedTraces && len(m.heldShards) == 0 {
+	hasBegun := m.hasLoadedTraces || len(m.heldShards) > 0
+	if !hasBegun {
 		return nil
 	}
+	// A helper without shards is not asked, because it would first have to mask all tables. Nor is its answer awaited,
+	// because it may have lost its shards by being late.
+	ownsShards := func(helper *member) bool { return slices.Contains(c.owners, helper) }
 	return c.nextCheck(m, func(k *maskCheck) bool {
 		if k.isStreamsCheck() {
 			return true
 		}
-		// c.owners has the owner of each shard.
-		awaited := func(other *member) bool {
-			return other.inFlight != nil && other.inFlight.maskCheck == k && slices.Contains(c.owners, other)
+		isAwaited := func(other *member) bool {
+			return other.inFlight != nil && other.inFlight.maskCheck == k && ownsShards(other)
 		}
-		return !k.confirmed && slices.Contains(c.owners, m) && !slices.ContainsFunc(k.asked, awaited)
+		return !k.confirmed && ownsShards(m) && !slices.ContainsFunc(k.asked, isAwaited)
 	})
 }
 
@@ -141,12 +139,14 @@ func (c *Coordinator) maskError() error {
 // those of a proof on one device.
 func (c *Coordinator) finishMaskChecks() error {
 	isUnconfirmed := func(k *maskCheck) bool { return !k.confirmed }
+	nextUnconfirmed := func(m *member) *maskCheck {
+		return c.nextCheck(m, func(k *maskCheck) bool { return isUnconfirmed(k) && c.shouldAwaitCheck(m) })
+	}
+	mayStillAnswer := func(m *member) bool { return m.inFlight != nil && c.shouldAwaitCheck(m) }
 	timeout := c.clock.after(compareSlack + c.members[0].timePerShard)
 	for c.maskError() == nil && slices.ContainsFunc(c.maskChecks, isUnconfirmed) {
-		c.sendChecksToIdle(func(m *member) *maskCheck {
-			return c.nextCheck(m, func(k *maskCheck) bool { return isUnconfirmed(k) && c.shouldAwaitCheck(m) })
-		})
-		if !slices.ContainsFunc(c.members[1:], func(m *member) bool { return m.inFlight != nil && c.shouldAwaitCheck(m) }) {
+		c.sendChecksToIdle(nextUnconfirmed)
+		if !slices.ContainsFunc(c.members[1:], mayStillAnswer) {
 			break
 		}
 		select {
@@ -159,12 +159,11 @@ func (c *Coordinator) finishMaskChecks() error {
 	return c.maskError()
 }
 
-// shouldAwaitCheck reports whether a finished proof waits for a helper to do a check. It does not wait for a helper
-// that is known not to support Confirm steps. Nor does it wait for a joiner that has had no rows, because that helper
-// may still be downloading the traces.
+// shouldAwaitCheck reports whether a finished proof waits for a helper to do a check. The helper must possibly support
+// Confirm steps. If it joined late, it must also have had rows, or it may still be downloading the traces.
 func (c *Coordinator) shouldAwaitCheck(m *member) bool {
-	// The invitation is the call that is neither a step (it has no barrier) nor a notice. Until it is answered,
-	// supportsConfirm is not known.
+	// supportsConfirm is known only when the helper has answered its invitation to the proof. That is the only call
+	// that is neither a step (which has a barrier) nor a notice.
 	hasAnsweredInvitation := m.inFlight == nil || m.inFlight.barrier != nil || m.inFlight.isNotice
 	maySupportConfirm := m.supportsConfirm || !hasAnsweredInvitation
 	isInitialMember := m.rank < c.initialMemberCount
@@ -179,12 +178,14 @@ func (c *Coordinator) repeatDisputedCheck() bool {
 	if disputed == nil {
 		return false
 	}
+	disputedIfUnasked := func(m *member) *maskCheck {
+		return c.nextCheck(m, func(k *maskCheck) bool { return k == disputed })
+	}
+	isChecking := func(m *member) bool { return m.inFlight != nil && m.inFlight.maskCheck != nil }
 	timeout := c.clock.after(c.repeatTimeout())
 	for {
-		c.sendChecksToIdle(func(m *member) *maskCheck {
-			return c.nextCheck(m, func(k *maskCheck) bool { return k == disputed })
-		})
-		if !slices.ContainsFunc(c.members, func(m *member) bool { return m.inFlight != nil && m.inFlight.maskCheck != nil }) {
+		c.sendChecksToIdle(disputedIfUnasked)
+		if !slices.ContainsFunc(c.members, isChecking) {
 			return true
 		}
 		select {

@@ -11,16 +11,18 @@ import (
 	"rpp-node/prover/goldilocks/shard"
 )
 
-// A coordinator begins by inviting each helper to the proof. A shard is a range of the committed rows, and a block is a
-// run of shards that are extended together. A crown is the level of a Merkle tree at which the shards' subtrees end.
+// A coordinator begins a split proof by inviting each helper. If it takes over from a lost coordinator, the helpers
+// already have work that need not be repeated. This file defines the answer in which they describe that work.
+//
+// A shard is a range of the committed rows, and a block is a run of shards that are extended together. Each shard has
+// a Merkle subtree. The crown of a commitment holds the digests at which those subtrees end.
 
-// readyMessage is a helper's answer to an invitation. It has the helper's memory capacity, and the work that the helper
-// has kept from an earlier coordinator of the same proof, so that the new coordinator need not repeat that work.
+// readyMessage is a helper's answer to an invitation: its memory capacity, and the work that it has kept.
 type readyMessage struct {
 	heldShards      []int       // the shards that it has computed
 	recency         []int       // for each of them, how recently; see updateRecency
 	capacity        int         // the blocks whose rows it can hold; 0 if unlimited or not yet reported
-	crowns          crowns      // the results of the finished commitments that it has kept
+	crowns          crowns      // the crowns that it has kept, one for each finished commitment
 	builtSubtrees   []subtreeID // the subtrees that it has built, and can answer queries from
 	supportsConfirm bool        // it supports protocol version 6, which adds Confirm steps
 	// These are its times as a helper so far: the longest for one request, and the time for one shard.
@@ -55,11 +57,13 @@ func (m *readyMessage) visitor(plan shard.Plan) func(*coder) {
 	}
 }
 
-// visitSubtrees visits the list of subtrees, whose first entry may announce the version.
+// visitSubtrees measures, encodes or decodes builtSubtrees and supportsConfirm. They travel as one list, which begins
+// with version6Marker if supportsConfirm is set.
 func (m *readyMessage) visitSubtrees(c *coder, shards int) {
 	list := m.builtSubtrees
 	if m.supportsConfirm {
-		list = slices.Concat([]subtreeID{version6Marker}, list[:min(len(list), MaxEntries-1)])
+		kept := min(len(list), MaxEntries-1) // Leave room for the marker.
+		list = slices.Concat([]subtreeID{version6Marker}, list[:kept])
 	}
 	for i := range visitLength(c, &list, MaxEntries) {
 		c.bytes(list[i].step[:])
@@ -85,10 +89,16 @@ func visitMilliseconds(c *coder, d *time.Duration) {
 	}
 }
 
-// maxReadyBytes bounds the length of an encoded readyMessage. Its terms are the 4-byte numbers (five, and two for
-// each shard), the crowns, and the subtrees (a shard number and two digests each).
+// maxReadyBytes bounds the length of an encoded readyMessage.
 func maxReadyBytes(plan shard.Plan) int {
-	return 4*(5+2<<plan.LogShards) + maxCrownBytes + MaxEntries*(4+2*digestBytes)
+	const (
+		numberBytes     = 4
+		fixedNumbers    = 5 // the capacity, the two times, and the lengths of heldShards and builtSubtrees
+		numbersPerShard = 2 // its index and its recency
+		subtreeBytes    = numberBytes + 2*digestBytes
+	)
+	shards := 1 << plan.LogShards
+	return numberBytes*(fixedNumbers+numbersPerShard*shards) + maxCrownBytes + MaxEntries*subtreeBytes
 }
 
 // readyMessage returns the answer to an invitation for a state that is already loaded.
@@ -106,9 +116,9 @@ func (s *ParticipantState) readyMessage() readyMessage {
 		}
 	}
 	for _, e := range s.Journal {
-		// By is 0 if this participant has computed the result itself, as a helper or as the coordinator.
-		// The prefix "commit" matches the names of both Commit and CommitFold steps.
-		if e.By == 0 && strings.HasPrefix(e.Name, shard.Commit.String()) {
+		computedHere := e.By == 0                                        // as a helper or as the coordinator
+		isCommitment := strings.HasPrefix(e.Name, shard.Commit.String()) // The prefix also matches CommitFold steps.
+		if computedHere && isCommitment {
 			m.builtSubtrees = append(m.builtSubtrees, subtreeID{e.Step, e.Shard, e.Result})
 		}
 	}
@@ -119,8 +129,9 @@ func (s *ParticipantState) readyMessage() readyMessage {
 // the participant with the highest recency. Queries, proofs of work and confirmations do not count, because they need
 // not go to a shard's owner.
 //
-// Progress is measured by the number of crowns, which the coordinator sends to all helpers. With n crowns, a commitment
-// gives a recency of 2n+2, and any other step gives 2n+1.
+// Recencies must be comparable between participants, so they count the crowns, which the coordinator sends to all
+// helpers. Each crown adds two levels: one for the ordinary steps, and a higher one for the commitment that follows
+// them. Zero is left to mean that the participant has never computed the shard.
 func (s *ParticipantState) updateRecency(k shard.Kind, shards []int) {
 	if k == shard.Query || k == shard.Grind || k == shard.Confirm {
 		return

@@ -17,12 +17,15 @@ import (
 //   - Hedging computes the shard a second time, from the traces. The first result is used, and the ownership moves only
 //     if the hedge wins (barrier.acceptResults).
 //
-// For example, a shard takes 1 s in the first step. The coordinator owns shards 0 and 1, and a helper owns shards 2 and
-// 3. Each pair is one block, that is, its rows are extended together. The helper stalls in shard 2:
+// A shard is "due" once the idle member (the thief) has waited long enough to take it; see stealDue and hedgeDue. For
+// example, a shard takes 1 s in the first step. The coordinator owns shards 0 and 1. A helper owns shards 2 and 3, and
+// stalls in shard 2:
 //
-//	2.00 s  The coordinator becomes idle. It lacks the helper's block, so shard 3 is due at 2 s + 1 s + stealSlack.
-//	3.05 s  The coordinator steals shard 3. The helper has one shard left, which is due at 2 s + 1·1 s + hedgeSlack.
-//	4.05 s  The coordinator is idle again, and hedges shard 2.
+//	2.00 s  The coordinator becomes idle. It waits for the time of one shard, plus stealSlack.
+//	3.05 s  It steals shard 3. Shard 2 has been started, so it can only be hedged.
+//	4.05 s  It finishes shard 3. Shard 2 has been due since 2 s + 1 s + hedgeSlack, so it hedges that shard.
+//
+// Rows are extended and stored in blocks of one or more shards, so taking a shard may cost the thief a whole block.
 
 // A member may exceed its expected time by this slack before it loses a shard. Networks and busy machines
 // cause short delays that do not predict later steps.
@@ -31,33 +34,35 @@ const (
 	hedgeSlack = time.Second
 )
 
-// stealOrHedge fills r, the call of an idle member (the thief), with one shard of a late member, if a shard is due.
-// Otherwise it leaves r empty, and returns the time until the next shard is due, which is at most an hour.
+// stealOrHedge looks for a due shard for r, the empty call of an idle member. If there is one, it puts the shard in
+// r.shards, and a steal also moves the ownership. The caller must check r.shards, and then start the call. wakeAfter is
+// the time until the first of the examined shards that are not yet due becomes due, and is at most an hour.
 func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 	thief := r.member
 	wakeAfter = time.Hour
 	if !b.clock.hasTimeouts() || b.isTooFarBehind(thief) {
 		return wakeAfter
 	}
-	// shardTime estimates the thief's time to bring one shard up to this step. The coordinator's time stands in for a
-	// thief that has not been measured. After a takeover, the coordinator's earlier time as a helper is a lower bound.
-	shardTime := max(cmp.Or(thief.timePerShard, b.members[0].timePerShard), b.state.timePerShard)
+	shardTime := b.thiefShardTime(thief)
 	// Owners work through their shards in ascending order, so the last shards are the furthest from being done.
 	for i := range slices.Backward(b.owners) {
 		owner := b.assignee(i)
-		if b.done[i] || owner == nil || owner.inFlight == nil {
+		ownerIsBusy := owner != nil && owner.inFlight != nil
+		if b.done[i] || !ownerIsBusy {
 			continue
 		}
 		// A hedge may fill the thief to Overload times its capacity in blocks. Shared grinding needs no blocks.
-		if !b.fits(thief, i, Overload) && !b.isSharedGrinding() {
+		hasCapacity := b.fits(thief, i, Overload) || b.isSharedGrinding()
+		if !hasCapacity {
 			continue
 		}
 		steal := b.canSteal(thief, owner, i)
+		ownerIsCoordinator := owner.link == nil
 		var due time.Time
 		switch {
 		case steal:
 			due = b.stealDue(thief, i, shardTime)
-		case owner.link == nil: // A step waits for the coordinator's own call anyway, so a hedge gains nothing.
+		case ownerIsCoordinator: // A step waits for the coordinator's own call anyway, so a hedge gains nothing.
 			continue
 		default:
 			due = b.hedgeDue(thief, owner, shardTime)
@@ -80,8 +85,16 @@ func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 	return wakeAfter
 }
 
-// isTooFarBehind reports whether m would lose more time in catching up than it could save by taking a shard. That holds
-// in an open group (one that helpers can join) once shardsPinned is set, for a helper that has not loaded the traces.
+// thiefShardTime estimates the thief's time to bring one shard up to this step.
+func (b *barrier) thiefShardTime(thief *member) time.Duration {
+	coordinator := b.members[0] // Its time stands in for a thief that has not been measured.
+	measured := cmp.Or(thief.timePerShard, coordinator.timePerShard)
+	// If the coordinator has taken over from a lost one, its earlier time as a helper is a lower bound.
+	return max(measured, b.state.timePerShard)
+}
+
+// isTooFarBehind reports whether m is a helper that has joined too late to be useful: it has yet to load the traces,
+// and moving a shard to it would cost more than it saves (shardsPinned). Only an open group admits such helpers.
 func (b *barrier) isTooFarBehind(m *member) bool {
 	isHelper := m.link != nil
 	return b.isOpen() && b.shardsPinned && isHelper && !m.hasLoadedTraces
@@ -97,8 +110,9 @@ func (b *barrier) canSteal(thief, owner *member, shard int) bool {
 	return isUnstarted && thief.timePerShard > 0 && b.fits(thief, shard, noOverload)
 }
 
-// stealDue returns when the thief may steal the shard. If the thief lacks the shard's block, the move costs an LDE and
-// that block's memory, so the thief first stays idle for the time of one shard.
+// stealDue returns when the thief may steal the shard. If the thief has the shard's block, that is one and a half shard
+// times into the step. Otherwise the move costs an LDE and the block's memory, so the thief first stays idle for the
+// time of one shard.
 func (b *barrier) stealDue(thief *member, shard int, shardTime time.Duration) time.Time {
 	if !b.hasBlock(thief, shard) {
 		return b.idleSince(thief).Add(shardTime + stealSlack)
