@@ -125,7 +125,7 @@ func (p *blame) suspectRunningJobs(d *device, o Outcome) {
 	}
 }
 
-// failedWorkersLimit returns the number of workers on which a job must fail before its spec is quarantined. That is
+// failedWorkersLimit returns the number of workers on which a job may fail before its spec is quarantined. That is
 // Config.SuspicionsMax, or less in a cluster with fewer workers, but at least 2.
 func (p *blame) failedWorkersLimit() int {
 	limit := p.s.config.SuspicionsMax

@@ -213,8 +213,9 @@ func (p *checks) handleProofRejected(e ProofRejected) {
 }
 
 // retryElsewhere gives a job another round if both the invalid proof r and the first rejected proof come from one
-// worker, because that worker may be the cause. It reports whether it has queued the job, which needs another worker
-// and a remaining attempt. If it returns false, it may still have changed the job, which the caller must then fail.
+// worker, because that worker may be the cause. It reports whether it has queued the job, which needs a remaining
+// attempt and, unless the job is oversized, another worker. If it returns false, it may still have changed the job,
+// which the caller must then fail.
 func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
 	if r.worker != j.checks.rejectedFrom {
 		return false

@@ -105,7 +105,8 @@ func (id DeviceID) isGPUOf(w WorkerID) bool {
 // records a deferred sample in device.sampleDeferred.
 //
 // A sample is due for about one in Config.RepeatEvery jobs, chosen by the job's ID. If no other worker could repeat the
-// proof soon, the sample is deferred to the GPU's next proof, but only until another sample is due.
+// proof soon, the sample is deferred to the GPU's next proof, but only until another sample is due. It is not deferred
+// if RepeatEvery is 1.
 func (p *checks) takeSample(j *job, r result) bool {
 	every := uint64(p.s.config.RepeatEvery)
 	// There is no sample if sampling is off, if the job is already being proved twice, or if the job is attached, which

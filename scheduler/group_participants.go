@@ -57,7 +57,7 @@ type participantRecord struct {
 	// It is zero otherwise.
 	missingSince     time.Time
 	leaseExpiredHere bool // its lease expired under this leader
-	hasResults       bool // the helper had caught up with the group and finished a step when its lease ended
+	hasResults       bool // an estimate, set only by handleHelperLost
 	unreached        bool // the coordinator has reported that it cannot connect to the worker
 }
 
@@ -101,7 +101,8 @@ func (r *group) hasWorker(w WorkerID) bool {
 	return slices.ContainsFunc(r.participants, func(at participantRecord) bool { return at.Worker == w })
 }
 
-// hasResults reports whether the device had computed results for the proof when its latest lease in the group ended.
+// hasResults estimates whether the device has results for the proof: its latest lease in the group was a helper's, and
+// was lost after it had finished a step and had had time to catch up.
 func (r *group) hasResults(d *device) bool {
 	for _, at := range slices.Backward(r.participants) {
 		if at.Device == d.id {
