@@ -111,8 +111,9 @@ func (c *RegisterValidator) apply(t *transition) *fault.Error {
 		if other := t.validatorWithKey(c.PublicKey); other != nil && other.ID != c.ID {
 			return fault.New(fault.CodeField, "public key: validator %s has registered this key and may have used its leaves: move the folder 'validator' away and rotate again", other.ID)
 		}
-		// From log version 4, checkUnused has already refused a repeated key, so the loop finds none.
 		r.AtMS = t.nowMS
+		// This loop matters only from signingLeavesVersion until unusedKeysVersion. From then on, checkUnused has already
+		// refused a repeated key.
 		for _, old := range next.Registrations {
 			if bytes.Equal(old.PublicKey, c.PublicKey) { // Registering a key again must not make its spent leaves usable.
 				r.NextLeaf = max(r.NextLeaf, old.NextLeaf)

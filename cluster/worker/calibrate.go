@@ -103,8 +103,9 @@ func (w *Worker) measureRate(d *workerstate.Device, sample string) (rate float64
 
 // variantRates estimates a rate for each variant of a family from at most two measurements. A GPU is slow at small
 // proofs and fast at large proofs, so the time is modelled as a line: time = a + b·cells. The line goes through the
-// smallest variant and the largest one that is quick enough to measure. Without a second measurement, all variants get
-// the rate of the smallest. measure returns 0 if it fails. If the first measurement fails, variantRates returns nil.
+// smallest variant and the largest one that is quick enough to measure, if that is at least sampleSizeRatioMin times as
+// large. Without a second measurement, all variants get the rate of the smallest. measure returns 0 if it fails. If the
+// first measurement fails, variantRates returns nil.
 //
 // For example, if 1 million cells take 1 s and 9 million take 3 s, then 5 million are predicted to take 2 s, which is a
 // rate of 2.5 million cells per second.

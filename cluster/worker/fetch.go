@@ -23,8 +23,8 @@ import (
 // The witness has one of four sources. It is downloaded from the cluster, or made of the proofs of child jobs, or sent
 // by the submitting program (see attached.go), or still held by the device from an earlier part of the job.
 
-// fetchInputs gathers a part's inputs, stores them in p.inputs, and marks the part as fetched. It runs on its own
-// goroutine. The first error is stored with the inputs, and runPart reports it.
+// fetchInputs gathers a part's inputs, stores them in p.inputs, and marks the part as fetched, unless it has been
+// removed meanwhile. It runs on its own goroutine. The first error is stored with the inputs, and runPart reports it.
 func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinksFunc) {
 	in := &inputs{}
 	deviceHasWitness := w.adoptKeptWitness(p)

@@ -13,7 +13,7 @@ import (
 
 // handleRevoke handles the leader's request to give up a part, and always answers with a Dropped message. The part is
 // kept in two cases: it has finished and its report is still to be acknowledged, or the request is only for an
-// unstarted part (IfUnstarted) and this one has started.
+// unstarted part (IfUnstarted) and this one has started, or its client has begun to send the witness.
 func (s *State) handleRevoke(m *internalv1.Revoke) {
 	f := FenceOf(m.Fence)
 	if m.JobEnded {
@@ -43,8 +43,9 @@ func droppedMessage(f Fence, started bool) *internalv1.WorkerMessage {
 }
 
 // handleRenewal processes the leader's answer to a heartbeat. It extends the leases that the answer lists, and abandons
-// the parts that the heartbeat listed but the answer omits. Parts granted after the heartbeat are not affected. A lease
-// counts from when the heartbeat was sent, so a delayed answer cannot make it last longer here than on the leader.
+// the parts that the heartbeat listed but the answer omits. Parts that have finished, or were granted after the
+// heartbeat, are neither extended nor abandoned. A lease counts from when the heartbeat was sent, so a delayed answer
+// cannot make it last longer here than on the leader.
 func (s *State) handleRenewal(m *internalv1.Renewal) {
 	sent, ok := s.session.ackHeartbeat(m.Heartbeat)
 	if !ok {
@@ -114,7 +115,7 @@ func (s *State) NextDeadline() (next time.Time, ok bool) {
 }
 
 // outlivesLease reports whether a part continues after its lease has expired, until a leader decides about it. That
-// holds if it runs or has received its witness from the client, because either would be expensive to repeat. Its time
+// holds if it runs or has the client's witness (see hasWitness), because either would be expensive to replace. Its time
 // limit still applies.
 func (p *Part) outlivesLease() bool { return p.phase == running || p.hasWitness() }
 
