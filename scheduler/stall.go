@@ -11,7 +11,7 @@ import (
 // its helpers, and one hung device holds up all of them. Its lease does not expire, because its worker still sends
 // heartbeats. The heartbeats therefore carry two counters for each part (one device's work for the job):
 //
-//   - Pulses grow while the device's process runs at all. A part is cancelled if they stop for one lease period.
+//   - Pulses grow while the device's process runs at all. An unpaused part is cancelled if they stop for one lease period.
 //   - Steps count the phases of the proof. Only the coordinator's steps are timed. The limit is stepLimit, or
 //     soloStepLimit for a solo step, which the coordinator makes without helpers.
 //

@@ -94,7 +94,8 @@ func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
 		return min(s.config.timeLimitFor(predicted), s.config.TimeLimitMax)
 	}
 	// All tenants' circuits share one measured rate, so other circuits can make the prediction too short for this one.
-	// The job therefore gets at least the limit for its work at the default rate of one thread.
+	// The job therefore gets at least the limit for its work at the default rate of one thread, within the
+	// operator's limit.
 	nanosAtDefaultRate := float64(j.Cells) / s.config.RateDefault * 1e9
 	limit := s.config.timeLimitFor(max(predicted, nanosAtDefaultRate))
 	limit += j.valuesDownloadTime() // A running member of a group may wait for the download of another member.

@@ -13,7 +13,7 @@ import (
 // isolateAfter is the number of workers that must vanish during a job before the job runs alone.
 const isolateAfter = 2
 
-// handleWorkerVanished ends a lease whose worker has disappeared. It blames the job if the device was computing the
+// handleWorkerVanished ends a lease whose worker has disappeared. It may blame the job if the device was computing the
 // job's proof at the time, alone or as its coordinator. It is called once for each of the worker's leases.
 func (p *blame) handleWorkerVanished(l *lease, reason string) {
 	j := l.job

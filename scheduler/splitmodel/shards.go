@@ -161,8 +161,8 @@ func (p *Proof) shardsToSteal(m *Member) (taking bitSet) {
 // nextShardToSteal returns a set with one more shard for m to steal, or the empty set. It skips the shards that m is
 // already taking, and those promised to a member that is warming up.
 //
-// The shard comes from the member with the largest surplus over its Share. Shards in blocks that m already has or needs
-// come first. A shard in another block qualifies only if m has the memory for that block.
+// The shard comes from a member with a surplus over its Share. Shards in blocks that m already has or needs come first,
+// then the largest surplus. A shard in another block qualifies only if m has the memory for that block.
 func (p *Proof) nextShardToSteal(m *Member, taking, promised bitSet) bitSet {
 	blocks := m.extended[traceStep] | p.Fractions.blocksOf(m.owned|taking)
 	best, bestScore := bitSet(0), 0
