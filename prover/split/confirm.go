@@ -14,8 +14,8 @@ import (
 //
 // Each shard (a range of the committed rows) has a subtree. The member of the group that computes it is its builder, and
 // the member that answers its queries is its answerer. They are usually the same, but differ if the shard has moved to
-// another owner. A CPU returns a checksum of the subtree's inputs in both roles; a GPU returns none. Every subtree must
-// pass one check:
+// another owner. A CPU returns a checksum of the subtree's inputs in both roles; a GPU returns none, nor does a frugal
+// CPU, which counts as a GPU when subtrees are chosen for rebuilding. Every subtree must pass one check:
 //
 //	builder and answerer                  check
 //	one CPU, whose rows FRI has folded    FRI's degree check
@@ -78,7 +78,7 @@ func (c *Coordinator) needsRebuilding(commit, query *step, shard int) bool {
 	return !bothOnCPU
 }
 
-// hasChecksum reports whether the step's result for a shard came with a checksum, as a CPU's does and a GPU's does not.
+// hasChecksum reports whether the step's result for a shard came with a checksum. A GPU or a frugal CPU returns none.
 func (s *step) hasChecksum(shard int) bool { return s.checksums[shard] != Digest{} }
 
 // rebuildTrees repeats the commit step for the subtrees that need rebuilding, and returns an error if a result differs.
