@@ -21,10 +21,12 @@ import (
 //	Crew.Seats  its participants, by rank
 //	Crew.Seat   this worker's rank
 //	Piece       one message on a stream between two workers
+//	Piece.Seat  the fence (the lease's identifier) of the part that the stream is for
 //	Cargo       a payload to download: the witness or the quotient
 
-// initialParticipants returns the participants with which a group starts. It omits trailing entries that have left,
-// which only name the workers of an earlier group.
+// initialParticipants returns the participants with which a group starts. A group that takes a proof over from an
+// earlier group also lists that group's workers, marked as Left, so that a new leader learns which workers have seen
+// the witness. Those entries come last, and are omitted.
 func initialParticipants(group *internalv1.Crew) []*internalv1.Seat {
 	participants := group.GetSeats()
 	for len(participants) > 1 && participants[len(participants)-1].Left {
