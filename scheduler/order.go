@@ -58,7 +58,7 @@ func (p *fairness) recordOvertake(j *job) {
 // candidate, which is one of the queue's jobs.
 func (q *tenantQueue) promoteOldestJob(candidate *job) {
 	oldest := candidate
-	for _, f := range q.flows { // The flows partition the queue's jobs.
+	for _, f := range q.flows { // A flow holds the queue's jobs that have similar needs.
 		for _, k := range f.jobs.items {
 			if !k.promoted && k.isOlderThan(oldest) {
 				oldest = k

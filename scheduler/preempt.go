@@ -14,9 +14,13 @@ import (
 //     lease. The consensus part is called its preemptor, and the worker lists the preemptor as waiting.
 //   - Otherwise the long part is killed, and its job is queued again.
 //
-// Both ways have a budget, so that long jobs do not starve (mayPause, isKillable). A split proof is made by a group of
-// devices: a coordinator and its helpers. Helpers can be paused for jobs of any class. recall.go does that, and uses
-// mayPauseHelperFor. A job is attached if its client, the caller, sends the witness straight to the worker.
+// Both ways have a budget, so that long jobs do not starve (mayPause, isKillable).
+//
+// A split proof is made by a group of devices: a coordinator and its helpers. Helpers can be paused for jobs of any
+// class (recall.go, mayPauseHelperFor). A helper's preemptor may thus be long and not urgent, and a consensus job may
+// kill it in turn (preemptor.go).
+//
+// A job is attached if its client, the caller, sends the witness straight to the worker.
 
 const (
 	// longPartThreshold is the time above which a part is long. No part is killed to save less waiting than this.
@@ -50,7 +54,7 @@ func (p *preemption) longRunningLease(d *device) *lease {
 
 // canPauseFor reports whether the part can be paused, and its device has the memory to run the job meanwhile.
 func (l *lease) canPauseFor(j *job) bool {
-	// The running part is itself a preemptor if it has outlasted the part that it paused.
+	// A preemptor is not paused in turn. It becomes the current lease if it outlasts the part that it paused.
 	if l.isPreemptor() || l.job.blame.mustRunAlone {
 		return false
 	}

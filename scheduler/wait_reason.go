@@ -76,7 +76,7 @@ type explanation struct {
 	wait        Wait
 	detail      string
 	whyNotSplit string // why the proof has begun on only one device, or ""
-	other       JobID  // see OtherJob
+	other       JobID  // the job that the placeholder OtherJob in the text stands for
 }
 
 func (e explanation) String() string {
@@ -177,6 +177,7 @@ func (s *Scheduler) whyWaiting(j *job) explanation {
 		return j.decision
 	}
 	n, t := s.groups.need(&j.Job), j.tenant
+	// n has the number of devices that the job needs, and the obstacles to getting them.
 	switch forming := s.groups.formingJob; {
 	case n.Obstacles == NoDevice && j.decision.wait == WaitNew:
 		return explanation{wait: WaitWorker, detail: n.Reason}

@@ -36,13 +36,16 @@ type part struct {
 	panelLock   chan struct{} // a lock, held while one of them reads a panel (a few columns) from the device
 	jobEnded    bool          // guarded by Worker.mu; no other part of the job will follow
 
-	needed     chan struct{} // closed when the part should stop because another task waits for the device (Task.Needed)
-	markNeeded func()        // closes that channel, once
+	// needed is closed when the part has been cancelled, and another task waits for the device. The device then waits
+	// only briefly for the part to stop (Task.Needed).
+	needed     chan struct{}
+	markNeeded func() // closes that channel, once
 
-	// These fields are for a helper. coordinatorLink delivers the one link from its coordinator.
+	// These fields are for a helper. coordinatorLink delivers the one link from its coordinator. A cancelled helper may
+	// finish its current step, because a new coordinator may take the proof over and use the result.
 	coordinatorLink      chan Link
 	coordinatorConnected bool          // guarded by Worker.mu
-	displaced            chan struct{} // closed when it may no longer finish its step for a takeover (Task.Displaced)
+	displaced            chan struct{} // closed when it must stop without finishing that step (Task.Displaced)
 	markDisplaced        func()        // closes that channel, once
 
 	// These fields are for a coordinator. joins delivers the helpers that join the running proof.

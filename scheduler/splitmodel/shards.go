@@ -11,11 +11,12 @@ import (
 //
 // This file models how a coordinator assigns shards to the members, and moves them when its group changes. Memory
 // limits the blocks in which a member's shards may lie. A member that steals shards first warms up, which means that it
-// extends their blocks and repeats the earlier steps' common work.
+// extends their blocks and repeats the earlier steps' common work. A member's Share is the number of shards that it
+// should own.
 
 const (
-	// A load is a multiple of a member's MaxBlocks. At inMemoryLoad, all its blocks fit its memory. If necessary, it may
-	// own overloadFactor times as many, and recomputes those that do not fit.
+	// A member's memory holds MaxBlocks blocks, and a load is a multiple of that number. If necessary, a member may own
+	// overloadFactor times as many blocks, and recomputes those that do not fit.
 	inMemoryLoad   = 1
 	overloadFactor = 2
 	// stealBackoffMin is the least time until a member that was late may take shards again.
