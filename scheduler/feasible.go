@@ -12,7 +12,8 @@ import (
 // keeps a grant away from a silent device. It exempts forCapacity, so the device still counts when a job is admitted.
 //
 // A part is one device's work for a job: the whole proof, or a share of a proof that a group (a coordinator and its
-// helpers) makes together. A lease is the scheduler's record of a part.
+// helpers) makes together. A lease is the scheduler's record of a part. A job is suspected if it may have caused a
+// failure. occupancyRules explains reserved and held devices.
 
 // purpose says why a job is compared with a device. Purposes can be combined into a set.
 type purpose uint16
@@ -140,7 +141,7 @@ func jobRules() []rule {
 		rejects:        func(_ *Scheduler, j *job, d *device) bool { return !j.tenant.mayUse(d) },
 		reason:         reasonWithDevice("would exceed the tenant's limit on devices"),
 	}, {
-		// A device gets one attempt at a job. If two proofs are to be compared, so does its whole worker.
+		// A device gets one attempt at a job. If two proofs are to be compared, they must come from different workers.
 		name:           "one attempt",
 		exemptPurposes: ignoringTransient | inGroup, // The members of a group share one attempt.
 		appliesTo:      func(j *job) bool { return len(j.leases)+len(j.checks.roundResults) > 0 },
@@ -298,9 +299,9 @@ func (d *device) supports(j *job) bool {
 	return j.Needs&^d.features == 0 && !j.exceedsBuffer(d) && !j.fallsBackToCPU(d)
 }
 
-// hasMoreCapableDevice reports whether the device does not support the job, or would reach the longest time limit,
-// while another device does not. Without such a device, a GPU may prove the job on the CPU of its host, so that a fleet
-// of GPUs strands no job.
+// hasMoreCapableDevice reports whether d is unsuitable for the job, and a better device exists. d is unsuitable if it
+// does not support the job, or would reach the longest time limit. Without a better device, d stays allowed, so that
+// a fleet of GPUs strands no job: a GPU can prove the job on the CPU of its host.
 func (s *Scheduler) hasMoreCapableDevice(j *job, d *device) bool {
 	if d.supports(j) && !s.exceedsLongestLimit(d, j) {
 		return false

@@ -34,9 +34,13 @@ func (p *groups) heldFor(d *device) *job {
 
 // admitsDespiteHold reports whether the job may use the device, as far as holds are concerned.
 //
-// Jobs of the most urgent class, Consensus, may use a device that is held for another job. Other jobs may only fill the
-// time for which the forming group has to wait anyway. Both rules become stricter once the group is delayed, which
-// means that it waits only for work that was admitted during the holds. Otherwise such work could delay it for ever.
+// The forming group is delayed once it waits only for work that was admitted during the holds. So that such work cannot
+// delay it for ever, a device that is held for it admits fewer and fewer jobs:
+//
+//	                            Consensus (most urgent) jobs   other jobs
+//	not delayed                 all                            if endsBeforeGroup
+//	delayed                     all                            none
+//	delayed for Config.AgeStep  if endsBeforeGroup             none
 func (p *groups) admitsDespiteHold(d *device, j *job) bool {
 	holder := p.heldFor(d)
 	if holder == nil || holder == j {
@@ -58,7 +62,7 @@ func (p *groups) admitsDespiteHold(d *device, j *job) bool {
 // endsBeforeGroup reports whether a held device would finish the job while another device of the forming group is still
 // busy. A device that only helps a proof which can finish without it (optionalHelper) does not count as busy.
 func (p *groups) endsBeforeGroup(d *device, j *job) bool {
-	end := p.s.predictFinish(d, j).Add(j.feedTime())
+	end := p.s.predictFinish(d, j).Add(j.feedTime()) // feedTime is the time to receive the witness from the caller.
 	if end.After(p.formingReadyAt) {
 		return false
 	}
@@ -69,7 +73,7 @@ func (p *groups) endsBeforeGroup(d *device, j *job) bool {
 }
 
 // holdDevices holds the devices for the job's group, which becomes the forming group. It releases the job's other
-// holds, and updates formingReadyAt and formingDelayedSince.
+// holds. It updates formingReadyAt, when all the devices should be free, and formingDelayedSince (admitsDespiteHold).
 func (p *groups) holdDevices(j *job, devices []*device) {
 	for _, d := range p.s.devices {
 		// Release the job's holds for a takeover, and its holds on devices that are no longer chosen.
@@ -133,8 +137,8 @@ func (p *groups) releaseHolds(j *job) {
 	}
 }
 
-// stopFormingGroup frees the devices that are held for the job. It also removes the job from pendingJobs, which frees the part
-// of its tenant's limit on devices that was kept for it.
+// stopFormingGroup frees the devices that are held for the job. It also removes the job from pendingJobs, so that
+// the tenant's other jobs no longer wait for its sake (wouldStarveTenantGroup).
 func (p *groups) stopFormingGroup(j *job) {
 	p.releaseHolds(j)
 	if j.groupState.devicesNeeded > 0 {

@@ -24,9 +24,12 @@ import (
 // The collector's next target grows with the live heap, so the witness would otherwise let as much other garbage pile up.
 const forceGCBytes = 16 << 20
 
-// fetchStoredWitness gets a stored witness. A large witness of a registered circuit goes into a memory file, which the
-// device can take over. Any other witness goes into the task. Either kind is pulled from the group if the part was added
-// to a running proof (Group.Joins), and otherwise comes from the grant or the voters.
+// fetchStoredWitness gets a stored witness. Where it comes from and where it goes are independent:
+//
+//   - It comes from the group if the part joins a running proof (Group.Joins), and otherwise from the grant (the
+//     leader's message that assigns the part) or the voters.
+//   - It goes into a memory file, which the device can take over, if it is large and its circuit is registered
+//     (user-defined). Otherwise it goes into in.task, in the Go heap.
 func (w *Worker) fetchStoredWitness(p *part, g *internalv1.Grant, in *inputs) (err error) {
 	needsFile := func(size int64) bool {
 		return jobspec.KindOf(p.Spec).Key == jobspec.RegisteredKey && size > registered.MaxInlineBytes && size <= circuit.MaxWitnessBytes
@@ -68,7 +71,8 @@ func (w *Worker) setStoredWitness(p *part, s *spool) {
 	})
 }
 
-// storeInFile moves a witness to a memory file, and frees each piece that it has written. It overwrites the witness also after an error.
+// storeInFile moves a witness to a memory file, and frees each piece that it has written. It overwrites the witness
+// even after an error.
 func (w *Worker) storeInFile(p *part, witness []byte) (*spool, error) {
 	s, err := w.spoolWitness(p, int64(len(witness)), newFileSpool, func(s *spool) error {
 		for piece := range slices.Chunk(witness, registered.MaxInlineBytes) {
@@ -135,7 +139,7 @@ func (w *Worker) shareStoredWitness(p *part, in *inputs) {
 	w.update(func() { p.witness.spool = s })
 }
 
-// pullToHeap gets a stored witness of so many bytes from the part's group into the Go heap.
+// pullToHeap gets a stored witness of size bytes from the part's group into the Go heap. Each try gets a new buffer.
 func (w *Worker) pullToHeap(p *part, in *inputs, size int64) ([]byte, error) {
 	if size < 0 || size > circuit.MaxWitnessBytes {
 		return nil, fault.New(fault.CodeTooBig, "witness: has %d bytes, but the limit is %d", size, circuit.MaxWitnessBytes)
