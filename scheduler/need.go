@@ -42,7 +42,7 @@ type Obstacle uint16
 // waived to form a group, a Need names the later rule, which says more about the cause.
 const (
 	TooFewWorkers   Obstacle = 1 << iota
-	MaxWorkers               // the job's own limit
+	MaxWorkers               // the job's own limit on devices, Job.DevicesMax
 	TenantDevices            // the tenant's limit on devices
 	SplitMax                 // Config.SplitMax, the limit on the size of any group
 	NoSplits                 // a worker takes no part in groups
@@ -79,8 +79,8 @@ func (p *groups) need(j *Job) Need {
 	if len(present) == 0 {
 		return Need{MemoryBytes: j.MemoryBytes, Devices: 1, Workers: 1, MoreWorkers: 1, Obstacles: NoDevice, Reason: p.s.whyNoDevice()}
 	}
-	// needOfGroup examines memory and software versions itself, and a missing session is temporary, so only the
-	// remaining rules can exclude a device here.
+	// Drop the devices that a rule of feasible.go rejects, but skip two rules: ruleInService, because a missing session is
+	// temporary, and ruleWholeProof, because needOfGroup examines memory and software versions itself.
 	lasting := p.s.filter(candidate, forCapacity).withoutRule(ruleInService).withoutRule(ruleWholeProof)
 	allowed := lasting.allowedDevices(present)
 	n := Need{MemoryBytes: j.MemoryBytes, Obstacles: OtherRule}
@@ -114,6 +114,7 @@ func (p *groups) needOfGroup(j *Job, present []*device) Need {
 		n.Obstacles, n.Reason = OldVersion, "every worker with enough memory runs a software version that lacks the job's circuit: upgrade a worker"
 		return n
 	}
+	// Waiving TooFewWorkers means adding imaginary workers to the candidates.
 	added := p.hypotheticalDevices(j, present)
 	groupWithout := func(waived Obstacle) []*device {
 		candidates := present

@@ -111,7 +111,7 @@ type Proof struct {
 }
 
 // New returns a proof without members. The first member to join is its coordinator.
-func New(h WorkFractions, host Host) *Proof { return &Proof{Fractions: h, host: host} }
+func New(work WorkFractions, host Host) *Proof { return &Proof{Fractions: work, host: host} }
 
 // Join adds a member.
 func (p *Proof) Join(m *Member) {

@@ -48,7 +48,8 @@ type Session struct {
 // errReplaced ends a session whose worker has opened another.
 var errReplaced = errors.New("the worker has opened another session")
 
-// errHeartbeatTimeout ends a session in which the lease of a long-running part has expired.
+// errHeartbeatTimeout ends a session when missing heartbeats have let the lease of a long-running part expire. The
+// worker then reconnects and announces the part, so that its work can be kept (see scheduler.Revoke.Recoverable).
 var errHeartbeatTimeout = errors.New("the worker's heartbeats have not arrived")
 
 // supersededTimeout is longer than a leader needs to notice that it has been replaced.
@@ -118,11 +119,12 @@ func (t *Term) Receive(s *Session, m Message) {
 	case scheduler.Report:
 		t.handleReport(s, e, m)
 	case scheduler.Dropped:
-		// Dropped answers a revocation, or hands a part back unasked. A worker may drop only its own leases.
+		// The worker answers the revocation of a lease, or hands a part back unasked. The lease must be its own.
 		if p := t.parts[e.Fence]; p != nil && p.worker != s.worker {
 			return
 		}
-		// A started part stays, because it keeps running if the revocation was only for unstarted parts.
+		// A revocation may be conditional (Revoke.IfUnstarted). If the part has started, the worker then answers with
+		// Dropped but keeps computing, so the record of a started part must stay.
 		if !e.Started {
 			t.endLease(e.Fence, timeline.HandedBack)
 			t.removePart(e.Fence)
@@ -171,10 +173,11 @@ func (t *Term) Join(s *Session) {
 	s.lastHeartbeatAt = t.cfg.Now()
 	e.OutboundOnly = t.isOutboundOnly(s)
 	e.Identity, e.Newcomer = s.node, t.initialMembers[s.worker] != s.node
-	// A worker of another software release than the leader's can share proofs with its like, if its level is at least
-	// TenantsVersion. e.Level is still a plain number here: the version of the Raft commands that the worker supports.
+	// e.Level is the version of the Raft log that the worker's software supports. It also serves to tell which circuits
+	// that software knows. OtherRelease lets workers of another release share proofs among themselves during an upgrade.
+	// Releases before TenantsVersion do not get this permission.
 	e.OtherRelease = s.version != t.cfg.Version && e.Level >= fsm.TenantsVersion
-	// Only after that comparison does e.Level get a flag, which says that the worker has the leader's aggregation programs.
+	// The level's top bit marks a worker with the leader's aggregation programs. It must be set after the comparison above.
 	if bytes.Equal(s.aggregateSet, t.cfg.AggregateSet[:]) {
 		e.Level |= scheduler.LevelAggregates
 	}
@@ -182,8 +185,9 @@ func (t *Term) Join(s *Session) {
 	e.Resident = slices.DeleteFunc(e.Resident, func(r scheduler.Resident) bool {
 		return t.isEpochOver(t.replicatedJob(fsm.JobID(r.Job)), s.resident[r.Fence].epoch)
 	})
-	// A drained worker gets no new work. e.Draining prevents grants during the join itself. The scheduler ignores
-	// Drain for an unknown worker, so the operator's Drain is repeated once the worker has joined.
+	// A worker that an operator has drained gets no new work. The event Drain records that, but the scheduler ignores it
+	// for an unknown worker, so it must follow the join. e.Draining, the worker's own flag, prevents grants during the
+	// join, but lasts only until a heartbeat overwrites it.
 	drained := t.drained[s.worker]
 	e.Draining = e.Draining || drained
 	t.step(e)
