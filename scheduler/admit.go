@@ -151,7 +151,7 @@ func (s *Scheduler) admissionVerdict(a AdmissionRequest) Verdict {
 	if v := s.checkJobLimits(a.Tenant, a.Class); !v.OK {
 		return v
 	}
-	if isRegistered(a.RateKey) {
+	if isRegistered(a.RateKey) { // Jobs of tenants' own circuits are meant to queue, even for days.
 		return Verdict{OK: true}
 	}
 	if wait := s.predictWait(a); wait > s.config.WaitMax {

@@ -70,7 +70,7 @@ func (p *preemption) killablePreemptor(d *device) *lease {
 }
 
 // yieldsAfterPreemptor reports whether the consensus job j could have the helper's device once the preemptor there is
-// gone (step 5 above). That preemptor may already be cancelled.
+// gone (step 5 above). It reads the queue directly, because device.preemptor would skip a cancelled preemptor.
 func (p *preemption) yieldsAfterPreemptor(helper *lease, j *job) bool {
 	d := helper.device
 	onlyPreemptorFollows := len(d.queue) == 2 && d.queue[1].isPreemptor()
@@ -86,7 +86,7 @@ func (p *preemption) yieldsAfterPreemptor(helper *lease, j *job) bool {
 	return p.s.groups.canFinishWithout(helper, urgent)
 }
 
-// killPreemptor cancels a preemptor for the consensus job j, which stays queued.
+// killPreemptor cancels a preemptor and queues its job again (step 4 above). The consensus job j stays queued.
 func (p *preemption) killPreemptor(j *job, preemptor *lease) {
 	ran := p.s.now.Sub(preemptor.grantedAt)
 	preemptor.job.progressLost += max(ran, killCostMin)

@@ -30,7 +30,8 @@ func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinks
 	deviceHasWitness := w.adoptKeptWitness(p)
 	in.task = w.newTaskWithoutInputs(p, g)
 
-	// These two downloads run in the background, while the witness and the key are fetched.
+	// A large or open group passes the coordinator's quotient from worker to worker over a relay (pipeline_quotient.go).
+	// A helper's download of it, and that of the preprocessed values, run in the background.
 	relay := w.startQuotientRelay(p, in.task.QuotientBytes)
 	awaitValues := w.fetchValues(p, g)
 
@@ -68,7 +69,8 @@ func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinks
 	})
 }
 
-// newTaskWithoutInputs returns a task that has the part's settings, and the callbacks that record its progress.
+// newTaskWithoutInputs returns a task that has the part's settings, and the callbacks that record its progress. The
+// part's TimeLimit limits the time without progress, so it becomes the task's StallLimit.
 func (w *Worker) newTaskWithoutInputs(p *part, g *internalv1.Grant) *Task {
 	t := &Task{Spec: p.Spec, TimeLimit: w.timeLimit(p), StallLimit: p.TimeLimit, Alone: p.Alone, Exclusive: p.Exclusive()}
 	t.PeakBytes, t.Needed = p.PeakBytes(), p.needed
@@ -81,7 +83,7 @@ func (w *Worker) newTaskWithoutInputs(p *part, g *internalv1.Grant) *Task {
 }
 
 // assignRole gives a task its role and its links in the group of a split proof, or the role device.Whole if the device
-// proves alone. relay is the extra link that carries the quotient (see pipeline_quotient.go), or nil.
+// proves alone. relay is the extra link that carries the quotient, or nil.
 func (w *Worker) assignRole(p *part, t *Task, links []Link, relay Link) {
 	t.Role, t.Links = roleOf(p.Group, links)
 	t.Cut = CutOf(p.Group) // how the proof is divided into shards
@@ -89,8 +91,8 @@ func (w *Worker) assignRole(p *part, t *Task, links []Link, relay Link) {
 		t.Links = append(t.Links, relay)
 		t.Cut.Relayed = true
 	}
-	t.Joins = p.joins
-	t.Displaced = p.displaced
+	t.Joins = p.joins         // delivers the helpers that join a coordinator's running proof
+	t.Displaced = p.displaced // closed when a cancelled helper may no longer finish its step
 	if p.Group != nil {
 		t.Progress = func(m device.Progress) { w.recordProgress(p, m) }
 	}

@@ -27,14 +27,15 @@ type deviceSnapshot struct {
 	*Device
 	runningFence *Fence // nil if no part runs
 	part         *Part  // the part of runningFence
-	// stopping is nil unless a queued part is about to take over from a helper of a split proof (see takeover.go). It is
-	// then that helper, which has been told to stop but is still finishing a step or building its proving key.
+	// stopping is a helper of a split proof that has been told to stop but still runs, and whose work a queued part of the
+	// same job will continue (see takeover.go). It is usually nil.
 	stopping *Part
 	runClock
 	unreached []uint32 // the ranks in its group that the running part could not connect to
 	waiting   []Fence  // the queued parts, and an urgent part that runs while the running part is paused
 	fed       []Fence  // the parts that have, or will inherit, a witness sent directly by the submitting program
-	queued    []fencedPart
+	// queued has the queued parts themselves, so that a heartbeat can report how much of their witnesses has arrived.
+	queued []fencedPart
 }
 
 // snapshot copies the current state for the heartbeats.
@@ -145,8 +146,8 @@ type sentHeartbeat struct {
 	steps  map[Fence]int // for each part, how many timeline steps the leader has once this heartbeat has arrived
 }
 
-// QueueHeartbeat builds a heartbeat, which Session.Next will return for sending. The heartbeat overtakes all queued messages, and replaces an earlier
-// heartbeat that has not been sent yet.
+// QueueHeartbeat builds a heartbeat, which Session.Next will return for sending. The heartbeat overtakes all queued
+// messages, and replaces an earlier heartbeat that has not been sent yet.
 func (s *Session) QueueHeartbeat(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
