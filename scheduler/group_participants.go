@@ -27,17 +27,18 @@ type group struct {
 	timeFraction float64
 	// keyFraction is what the first members add to timeFraction, because some of them lacked the job's proving key.
 	keyFraction float64
-	// predictedFraction is normally 0. If members have reconnected and been adopted since the coordinator's end was
-	// predicted, it is the time fraction on which that prediction was based.
+	// predictedFraction is the time fraction on which the coordinator's predicted end is based. It is saved when the
+	// adoption of a reconnected member clears timeFraction, so that updatePredictedEnd can rescale the prediction. It is
+	// 0 otherwise.
 	predictedFraction float64
 
-	// helperDropouts counts the times that backOffGrowth has delayed mayGrowAt, because a helper ended without being
-	// asked to. No device joins before mayGrowAt, which rebalance also sets.
+	// No device joins before mayGrowAt. Both rebalance and backOffGrowth set it, the latter when a helper ends without
+	// being asked to. helperDropouts counts these back-offs.
 	helperDropouts int
 	mayGrowAt      time.Time
-	// wastedTime is the time that recalled helpers (those taken away for other jobs) have wasted beyond their useful
-	// time. Unless the group lacks memory, an idle device must have been free for joinerIdleMin to join. See
-	// recordWastedTime.
+	// A helper that is soon recalled (taken away for another job) costs more time than it saves. wastedTime is the net
+	// loss from such helpers, and joinerIdleMin follows it one recall behind (recordWastedTime). Unless the group lacks
+	// memory, a device must have been free for joinerIdleMin to join.
 	wastedTime, joinerIdleMin time.Duration
 	// rebalancingUntil is the time until which the group waits for the helpers that were recalled from other groups for
 	// it.
@@ -57,38 +58,38 @@ type participantRecord struct {
 	// It is zero otherwise.
 	missingSince     time.Time
 	leaseExpiredHere bool // its lease expired under this leader
-	hasResults       bool // an estimate, set only by handleHelperLost
+	hasResults       bool // it is a lost helper that probably has results; see group.hasResults
 	unreached        bool // the coordinator has reported that it cannot connect to the worker
 }
 
 // add appends a participant for a new lease, and sets the lease's rank.
-func (r *group) add(l *lease, shards int) {
-	l.rank = len(r.participants)
-	r.participants = append(r.participants, participantRecord{Participant: Participant{Worker: l.device.worker.id, Device: l.device.id, Fence: l.fence, Shards: shards}})
+func (g *group) add(l *lease, shards int) {
+	l.rank = len(g.participants)
+	g.participants = append(g.participants, participantRecord{Participant: Participant{Worker: l.device.worker.id, Device: l.device.id, Fence: l.fence, Shards: shards}})
 }
 
 // addFormerParticipants records the workers of others as participants that have left, so that the group remembers which
 // workers have seen the witness. It skips workers that are already listed, and stops at RanksMax.
-func (r *group) addFormerParticipants(others []participantRecord) {
+func (g *group) addFormerParticipants(others []participantRecord) {
 	for _, other := range others {
-		if !r.hasWorker(other.Worker) && len(r.participants) < RanksMax {
-			r.participants = append(r.participants, participantRecord{Participant: Participant{Worker: other.Worker, Device: other.Device, Left: true}})
+		if !g.hasWorker(other.Worker) && len(g.participants) < RanksMax {
+			g.participants = append(g.participants, participantRecord{Participant: Participant{Worker: other.Worker, Device: other.Device, Left: true}})
 		}
 	}
 }
 
 // copyParticipants returns a copy of the participants for a message.
-func (r *group) copyParticipants() []Participant {
-	participants := make([]Participant, len(r.participants))
-	for i := range r.participants {
-		participants[i] = r.participants[i].Participant
+func (g *group) copyParticipants() []Participant {
+	participants := make([]Participant, len(g.participants))
+	for i := range g.participants {
+		participants[i] = g.participants[i].Participant
 	}
 	return participants
 }
 
 // helpers lists the devices that have ever been helpers of the group, each once.
-func (r *group) helpers() (devices []DeviceID) {
-	for _, at := range r.participants[1:] {
+func (g *group) helpers() (devices []DeviceID) {
+	for _, at := range g.participants[1:] {
 		if !slices.Contains(devices, at.Device) {
 			devices = append(devices, at.Device)
 		}
@@ -97,14 +98,14 @@ func (r *group) helpers() (devices []DeviceID) {
 }
 
 // hasWorker reports whether the worker has ever taken part, and so may have seen the witness.
-func (r *group) hasWorker(w WorkerID) bool {
-	return slices.ContainsFunc(r.participants, func(at participantRecord) bool { return at.Worker == w })
+func (g *group) hasWorker(w WorkerID) bool {
+	return slices.ContainsFunc(g.participants, func(at participantRecord) bool { return at.Worker == w })
 }
 
-// hasResults estimates whether the device has results for the proof: its latest lease in the group was a helper's, and
-// was lost after it had finished a step and had had time to catch up.
-func (r *group) hasResults(d *device) bool {
-	for _, at := range slices.Backward(r.participants) {
+// hasResults estimates whether the device could continue the proof as its coordinator without starting again. That is
+// so if its latest lease in the group was a helper's, and was lost after it had finished a step and had time to catch up.
+func (g *group) hasResults(d *device) bool {
+	for _, at := range slices.Backward(g.participants) {
 		if at.Device == d.id {
 			return at.hasResults
 		}
@@ -113,26 +114,26 @@ func (r *group) hasResults(d *device) bool {
 }
 
 // workers returns the set of workers that have ever taken part.
-func (r *group) workers() map[WorkerID]bool {
+func (g *group) workers() map[WorkerID]bool {
 	seen := map[WorkerID]bool{}
-	for _, at := range r.participants {
+	for _, at := range g.participants {
 		seen[at.Worker] = true
 	}
 	return seen
 }
 
 // contributors lists the workers whose results the group may have used, including those of the groups that it continues.
-func (r *group) contributors() []WorkerID {
-	seen := r.workers()
-	for _, w := range r.predecessors {
+func (g *group) contributors() []WorkerID {
+	seen := g.workers()
+	for _, w := range g.predecessors {
 		seen[w] = true
 	}
 	return slices.Sorted(maps.Keys(seen))
 }
 
-// coordinator returns the live lease of the coordinator of r, or nil. j.leases does not include the leases of helpers.
-func (j *job) coordinator(r *group) *lease {
-	if at := slices.IndexFunc(j.leases, func(l *lease) bool { return l.group == r }); at >= 0 && r != nil {
+// coordinator returns the live lease of the coordinator of g, or nil. j.leases does not include the leases of helpers.
+func (j *job) coordinator(g *group) *lease {
+	if at := slices.IndexFunc(j.leases, func(l *lease) bool { return l.group == g }); at >= 0 && g != nil {
 		return j.leases[at]
 	}
 	return nil
@@ -198,9 +199,9 @@ func participantBytes(j *job, d *device, leaseRole role, shards int) uint64 {
 
 // markDeviceLeft marks all ranks of the device as having left. It ends the wait for a device that has reconnected
 // without its work, and is about to get a new rank.
-func (r *group) markDeviceLeft(id DeviceID) {
-	for i := range r.participants {
-		if at := &r.participants[i]; at.Device == id {
+func (g *group) markDeviceLeft(id DeviceID) {
+	for i := range g.participants {
+		if at := &g.participants[i]; at.Device == id {
 			at.Left = true
 			at.missingSince = time.Time{}
 		}

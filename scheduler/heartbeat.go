@@ -72,7 +72,7 @@ func (s *Scheduler) removeUnlistedLeases(d *device, state DeviceState) {
 func (s *Scheduler) updateRunningPart(l *lease, state DeviceState) {
 	s.markRunning(l, state.RunningFor)
 	s.abandonRevocation(l, "the job had already started")
-	if l.adopted { // The part was already running under an earlier lease.
+	if l.adopted { // The part began under an earlier lease, so record how long it ran before this lease.
 		l.setRanBeforeStart(min(max(state.RunningFor-s.now.Sub(l.start), 0), l.timeLimit))
 	}
 	l.updateEstimator(state)

@@ -14,7 +14,8 @@ package scheduler
 const sharingCellsPerThread = 5e4
 
 // memberSplitProfile returns the job's SplitProfile with the base memory and the memory per block that the device needs
-// under the plan. The base includes the witness if the device's worker cannot free it.
+// under the plan. The base includes the witness if the device's worker cannot free it. It also covers the
+// device's threads, which is why callers pass a thread count of 1 to the result's Bytes and MaxBlocks.
 func (j *Job) memberSplitProfile(p *DevicePlan, d *device) SplitProfile {
 	profile := p.MemberSplitProfile(j.SplitProfile, d.threads)
 	if !d.worker.keepsWitness || j.witnessBytes() == 0 {
@@ -22,7 +23,7 @@ func (j *Job) memberSplitProfile(p *DevicePlan, d *device) SplitProfile {
 	}
 	profile.BaseBytes += j.keptWitnessBytes()
 	if d.hasOlderMemoryRules() {
-		// Add what such a release reserves in addition.
+		// An older release also reserves memory for transform constants, quotient values and Merkle trees.
 		const mostConstantsBytes = 80 << 20
 		quotientBytes := profile.WireBytes
 		transformConstantsBytes := min(5*quotientBytes*uint64(profile.Blocks), mostConstantsBytes)
@@ -37,11 +38,11 @@ func (j *Job) memberSplitProfile(p *DevicePlan, d *device) SplitProfile {
 // participant. Such a release is recognised because it does not let helpers join a running proof.
 func (d *device) hasOlderMemoryRules() bool { return !d.worker.link.supportsJoins }
 
-// MemberSplitProfile returns h with the memory of this plan, which must be for a group. The result's BaseBytes covers
+// MemberSplitProfile returns the profile with the memory of this plan, which must be for a group. The result's BaseBytes covers
 // the given number of threads, so its ThreadBytes is zero.
-func (p *DevicePlan) MemberSplitProfile(h SplitProfile, threads int) SplitProfile {
-	h.BaseBytes, h.BlockBytes, h.ThreadBytes = p.hostBytesWithThreads(max(threads, 1)), p.BlockBytes, 0
-	return h
+func (p *DevicePlan) MemberSplitProfile(profile SplitProfile, threads int) SplitProfile {
+	profile.BaseBytes, profile.BlockBytes, profile.ThreadBytes = p.hostBytesWithThreads(max(threads, 1)), p.BlockBytes, 0
+	return profile
 }
 
 // allBlocksBytes returns the memory of a participant that holds all blocks. Such a participant cannot inherit blocks

@@ -24,7 +24,8 @@ type Scheduler struct {
 	strandedCheckAt time.Time
 	// reconnectWaitDue is when the next job stops waiting for its earlier worker.
 	reconnectWaitDue time.Time
-	// reachableSince is when a worker last joined while no other worker was in contact.
+	// reachableSince is when a worker last joined while no other worker was in contact. The leader itself may have
+	// been cut off until then, so waits for missing workers count from this time at the earliest.
 	reachableSince time.Time
 	// resumedAt is the time of the latest Resumed event, which follows a period in which the leader did not run.
 	resumedAt time.Time

@@ -12,18 +12,21 @@ import (
 // heartbeats. The heartbeats therefore carry two counters for each part (one device's work for the job):
 //
 //   - Pulses grow while the device's process runs at all. An unpaused part is cancelled if they stop for one lease period.
-//   - Steps count the phases of the proof. Only the coordinator's steps are timed. The limit is stepLimit, or
-//     soloStepLimit for a solo step, which the coordinator makes without helpers.
+//   - Steps count the phases of the proof. Only the coordinator's steps are timed. After stepLimit, the part that
+//     holds up the group is cancelled. A solo step, which the coordinator makes without helpers, has soloStepLimit
+//     instead. After that limit, the helpers that have joined meanwhile are freed for other work.
 //
 // Only open groups, which devices may join during the proof, report the counters. The entry point is detectStall.
 //
 // The limits follow from the group's time fraction: its predicted time, divided by that of the coordinator alone.
+// The fraction is stuckTimeFraction if the members lack the memory to finish.
+//
 // Throughout, c is the lease of the coordinator, or of a lone device that becomes the coordinator if helpers join.
 
 // stepLeasePeriods is the number of lease periods for which a coordinator may wait for a helper that is lost.
 const stepLeasePeriods = 3
 
-// overdueFactor is the multiple of stepLimit after which a solo step counts as a hang.
+// overdueFactor is the multiple of stepLimit after which a coordinator in a solo step may be cancelled.
 const overdueFactor = 4
 
 // stepFractionMax is the largest fraction of the whole proof's time that one step of a split is expected to take.
@@ -259,7 +262,9 @@ func (p *groups) initAdoptedStep(l *lease, state DeviceState) {
 		// soloStepTime leaves out the age of the present step, which may be a hang. expectedStepTime includes it.
 		tracker.soloStepTime = tracker.expectedStepTime
 		tracker.expectedStepTime = max(alone, min(state.RunningFor, l.timeLimit))
-	} else if l.isCoordinator() { // It may have waited for its helpers, so it gets the time for its work again.
+	} else if l.isCoordinator() {
+		// The step's age may have been spent waiting for helpers. Count no more of it than stepLimit allows for such a
+		// wait, so that the time for the work itself remains.
 		tracker.sinceLastStep = max(tracker.sinceLastStep, min(stepAge, stepLeasePeriods*p.s.config.Lease))
 	}
 }
@@ -284,7 +289,7 @@ func (p *groups) expectedStepTime(c *lease) time.Duration {
 }
 
 // stepFraction is the largest fraction of the whole proof's time that one step should take. A step may take as long as
-// the group's whole work, up to a cap.
+// the group's whole work. The cap is 1 for a lone device that can finish, and otherwise stepFractionMax.
 func (p *groups) stepFraction(c *lease) float64 {
 	if len(c.groupLeases()) == 1 && p.timeFractionOf(c) < stuckTimeFraction {
 		return min(p.timeFractionOf(c), 1)
@@ -294,9 +299,11 @@ func (p *groups) stepFraction(c *lease) float64 {
 	return min(p.timeFractionOf(c)+c.group.keyFraction, stepFractionMax)
 }
 
-// pairTime is a cautious prediction of the whole proof on a coordinator and its slowest helper. Two equal devices are
-// assumed to save at least half of the time that the whole group saves. With a helper that is s times slower, the pair
-// needs at least s/(1+s) of the time. Without helpers, it is the time on the coordinator's device.
+// pairTime is a cautious prediction of the whole proof on a coordinator and its slowest helper. As a fraction of the
+// coordinator's time alone, it is the larger of two estimates:
+//
+//   - halfway between stepFraction and 1, as if one helper saved half of what the whole group saves;
+//   - s/(1+s), which is the result of dividing the work perfectly with a helper that is s times slower.
 func (p *groups) pairTime(c *lease) time.Duration {
 	share := (1 + p.stepFraction(c)) / 2
 	for _, h := range c.groupLeases()[1:] {
@@ -351,13 +358,13 @@ func (p *groups) accountStepWait(l *lease, elapsed time.Duration) {
 	}
 }
 
-// capStallTime removes the waits for helpers from a coordinator's sinceLastStep, and limits the remainder to most. It
-// does nothing for a helper.
-func (l *lease) capStallTime(most time.Duration) {
+// capStallTime sets a coordinator's step timer back, so that stepTime is at most stepTimeMax. Zero restarts the
+// timer. The waits for helpers are subtracted from sinceLastStep and then cleared. It does nothing for a helper.
+func (l *lease) capStallTime(stepTimeMax time.Duration) {
 	if l.isHelper() {
 		return
 	}
-	l.stall.sinceLastStep = min(l.stall.stepTime(), most)
+	l.stall.sinceLastStep = min(l.stall.stepTime(), stepTimeMax)
 	for _, m := range l.groupLeases() {
 		m.stall.helperWait = 0
 	}
