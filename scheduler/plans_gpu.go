@@ -19,7 +19,8 @@ import (
 //
 // With a Device.MemoryBytes of 4 GiB, this plan counts as 2 GiB.
 //
-// Several devices may share one GPU. They are called its slots, and each has its own share of the memory.
+// Several devices may share one GPU. They are called its slots, and each has its own share of the memory. A job
+// that needs more than a slot's share takes the memory of the other slots, which are idle meanwhile.
 
 // GPUMemory is the memory that a GPU device has, or that a plan needs on such a device. It is zero if that is unknown.
 type GPUMemory struct {
@@ -96,7 +97,8 @@ func (j *Job) footprintOn(p *DevicePlan, d *device) GPUMemory {
 	return need
 }
 
-// exceedsBuffer reports whether the job fits the GPU, but may need a larger buffer than an OpenCL driver allows.
+// exceedsBuffer reports whether the job's first GPU plan fits the GPU's real memory, but is larger than the largest
+// buffer that an OpenCL driver allows.
 //
 // An OpenCL device reports the size of its largest buffer as its GPUBytes. Its real memory is not reported, but is at
 // least twice Device.MemoryBytes.
