@@ -212,6 +212,7 @@ func (s *Session) Next() (m *internalv1.WorkerMessage) {
 	m = s.pendingHeartbeat
 	s.pendingHeartbeat = nil
 	if m != nil {
+		// The heartbeat overtakes the queued reports, so it must list their leases to keep them alive.
 		listQueuedReports(m.GetHeartbeat(), s.queue)
 	} else if len(s.queue) > 0 {
 		m = s.queue[0]
