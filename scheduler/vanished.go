@@ -18,11 +18,11 @@ const isolateAfter = 2
 func (p *blame) handleWorkerVanished(l *lease, reason string) {
 	j := l.job
 	d := l.device
-	// A part (a device's work for a job) is presumed to start when the lease before it ends. If that was only now, the
-	// part has not really run.
+	// A device runs its leases in order. A lease has begun once it is first in that queue, and is running once the
+	// worker confirms that. One that has begun only now, because an earlier call ended the lease before it, never ran.
 	ran := l.isRunning() || (l.hasBegun() && l.start.Before(p.s.now))
-	// If the device had paused one part to run another, the preemptor, only the preemptor was computing. Mark both
-	// leases now, because the device no longer shows the pause once either has ended.
+	// If the device had paused one lease to run another, the preemptor, only the preemptor was computing. Ending either
+	// lease erases that fact from the device, so the first call records it on both leases, for the calls that follow.
 	if preemptor := d.preemptor(); preemptor != nil {
 		d.currentLease().wasPaused, preemptor.wasPreemptor = true, true
 	}
@@ -49,7 +49,8 @@ func (p *blame) blameJobForVanishing(l *lease) {
 		j.blame.avoid(d)
 		p.isolate(j)
 		// A proof that helpers can join (an open group) needs more memory, even while it has no helpers. That may be
-		// the cause, so the next attempts use an ordinary, unsplit proof.
+		// the cause, so the next attempts use an ordinary, unsplit proof, unless one bad worker could explain all the
+		// failures. l is not a helper's lease here, and it becomes a coordinator's only when its group gets helpers.
 		wasAloneInOpenGroup := l.isInOpenGroup() && !l.isCoordinator()
 		if wasAloneInOpenGroup && !p.onlyWorkerAtFault(j, w) {
 			j.blame.vanishedInOpenGroup = true

@@ -41,8 +41,8 @@ func (m *sendMeter) rate() float64 {
 	return float64(m.bytes) / m.busyTime.Seconds()
 }
 
-// record notes that a Send begins (calls is 1) or ends (calls is -1), and adds the bytes that it has sent.
-func (m *sendMeter) record(calls, bytes int, now time.Time) {
+// record notes that a Send begins (delta is 1) or ends (delta is -1), and adds the bytes that it has sent.
+func (m *sendMeter) record(delta, bytes int, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.activeSends > 0 {
@@ -52,7 +52,7 @@ func (m *sendMeter) record(calls, bytes int, now time.Time) {
 			m.slowSendCount++
 		}
 	}
-	m.activeSends += calls
+	m.activeSends += delta
 	m.since = now
 	m.bytes += int64(bytes)
 }
@@ -68,13 +68,13 @@ type meteredStream struct {
 	now   func() time.Time
 }
 
-func (l meteredStream) Send(m *internalv1.Piece) error {
+func (s meteredStream) Send(m *internalv1.Piece) error {
 	const largeBytes = 32 << 10
 	if len(m.Data) >= largeBytes {
-		l.meter.record(1, 0, l.now())
-		defer func() { l.meter.record(-1, len(m.Data), l.now()) }()
+		s.meter.record(1, 0, s.now())
+		defer func() { s.meter.record(-1, len(m.Data), s.now()) }()
 	}
-	return l.PieceStream.Send(m)
+	return s.PieceStream.Send(m)
 }
 
 // meteredLink is a Link whose pieces go through a meter.
