@@ -61,8 +61,8 @@ type jobGroupState struct {
 	helpers []*lease
 	// latest is the group of the latest attempt that has had helpers, or nil.
 	latest *group
-	// coordinatorLost equals latest if that group's coordinator has no lease, and all its helpers have lost their
-	// connection to the coordinator. The leader then waits only briefly for the coordinator to reconnect.
+	// coordinatorLost is a group whose coordinator has no lease, and whose helpers have all lost their connection to
+	// it. If that group is latest, the leader waits only briefly for the coordinator to reconnect.
 	coordinatorLost *group
 	// takeoverCandidates are the helpers' devices that may have results of that attempt, and could take over from its
 	// coordinator. There are fewer than ParticipantsMax.
@@ -158,6 +158,7 @@ func (r *role) wholeProofTime(took time.Duration) time.Duration {
 
 // isSplittable reports whether the job's next attempt may have helpers, although a single device could prove it.
 func (p *groups) isSplittable(j *job) bool {
+	// An open group needs more memory than a whole proof, which may be why one of the job's workers has vanished.
 	suspectedInOpenGroup := j.blame.vanishedInOpenGroup && j.isSuspectedOfKillingWorkers()
 	mustStayWhole := j.groupState.splitDisabled || suspectedInOpenGroup
 	divisible := p.sizeLimit(&j.Job) > 1 && j.SplitProfile.Blocks > 1
@@ -211,7 +212,7 @@ func (p *groups) startGroup(j *job, plan *groupPlan, reason string) {
 		open:         allSupportJoins(plan.devices),
 		confirmed:    true,
 		timeFraction: plan.timeFraction,
-		keyFraction:  max(p.timeFractionWithKey(j, plan)-plan.timeFraction, 0),
+		keyFraction:  max(p.timeFractionWithKey(j, plan)-plan.timeFraction, 0), // extra if some lack the proving key
 	}
 	cut := plan.initialCut(j)
 	newGroup.division = Division{cut.LogShards, slices.ContainsFunc(plan.devices, (*device).usesGPU)}
@@ -289,7 +290,7 @@ func (p *groups) handleLeaseLost(l *lease, reason string) {
 func (p *groups) handleHelperLost(l *lease) {
 	participant := &l.group.participants[l.rank]
 	l.group.helperWasLost = true
-	participant.Left = participant.missingSince.IsZero()
+	participant.Left = participant.missingSince.IsZero() // missingSince is set if its worker may still be proving.
 	// Its results count if it has finished a step and, if it joined late, has had the time to catch up.
 	participant.hasResults = l.stall.steps > 0 && !p.s.now.Before(l.warmAt)
 	if l.job.isAttached() && !l.isFed() { // It never received the caller's witness, so it cannot take over.

@@ -51,20 +51,20 @@ func (p *groups) handleCoordinatorReport(l *lease, r Report) (handled bool) {
 
 // handleReportedUnreached handles the helpers to which, according to its report, a coordinator could not connect. In an
 // open group (one that devices can join while it runs), it ignores those that have already left.
-func (p *groups) handleReportedUnreached(c *lease, r Report) {
-	for rank, at := range c.group.participants {
-		leftOpenGroup := at.Left && c.isInOpenGroup()
-		if slices.Contains(r.Unreached, at.Device) && !leftOpenGroup {
-			p.handleUnreachedHelper(c, rank)
+func (p *groups) handleReportedUnreached(coordinator *lease, r Report) {
+	for rank, participant := range coordinator.group.participants {
+		leftOpenGroup := participant.Left && coordinator.isInOpenGroup()
+		if slices.Contains(r.Unreached, participant.Device) && !leftOpenGroup {
+			p.handleUnreachedHelper(coordinator, rank)
 		}
 	}
 }
 
 // releaseHelpersAfterReport cancels the helpers of a coordinator that has stopped. If it has made a proof, valid or not,
 // they are only marked as dismissed: their own reports are on their way, with the records that an audit needs.
-func (p *groups) releaseHelpersAfterReport(c *lease, r Report) {
+func (p *groups) releaseHelpersAfterReport(coordinator *lease, r Report) {
 	madeProof := r.Outcome == Proved || r.InvalidProof
-	for _, h := range c.groupLeases()[1:] {
+	for _, h := range coordinator.groupLeases()[1:] {
 		h.dismissed = madeProof
 		if !madeProof {
 			p.s.cancelLease(h, "the coordinator has stopped")
@@ -77,7 +77,7 @@ func (p *groups) releaseHelpersAfterReport(c *lease, r Report) {
 func (p *groups) handleCoordinatorDeclined(l *lease, r Report, lostMember bool, reason string) (handled bool) {
 	j := l.job
 	switch {
-	case lostMember && !l.group.helperDeviceFailed:
+	case lostMember && !l.group.helperDeviceFailed: // A device's failure is excluded, as the job may have caused it.
 		p.requeueAfterHelperLoss(l, reason)
 	case r.Reason == ReasonDraining: // The leader does not know of the drain yet.
 		p.s.backOffDevice(l.device)
@@ -99,12 +99,12 @@ func (p *groups) handleCoordinatorDeclined(l *lease, r Report, lostMember bool, 
 
 // recordDepartingHelpers records as lost the helpers whose workers are shutting down, or are disconnected and so may
 // have died.
-func (p *groups) recordDepartingHelpers(c *lease) {
-	for _, h := range c.groupLeases()[1:] {
+func (p *groups) recordDepartingHelpers(coordinator *lease) {
+	for _, h := range coordinator.groupLeases()[1:] {
 		if w := h.device.worker; !w.connected {
 			p.recordHelperVanished(h)
 		} else if w.isLeaving() {
-			c.group.helperWasLost = true
+			coordinator.group.helperWasLost = true
 		}
 	}
 }
@@ -195,7 +195,7 @@ func (p *groups) requeueFailedAttempt(l *lease, reason string) {
 	p.s.requeueIfNeeded(j, reason)
 }
 
-// handleHelperReport handles a helper's report.
+// handleHelperReport records that a helper has finished its work (Helped), or else treats the helper as lost.
 func (p *groups) handleHelperReport(l *lease, r Report) {
 	j := l.job
 	p.backOffGrowth(l.group)
@@ -221,35 +221,35 @@ func (p *groups) handleHelperReport(l *lease, r Report) {
 
 // backOffGrowth keeps further devices out of a group for a while, after a helper has ended without being asked to.
 // Helpers that end during that time do not lengthen it.
-func (p *groups) backOffGrowth(r *group) {
-	if !p.s.now.Before(r.mayGrowAt) {
-		r.helperDropouts++
-		r.mayGrowAt = p.s.now.Add(backoff(time.Second, r.helperDropouts, time.Minute))
+func (p *groups) backOffGrowth(g *group) {
+	if !p.s.now.Before(g.mayGrowAt) {
+		g.helperDropouts++
+		g.mayGrowAt = p.s.now.Add(backoff(time.Second, g.helperDropouts, time.Minute))
 	}
 }
 
 // handleOrphanedHelper handles a helper that has lost the connection to its coordinator, or never had one.
 func (p *groups) handleOrphanedHelper(l *lease) {
 	j := l.job
-	// Make the device the newest takeover candidate. A helper that was still in a step reports later, and keeps its
-	// traces longer.
+	// Make the device the newest takeover candidate. A helper that was still in a step reports later, and so keeps its
+	// traces until later.
 	if slices.Contains(j.groupState.takeoverCandidates, l.device.id) {
 		j.groupState.removeTakeoverCandidate(l.device.id)
 		j.groupState.takeoverCandidates = append(j.groupState.takeoverCandidates, l.device.id)
 	}
 	isRunning := func(h *lease) bool { return h.isRunning() }
 	isLive := func(h *lease) bool { return !h.isCancelled() }
-	switch c := j.coordinator(l.group); {
-	case c != nil && !l.isRunning() && slices.ContainsFunc(c.groupLeases()[1:], isRunning):
+	switch coordinator := j.coordinator(l.group); {
+	case coordinator != nil && !l.isRunning() && slices.ContainsFunc(coordinator.groupLeases()[1:], isRunning):
 		// The coordinator never connected to this new helper. Other helpers are running, so the coordinator does not
 		// count as unreachable.
-		c.group.connectionFailed = true
-	case c != nil:
+		coordinator.group.connectionFailed = true
+	case coordinator != nil:
 		// The coordinator still has its lease, but loses it at once if the leader cannot reach it either.
-		c.unreachable, c.group.connectionFailed = true, true
+		coordinator.unreachable, coordinator.group.connectionFailed = true, true
 		p.holdTakeoverCandidates(j, p.s.config.SilentAfter) // The leader may be about to lose the coordinator too.
-		p.endIfUnreachable(c)
-		p.s.removeWorkerIfUnused(c.device.worker)
+		p.endIfUnreachable(coordinator)
+		p.s.removeWorkerIfUnused(coordinator.device.worker)
 	case l.group == j.groupState.latest && len(j.leases) == 0 && !slices.ContainsFunc(j.groupState.helpers, isLive):
 		// The coordinator has no lease, and its last helper has now lost it too.
 		j.groupState.coordinatorLost = l.group

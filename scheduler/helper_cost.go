@@ -26,8 +26,8 @@ const (
 	// barrierCount is the approximate number of barriers in a proof, at which the members of a group wait for each
 	// other.
 	barrierCount = 6
-	// pauseOverlapTolerance is the fraction of the time for which a further helper may be paused without counting as
-	// one of the helpers that are usually paused together.
+	// pauseOverlapTolerance is subtracted before usuallyPausedTogether rounds up, so that an average of up to 1.25
+	// paused helpers counts as one.
 	pauseOverlapTolerance = 0.25
 )
 
@@ -49,24 +49,24 @@ func (p *groups) costOfLosing(lost ...*lease) (cost helperLossCost) {
 		return helperLossCost{}
 	}
 	staying := slices.DeleteFunc(coordinator.groupLeases(), func(l *lease) bool { return slices.Contains(lost, l) })
-	var kept, orphaned int // the shards of the staying members, and of the lost helpers
+	var keptShards, lostShards int // the shards of the staying members, and of the lost helpers
 	var worked time.Duration
 	for _, l := range staying {
-		kept += g.participants[l.rank].Shards
+		keptShards += g.participants[l.rank].Shards
 	}
 	left := coordinator.workLeft(p.s.now)
 	var shared time.Duration // the part of left in which the helpers would have owned shards
 	for _, h := range lost {
 		shared = max(shared, left-max(h.warmAt.Sub(p.s.now), 0))
 		if h.hasBegun() && !p.s.now.Before(h.warmAt) {
-			orphaned += g.participants[h.rank].Shards
+			lostShards += g.participants[h.rank].Shards
 			worked += h.runTime(p.s.now)
 		}
 	}
-	if orphaned > 0 {
+	if lostShards > 0 {
 		// each is the fraction of all shards that each staying member takes over. Catching up is assumed to take no
 		// longer than the lost helpers have worked.
-		each := float64(orphaned) / float64((kept+orphaned)*len(staying))
+		each := float64(lostShards) / float64((keptShards+lostShards)*len(staying))
 		cost.catchUp = min(p.catchUpTime(coordinator, each, left), worked)
 	}
 	// This estimate assumes equal devices. It is used only if no plan exists for the staying members.
@@ -183,9 +183,10 @@ func (p *groups) recordWastedTime(helper *lease) {
 	useful := max(min(stay, p.s.now.Sub(helper.warmAt))-p.costOfLosing(helper).catchUp, 0)
 	wasted := stay - useful
 	g := helper.group
-	// Start from the balance at the helper's join, so that helpers that joined together count once.
+	// g.wastedTime is a running balance of wasted minus useful time. Start from its value at the helper's join, so that
+	// helpers that joined together count once.
 	g.wastedTime = max(helper.wastedTimeAtJoin+wasted-useful, 0)
-	// A device must normally have been free this long to join. One recall says little about the next, so the latest
-	// increase does not count yet.
+	// A device must normally have been free this long to join. One recall says little about the next, so use the lower
+	// of the balances before and after this helper.
 	g.joinerIdleMin = min(helper.wastedTimeAtJoin, g.wastedTime)
 }

@@ -26,6 +26,7 @@ func (p *groups) recruitHelpers(j *job, coordinator *device) (wait bool) {
 	if coordinator.predictRunTime(j) < recruitTimeMin || !p.isJoinable(j, coordinator) || j.wasTriedBefore() {
 		return false
 	}
+	// Recall helpers at most once in this interval. A call within it only checks whether the wait is over.
 	recruitIntervalMin := p.s.config.rebalanceGain()
 	recruitedRecently := p.s.now.Sub(j.groupState.recruitedAt) <= recruitIntervalMin
 	if !recruitedRecently {
@@ -46,8 +47,8 @@ func (j *job) wasTriedBefore() bool {
 	return len(j.leases) > 0 || len(j.groupState.helpers) > 0 || len(j.blame.avoided) > 0
 }
 
-// beginRecruiting recalls helpers for the job and starts its wait for them. It reports false if another job competes
-// for the devices or is announced, or if the job would get no helper.
+// beginRecruiting recalls helpers for the job and starts its wait for them. It reports false if another job waits
+// for devices or is about to arrive, or if the job would get no helper.
 func (p *groups) beginRecruiting(j *job, coordinator *device) bool {
 	if j.groupState.moreComing || p.otherJobsWait(j) {
 		return false
@@ -120,7 +121,8 @@ func (p *groups) recallCandidates(j *job, available []*device) (helpers []*lease
 	quotas := p.computeQuotas(append(running, hypothetical), len(idleHelpers))
 	own := slices.IndexFunc(quotas, func(c *groupQuota) bool { return c.lease == hypothetical })
 	quota = quotas[own].quota
-	// Make all helpers of the same tenant count as surplus, by quotas that cover just the coordinators.
+	// A helper is surplus if its group exceeds its quota. A quota of 1 covers just the coordinator, so all helpers of the
+	// job's own tenant become surplus.
 	for _, c := range quotas {
 		if c.job.tenant == j.tenant {
 			c.quota = 1

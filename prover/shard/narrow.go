@@ -13,7 +13,8 @@ import (
 // argument. The marker width:31 above restricts the file to the 31-bit fields: the generator that copies this package
 // for the 64-bit Goldilocks field skips it (see prover/goldilocks/doc.go).
 
-// These are the generic types for field.E, which holds the extensions of degree 4 and 5.
+// These are the generic types for field.E, which holds the extensions of degree 4 and 5. Seen has the challenges
+// and values that the coordinator has fixed so far. OpenSum is a partial sum of the openings of one matrix.
 type (
 	Step        = StepOf[field.E]
 	Seen        = SeenOf[field.E]
@@ -42,7 +43,7 @@ func NewLocal(j *Job, traces []matrix.Matrix, dev device.Device, count int, cons
 	return LocalOf(participants...)
 }
 
-// LocalOf is NewInProcess for field.E.
+// LocalOf returns a Local that consists of the given participants. It is NewInProcess for field.E.
 func LocalOf(participants ...*Participant) *Local { return NewInProcess(participants...) }
 
 // NewParticipant is NewParticipantOf for field.E.
@@ -93,5 +94,6 @@ func (j *Job) Constraints(table int, c *Challenges, terminal *field.E) Evaluatio
 }
 
 // Fractions returns the program and inputs that compute the lookup columns of a table. The outputs are each fraction,
-// their sum, and then the norm and the count of each denominator.
+// their sum, and then for each division the field norm of its denominator and its numerator (the lookup's multiplicity).
+// The norm is zero exactly if the denominator is, so these last outputs reveal a division by zero.
 func (j *Job) Fractions(table int, c *Challenges) Evaluation { return fractionEvaluation(j, table, c) }
