@@ -27,8 +27,8 @@ const (
 	movesMax = 2
 	// consensusDelayMax is how much longer than on the fastest device a consensus job (the most urgent class) may run.
 	consensusDelayMax = 2 * time.Second
-	// allotWaitMax keeps a stream of new jobs from postponing a job for ever. The job leaves the allotment if another
-	// job arrives this long after an allotment first delayed it.
+	// allotWaitMax keeps a stream of new jobs from postponing a job for ever. If jobs are still arriving this long after
+	// an allotment first delayed a job, that job is left out of later allotments.
 	allotWaitMax = 5 * time.Second
 )
 
@@ -61,7 +61,7 @@ func (s *Scheduler) isAllottable(j *job) bool {
 	if j.needsSpecialPlacement() || hasFailed {
 		return false
 	}
-	if j.Priority != 0 || j.tenant.limits.Devices > 0 {
+	if j.Priority != 0 || j.tenant.limits.Devices > 0 { // The plan models neither priorities nor limits on devices.
 		return false
 	}
 	return j.allotment.delayedSince.IsZero() || s.lastArrivalAt.Sub(j.allotment.delayedSince) < allotWaitMax
@@ -142,9 +142,12 @@ func (s *Scheduler) allottableDevices() (devices []*device, movable []*lease, re
 	return devices, movable, true
 }
 
-// distribute compares two plans for a.loads. The first leaves the leases where they are, except for those that are
-// already being revoked. The second distributes all movable leases again, and is chosen if it saves enough time.
-// distribute reports whether it chose the second.
+// distribute decides how many jobs of each type each device gets, and stores that in a.loads. It compares two plans:
+//
+//  1. Distribute the queued jobs, and the jobs of the leases that are already being revoked.
+//  2. Distribute those, and the jobs of all other movable leases too.
+//
+// It chooses the second plan if that saves enough time, and reports whether it did.
 func (a *allotment) distribute(queued []*job, movable []*lease) (movesLeases bool) {
 	var counts [allotJobTypesMax]int // the jobs to distribute, by type
 	for _, j := range queued {

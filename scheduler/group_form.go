@@ -65,9 +65,9 @@ func (p *groups) chooseCoordinator(j *job, group []*device) {
 	if i := slices.IndexFunc(group, func(d *device) bool { return d.worker.id != j.checks.rejectedFrom }); i > 0 {
 		group[0], group[i] = group[i], group[0]
 	}
-	// A device is indispensable if the others cannot cover all blocks (ranges of rows) of the proof, even when
-	// overloaded. It should coordinate: if it hung as a helper, the proof would stall, and a coordinator of release
-	// 0.5.0, which does not report which helper it waits for, would get the blame.
+	// A device is indispensable if the others cannot cover all blocks (ranges of rows) of the proof, even if each takes
+	// overloadFactor times as many as fit its memory. If it hung as a helper, the proof would stall. A coordinator of
+	// release 0.5.0 does not report which helper it waits for, so it would get the blame. The device therefore coordinates.
 	groupBlocks := totalMaxBlocks(j, group)
 	for i, d := range group {
 		othersBlocks := groupBlocks - d.maxBlocks(j)
@@ -155,8 +155,8 @@ func (p *groups) needsGroup(j *job) bool {
 // placeOversized grants an oversized job to a group, and reports whether it did so. Otherwise it records why the job
 // waits, and holds devices for it if the job lacks only free devices and no other group is forming.
 //
-// A job that is added to the pending jobs is tried again by formGroups, and keeps a share of its tenant's limit on
-// devices.
+// The job becomes pending (addPending) if it holds devices or waits because of a limit. formGroups then tries it again,
+// and the tenant's later jobs must leave room for its group under the tenant's limit on devices.
 func (p *groups) placeOversized(j *job) bool {
 	devices := p.earliestGroup(j)
 	switch {
@@ -221,9 +221,11 @@ func (p *groups) optionalHelper(d *device) *lease {
 	return nil
 }
 
-// vacateHeldDevices takes back the leases on the devices of a forming group, but only if it can take them all.
-// Those are optional helpers, and attached jobs (whose caller sends the witness to the worker) that were granted during
-// the hold and whose witness is overdue.
+// vacateHeldDevices takes back the leases on the devices of a forming group, but only if it can take them all. Two kinds
+// of lease can be taken:
+//
+//   - An optional helper's lease.
+//   - A backfill (a lease granted during the hold) whose job's caller is late in sending the witness to the worker.
 func (p *groups) vacateHeldDevices(devices []*device) {
 	overdue := func(l *lease) bool {
 		return l.isBackfill && l.isUnfed() && p.s.now.Sub(l.grantedAt) > l.job.feedTime()
