@@ -25,10 +25,10 @@ type deviceLoad struct {
 }
 
 // add plans n more jobs of a type for the device. A negative n removes jobs.
-func (s *deviceLoad) add(typeIndex, n int) {
-	s.count[typeIndex] += n
+func (d *deviceLoad) add(typeIndex, n int) {
+	d.count[typeIndex] += n
 	// The outer conversion prevents a fused multiply-add, whose rounding would vary with the platform.
-	s.finishTime += float64(float64(n) * s.timePerJob[typeIndex])
+	d.finishTime += float64(float64(n) * d.timePerJob[typeIndex])
 }
 
 const (
@@ -72,8 +72,8 @@ func typesLongestFirst(loads []deviceLoad, typeCount int) []int {
 func firstToFinish(loads []deviceLoad, k int) *deviceLoad {
 	first := &loads[0]
 	for i := range loads {
-		if s := &loads[i]; s.finishTime+s.timePerJob[k] < first.finishTime+first.timePerJob[k] {
-			first = s
+		if d := &loads[i]; d.finishTime+d.timePerJob[k] < first.finishTime+first.timePerJob[k] {
+			first = d
 		}
 	}
 	return first

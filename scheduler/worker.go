@@ -12,7 +12,7 @@ type worker struct {
 	newcomer       bool       // It was not a member of the cluster when this Raft term began.
 	level          uint32     // which circuits it knows; see levelSupports
 	supportsSplits bool       // It can share a proof with other workers, as a member of a group.
-	keepsWitness   bool       // Its devices cannot free a witness while they copy it.
+	keepsWitness   bool       // Its devices free no witness while they copy it, so some proofs need more memory.
 	plans          KnownPlans // the kinds of proving key and the proving modes that it supports
 	outboundOnly   bool       // other nodes cannot connect to it
 	otherRelease   bool       // It runs another release than the leader, but may form groups within that release.
@@ -30,7 +30,7 @@ type worker struct {
 func (w *worker) isLeaving() bool { return w.drainedByOperator || w.draining || !w.reclaimAt.IsZero() }
 
 // handleWorkerLost handles the end of a worker's session. Its leases end at once if its process is known to be dead.
-// Otherwise they continue, except for that of a split proof's coordinator which its helpers cannot reach either.
+// Otherwise they continue. The exception is a split proof's coordinator: its lease ends if its helpers have lost it too.
 func (s *Scheduler) handleWorkerLost(e WorkerLost) {
 	w := s.workers[e.Worker]
 	if w == nil {

@@ -164,8 +164,9 @@ type Task struct {
 	KeyProgress func(done, begun uint32)
 	// Steps, if set, gets the timed steps that the device reports, and may keep them.
 	Steps func(*internalv1.PartSteps)
-	// Displaced matters once the task's context has ended. A helper may then still finish its current step, because a
-	// new coordinator may take the proof over and use the result. Displaced is closed when the helper must stop.
+	// Displaced and Needed both limit how long a task goes on after its context has ended. A helper may still finish its
+	// current step, because a new coordinator may take the proof over and use the result. Displaced is closed when the
+	// helper must stop.
 	Displaced <-chan struct{}
 	// Needed is closed if the task's context has ended, and another task waits for the device. From then on, the device
 	// waits for the task to stop only about as long as a restart of its process would take. Nil counts as closed.
@@ -175,7 +176,8 @@ type Task struct {
 	ValuesDigest [32]byte
 	// KeyKind is the kind of key that the grant's plan names for a registered circuit, or 0 if the device chooses.
 	KeyKind driver.KeyKind
-	// ValuesFile is the memory file that replaces large Values. It has ValuesPadding further bytes. The worker closes it.
+	// ValuesFile is the memory file that replaces large Values. The worker closes it. It ends with ValuesPadding unused
+	// bytes, because some systems round its size up to whole pages.
 	ValuesFile    *os.File
 	ValuesPadding int64
 	// DownloadValues replaces ValuesFile if the device builds the key while the values stream in. It is called only if
@@ -186,7 +188,7 @@ type Task struct {
 	// WitnessFile is the memory file that replaces Witness if the submitting program has sent the witness (an attached
 	// job), or if the witness of a registered circuit is large. The worker closes it.
 	WitnessFile *os.File
-	// WitnessPadding is the number of bytes that WitnessFile has after the witness.
+	// WitnessPadding is like ValuesPadding, for WitnessFile.
 	WitnessPadding int64
 	// HandOverWitness, if set, is called when the device wants to take WitnessFile over. It returns once the worker no
 	// longer needs the file.
@@ -219,7 +221,7 @@ type OwnedWitness interface {
 type Joiner struct {
 	Link
 	Rank   uint8
-	Shares []uint8 // as in device.Join
+	Shares []uint8 // the number of shards that each participant should own after the join, by rank
 }
 
 // MaxDevices bounds the devices of a worker.

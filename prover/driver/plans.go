@@ -43,7 +43,8 @@ type KeyTraits struct {
 	Shared bool
 	// ModelledByFootprint says that package footprint predicts the key. Only KeyPlan.Memory predicts any other key.
 	ModelledByFootprint bool
-	// ValuesCopies counts the copies of the preprocessed values that a worker's device has beside that prediction.
+	// ValuesCopies counts the copies of the preprocessed values that a worker's device keeps beside the key. A proof's
+	// footprint omits them (see DeviceValuesBytes).
 	ValuesCopies int64
 	// Streamed says that a worker's device reads the values from a stream into the key, so that no other copy exists.
 	Streamed bool

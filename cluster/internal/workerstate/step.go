@@ -17,7 +17,8 @@ type currentStep struct {
 	unaided       bool // no helper had joined when it began
 }
 
-// Steps is the number of results that the part's device has computed or received. It is 0 unless the group is open.
+// Steps is the number of results that the part's device has computed or received. It is 0 unless the group is open,
+// which means that helpers can join it while it runs.
 func (p *Part) Steps() uint64 {
 	if s := p.step.Load(); s != nil {
 		return s.finishedCount
@@ -40,7 +41,7 @@ func (p *Part) describeStep(m *internalv1.DeviceState, clock runClock, now time.
 		m.Steps = s.finishedCount
 		m.SteplessMs = max(clock.elapsed(now)-s.startedAt.Sub(clock.startedAt), 0).Milliseconds()
 		m.StepUnaided = s.unaided
-	} else if p.Group.GetOpen() { // Only a group that helpers can join reports steps. Its first step is under way.
+	} else if p.Group.GetOpen() { // Only an open group reports steps. Its first step is under way.
 		m.SteplessMs = clock.elapsed(now).Milliseconds()
 		m.StepUnaided = len(p.Group.Seats) == 1 // Seats lists the participants, including the coordinator.
 	}
