@@ -27,7 +27,7 @@ type cachedKey struct {
 
 // keyOf returns the key that the job needs under the named plan.
 func (j *Job) keyOf(n PlanName) cachedKey {
-	if n.Implied { // The worker ignores the plan's name, and makes its default kind of key.
+	if n.Implied { // A worker uses this plan by default, so the key is of the default kind.
 		return cachedKey{circuit: j.Key.Circuit}
 	}
 	return cachedKey{circuit: j.Key.Circuit, kind: n.Key}
@@ -102,6 +102,7 @@ func (p *groups) timeFractionWithKey(j *job, g *groupPlan) float64 {
 		}
 	}
 	// The unit of these two times, and of slowestKey, is the coordinator's time for the whole proof with a cached key.
+	// Alone, the coordinator therefore needs 1, plus the time for its key if it lacks that.
 	groupTime := g.timeFraction + slowestKey
 	soloTime := 1 + coordinator.keyTimeFraction(j, j.memberPlan(coordinator, false /* alone */))
 	return groupTime/soloTime + downloadSeconds/coordinator.predictRunTime(j).Seconds()

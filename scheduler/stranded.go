@@ -35,7 +35,8 @@ func (s *Scheduler) checkStranded(e Event) {
 	for _, j := range affected {
 		reason := reasons[s.requirementsOf(j)]
 		devicesInadequate := reason != "" && anyDevice
-		// A job is not parked while it has a proof that awaits comparison, or helpers from an earlier group.
+		// A job is not parked while it has a proof that awaits comparison, helpers from an earlier group, or devices
+		// that are held to take over from its coordinator.
 		hasPartialWork := len(j.checks.roundResults) > 0 || len(j.groupState.helpers) > 0
 		shouldPark := devicesInadequate && !hasPartialWork && !s.groups.awaitsTakeOver(j)
 		s.setParked(j, shouldPark)

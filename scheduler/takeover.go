@@ -16,11 +16,12 @@ import (
 //     group, in which one of them coordinates (resumeGroup).
 //
 // takeOver is called when the job is to be placed, and goes through as many of these stages as it can.
+//
 // A job's caller is the client that sends the witness directly to a worker. While caller.absenceAllowed is set, that
 // client is away, and the helpers have the only available copy.
 
-// crashesMax is the number of crashed coordinators after which no helper takes over, because the split may be the cause.
-// A hang is more often a wrong prediction or a faulty machine, so its limit is Config.AttemptsMax.
+// crashesMax is the number of crashed coordinators after which a job is no longer split, because the split may be the
+// cause. A hang is more often a wrong prediction or a faulty machine, so its limit is Config.AttemptsMax.
 const crashesMax = 2
 
 // mayTakeOver reports whether the job's helpers may still replace a lost coordinator. They may not if the job must be
@@ -125,7 +126,7 @@ func (p *groups) cancelHelpersIfAbandoned(j *job) {
 	// takeOver can grant them new leases.
 	latest.participants[0].missingSince = time.Time{}
 	if j.groupState.coordinatorLost == latest {
-		j.orphanedSince = time.Time{}
+		j.orphanedSince = time.Time{} // The helpers have lost it too, so a new attempt need not wait for it.
 	}
 	if j.leasesNeeded() > 0 {
 		p.holdTakeoverCandidates(j, 2*p.s.config.Lease)
@@ -210,9 +211,9 @@ func (p *groups) chooseSuccessors(j *job, usedFor purpose) (devices []*device) {
 	if allSupportJoins(devices) {
 		withJoiners = p.limitToMaxWorkers(j, j.groupState.latest, p.appendIdleHelpers(j, slices.Clone(devices)), len(devices))
 	}
+	withJoiners = withJoiners[:min(len(withJoiners), limit)]
 	// A block is a piece of the extended rows. A device may own overloadFactor times as many blocks as fit its memory,
 	// because it can recompute them.
-	withJoiners = withJoiners[:min(len(withJoiners), limit)]
 	if overloadFactor*totalMaxBlocks(j, withJoiners) < j.SplitProfile.Blocks {
 		return nil
 	}
@@ -229,7 +230,7 @@ func totalMaxBlocks(j *job, devices []*device) (blocks int) {
 
 // resumeGroup grants the job to a new group that keeps the last group's division into shards, so that the devices'
 // results stay usable. If the new group is open (devices may join it), it lists the last group's workers as former
-// participants, because they have seen the same witness.
+// participants, so that it remembers which workers have seen the witness.
 func (p *groups) resumeGroup(j *job, devices []*device, open bool, reason string) {
 	last := j.groupState.latest
 	next := &group{division: last.division, open: open, resumed: true, confirmed: true}

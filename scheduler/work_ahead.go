@@ -1,11 +1,12 @@
 package scheduler
 
-// LevelAggregates is the top bit of a level. A level says which circuits a worker's software knows, or which a job
-// requires (Job.Level). Its lower 31 bits are a number, and a worker's number must be at least the job's. A job with the
-// top bit goes only to workers with that bit, which are those that have the leader's set of aggregation programs.
+// LevelAggregates is the top bit of a level. A level says what a worker's software can prove, or what a job requires
+// (Job.Level). Its lower 31 bits are a version of the Raft log, which here stands for the age of the software: a
+// worker's version must be at least the job's. A job with the top bit goes only to workers with that bit, which are
+// those that have the leader's set of aggregation programs.
 const LevelAggregates uint32 = 1 << 31
 
-// levelSupports reports whether a worker's level meets a job's. The flag and the number are compared separately.
+// levelSupports reports whether a worker's level meets a job's. The flag and the version are compared separately.
 func levelSupports(workerLevel, jobLevel uint32) bool {
 	hasFlag := jobLevel&LevelAggregates <= workerLevel&LevelAggregates
 	return hasFlag && jobLevel&^LevelAggregates <= workerLevel&^LevelAggregates
