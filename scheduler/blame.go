@@ -112,7 +112,7 @@ func (p *blame) handleCrashOrTimeout(j *job, d *device, o Outcome, reportedReaso
 }
 
 // suspectRunningJobs suspects the whole proofs that were running on d when another job ended there with the outcome o.
-// A paused job is not suspected, because it did not share a process with the job that pre-empted it.
+// A job that has been paused is not suspected, because it did not share a process with the job that pre-empted it.
 func (p *blame) suspectRunningJobs(d *device, o Outcome) {
 	for _, l := range slices.Clone(d.queue) {
 		runsWholeProof := l.isRunning() && !l.isCancelled() && !l.isSplit()

@@ -117,7 +117,9 @@ func (p *groups) displaceForFlow(j *job, helpers []*lease, unclaimed []*device) 
 	}
 }
 
-// displaceForGroups makes room for the queued jobs that need a group of devices.
+// displaceForGroups frees devices for two kinds of queued job that need a group: a job that fits no single device, and
+// a job that would finish sooner on several small devices than by waiting for a large one. For the second kind, it
+// recalls helpers for at most one job, and for none while a device is still being freed.
 func (p *groups) displaceForGroups(helpers []*lease) {
 	recalling := slices.ContainsFunc(p.s.devices, p.isBeingFreed)
 	isOptional := func(h *lease) bool { return p.optionalHelper(h.device) != nil }
@@ -146,7 +148,7 @@ func (p *groups) finishingSoonCount(j *job) (devices int) {
 		if last == nil || last.isSplit() || d.predictRunTime(j) <= longPartThreshold {
 			continue
 		}
-		// left is negative for work that is overdue, which counts as about to end only if it is slightly overdue.
+		// The work is about to end if its predicted end is within pauseAfter of now. left is negative if it is overdue.
 		if left := last.predictRunTime() - p.s.now.Sub(last.grantedAt); left.Abs() <= pauseAfter && p.wouldTakeDevice(j, d) {
 			devices++
 		}
@@ -199,23 +201,23 @@ func (p *groups) tryPauseHelper(j *job, helpers []*lease) bool {
 // already being freed, and then up to one helper is recalled for each remaining job. It returns the devices that are
 // still unclaimed.
 func (p *groups) recallFor(j *job, jobsLeft int, helpers []*lease, unclaimed []*device) []*device {
-	spare := j.tenant.remainingDevices()
+	devicesLeft := j.tenant.remainingDevices()
 	tryClaim := func(d *device) bool {
-		if jobsLeft == 0 || spare <= 0 || !p.wouldTakeDevice(j, d) {
+		if jobsLeft == 0 || devicesLeft <= 0 || !p.wouldTakeDevice(j, d) {
 			return false
 		}
 		jobsLeft--
-		spare--
+		devicesLeft--
 		return true
 	}
 	unclaimed = slices.DeleteFunc(unclaimed, tryClaim)
 	for ; jobsLeft > 0; jobsLeft-- {
-		best := p.cheapestHelperToRecall(j, helpers, spare)
+		best := p.cheapestHelperToRecall(j, helpers, devicesLeft)
 		if best == nil || p.prefersToWait(j, best.device) {
 			break
 		}
 		if best.job.tenant != j.tenant {
-			spare--
+			devicesLeft--
 		}
 		p.recordWastedTime(best)
 		p.recallHelper(best, "another job is waiting for the device")
@@ -223,13 +225,13 @@ func (p *groups) recallFor(j *job, jobsLeft int, helpers []*lease, unclaimed []*
 	return unclaimed
 }
 
-// cheapestHelperToRecall returns the helper to recall for the job, or nil. spare is the number of further devices that
-// the job's tenant may use.
-func (p *groups) cheapestHelperToRecall(j *job, helpers []*lease, spare int) *lease {
+// cheapestHelperToRecall returns the helper to recall for the job, or nil. devicesLeft is the number of further devices
+// that the job's tenant may use.
+func (p *groups) cheapestHelperToRecall(j *job, helpers []*lease, devicesLeft int) *lease {
 	var best *lease
 	for _, h := range helpers {
 		// Replacing a helper of the same tenant does not raise that tenant's number of devices.
-		withinLimit := spare > 0 || h.job.tenant == j.tenant
+		withinLimit := devicesLeft > 0 || h.job.tenant == j.tenant
 		if withinLimit && p.shouldDisplace(j, h) && (best == nil || p.isCheaperToRecall(h, best)) {
 			best = h
 		}
@@ -292,9 +294,9 @@ func (p *groups) isCheaperToRecall(a, b *lease) bool {
 }
 
 // canFinishWithout reports whether the rest of a group has the memory to finish without a helper. The others may be
-// overloaded with up to overloadFactor times the blocks (pieces of the extended rows) that fit, which they then
-// recompute in every step. If the group's job fits no single device, that is allowed only if the job that wants the
-// device is urgent.
+// overloaded: they own up to overloadFactor times the blocks (pieces of the extended rows) that fit, and recompute the
+// excess in every step. A job that fits no single device is overloaded only if urgent is set, which means that a
+// consensus job wants the helper's device.
 func (p *groups) canFinishWithout(helper *lease, urgent bool) bool {
 	j, maxBlocks := helper.job, 0
 	for _, l := range slices.Concat(j.leases, j.groupState.helpers) {

@@ -84,7 +84,7 @@ func (w *Worker) connectGroup(p *part) awaitLinksFunc {
 	for rank, participant := range p.Group.GetSeats() {
 		p.dials = append(p.dials, w.dialHelper(p, rank, participant))
 	}
-	// Entries after the initial participants have left, and only name the workers of an earlier group.
+	// After a takeover, the list ends with the earlier group's workers, which are marked as Left. They get no link.
 	initial := p.dials[:len(initialParticipants(p.Group))]
 	answerCtx, cancel := context.WithTimeout(p.ctx, stretch.Timeout(workerstate.AnswerTimeout))
 	return func() (links []Link, _ error) {

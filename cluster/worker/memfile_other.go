@@ -17,7 +17,7 @@ import (
 // concurrent use.
 //
 // On macOS, the size of such an object can be set only once and is rounded up to whole pages. The
-// object has no seals (Linux's way to forbid further writes), and only a shared mapping can read or write it.
+// object has no seals (Linux's way to restrict changes to a file), and only a shared mapping can read or write it.
 type memoryFile struct {
 	*os.File       // a descriptor that allows only reading
 	padding  int64 // the bytes after the contents, up to the end of the last page

@@ -22,8 +22,8 @@ func (t *Term) beginPause(f scheduler.Fence) {
 	if !paused || pausedPart == nil {
 		return
 	}
-	// The paused job's tenant can read the reason, so it has a placeholder in place of the preemptor's job. The ID is in
-	// the field OtherJob.
+	// The preemptor may belong to another tenant, so the reason says only "another job". The API replaces those words
+	// with the ID in the field OtherJob if the reader may see that job.
 	preemptor.pauseSpan = &rppv1.Span{
 		Kind: timeline.Pause, Device: string(pausedPart.device), Reason: "paused for " + scheduler.OtherJob, OtherJob: OtherJob(scheduler.JobID(preemptor.job)),
 	}
