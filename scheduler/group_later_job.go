@@ -2,18 +2,18 @@ package scheduler
 
 import "slices"
 
-// The queue is divided into flows, each of which holds a tenant's jobs with similar needs. Normally only the first job
-// of a flow is placed. If it cannot start, devices that are each too small for the flow's jobs would stay idle, although
-// together they might hold a later job. This file finds such a job, which those devices then prove as a group.
+// The queue is divided into flows, each of which holds a tenant's jobs with similar needs. If the first job of a flow
+// cannot start, Scheduler.placeLaterJob tries another of its jobs. This file is the next resort: it looks for a later
+// job that fits none of the idle devices alone, but that they can prove as a group.
 
 // placeLaterJob tries to place another job of a flow whose first job stays queued, and reports whether it placed a job.
-// open lists the devices that can take work.
-func (p *groups) placeLaterJob(f *flow, open []*device) bool {
+// It tries the two jobs of chooseLaterJobs in turn. available lists the devices that can take work.
+func (p *groups) placeLaterJob(f *flow, available []*device) bool {
 	first := f.jobs.first()
 	if f.jobs.len() < 2 || first.tenant.remainingDevices() < 2 {
 		return false
 	}
-	idle := slices.DeleteFunc(slices.Clone(open), func(d *device) bool {
+	idle := slices.DeleteFunc(slices.Clone(available), func(d *device) bool {
 		willBeReclaimed := !d.worker.reclaimAt.IsZero() // Its worker has announced that its process will be taken away.
 		return !p.s.isIdle(d) || willBeReclaimed
 	})
@@ -41,8 +41,9 @@ func (p *groups) placeLaterJob(f *flow, open []*device) bool {
 // chooseLaterJobs chooses two of the flow's later jobs that fit the idle devices only as a group. Either may be nil.
 //
 //   - earliest is the earliest job whose requirements differ from those of the first job, which could not start.
-//   - shortest is the shortest job that is not oversized. A job is oversized if no single device of the cluster, idle
-//     or busy, can hold it.
+//   - shortest is the shortest job that some single device of the cluster could hold, although no idle device can.
+//
+// A job that no single device can hold, idle or busy, is oversized.
 func (p *groups) chooseLaterJobs(f *flow, first *job, idle []*device) (earliest, shortest *job) {
 	// Jobs with equal requirements have the same feasibility, so it is computed once for all of them.
 	type feasibility struct{ onlyAsGroup, oversized bool }
@@ -59,6 +60,7 @@ func (p *groups) chooseLaterJobs(f *flow, first *job, idle []*device) (earliest,
 			fit.oversized = p.isOversized(j)
 			byRequirements[key] = fit
 		}
+		// An oversized job has to be split. Any other job could wait for a larger device, and may have to stay whole.
 		isCandidate := fit.onlyAsGroup && (fit.oversized || p.isSplittable(j))
 		if !isCandidate {
 			continue

@@ -22,10 +22,9 @@ const (
 	// SplitGain is the fraction of the latency that a split must save. GrowthGain is the fraction of a group's latency that
 	// a larger group must save.
 	SplitGain, GrowthGain = 0.3, 0.08
-	// similarSpeedFactor is the factor by which two devices' rates may differ and still count as equal. Rates are
-	// noisy, and a device that is never chosen is never measured again. Even equal cores differ by half if their
-	// sibling threads are busy. If a helper really takes twice as long, another participant can steal one of its
-	// shards (units of work).
+	// similarSpeedFactor is the factor by which two devices' rates may differ and still count as equal. It is generous
+	// because rates are noisy, and a device that is passed over for one bad measurement is not measured again. If a
+	// helper really takes twice as long, another participant can steal one of its shards.
 	similarSpeedFactor = 2
 )
 
@@ -75,8 +74,8 @@ func (p *groups) planSplit(j *job, first *device) (_ *groupPlan, why string) {
 		jobKind(j.RateKey, j.Class), len(g.devices), roundDuration(p.latencyWithKey(j, g)), roundDuration(alone), p.describePrediction(j, g))
 }
 
-// lostClosedGroup reports whether the job has been killed for a more urgent job, and its latest group was closed. Helpers
-// cannot join or leave a closed group, so it cannot be paused instead.
+// lostClosedGroup reports whether the job has been killed for a more urgent job, and its latest group was closed. A
+// closed group has fixed members, and cannot be paused for the urgent job instead.
 func (j *job) lostClosedGroup() bool {
 	wasKilled, group := j.progressLost > 0, j.groupState.latest
 	return wasKilled && group != nil && !group.open
@@ -302,7 +301,8 @@ func (p *groups) otherJobsWait(j *job) bool {
 	})
 }
 
-// idleDevicesAndMovableJobs returns the usable devices without a lease, and the jobs that could move from their device.
+// idleDevicesAndMovableJobs returns the usable devices without a lease, and the leased jobs that could move to another
+// device: those that have not begun and are not tied to their device, and those that are late on an untrusted device.
 func (p *groups) idleDevicesAndMovableJobs() (idle []*device, movable []*job) {
 	for _, d := range p.s.devices {
 		if d.leaseCount() == 0 && p.s.isUsable(d) {

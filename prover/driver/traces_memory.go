@@ -21,7 +21,8 @@ type TraceMemory struct {
 	HeldBytes int64
 	// FreesLate says that a witness that is taken over is freed only when all of it has been copied.
 	FreesLate bool
-	// MappedBytes is the size of the file that is mapped outside the Go heap, unless an attempt takes it over.
+	// MappedBytes is the size of the file of traces, if it lies outside the Go heap. The heap must leave that much
+	// memory free, unless the attempt takes the witness over.
 	MappedBytes int64
 }
 

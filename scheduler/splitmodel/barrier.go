@@ -9,6 +9,9 @@ import (
 // in reality). members[0] is the coordinator, and the others are its helpers. The host is the simulation that drives
 // the model.
 //
+// The steps (proofSteps) commit to the traces, the key and the lookups, evaluate the constraints, commit to the
+// quotient, compute the openings (SettledStep), fold, and answer the queries.
+//
 // The committed rows are cut into shards, each of which has an owner. Each step is a barrier: it ends when every shard
 // has a result. Before a member computes a shard, it must extend (by the low-degree extension) the shard's block, which
 // is a run of neighbouring shards. A bitSet has one bit for each shard or block.
@@ -19,6 +22,9 @@ import (
 //   - requested: the member computes its own shards.
 //   - warming: a helper with too few shards extends the blocks of some more, and then steals them (handOver).
 //   - hedged: the member computes a late helper's shard too, and the first result counts.
+//
+// Shards are stolen only in an Open proof, which members may join late, and only before SettledStep. A member "answers"
+// if its device is computing and its results reach the coordinator. Otherwise it is silent.
 
 const (
 	// hedgeSlack is how long an idle participant waits for a shard, beyond the time in which it could compute the shard itself.
@@ -42,7 +48,7 @@ func (p *Proof) beginStep(step int) {
 			continue
 		}
 		p.done |= m.computed[step]
-		if m.NeedsConfirmation { // It is a GPU, whose results are tracked in byGPUs.
+		if m.NeedsConfirmation { // If this GPU leaves, other members must rebuild its subtrees completely.
 			p.byGPUs[step] |= m.computed[step]
 		}
 		if step < m.crownSteps { // The member has the crown, so no shard needs to be computed.
@@ -82,7 +88,7 @@ func (p *Proof) unavailableSubtrees(step int, requester *Member) bitSet {
 }
 
 // collectResults completes the tasks that are due, and accepts their results. A member that has finished a warm-up gets
-// the shards that it was stealing, unless the proof has advanced too far meanwhile.
+// the shards that it was stealing, unless the proof has meanwhile reached SettledStep or has more rows to extend.
 func (p *Proof) collectResults() {
 	for _, m := range p.members {
 		t := m.task
@@ -112,12 +118,13 @@ func (p *Proof) handOver(shards bitSet, to *Member) {
 	p.setOwner(shards, to)
 }
 
-// takeUnstartedShard lets an idle member compute one of its new shards that the earlier owner has not begun.
+// takeUnstartedShard moves one shard that an idle member has stolen, and that the earlier owner has not begun, from
+// that owner's pending shards to the member's own.
 func (p *Proof) takeUnstartedShard(to *Member) {
 	for _, m := range p.members {
 		handedOver := m.stillComputes & to.owned
 		if unstarted := handedOver &^ (p.done | m.task.shards); unstarted != 0 {
-			m.stillComputes &^= 1 << unstarted.last() // The shard is now pending for its owner (pendingShards).
+			m.stillComputes &^= 1 << unstarted.last() // pendingShards now counts the shard for its new owner.
 			return
 		}
 	}
@@ -151,8 +158,8 @@ func (p *Proof) acceptResults(m *Member, shards bitSet, kind taskKind) {
 	p.host.Observe(ResultUsed, m)
 }
 
-// shardsInProgress returns the shards on which members other than m have a task of the given kind in this step. The
-// task of a member that does not answer counts only if the task is a request from the coordinator.
+// shardsInProgress returns the shards on which members other than m have a task of the given kind in this step. A
+// silent member's task counts only if it is a request, because the step still expects those results (pendingShards).
 func (p *Proof) shardsInProgress(m *Member, kind taskKind) (shards bitSet) {
 	for _, other := range p.members {
 		t := other.task

@@ -58,6 +58,7 @@ func (s *State) startNext(d *Device) {
 // report to the leader, and keeps the report until the leader acknowledges it or trimReports drops it. A *device.Error
 // determines the reported outcome; any other error is reported as unavailable.
 func (s *State) RunDone(p *Part, result *Result, err error) {
+	// If p is a stopped helper, a queued part that takes its split proof over as the coordinator inherits its witness.
 	// This must precede freeDevice, because it applies only while p is its device's running part.
 	p.markWitnessInherited()
 	s.freeDevice(p)
