@@ -132,7 +132,7 @@ func (p *suspicion) addSuspects(c failedCheck) {
 	}
 	p.untrack(j)
 	p.jobs = append(p.jobs, &suspectedJob{job: j, latestSuspects: added})
-	j.groupState.clearTakeoverCandidates()
+	j.groupState.clearTakeoverCandidates() // The former helpers must not resume the proof.
 	for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
 		if !l.dismissed && j.Suspects.has(l.device.worker.id) {
 			p.s.cancelLease(l, reason)

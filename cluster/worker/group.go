@@ -12,7 +12,8 @@ import (
 )
 
 // A proof can be split among a group of devices on several workers. The participants are numbered by rank: rank 0 is the
-// coordinator, and the others are helpers. The leader may add helpers to an open group while the proof runs.
+// coordinator, and the others are helpers. The leader may add helpers to an open group while the proof runs. If the
+// coordinator is lost, its helpers may form a new group that resumes the proof from the results that they have.
 //
 // This file turns the leader's description of a group into instructions for the local device, and accepts connections
 // from other participants (connect_group.go dials them). The wire messages use these names:
@@ -24,9 +25,9 @@ import (
 //	Piece.Seat  the fence (the lease's identifier) of the part that the stream is for
 //	Cargo       a payload to download: the witness or the quotient
 
-// initialParticipants returns the participants with which a group starts. A group that takes a proof over from an
-// earlier group also lists that group's workers, marked as Left, so that a new leader learns which workers have seen
-// the witness. Those entries come last, and are omitted.
+// initialParticipants returns the participants with which a group starts. It omits the last entries if they are marked
+// as Left. A group that resumes a proof lists the earlier group's workers in that way, so that a new leader learns
+// which workers have seen the witness.
 func initialParticipants(group *internalv1.Crew) []*internalv1.Seat {
 	participants := group.GetSeats()
 	for len(participants) > 1 && participants[len(participants)-1].Left {
@@ -48,7 +49,9 @@ func sharesOf(participants []*internalv1.Seat) (shares []uint8) {
 func CutOf(group *internalv1.Crew) device.Cut {
 	cut := device.Cut{LogShards: uint8(group.GetLogShards()), Accelerated: group.GetAccelerated()}
 	isCoordinator := group.GetSeat() == 0
-	usesEqualShares := group.GetResumes() && !group.GetOpen() // An empty Shares means equal shares.
+	// The leader sends no shares for a group that resumes and is not open: each shard stays with the participant that
+	// computed it last. An empty Shares means equal shares.
+	usesEqualShares := group.GetResumes() && !group.GetOpen()
 	if isCoordinator && !usesEqualShares {
 		cut.Shares = sharesOf(initialParticipants(group))
 	}

@@ -87,21 +87,21 @@ func (t *Term) requestReceipts() {
 // already checked. A *release.Rejection means that the voter refuses the proof. Any other error means that the voter
 // gave no answer.
 func (t *Term) ReceiptAnswered(q RequestReceipt, r fsm.Receipt, err error) {
-	a, voter := q.pending, q.Voter
-	if t.pendingReleases[a.job] != a {
+	pending, voter := q.pending, q.Voter
+	if t.pendingReleases[pending.job] != pending {
 		return // The release has ended or was replaced since the request.
 	}
 	var rejection *release.Rejection
 	switch {
 	case err == nil:
-		t.applyVerdict(a, a.gather.Signed(r))
+		t.applyVerdict(pending, pending.gather.Signed(r))
 	case errors.As(err, &rejection):
-		t.cfg.Log.Error("proof rejected", append(t.proofLogAttrs(a.job), "voter", voter, "code", rejection.Code, "reason", rejection.Reason)...)
-		t.applyVerdict(a, a.gather.Rejected(voter, rejection.Code))
+		t.cfg.Log.Error("proof rejected", append(t.proofLogAttrs(pending.job), "voter", voter, "code", rejection.Code, "reason", rejection.Reason)...)
+		t.applyVerdict(pending, pending.gather.Rejected(voter, rejection.Code))
 	default:
-		t.cfg.Log.Warn("could not get a receipt from a voter", "job", a.job, "voter", voter, "error", err)
-		a.gather.Failed(voter, t.cfg.Now())
-		a.retryAt = time.Time{} // The next requestReceipts asks gather when to try this voter again.
+		t.cfg.Log.Warn("could not get a receipt from a voter", "job", pending.job, "voter", voter, "error", err)
+		pending.gather.Failed(voter, t.cfg.Now())
+		pending.retryAt = time.Time{} // The next requestReceipts asks gather when to try this voter again.
 	}
 }
 
@@ -116,19 +116,19 @@ func (t *Term) proofLogAttrs(id fsm.JobID) []any {
 
 // applyVerdict proposes the release if the voters have accepted the proof, and reports the rejection to the scheduler
 // if they have refused it. It does nothing while the verdict is open or the release is being proposed.
-func (t *Term) applyVerdict(a *pendingRelease, v release.Verdict) {
+func (t *Term) applyVerdict(pending *pendingRelease, v release.Verdict) {
 	switch {
-	case a.proposing: // A late answer changes nothing.
+	case pending.proposing: // A late answer changes nothing.
 	case v == release.Released:
-		a.proposing = true
-		c := &fsm.ReleaseJob{Job: a.job, ProofDigest: a.digest, ProofBytes: uint64(len(a.file)), Assembler: a.assembler, Receipts: a.gather.Receipts()}
+		pending.proposing = true
+		c := &fsm.ReleaseJob{Job: pending.job, ProofDigest: pending.digest, ProofBytes: uint64(len(pending.file)), Assembler: pending.assembler, Receipts: pending.gather.Receipts()}
 		t.propose(c)
 	case v == release.Refused:
-		code, reason := a.gather.Rejection()
-		t.observeRefusedInput("worker", a.job)
-		delete(t.pendingReleases, a.job)
-		t.ackReportsOfJob(a.job) // Otherwise the worker would report the same proof again instead of proving anew.
-		t.step(scheduler.ProofRejected{Job: scheduler.JobID(a.job), ProofDigest: a.digest, Code: code, Reason: reason})
+		code, reason := pending.gather.Rejection()
+		t.observeRefusedInput("worker", pending.job)
+		delete(t.pendingReleases, pending.job)
+		t.ackReportsOfJob(pending.job) // Otherwise the worker would report the same proof again instead of proving anew.
+		t.step(scheduler.ProofRejected{Job: scheduler.JobID(pending.job), ProofDigest: pending.digest, Code: code, Reason: reason})
 	}
 }
 
