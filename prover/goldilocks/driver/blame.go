@@ -61,6 +61,8 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	if j.Policy == Local { // Do not show the user the stages a second time.
 		o.Begin = nil
 	}
+	// A repetition on the CPU can single out a GPU that has worked alone, or show that a tenant's circuit has no proof.
+	// In the other cases, the first attempt is also the last.
 	last := first
 	gpuAlone := m.GPU && !m.Split
 	if gpuAlone || j.Policy == Tenant {
@@ -92,7 +94,7 @@ func (j *Job) verdict(m Mode, first, last outcome, rowsValid bool) ([]byte, erro
 	}
 	// The repetition on the CPU has succeeded, so the first attempt is in question.
 	switch {
-	case !gpuAlone: // Nothing singles out a GPU.
+	case !gpuAlone: // The first attempt was split or ran on the CPU, so nothing singles out a GPU.
 		return nil, faultError(first.proofErr, m, rowsValid)
 	case j.Policy == Local && bytes.Equal(last.proof, first.proof): // The GPU was right, although our verifier refuses the proof.
 		return last.proof, nil
@@ -113,9 +115,9 @@ func (j *Job) discardExtendedRows(m Mode) {
 	}
 }
 
-// blameKey handles a divided key, whose preprocessed columns the participants hash during the proof, if their hashes
-// did not match the key's commitment. It computes the commitment again on this device. If that differs too, the key's
-// values are wrong. Otherwise a participant has hashed them wrongly.
+// blameKey finds out why the hashes of a divided key did not match its commitment. Such a key has no Merkle tree, so
+// the participants hash its preprocessed columns during the proof. blameKey hashes them again on this device. If the
+// result differs too, the key's values are wrong. Otherwise a participant has hashed them wrongly.
 func (j *Job) blameKey(m Mode, o stark.Options) error {
 	if j.Policy == Local && !m.Split { // The first result is final.
 		return divided.ErrCommitment

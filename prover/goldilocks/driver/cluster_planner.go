@@ -18,14 +18,15 @@ import (
 //
 // If the scheduler names no plan, the device chooses one itself. The plans and the key that it may choose are called
 // implied. Nodes of release 0.7.0 know only implied plans, so those plans keep the larger memory predictions of that
-// release. A plan may therefore be listed twice: as implied, and in a leaner form that the scheduler must name.
+// release. The same key and mode may therefore be listed twice: as an implied plan, and in a leaner form, which has
+// the present, smaller prediction and which the scheduler must name.
 
 // Workload describes the memory needs of a cluster's job. Throughout, workers is a device's number of threads.
 type Workload struct {
 	// Dimensions returns the dimensions from which a device with that many threads and that kind of key chooses its
 	// mode.
 	Dimensions func(workers int, key KeyKind) Dimensions
-	// ImpliedBytes, if set, returns the memory that an implied plan adds to the prediction of Dimensions.
+	// ImpliedBytes, if set, returns how much more memory is predicted for an implied plan than for its leaner form.
 	ImpliedBytes func(workers int) int64
 	// LoadBytes, if set, returns the memory of a device while it makes the key.
 	LoadBytes func(workers int, key KeyKind) int64
@@ -73,7 +74,7 @@ func (w Workload) gpuAndSplitPlans(base Dimensions, keys []KeyPlan) (plans []Clu
 			continue
 		}
 		if w.GPUBytes > 0 {
-			// If there are two plans, take the one with spare memory.
+			// The first plan includes SpareBytes, if there are any.
 			p := w.wholePlans(base.clusterPlan(Mode{GPU: true}, key.Kind()), key)[0]
 			p.GPUBytes = w.GPUBytes
 			plans = append(plans, p)
@@ -198,7 +199,7 @@ func (w Workload) splitPlans(base Dimensions, key KeyKind) []ClusterPlan {
 	frugal.Even = ExceedsBlowup(base.Sys)
 	for workers := 1; workers <= base.workersMax(); workers++ {
 		memory := w.memberMemory(&plans[0], workers)
-		memory.Frugal = true
+		memory.Frugal = true // It holds one block at a time, and the Merkle trees of all blocks.
 		frugal.HostBytes = append(frugal.HostBytes, memory.Bytes(1))
 	}
 	return append(plans, frugal)
@@ -223,7 +224,7 @@ func (w Workload) memberMemory(p *ClusterPlan, workers int) ParticipantMemory {
 	// Assume the largest number of shards, for which the Merkle trees need the most memory.
 	memory := w.dimensionsOf(p, workers).ParticipantMemory(MaxLogShards)
 	memory.Other += w.MemberBytes
-	if p.Implied {
+	if p.Implied { // It keeps the larger prediction of release 0.7.0.
 		return memory.WithoutOverlap()
 	}
 	return memory

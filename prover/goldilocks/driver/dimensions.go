@@ -25,13 +25,13 @@ type Dimensions struct {
 	Workers    int   // the device's threads
 	OtherBytes int64 // the memory that the process needs beside the proof
 	Traces     TraceMemory
-	// Keys is the set of kinds of key from which Plans may choose. If the key already exists, the set has only its kind.
-	// The zero value stands for KeyOrdinary.
+	// Keys is the set of kinds of proving key from which Plans may choose. The kinds differ in how much of the
+	// preprocessed columns' extension they store. If the key already exists, the set has only its kind. The zero value
+	// stands for KeyOrdinary.
 	Keys KeyKind
 	// KeySetupInOtherBytes says that OtherBytes includes the preprocessed values and the building of the key, as it does
-	// for a cluster's job. If it is set, each result of Plans has exactly the footprint that Footprint returns.
-	// If it is not, Footprint and ParticipantMemory assume an ordinary key for every kind but KeyDivided, and Plans
-	// corrects for the real kind.
+	// for a cluster's job, so Plans adds nothing to the result of Footprint. Otherwise Footprint and ParticipantMemory
+	// assume an ordinary key for every kind but KeyDivided, and Plans corrects for the real kind and adds the setup.
 	KeySetupInOtherBytes bool
 	// BuiltIn says that the circuit is part of this program (a circuit family, or a node of an aggregate) and not a user's.
 	// Its traces are generated outside the Go heap from a small witness, and its proof is small. Only the heights of the
@@ -56,7 +56,8 @@ func (s Dimensions) footprintInput() footprint.Proof {
 	return input
 }
 
-// KeyBytes is the part of a mode's footprint that the extended rows of a divided key (see NewDividedKey) may take.
+// KeyBytes is the part of a mode's footprint that the extended rows of a divided key may take. Such a key stores only
+// the preprocessed values, so the proof has to extend them (see NewDividedKey).
 func (s Dimensions) KeyBytes(m Mode) int64 {
 	switch p := s.footprintInput(); {
 	case m.Split && m.Blocks > 0:
@@ -124,11 +125,12 @@ func (s Dimensions) ParticipantMemory(logShards int) ParticipantMemory {
 // coverLoadingPeak raises a participant's prediction, if necessary, so that even with a single block it covers the peak
 // while the witness is loaded.
 func (s Dimensions) coverLoadingPeak(mem ParticipantMemory) ParticipantMemory {
-	oneBlockBytes := mem.WithoutOverlap().Bytes(1) - mem.Relayed // Relayed lies outside this process.
+	oneBlockBytes := mem.WithoutOverlap().Bytes(1) - mem.Relayed // Relayed is a copy in the worker's own process.
 	surplus := oneBlockBytes - s.loadingBytes()
 	shortfall := max(0, -surplus)
 	mem.Traces += shortfall
-	// Overlap is subtracted from the prediction, so it may take no more than the surplus.
+	// Overlap is memory that two stages use in turn. It is subtracted from the prediction, so it must not exceed the
+	// surplus.
 	mem.Overlap = min(mem.Overlap, max(0, surplus))
 	return mem
 }
@@ -225,7 +227,7 @@ func baseFootprint(p footprint.Proof, m Mode) stark.Footprint {
 	return f
 }
 
-func participantFootprint(m Mode, z ParticipantMemory) stark.Footprint {
-	z.Frugal = m.Frugal
-	return z.Footprint(m.Blocks)
+func participantFootprint(m Mode, mem ParticipantMemory) stark.Footprint {
+	mem.Frugal = m.Frugal
+	return mem.Footprint(m.Blocks)
 }

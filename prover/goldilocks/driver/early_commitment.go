@@ -24,8 +24,9 @@ import (
 // tables. A participant (shard.ParticipantOf) extends and hashes the rows, and the proof later continues with it.
 //
 // The caller calls CommitEarly, checks the loaded system with Matches, uses the EarlyCommitment as the Traces of one
-// attempt on a CPU, and calls Release. Only an ordinary attempt, with the zero Mode and shard.DefaultPlan, can use the
-// commitment. Any other attempt, and Inspect, abandon it and get the plain traces from fallback. The states are:
+// attempt (one run of the prover) on a CPU, and calls Release. Only an attempt with the zero Mode and shard.DefaultPlan
+// can use the commitment. Any other attempt, and Inspect, abandon it and get the plain traces from fallback. The flag
+// fallback.supplied also records that an attempt has used the commitment, so the states are:
 //
 //	pending                participant is set, and fallback.supplied is false
 //	used by an attempt     participant is set, and fallback.supplied is true; Supply and Inspect return ErrTracesConsumed
@@ -44,7 +45,7 @@ type EarlyCommitment struct {
 	failure     any // the error or the panic that has ended the commitment; valid once done is closed
 }
 
-// earlyParticipant has the internal methods of a shard.ParticipantOf, for any element type. hidden.Of exposes them.
+// earlyParticipant has the methods of a shard.ParticipantOf that are kept out of its public API. hidden.Of exposes them.
 type earlyParticipant interface {
 	traceHolder
 	Adopt(*shard.Job)
@@ -127,7 +128,7 @@ func (e *EarlyCommitment) abandon() {
 	e.fallback = NewOwnedTraces(participant.ReleaseToTraces())
 }
 
-// Supply implements Traces. Only an attempt in normal mode continues from the commitment.
+// Supply implements Traces. Only an attempt with the zero Mode continues from the commitment.
 func (e *EarlyCommitment) Supply(m Mode) (AttemptTraces, error) {
 	if m != (Mode{}) {
 		e.abandon()

@@ -48,7 +48,7 @@ type (
 // hasLoadedJob reports whether the state is loaded. s.Job, a shard.Job, then describes the proof and its plan.
 func (s *SplitState) hasLoadedJob() bool { return s.Job != nil }
 
-// Made returns the work that the participant has done so far.
+// Made counts the rows that the participant has extended and the leaves that it has hashed so far.
 func (s *SplitState) Made() shard.Work {
 	if s.Participant == nil {
 		return shard.Work{}
@@ -168,8 +168,8 @@ func (j *Job) planShards(o *stark.Options) error {
 		o.Plan.LogShards = max(min(j.Key.Sys.FRI.LogBlowup, MaxLogShards), bits.Len(uint(helpers)))
 		o.Plan.Even = o.Accelerator == nil
 	}
-	// In an earlier attempt, a frugal coordinator may have chosen a plan that is not even. Keep that choice, because a
-	// loaded state is reused only for the same plan.
+	// In an earlier attempt, a frugal coordinator may have chosen a plan that is not even, in order to recompute fewer
+	// cosets. Keep that choice, because a loaded state is reused only for the same plan.
 	if held := j.Group.State.Job; held != nil && held.Plan.LogShards == o.Plan.LogShards {
 		o.Plan.Even = o.Plan.Even && held.Plan.Even
 	}

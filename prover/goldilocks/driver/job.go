@@ -89,7 +89,7 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 	}
 	mode := j.chooseMode(want)
 	if want.Split && !mode.Split { // The split was ruled out, so this process proves alone.
-		j.Traces.Reclaim()
+		j.Traces.Reclaim() // The state of an earlier split attempt may hold the only copy.
 		j.dismissHelpers(o.Plan)
 		o = soloOptions
 	}
@@ -138,8 +138,8 @@ func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
 	}
 	helpers := j.invite(o.Plan) // Invite first, so that the helpers load their traces while this process does.
 	defer helpers.Dismiss()
-	// A state that is already loaded may have results that depend on the steps of an earlier coordinator, so it cannot
-	// count as coordinatorOnly.
+	// Group.State is what this process holds of the proof. If it is already loaded, its results may depend on the steps
+	// of an earlier coordinator, so the attempt cannot count as coordinatorOnly.
 	fresh := j.Group.State.Job == nil
 	w, onStage, err := j.admitAndLoadState(m, o)
 	if err != nil {

@@ -32,20 +32,21 @@ type keyProgressDevice struct {
 	done, started float64
 }
 
-// WithKeyProgress returns a wrapper of dev, on which to make a system's ordinary or compact key. The wrapper calls
-// report whenever the work has advanced, with two fractions of the work: done is finished, and started is finished or
-// under way. During an extension, the calls repeat the same fractions, and only show that the work goes on.
+// WithKeyProgress returns a wrapper of dev, on which to make a system's ordinary or compact key (see KeyKind). The
+// wrapper calls report whenever the work has advanced, so that a worker can show the progress and can tell a slow key
+// from a stalled one. report gets two fractions of the work: done is finished, and started is finished or under way.
+// An extension counts as done only at its end, so the progress that is shown lies between the two.
 func WithKeyProgress(s *system.System, dev device.Device, report func(done, started float64)) device.Device {
-	// Divide the key's predicted cost into extending, hashing and compiling the constraints. A cell is one value of the
-	// extended preprocessed columns, and w describes those columns as a single coset.
-	w := KeyPlan{Sys: s}.newWalk(0)
-	var cells float64
-	for _, t := range w.tables {
+	// The walk is not run. It only gives the sizes of the key's tables and tree; 0 leaves them undivided (2^0 cosets).
+	sizes := KeyPlan{Sys: s}.newWalk(0)
+	var cells float64 // the number of values in the extended preprocessed columns
+	for _, t := range sizes.tables {
 		cells += math.Ldexp(float64(t.width), t.logLDE)
 	}
+	// KeyCost covers extending and hashing. The total adds a fixed cost and the compilation of the constraints.
 	hashing := max(KeyCost(s)-extendCost*cells, 0)
 	total := baseCost + extendCost*cells + hashing + compileCost*float64(Operations(s))
-	leaves := 1 << w.logLeaves()
+	leaves := 1 << sizes.logLeaves()
 	return &keyProgressDevice{Device: dev, report: report, perCell: extendCost / total, perLeaf: hashing / total / float64(leaves), leavesLeft: leaves}
 }
 
@@ -58,9 +59,9 @@ func (d *keyProgressDevice) advance(done, underWay float64) {
 	d.report(d.done, d.started)
 }
 
-// Extend implements device.Device. To report during the extension, it uses a CPU device from device.NewRecorded, which
-// hands each of its parallel loops to d.Run as a list of tasks. That device is given at least two threads, because it
-// would not divide its loops otherwise.
+// Extend implements device.Device. To report during the extension, it uses device.NewRecorded as a hook: that CPU
+// device hands the tasks of each parallel loop to d.Run, and nothing is recorded. It is given at least two threads,
+// because it would not divide its loops otherwise.
 func (d *keyProgressDevice) Extend(f *field.Field, list []device.Extension) {
 	var share float64
 	for _, e := range list {
@@ -76,7 +77,7 @@ func (d *keyProgressDevice) Run(n int, task func(i int)) {
 	d.For(n, func(from, to int) {
 		for i := from; i < to; i++ {
 			task(i)
-			d.advance(0, 0)
+			d.advance(0, 0) // This repeats the last fractions, as a sign of life.
 		}
 	})
 }

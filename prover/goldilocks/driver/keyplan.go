@@ -39,8 +39,8 @@ func (p KeyPlan) Kind() KeyKind {
 	return KeyOrdinary
 }
 
-// panelsPerWorker limits the threads that recompute the queried rows of a table, so that their buffers take at most
-// half the size of its values. A panel is a group of columns that the NTT transforms together.
+// A panel is a group of columns that the NTT transforms together. One thread for every panelsPerWorker panels of a table
+// recomputes its queried rows, so that the threads' buffers take at most half the size of its values.
 const panelsPerWorker = 4
 
 // PlanKey plans a key of one kind. The result is an ordinary key if that kind would store just as much.
@@ -109,10 +109,11 @@ func (p KeyPlan) reusesValues(t keyTable) bool {
 	return t.dropsValues && t.logStored == t.logHeight && !p.Sys.Hides()
 }
 
-// withFootprintAllowance adds the fifth that package footprint allows for garbage.
+// withFootprintAllowance adds 20 % for garbage, as package footprint does when it predicts the memory of a proof.
 func withFootprintAllowance(bytes int64) int64 { return bytes * 6 / 5 }
 
-// Memory predicts the memory of the key, for a device with that many threads.
+// Memory predicts the memory of the key, for a device with that many threads. KeyMemory.FootprintShare is what the
+// footprint of a proof already counts for the key, which for a compact key is the whole LDE.
 func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 	s, logBlowup := p.Sys, p.Sys.FRI.LogBlowup
 	if !s.HasPreprocessed() {
@@ -127,8 +128,8 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 	}
 	// newWalk(n) describes committing to the LDE in 2^n pieces, each with its own subtree.
 	onePiece := p.newWalk(0).memory(workers)
-	// This holds for a compact key too, although it is built coset by coset: the garbage collector may not run before the
-	// NTT constants of all cosets have accumulated.
+	// Count the NTT constants of the whole LDE. A compact key is built coset by coset, but the garbage collector may not
+	// run before the constants of all cosets have accumulated.
 	m.Building += onePiece.transforms
 	m.FootprintShare += onePiece.subtree
 	m.Tree = onePiece.subtree

@@ -37,12 +37,14 @@ const (
 //   - Split.Extension is divided by blocks.
 //   - The remainder is divided by shards.
 func SplitOf(s *system.System, logHeights []int, memoryOf func(workers, logShards int) ParticipantMemory) Split {
-	// Predict the memory. The smallest shards are assumed, because their trees take the most.
+	// Predict the memory. The smallest shards are assumed, because their trees take the most. WithoutOverlap selects
+	// the more cautious prediction, which is the one that the Raft log records.
 	oneThread := memoryOf(1, MaxLogShards).WithoutOverlap()
 	m := Split{
 		Blocks:    oneThread.Blocks,
 		SeatBytes: oneThread.Bytes(0), // the memory without any block
-		// For each block whose rows it stores, a participant may own Overload blocks and keep their trees.
+		// A participant may own Overload times as many blocks as it can store. It recomputes the rows of the excess
+		// blocks when it needs them, but keeps their Merkle trees.
 		BlockBytes: oneThread.Rows + split.Overload*oneThread.Trees,
 	}
 	twoThreads := memoryOf(2, MaxLogShards).WithoutOverlap()

@@ -42,9 +42,9 @@ type AttemptTraces struct {
 }
 
 // discard frees the traces of an attempt that does not begin.
-func (l AttemptTraces) discard() {
-	if l.Consume {
-		PutTraces(l.Traces)
+func (a AttemptTraces) discard() {
+	if a.Consume {
+		PutTraces(a.Traces)
 	}
 }
 
@@ -100,30 +100,30 @@ type OwnedTraces struct {
 func NewOwnedTraces(traces []matrix.Matrix) *OwnedTraces { return &OwnedTraces{traces: traces} }
 
 // Supply implements Traces.
-func (g *OwnedTraces) Supply(m Mode) (AttemptTraces, error) {
-	if g.supplied && g.traces == nil {
+func (o *OwnedTraces) Supply(m Mode) (AttemptTraces, error) {
+	if o.supplied && o.traces == nil {
 		return AttemptTraces{}, ErrTracesConsumed
 	}
-	g.supplied = true
-	supplied := AttemptTraces{Traces: g.traces, Consume: !m.GPU} // After a GPU's failure, the CPU needs the same traces.
+	o.supplied = true
+	supplied := AttemptTraces{Traces: o.traces, Consume: !m.GPU} // After a GPU's failure, the CPU needs the same traces.
 	if supplied.Consume {
-		g.traces = nil
+		o.traces = nil
 	}
 	return supplied, nil
 }
 
 // Inspect implements Traces.
-func (g *OwnedTraces) Inspect(check func([]matrix.Matrix) error) error {
-	if g.supplied {
+func (o *OwnedTraces) Inspect(check func([]matrix.Matrix) error) error {
+	if o.supplied {
 		return ErrTracesConsumed
 	}
-	return check(g.traces)
+	return check(o.traces)
 }
 
 // Release implements Traces.
-func (g *OwnedTraces) Release() {
-	PutTraces(g.traces)
-	g.traces, g.supplied = nil, true
+func (o *OwnedTraces) Release() {
+	PutTraces(o.traces)
+	o.traces, o.supplied = nil, true
 }
 
 // Reclaim has nothing to do, because a split uses owned traces up like any other attempt.

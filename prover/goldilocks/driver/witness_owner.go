@@ -92,6 +92,8 @@ func (owner *witnessOwner) prove(k *stark.Key, w *stark.Witness, o stark.Options
 
 // proveKeepingTraces is prove for the type T of the extension field's elements.
 func proveKeepingTraces[T field.Element](owner *witnessOwner, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
+	// Alone lets the participant extend each matrix as a whole. Consume lets it overwrite the traces. Frugal makes it hold
+	// only a part of each extension at a time, to save memory.
 	part := shard.Part{Alone: o.Accelerator == nil, Consume: true, Frugal: o.Frugal, Accelerator: o.Accelerator}
 	o.Plan.Even = false            // A plan that spreads the work evenly over shards would make the participant ignore part.Alone.
 	o.Consume = false              // Only the participant may overwrite the traces (part.Consume).

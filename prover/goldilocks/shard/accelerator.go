@@ -65,10 +65,12 @@ func (p *participant[T]) fallBackToCPU(err error) bool {
 	return true
 }
 
-// runsOnAccelerator reports whether the accelerator does a step. Steps for the preprocessed tree and Confirm steps
-// run on the CPU. So does grinding for a hiding (zero-knowledge) proof, whose attempts must all choose the same queries.
-// A faulty accelerator that missed the smallest nonce would go unnoticed, because the proof would still be valid.
-// Another attempt would then reveal further rows under the same masks.
+// runsOnAccelerator reports whether the accelerator does a step. The CPU does the steps for the preprocessed tree, the
+// Confirm steps (checksums of masks), and the grinding of a hiding (zero-knowledge) proof.
+//
+// All attempts at a hiding proof must choose the same queries, or they would reveal further rows under the same masks.
+// The queries depend on the nonce, so grinding must find the smallest. If a faulty accelerator missed it, the proof
+// would still be valid, and nobody would notice.
 func (p *participant[T]) runsOnAccelerator(s *StepOf[T]) bool {
 	if p.accel == nil {
 		return false
@@ -77,6 +79,7 @@ func (p *participant[T]) runsOnAccelerator(s *StepOf[T]) bool {
 	return !grindsHidingProof && s.Tree != keyTree && s.Kind != Confirm
 }
 
+// Start lets the accelerator begin a step in the background, if it can. It ignores an invalid step.
 func (p *participant[T]) Start(s *StepOf[T], shards ...int) {
 	if starter, ok := p.accel.(StarterOf[T]); ok && p.runsOnAccelerator(s) && p.checkShards(s, shards) == nil {
 		starter.Start(s, shards, p.dev)
@@ -103,8 +106,8 @@ func (p *participant[T]) doOnAccelerator(s *StepOf[T], shard int) (ResultOf[T], 
 	return r, err
 }
 
-// checkAcceleratorSubtree compares the CPU's subtree with the subtree that a failed accelerator has contributed to a hiding
-// proof. The accelerator may have failed before it could check its masks.
+// checkAcceleratorSubtree compares the CPU's subtree with the one that a failed accelerator has contributed to a hiding
+// proof. Wrong masks could reveal the witness, and the accelerator may have failed before it could check its own.
 func (p *participant[T]) checkAcceleratorSubtree(s *StepOf[T], shard int) error {
 	top, ok := p.accelCrownNodes[treeKey{s.Tree, shard}]
 	if !ok {

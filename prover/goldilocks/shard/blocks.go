@@ -103,7 +103,8 @@ func (p *participant[T]) heldCoset(k system.RoundKind, mat int) (traceForm, bool
 }
 
 // missingBlocks gives the blocks of some shards their slots, and fills the empty slots of a preprocessed matrix from the
-// key's cache. It returns the blocks that must still be extended. Of blocks that share a slot, only the first counts.
+// key's cache. It returns the blocks that must still be extended. If several of the blocks share a slot, it considers
+// only the first, because the others would overwrite it.
 func (p *participant[T]) missingBlocks(k system.RoundKind, mat int, shards []int) (missing []int) {
 	var taken []int
 	for _, shard := range shards {
@@ -154,8 +155,8 @@ func (p *participant[T]) extendMatrices(k system.RoundKind, mats, shards []int) 
 	if len(mats) == 0 {
 		return
 	}
-	p.ensureValuesMasked(k) // Masking takes the same lock as the next line, so it must come first.
-	defer p.lockTraceForms(k)()
+	p.ensureValuesMasked(k)     // Masking takes the same lock as the next line, so it must come first.
+	defer p.lockTraceForms(k)() // Other goroutines may recover the traces from these buffers (recover.go).
 	// A refused allocation panics (memory.ExhaustedError). The flag then stays set, so that no unfilled slot is cached.
 	p.hasUnfilledSlots = true
 	p.extendMissingBlocks(k, mats, shards)

@@ -33,12 +33,12 @@ type buffers struct {
 	slotLimit              int         // 0 if there is no limit
 	slots                  map[int]int // the slot of each block, which is the same for every matrix
 	blocks                 map[slotKey]block
-	sharedSlotBlock        int                      // the block that has entered the shared slot last, for any matrix
-	sharedSlotBlockByRound map[system.RoundKind]int // the same for each commitment
-	hasUnfilledSlots       bool                     // slots are being filled; stays set if a refused allocation interrupts that
+	sharedSlotBlock        int                      // the block that entered the shared slot last; using it first saves an NTT
+	sharedSlotBlockByRound map[system.RoundKind]int // likewise, by commitment, because a Query step reads only one
+	hasUnfilledSlots       bool                     // some blocks are incomplete: an extension is under way, or was interrupted
 
 	trees       map[treeKey]*tree.Tree
-	unusedBytes int64 // the bytes that discard has freed, or that are reserved for the queries
+	unusedBytes int64 // memory for the queries' NTTs (pruned.go): what discard has freed, or a fixed allowance
 }
 
 // allRows is the shard number and the slot number that stand for all rows of a matrix.

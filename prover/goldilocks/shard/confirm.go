@@ -17,17 +17,18 @@ import (
 // A hiding (zero-knowledge) proof adds random masks to its matrices and random salts to its Merkle leaves, both drawn
 // from seeded streams. If a fault omits a mask, the proof may leak the witness and still be valid.
 //
-// FRI finds such a lost mask only if two participants have masked the same matrix. However, only the coordinator
-// masks the matrices and salts the trees that are too small to be sharded. A second participant therefore confirms
-// those masks by a checksum, in Confirm steps:
+// If two participants mask the same matrix and one omits the mask, their rows lie on different polynomials, and FRI
+// fails. However, only the coordinator masks the matrices and salts the trees that are too small to be sharded. A
+// second participant therefore computes those too, in Confirm steps, and the two compare checksums:
 //
 //   - The step for a commitment covers all rows and salts of its matrices that are not sharded.
 //   - The step for the streams covers all salts of FRI's unsharded trees, and the start of every random stream.
 //     It needs no challenge and no rows.
 //
-// The verifier ties the salts that a proof reveals to its trees, so the salts need not be hashed again.
+// A Confirm step builds no Merkle tree, because the verifier checks the salts that a proof reveals against its trees.
 
-// StreamsTree is the value of Step.Tree that marks the Confirm step for the streams.
+// StreamsTree is the value of Step.Tree that marks the Confirm step for the streams. In a Confirm step, it does
+// not name a tree of FRI.
 var StreamsTree = TreeID{Folding: true}
 
 // streamSampleLength is the number of elements of each stream that are compared.

@@ -148,7 +148,7 @@ func (j *Job) Round(k system.RoundKind) *system.Round {
 	return nil
 }
 
-// CrownLog is the log width of the crown.
+// CrownLog is the log width of the crown's widest level.
 func (j *Job) CrownLog() int { return j.logCrown }
 
 // LDELog is the log height of a committed matrix.
@@ -176,7 +176,8 @@ func (j *Job) LogMax() int {
 	return m + j.Sys.LogCosets()
 }
 
-// rowPoint returns the evaluation point g·ω^rev(row) of one of 2^log committed rows, where ω has order 2^log.
+// rowPoint returns the evaluation point g·ω^rev(row) of one of 2^log committed rows. g is the field's generator, ω has
+// order 2^log, and rev reverses the bits.
 func (j *Job) rowPoint(log, row int) field.Elem {
 	f := j.Sys.Ext.Base
 	return f.Mul(f.Generator(), f.Exp(f.Root(log), uint64(field.ReverseBits(row, log))))

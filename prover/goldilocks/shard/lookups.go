@@ -72,9 +72,9 @@ func fractionProgram(s *system.System, table int) *packet.Program {
 	return packet.Compile(s.Ext.Base, &all, t.Width, all.Width-t.Width)
 }
 
-// makePermutationTrace returns one table's permutation trace, in natural row order, and its terminal. The buffer has
-// the capacity that rowCapacity gives, for an extension in place. For a table that the
-// accelerator (a GPU) computes, the matrix is empty.
+// makePermutationTrace returns one table's permutation trace, in natural row order, and its terminal. The buffer may
+// have spare capacity for a low-degree extension in place (rowCapacity). For a table that the accelerator (a GPU)
+// computes, the matrix is empty.
 func (p *participant[T]) makePermutationTrace(table int) (matrix.Matrix, T, error) {
 	if p.accel != nil && p.job.Sharded(&p.job.Round(system.Main).Mats[table]) {
 		terminal, err := p.accel.Terminal(&p.challenges, table)

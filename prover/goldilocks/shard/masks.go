@@ -14,9 +14,9 @@ import (
 )
 
 // A hiding (zero-knowledge) proof must not reveal the witness through the values that it opens. So the prover adds
-// randomness (masks) to each polynomial before committing to it, which doubles its number of values. A trace gets random
-// rows between its own rows. A chunk of the quotient gets a random multiple of its vanishing polynomial. Both also get
-// random columns. See docs/internals/protocol.md, "Hiding". The entry point is maskedMatrices.
+// randomness (masks) to each secret polynomial before committing to it, which doubles its number of values. A trace gets
+// random rows between its own rows. A chunk of the quotient gets a random multiple of its vanishing polynomial. Both also
+// get random columns. See docs/internals/protocol.md, "Hiding". The entry point is maskedMatrices.
 
 // masker computes masked polynomials. The masks come from named pseudorandom streams (Job.Masks), which can be read at
 // any offset, so the threads fill their ranges independently.
@@ -73,13 +73,13 @@ func (k masker) maskTrace(dst, trace matrix.Matrix, kind system.RoundKind, mat i
 // maskQuotient masks the chunks of one table's quotient. first is the index of chunk 0 among the commitment's matrices.
 //
 // A chunk is a polynomial q of degree below N, for a coset s·H on which Z = (X/s)^N - 1 vanishes. It gets random
-// columns, and then becomes q + Z·t for a random t of degree below N. The t of all chunks sum to zero. They therefore
-// cancel in the quotient, in which all chunks have the same Lagrange constant.
+// columns, and then becomes q + Z·t for a random t of degree below N. The quotient is the sum of the chunks, each
+// multiplied by the Z of all other chunks and by one common constant. The t sum to zero, so they cancel in that sum.
 //
 // dst[c] has 2N rows, whose halves are called low and high. It gets the same form as the chunks:
 //
-//   - Coefficients, if the quotient is sampled (see even.go). As q + Z·t = (q - t) + X^N·t/s^N, low is q - t and high
-//     is t/s^N.
+//   - Coefficients, if the quotient is sampled (evaluated at sample points instead of on its domain; see even.go). As
+//     q + Z·t = (q - t) + X^N·t/s^N, low is q - t and high is t/s^N.
 //   - Otherwise values, on the coset of 2N points through s, in bit-reversed order. Low is q on s·H, where Z is 0. High
 //     is q - 2t on the other N points, where Z is -2.
 func (k masker) maskQuotient(dst, chunks []matrix.Matrix, first int) {
@@ -202,7 +202,7 @@ func (p *participant[T]) maskedMatrices(kind system.RoundKind) []matrix.Matrix {
 			k.maskQuotient(out[i:end], source[i:end], i)
 		}
 	}
-	defer p.lockTraceForms(kind)()
+	defer p.lockTraceForms(kind)() // Another goroutine may be recovering the traces from source (recover.go).
 	if p.accel == nil && isLastUse {
 		putAll(source)
 		clear(source)

@@ -59,12 +59,12 @@ type participant[T field.Element] struct {
 	reduceShardCount     int                 // the number of shards requested in the latest Reduce step
 	prunedByShard        map[int]prunedRows  // by shard, during a Query step
 
-	// These serve the deprecated interface that passes work as tasks (TaskOf) instead of steps.
+	// The deprecated interface, which passes work as tasks (TaskOf) instead of steps, changes these.
 	arities         []int              // Job.Arities, unless tasks override them
 	taskSeenByShard map[int]*SeenOf[T] // the claims and challenges that tasks have supplied
 	taskTreeIDs     map[TreeID]TreeID  // maps a task's ID of a folding tree to the internal ID
 
-	// Statistics, for Ran and Made.
+	// Statistics, for Ran and Made. cacheKeyBlocks also depends on runCounts.
 	runCounts map[Kind]int // the number of shards run, by kind of step
 	work      Work
 }
@@ -77,9 +77,9 @@ type Part struct {
 	// traces (matrix.Put) after their last use. A frugal participant then serves only one proof, because it also frees
 	// the later commitments when their queries are answered.
 	Consume bool
-	// Frugal makes a participant that is Alone hold a single shard of every extension, and convert it in place into the
-	// next shard. That requires the number of shards to equal the blow-up. If the participant is not Alone, Frugal with
-	// a limit on Blocks only reserves memory for the queries.
+	// Frugal with Alone selects the frugal mode (see participant) if the number of shards equals the blow-up, so that
+	// each shard is one coset. Without Alone, it is Blocks that saves memory. Frugal then only allows the queries some
+	// memory to compute just the rows that they read, instead of whole blocks (reserveForQueries).
 	Frugal bool
 	// Blocks, unless it is 0, limits the rows that a participant holds if it is not alone. The unit is a shard, or a
 	// coset of the traces' height if that is larger. The participant computes the rows of further shards again as needed.
@@ -89,8 +89,9 @@ type Part struct {
 	Accelerator Accelerator
 }
 
-// newParticipant chooses the mode. Plan.Even or an accelerator overrides part.Alone, and the mode overrides part.Blocks.
-// It may write to the traces, and hands them to the accelerator if there is one.
+// newParticipant chooses the mode. An accelerator overrides part.Alone, and so does Plan.Even, which divides more of
+// the work equally among the shards. The mode overrides part.Blocks. newParticipant may write to the traces, and hands
+// them to the accelerator if there is one.
 func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.Device, part Part) *participant[T] {
 	if j.Plan.Even {
 		part.Accelerator = acceleratorFor(j.Plan, part.Accelerator)
@@ -156,7 +157,7 @@ func (p *participant[T]) Ran() map[Kind]int { return p.runCounts }
 
 func (p *participant[T]) Made() Work { return p.work }
 
-// Holds lists the shards whose subtree of the traces' commitment has been built here.
+// Holds lists the shards that have a subtree of the traces' commitment here, or a Commit step on the accelerator.
 func (p *participant[T]) Holds() (shards []int) {
 	for i := range p.job.Shards() {
 		if p.trees[treeKey{TreeID{Round: system.Main}, i}] != nil || slices.Contains(p.accelShards, i) {
@@ -293,7 +294,7 @@ func (p *participant[T]) doBatch(s *StepOf[T], shards []int, first int) []Result
 		}
 	case s.Kind == Query:
 		p.prunedByShard = p.computePrunedRows(s, shards)
-	case s.Kind == Commit && !s.Tree.Folding: // The blocks share an interpolation.
+	case s.Kind == Commit && !s.Tree.Folding: // One interpolation of the columns serves all blocks.
 		p.extendShards(s.Tree.Round, slices.Concat(shards[first:], shards[:first])...)
 		if s.Tree == keyTree { // For the preprocessed columns, doShard gets the digests.
 			return nil

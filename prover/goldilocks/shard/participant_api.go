@@ -105,8 +105,8 @@ func (p *ParticipantOf[T]) Release() { p.impl.Release() }
 // does nothing without an accelerator, or for a step that Do refuses.
 func (p *ParticipantOf[T]) Start(s *StepOf[T], shards ...int) { p.impl.Start(s, shards...) }
 
-// Split cuts the quotient polynomials into chunks, which later steps take as their input Seen.Chunks. results are those
-// of the Evaluate step, and must cover every table unless the accelerator has kept the values.
+// Split cuts the quotient polynomials into chunks, which later steps take as their input Seen.Chunks. results must
+// have the quotient values of every table, unless the accelerator has kept them.
 //
 // The chunks still belong to the participant, which may overwrite them if it does every shard (Part.Alone).
 func (p *ParticipantOf[T]) Split(results []ResultOf[T]) []matrix.Matrix { return p.impl.Split(results) }

@@ -19,8 +19,8 @@ import (
 //
 // Such a participant holds only some blocks (ranges of committed rows) of a matrix: several blocks take turns in one
 // buffer, the shared slot (see buffers). The queries read a few rows of every block, and to load each block would take a
-// full NTT. A pruned NTT instead computes only the queried rows of the absent blocks. Its memory budget is
-// p.unusedBytes, which either Discard or reserveForQueries provides.
+// full NTT. A pruned NTT instead computes only the queried rows of the absent blocks. It runs in
+// p.unusedBytes: memory that Discard has freed, or that reserveForQueries has set aside.
 //
 // computePrunedRows plans and runs these NTTs once for a Query step. overlayPrunedRows then swaps a shard's rows into
 // the slot while the shard's queries are answered.
@@ -43,7 +43,8 @@ type prunedMatrix struct {
 
 // Discard frees the rows and subtrees of a commitment whose queries have been answered, if the participant is frugal
 // (saves memory by recomputing rows) and owns its traces. The freed bytes are added to p.unusedBytes. The traces stay,
-// because the caller may still recover them for a retry, and so does the key. Package stark calls it.
+// because the caller may still recover them for a retry, and so does the proving key's commitment. Package stark
+// calls it.
 func (p *participant[T]) Discard(k system.RoundKind) {
 	discardable := k != system.Main && k != system.Preprocessed
 	if p.frugal && p.ownsTraces && discardable {
@@ -132,7 +133,8 @@ func (p *participant[T]) computePrunedRows(s *StepOf[T], shards []int) map[int]p
 	return pruned
 }
 
-// runPrunedNTT computes the planned rows of one matrix from the coset that is held.
+// runPrunedNTT computes the planned rows of one matrix from one coset of a block that is held. A coset has enough
+// values to determine the matrix's polynomials.
 func (p *participant[T]) runPrunedNTT(k system.RoundKind, m prunedMatrix) matrix.Matrix {
 	j, f := p.job, p.job.Sys.Ext.Base
 	// each divides a loop among only m.workers threads, because each thread needs its own buffer.

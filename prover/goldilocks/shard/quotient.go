@@ -45,8 +45,8 @@ func (p *participant[T]) evaluate(shards []int) []ResultOf[T] {
 		}
 		pending = nil
 	}
-	// A quotient with a small domain may be sampled: each shard evaluates it on a subset of its own rows (even.go), and
-	// returns coefficients instead of values.
+	// A quotient with a small domain may be sampled: each shard has evaluated it on a subset of its own rows (even.go).
+	// Such a shard returns coefficients instead of values, so interpolate them in place.
 	device.Each(p.dev, len(shards)*len(j.LogHeights), func(task int) {
 		table, i := task/len(shards), task%len(shards)
 		if j.isQuotientSampled(table) {
@@ -129,7 +129,7 @@ type quotientEvaluator[T field.Element] struct {
 	domain   *quotientDomain
 	prog     *packet.Program
 	publics  []field.Elem   // the table's public values, the lookup challenges, and the total of its lookup fractions
-	coefs    [][]field.Elem // Evaluation.Coefficients
+	coefs    [][]field.Elem // the constraints' weights α^(n-1-k)/Z, for each coset of the trace domain
 	main     *rowSource[T]
 	perm     *rowSource[T]
 	prep     *rowSource[T]
@@ -171,7 +171,7 @@ func quotientProgram(s *system.System, table int) *packet.Program {
 	for _, id := range t.Constraints {
 		g.b.AssertZero(g.b.Node(id))
 	}
-	g.assertColumns(t.Width)
+	g.assertColumns(t.Width) // These are the constraints of the lookups.
 	all := g.b.Table()
 	return packet.Compile(s.Ext.Base, &all, t.Width, all.Width-t.Width)
 }
@@ -193,7 +193,7 @@ func (q *quotientEvaluator[T]) prefetch(from, to int) {
 	}
 }
 
-// sources are the matrices of the program, in its order.
+// sources returns the table's main, permutation and preprocessed rows, in that order, without those that it lacks.
 func (q *quotientEvaluator[T]) sources() []*rowSource[T] {
 	out := []*rowSource[T]{q.main}
 	if q.perm != nil {

@@ -11,7 +11,7 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// To evaluate a table's quotient at a row, a worker goroutine needs that row and its successor from each commitment.
+// To evaluate a table's quotient at a row, a worker goroutine needs that row and its successor from the table's traces.
 // Usually those are committed rows of the low-degree extension, which the participant gets shard by shard. If the
 // quotient has more chunks than the blow-up, however, its domain is larger than the committed rows. A range that goes
 // beyond them is extended here, into a buffer of its own.

@@ -30,8 +30,9 @@ import (
 //     (extendReduced). That is cheaper for wide tables. It works because, if the claims are true, the codeword is a
 //     polynomial that, like the columns, is determined by any one coset.
 
-// NewClaimsOf prepares the opened values for the reduction: values[r][m][k] are those of
-// opening k of matrix m of commitment r. Powers of α are counted for each height.
+// NewClaimsOf prepares the opened values for the reduction. v = values[r][m][k] holds the columns of matrix m of
+// commitment r at the matrix's k-th point. For each such opening, Sums gets Σ α^i·v[i], and Starts gets the power of α
+// at which the opening starts. The powers begin at α^0 for each height.
 func NewClaimsOf[T field.Element](j *Job, alpha T, values [][][][]T) *ClaimsOf[T] {
 	x := field.Over[T](j.Sys.Ext)
 	c := &ClaimsOf[T]{Alpha: alpha}
@@ -125,7 +126,7 @@ func ExtendsCodeword(rounds []system.Round, logHeight, workers int) bool {
 		}
 	}
 	if ntt.InBlocks(field.MaxDegree, logHeight, workers) {
-		workers = 2 // blocks take up to twice the work
+		workers = 2 // All workers then share the NTT, but it takes up to twice the work.
 	}
 	return columns >= extendColumnsPerWorkerMin*workers
 }

@@ -14,7 +14,8 @@ import (
 
 // This file defines the steps in which a coordinator has a proof computed, and checks them. The job's Plan divides the
 // committed rows into equal ranges, called shards. The crown is the top of a Merkle tree, which the coordinator
-// computes itself. A Grind step searches one batch of nonces for a proof of work.
+// computes itself. A Grind step searches one batch of nonces for a proof of work. The shards search the proof of work
+// before the queries (Step.Bits is 0) and, with Plan.Even, the other long ones too.
 
 // StepOf is one operation that every shard must finish before the proof continues. It carries all challenges and values
 // that the coordinator has fixed before it. A step is immutable, so any participant can run it at any time until the
@@ -27,8 +28,8 @@ type StepOf[T field.Element] struct {
 	Rows  []int       // Query: leaves of the whole tree; a shard answers for those that lie in it
 	Nodes []tree.Node // Query: likewise
 
-	// Keep, in Evaluate, says that one participant does all shards of all steps. Its accelerator may then
-	// keep the values (Result.Kept), and the chunks of those tables are empty in later steps.
+	// Keep, in Evaluate, says that one participant does all shards of all steps. Its accelerator, such as a GPU, may then
+	// keep a table's quotient values (Result.Kept). That table's entries in Seen.Chunks are empty in later steps.
 	Keep bool
 
 	Spread bool // Open: tables are opened on different cosets, so that more shards have work

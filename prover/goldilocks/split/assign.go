@@ -26,8 +26,9 @@ func (c *Coordinator) AssignShards(s *ParticipantState, shares []int) {
 	self := c.members[0]
 	c.state = s
 	self.readyMessage = s.readyMessage()
-	// After a takeover, the answers to the invitation say which member holds which shard, so they are needed first. A
-	// coordinator without timeouts always waits for them. Any other proof starts without them.
+	// A member that already holds shards shows that this is a takeover. The helpers' answers to the invitation (their
+	// ready messages) then say who holds which shard, so they are needed first. A coordinator without timeouts always
+	// waits for them. Any other proof starts without them.
 	if self.heldShards != nil || c.helperHoldsShards() || !c.clock.hasTimeouts() {
 		c.awaitReadyMessages()
 	}

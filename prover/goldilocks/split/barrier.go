@@ -20,6 +20,8 @@ import (
 //   - Before a member computes a shard, it must extend the shard's rows (compute their low-degree extension). A frugal
 //     member does so repeatedly, instead of storing them.
 //   - A request may also list expected shards, which the member only extends, because it will soon need their rows.
+//   - The journal lists the digests of the results, so that a wrong member can be found if the proof is invalid.
+//   - In a takeover, a helper replaces a lost coordinator, and reuses the results that the members have kept.
 
 const (
 	// If a member's pending shards of a heavy step (the evaluation of the constraints) are estimated to take longer than
@@ -98,7 +100,7 @@ func (c *Coordinator) runStep(s *step) ([]any, error) {
 		wakeUp := b.dispatch()
 		b.reportProgress()
 		b.reportJournal()
-		b.reportWait(b.awaitedRank()) // Each case below ends the wait by reporting rank 0.
+		b.reportWait(b.awaitedRank()) // Each case below reports 0, which means that no helper is awaited.
 		select {
 		case <-wakeUp:
 			b.reportWait(0)
@@ -294,6 +296,7 @@ func (b *barrier) fillRequest(r *call) (expected []int) {
 	if len(r.shards) == 0 {
 		return nil
 	}
+	// This is a rough estimate, because timePerShard is the member's time for one shard in all steps so far.
 	pendingTime := m.timePerShard * time.Duration(len(r.shards))
 	switch {
 	case b.isFirst: // One shard at a time, so that the others can be stolen from a slow starter.

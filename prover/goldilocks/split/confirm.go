@@ -14,10 +14,13 @@ import (
 // witness. The verifier does not notice this if no query reads the wrong part, so the coordinator checks before it
 // releases the proof.
 //
-// Each shard (a range of the committed rows) has a subtree. The member of the group that computes it is its builder, and
-// the member that answers its queries is its answerer. They are usually the same, but differ if the shard has moved to
-// another owner. A CPU returns a checksum of the subtree's inputs in both roles; a GPU returns none. Every subtree must
-// pass one check:
+// Each shard (a range of the committed rows) has a subtree and an owner, the member of the group that normally does its
+// steps. The member that computes the subtree is its builder, and the member that answers its queries is its answerer.
+// All three are usually the same, but can differ if the shard has moved or a member was late.
+//
+// A CPU returns a checksum of the subtree's inputs, both as builder and as answerer. A GPU returns none. Nor does a
+// frugal CPU, which holds one shard at a time to save memory, so it counts as a GPU when subtrees are chosen for
+// rebuilding. Every subtree must pass one check:
 //
 //	builder and answerer                  check
 //	one CPU, whose rows FRI has folded    FRI's degree check
@@ -49,8 +52,8 @@ func (c *Coordinator) confirmTrees() error {
 }
 
 // ownerMustConfirm reports whether a shard's owner, instead of its builder, should answer the queries, so that there are
-// two checksums to compare. That is so if the builder is a CPU that escapes FRI's check, which covers only the rows of
-// owners.
+// two checksums to compare. That is so if the builder is a CPU whose rows FRI does not fold, and so does not check:
+// either it owns no shard, or FRI has already gone on without it (isUncheckedByFRI).
 func (c *Coordinator) ownerMustConfirm(commit *step, shard int) bool {
 	builder := commit.computedBy[shard]
 	if !commit.hasChecksum(shard) || c.owners[shard] == nil {
@@ -80,7 +83,7 @@ func (c *Coordinator) needsRebuilding(commit, query *step, shard int) bool {
 	return !bothOnCPU
 }
 
-// hasChecksum reports whether the step's result for a shard came with a checksum, as a CPU's does and a GPU's does not.
+// hasChecksum reports whether the step's result for a shard came with a checksum. A GPU or a frugal CPU returns none.
 func (s *step) hasChecksum(shard int) bool { return s.checksums[shard] != Digest{} }
 
 // rebuildTrees repeats the commit step for the subtrees that need rebuilding, and returns an error if a result differs.

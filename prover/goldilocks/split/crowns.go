@@ -31,7 +31,7 @@ const logLeavesPerSharedNode = 6
 type crown struct {
 	step      Digest          // see stepDigest
 	nodes     []merkle.Digest // the digests of all shards, in shard order
-	checksums []Digest        // by shard; see shardResult.checksum
+	checksums []Digest        // by shard: of the rows under the subtree, in a hiding proof (shard/checksum.go)
 }
 
 // visit encodes or decodes the crown, depending on the coder. The last argument of visitLength bounds a decoded length.

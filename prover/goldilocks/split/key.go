@@ -13,11 +13,11 @@ import (
 )
 
 // A divided key is a proving key that stores the preprocessed columns without their LDE and Merkle tree. In the first
-// proof with such a key, the members build that tree together, in shards. Each member then caches the tree's crown (the
-// digests at which the shards' subtrees end), so that any member can coordinate a later proof without that step.
-
-// The members of a split proof are its coordinator and the helpers. Job.Cut(keyTree) reports whether the key's tree is
-// built in shards, which requires a divided key. Its crown is then a level of 2^Job.CrownLog digests.
+// proof with such a key, the members (the coordinator and its helpers) build that tree together, in shards. The level at
+// which the shards' subtrees end is the crown, and has 2^Job.CrownLog digests. The coordinator sends it to the helpers,
+// and each member caches it, so that any member can coordinate a later proof without hashing the key again.
+//
+// Job.Cut(keyTree) reports whether the key's tree is built in shards, which requires a divided key.
 
 // logLeavesPerKeyNode limits which cached crowns are sent to the helpers again in later proofs: each digest must cover
 // at least 2^logLeavesPerKeyNode leaves. Only a helper that has missed the first proof gains from the crown, and
@@ -40,13 +40,13 @@ func (r runner[T]) recordCachedKeyCrown() {
 		return
 	}
 	cache, width := divided.CacheOf(j.Prep), 1<<j.CrownLog()
-	// The coordinator may have hashed the key alone, so the first group that it coordinates with this key gets
-	// the crown, however small the key is.
-	first := cache.MarkCoordinated()
-	if !first && j.LogLeaves(keyTree) < j.CrownLog()+logLeavesPerKeyNode {
+	// The crown may come from a proof without helpers, so this process's first split with the key sends it, however
+	// small the key is.
+	isFirstSplit := cache.MarkCoordinated()
+	if !isFirstSplit && j.LogLeaves(keyTree) < j.CrownLog()+logLeavesPerKeyNode {
 		return
 	}
-	// Digests returns the whole level of that width, or nil if it is not cached.
+	// Digests returns the whole level of that width, or nil if it is not cached. A zero checksum stands for none.
 	if nodes := cache.Digests(width, 0, width); nodes != nil {
 		r.state.crowns.add(crown{step: keyStepDigest[T](j), nodes: nodes, checksums: make([]Digest, j.Shards())})
 	}

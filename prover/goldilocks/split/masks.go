@@ -61,8 +61,8 @@ func (c *Coordinator) dueCheck(m *member) *maskCheck {
 	if !hasBegun {
 		return nil
 	}
-	// A helper without shards is not asked, because it would first have to mask all tables. Nor is its answer awaited,
-	// because it may have lost its shards by being late.
+	// A commitment's check goes only to a helper with shards, because another would first have to mask all tables. If
+	// the helper then loses its shards, perhaps by being late, the check may go to the next helper.
 	ownsShards := func(helper *member) bool { return slices.Contains(c.owners, helper) }
 	return c.nextCheck(m, func(k *maskCheck) bool {
 		if k.isStreamsCheck() {
@@ -159,11 +159,12 @@ func (c *Coordinator) finishMaskChecks() error {
 	return c.maskError()
 }
 
-// shouldAwaitCheck reports whether a finished proof waits for a helper to do a check. The helper must possibly support
-// Confirm steps. If it joined late, it must also have had rows, or it may still be downloading the traces.
+// shouldAwaitCheck reports whether a finished proof waits for a helper to do a check. It does not wait for a helper
+// that is known not to support Confirm steps. Nor does it wait for one that joined late and has not worked on rows yet,
+// because that helper may still be downloading the traces.
 func (c *Coordinator) shouldAwaitCheck(m *member) bool {
-	// supportsConfirm is known only when the helper has answered its invitation to the proof. That is the only call
-	// that is neither a step (which has a barrier) nor a notice.
+	// supportsConfirm is unknown while the helper's invitation to the proof is in flight. The invitation is the only
+	// call that is neither a step (which has a barrier) nor a notice (which gets no answer).
 	hasAnsweredInvitation := m.inFlight == nil || m.inFlight.barrier != nil || m.inFlight.isNotice
 	maySupportConfirm := m.supportsConfirm || !hasAnsweredInvitation
 	isInitialMember := m.rank < c.initialMemberCount

@@ -39,7 +39,8 @@ type ParticipantState struct {
 }
 
 // Participant is a shard.ParticipantOf with any element type. serve runs it as a helper, which answers requests on the
-// link l, and coordinate runs it as the coordinator, which returns the proof.
+// link l and may get the quotient's chunks through relay (chunks.go). coordinate runs it as the coordinator, which
+// returns the proof.
 type Participant interface {
 	Made() shard.Work
 	Release()

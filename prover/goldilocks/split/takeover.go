@@ -51,7 +51,8 @@ func (c *Coordinator) awaitReadyMessages() {
 
 // assignToLastHolders gives each shard that a member has from an earlier coordinator to the member that has computed it last.
 func (c *Coordinator) assignToLastHolders() {
-	latest := make([]int, len(c.owners)) // by shard, the highest recency so far (see updateRecency)
+	// A recency says how far the proof had got when a member last computed a shard (see updateRecency).
+	latest := make([]int, len(c.owners)) // by shard, the highest recency so far
 	for _, m := range c.members {
 		for k, i := range m.heldShards {
 			if m.recency[k] > latest[i] {

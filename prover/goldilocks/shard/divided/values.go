@@ -20,7 +20,7 @@ func CopyValues(s *system.System, table, rowCapacity int, each tree.For) matrix.
 	values := matrix.Matrix{Width: t.PrepWidth, Values: t.Prep}
 	height := step * values.Height()
 	out := matrix.GetWithin(height, max(height, rowCapacity), values.Width)
-	memory.ReadyOn(each, field.Words(out.Values))
+	memory.ReadyOn(each, field.Words(out.Values)) // Fault the buffer's pages in, in parallel.
 	parallel.Blocks(each, values.Height(), pieceRows, func(from, to int) {
 		for r := from; r < to; r++ {
 			copy(out.Row(step*r), values.Row(r))
