@@ -156,7 +156,7 @@ func (p *groups) needsGroup(j *job) bool {
 // waits, and holds devices for it if the job lacks only free devices and no other group is forming.
 //
 // The job becomes pending (addPending) if it holds devices or waits because of a limit. formGroups then tries it again,
-// and the tenant's later jobs must leave room for its group under the tenant's limit on devices.
+// and the tenant's later jobs must leave enough devices for its group under the tenant's limit on devices.
 func (p *groups) placeOversized(j *job) bool {
 	devices := p.earliestGroup(j)
 	switch {

@@ -135,7 +135,7 @@ func (p *preemption) mayPause(l *lease) bool {
 // helper from its group.
 func (p *preemption) mayPauseHelperFor(helper *lease, j *job) bool {
 	d := helper.device
-	// The helper must be running, and must be the device's only lease. The queue must have room for a second.
+	// The helper must be running, and must be the device's only lease. The queue must be able to hold a second.
 	if helper != d.currentLease() || d.leaseCount() >= min(p.s.config.QueueDepth, 2) {
 		return false
 	}

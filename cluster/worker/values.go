@@ -163,8 +163,8 @@ func (w *Worker) trimValues() {
 		if used[v] {
 			return false
 		}
-		hasRoom := idleKept < maxIdleValues && v.file.size <= freeBytes
-		if hasRoom {
+		fits := idleKept < maxIdleValues && v.file.size <= freeBytes
+		if fits {
 			idleKept++
 			freeBytes -= v.file.size
 			return false

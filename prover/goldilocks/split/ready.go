@@ -62,7 +62,7 @@ func (m *readyMessage) visitor(plan shard.Plan) func(*coder) {
 func (m *readyMessage) visitSubtrees(c *coder, shards int) {
 	list := m.builtSubtrees
 	if m.supportsConfirm {
-		kept := min(len(list), MaxEntries-1) // Leave room for the marker.
+		kept := min(len(list), MaxEntries-1) // Leave one entry for the marker.
 		list = slices.Concat([]subtreeID{version6Marker}, list[:kept])
 	}
 	for i := range visitLength(c, &list, MaxEntries) {
