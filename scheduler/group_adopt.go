@@ -27,7 +27,7 @@ import (
 //	left     Left is true: the rank is no longer in use
 
 // keepRankAfterExpiry reserves the rank of a part whose lease has expired or was lost in a reconnection, because its
-// worker may still be proving. It does so only if the job may take longer than a lease period.
+// worker may still be proving. It does so only if the job may be long (mayBeLong).
 func (p *groups) keepRankAfterExpiry(l *lease) {
 	mayBeWorking := l.group != nil && l.mayBeRunning(p.s.now) && !l.dismissed
 	if mayBeWorking && p.s.mayBeLong(l.job, l.device) {
@@ -100,7 +100,7 @@ func (g *group) expectsReturnOf(part Resident) bool {
 
 // whyNotNeeded returns the reason for not adopting a resident part of a group, or "" if there is no such reason.
 // granted says that the worker's claim to the part is credible even without the group's records: this leader has leased
-// the job to the device, or an earlier leader may have granted the part.
+// the job to the device and the part is not a helper, or an earlier leader may have granted the part.
 func (p *groups) whyNotNeeded(j *job, d *device, part Resident, granted bool) string {
 	known := j.groupOf(part)
 	awaited := known != nil && known.expectsReturnOf(part)

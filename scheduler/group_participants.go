@@ -29,7 +29,7 @@ type group struct {
 	keyFraction float64
 	// predictedFraction is the time fraction on which the coordinator's predicted end is based. It is saved when the
 	// adoption of a reconnected member clears timeFraction, so that updatePredictedEnd can rescale the prediction. It is
-	// 0 otherwise.
+	// normally 0.
 	predictedFraction float64
 
 	// No device joins before mayGrowAt. Both rebalance and backOffGrowth set it, the latter when a helper ends without

@@ -20,8 +20,8 @@ import (
 // A job's caller is the client that sends the witness directly to a worker. While caller.absenceAllowed is set, that
 // client is away, and the helpers have the only available copy.
 
-// crashesMax is the number of crashed coordinators after which a job is no longer split, because the split may be the
-// cause. A hang is more often a wrong prediction or a faulty machine, so its limit is Config.AttemptsMax.
+// crashesMax is the number of crashed coordinators after which a job is split only if it must be, because the split may
+// be the cause. A hang is more often a wrong prediction or a faulty machine, so its limit is Config.AttemptsMax.
 const crashesMax = 2
 
 // mayTakeOver reports whether the job's helpers may still replace a lost coordinator. They may not if the job must be

@@ -30,7 +30,7 @@ func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinks
 	deviceHasWitness := w.adoptKeptWitness(p)
 	in.task = w.newTaskWithoutInputs(p, g)
 
-	// A large or open group passes the coordinator's quotient from worker to worker over a relay (pipeline_quotient.go).
+	// A large or open group normally passes the coordinator's quotient between workers over a relay (pipeline_quotient.go).
 	// A helper's download of it, and that of the preprocessed values, run in the background.
 	relay := w.startQuotientRelay(p, in.task.QuotientBytes)
 	awaitValues := w.fetchValues(p, g)
