@@ -17,13 +17,14 @@ const MaxLogShards = 5
 // ParticipantMemory is the memory of one participant of a split proof.
 type ParticipantMemory = footprint.ParticipantMemory
 
-// KeyMemory is the predicted memory of a key's preprocessed columns, in bytes.
+// KeyMemory is the predicted memory of a key's preprocessed columns, in bytes. An ordinary key stores their whole
+// low-degree extension (LDE). A compact key stores a part of it, and recomputes the rest when a proof needs it.
 type KeyMemory struct {
-	Heap, Tree int64 // what the key holds in the Go heap, and outside it
+	Heap, Tree int64 // what the key holds in the Go heap, and its Merkle tree, which lies outside the heap
 	Building   int64 // further memory while the key is built
 	Querying   int64 // further memory in each proof
-	Omitted    int64 // the part of the low-degree extension (LDE) that a compact key recomputes instead of storing
-	Dropped    int64 // the preprocessed values that the key does not keep (see CompactKey.WithValues)
+	Omitted    int64 // the rows of the LDE that a compact key does not store
+	Dropped    int64 // the values before extension that the key does not keep (see CompactKey.WithValues)
 	// FootprintShare is the part of a proof's footprint (its predicted memory) that stands for the key.
 	// Parallel proofs need it only once.
 	FootprintShare int64
@@ -32,10 +33,11 @@ type KeyMemory struct {
 // Bytes is the memory that a process needs for holding the key. It adds 1/16 of the heap for the garbage collector.
 func (m KeyMemory) Bytes() int64 { return m.Heap + m.Heap/16 + m.Tree }
 
-// FootprintCorrection returns the correction to add to the prediction of package footprint, for a key of this kind:
+// FootprintCorrection returns what a proof needs for the key, less what package footprint already counts for it
+// (FootprintShare). Building is left out, because it ends before the proof begins.
 //
-//   - If that package models the kind (KeyTraits.ModelledByFootprint), the correction covers what it omits, such as the values
-//     that an ordinary key keeps beside their LDE, and is not negative.
+//   - If that package models the kind (KeyTraits.ModelledByFootprint), its prediction stands as a minimum. The correction
+//     only adds what it omits, such as the values that an ordinary key keeps beside their LDE.
 //   - Otherwise that package assumes an ordinary key, so the correction is negative if this key stores less.
 func (m KeyMemory) FootprintCorrection(kind KeyKind) int64 {
 	bytes := m.Bytes() + m.Querying - m.FootprintShare

@@ -69,6 +69,7 @@ func NewSession(node fsm.NodeID, name string, first *internalv1.WorkerMessage) (
 	s := &Session{worker: e.Worker, node: node, version: h.Version, aggregateSet: h.AggregateSet, hello: e, resident: map[scheduler.Fence]*part{}}
 	s.slowRates = slowRatesOf(h.Devices)
 	// Hello lists the parts in which the worker is a helper separately. parseHello builds e.Resident in this same order.
+	// Crew is the protocol's name for the group of a split proof.
 	announced := slices.Concat(h.Resident, h.Helping)
 	for i, r := range e.Resident {
 		s.resident[r.Fence] = &part{job: fsm.JobID(r.Job), worker: s.worker, device: r.Device, epoch: announced[i].Epoch, group: announced[i].Crew}
@@ -123,8 +124,8 @@ func (t *Term) Receive(s *Session, m Message) {
 		if p := t.parts[e.Fence]; p != nil && p.worker != s.worker {
 			return
 		}
-		// A revocation may be conditional (Revoke.IfUnstarted). If the part has started, the worker then answers with
-		// Dropped but keeps computing, so the record of a started part must stay.
+		// Dropped with Started can be a refusal: if the revocation was conditional (Revoke.IfUnstarted), the worker
+		// keeps computing. The record of a started part must therefore stay.
 		if !e.Started {
 			t.endLease(e.Fence, timeline.HandedBack)
 			t.removePart(e.Fence)
@@ -172,12 +173,14 @@ func (t *Term) Join(s *Session) {
 	e := s.hello
 	s.lastHeartbeatAt = t.cfg.Now()
 	e.OutboundOnly = t.isOutboundOnly(s)
+	// A newcomer was not a member when this term began, so it has no lease from an earlier leader.
 	e.Identity, e.Newcomer = s.node, t.initialMembers[s.worker] != s.node
-	// e.Level is the version of the Raft log that the worker's software supports. It also serves to tell which circuits
-	// that software knows. OtherRelease lets workers of another release share proofs among themselves during an upgrade.
-	// Releases before TenantsVersion do not get this permission.
+	// e.Level is the version of the Raft log that the worker's software supports, and stands for the software's age: a
+	// job requires the level at which its circuit is known. OtherRelease lets workers of another release, from
+	// TenantsVersion on, share proofs among themselves during an upgrade.
 	e.OtherRelease = s.version != t.cfg.Version && e.Level >= fsm.TenantsVersion
-	// The level's top bit marks a worker with the leader's aggregation programs. It must be set after the comparison above.
+	// The level's top bit is a separate flag, for a worker with the leader's aggregation programs. Setting it earlier
+	// would upset the comparison above.
 	if bytes.Equal(s.aggregateSet, t.cfg.AggregateSet[:]) {
 		e.Level |= scheduler.LevelAggregates
 	}
@@ -206,6 +209,7 @@ func (t *Term) Join(s *Session) {
 	t.cfg.Log.Info("worker joined", "worker", s.worker, "devices", len(e.Devices), "resident", len(e.Resident), "version", s.version)
 }
 
+// isOutboundOnly reports whether other nodes cannot connect to the worker, which then gets whole jobs only.
 func (t *Term) isOutboundOnly(s *Session) bool {
 	return t.cfg.OutboundOnly != nil && t.cfg.OutboundOnly(s.node)
 }

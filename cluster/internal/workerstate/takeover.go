@@ -12,8 +12,14 @@ import (
 // helpers' results. That is a takeover.
 //
 // Killing a revoked helper's process would lose the traces and results that the new part needs. The helper is therefore
-// only stopped (Part.abandoned): it may finish its current step, which can take many minutes, while the new part waits
-// in the device's queue. This file decides how long the helper may go on, and what the new part inherits from it.
+// only stopped: its part is cancelled and marked as abandoned, but remains the device's running part. Within the limits
+// of MayFinishStep, it may finish its current step, which can take many minutes, while the new part waits in the queue.
+//
+// If the submitting program sends ("feeds") the witness, which is the job's traces, the new part inherits that too:
+//
+//  1. While the new part is queued, it is unfed, but hasWitness is true, so the worker reports it to the leader as fed.
+//  2. When the helper leaves the device, markWitnessInherited records that the new part relies on its witness.
+//  3. The new part adopts the copy that the device has kept, and becomes fed. If it cannot, see NeedsKeptWitness.
 
 // TakeoverWait is how long a helper keeps its traces and results for a takeover that has not been granted.
 const TakeoverWait = 15 * time.Second
@@ -27,8 +33,8 @@ func (p *Part) takesOverStoppedHelper() bool {
 	return p.Group.GetResumes() && p.Job == old.Job
 }
 
-// hasWitness reports whether the part's witness is on this worker. It concerns jobs whose submitting program sends
-// ("feeds") the witness to the worker (feed.go). The part has either been fed, or takes over from a helper that was.
+// hasWitness reports whether the part's witness is on this worker. The part has either been fed (feed.go), or takes
+// over from a helper that was.
 func (p *Part) hasWitness() bool {
 	if p.feed == fed {
 		return true
@@ -52,21 +58,24 @@ func (p *Part) markWitnessInherited() {
 // ErrWitnessLost ends a coordinator whose inherited witness is gone.
 var ErrWitnessLost = fault.New(fault.CodeFeedStalled, "the device lost the traces before it could take over")
 
-// NeedsKeptWitness reports whether the part is a coordinator whose only source of the witness is the copy that its
-// device has kept from a stopped helper. The leader counts the part as fed, so the witness is never sent again. If the
-// copy is gone, the caller must fail the part with ErrWitnessLost.
+// NeedsKeptWitness reports whether the part is a coordinator that has yet to adopt its inherited witness. The part was
+// reported as fed, so the witness will not be sent again. If the device's copy is gone, the caller must fail the part
+// with ErrWitnessLost.
 func (p *Part) NeedsKeptWitness() bool { return p.inheritsWitness && p.feed == unfed && !p.IsHelper() }
 
 // OtherJobIsReady reports whether the device's running part has been stopped, and another job is ready for the device.
+// A stopped helper may then not finish its step.
 func (d *Device) OtherJobIsReady() bool {
 	next := d.Next()
 	stopped := d.running != nil && d.running.abandoned
 	return stopped && next != nil && next.Job != d.running.Job
 }
 
-// BlocksOtherPart reports whether the device's running part has been stopped, and holds up another part. A queued part
-// counts even before it has its inputs, because receiving its witness may need the memory of the stopped part. A part
-// on another slot (a device on the same GPU) counts if either of the two parts needs the whole GPU.
+// BlocksOtherPart reports whether the device's running part has been stopped, and holds up another part. If so,
+// the device waits only briefly for the stopped task to end.
+//
+// A queued part counts even before it has its inputs, because receiving its witness may need the memory of the
+// stopped part. A part on another slot (a device on the same GPU) counts if either of the two needs the whole GPU.
 func (d *Device) BlocksOtherPart() bool {
 	if d.running == nil || !d.running.abandoned {
 		return false
@@ -89,7 +98,8 @@ func (d *Device) BlocksOtherPart() bool {
 // count of signs of life, had at the start of that wait.
 func (p *Part) MayFinishStep(pulsesBefore uint64) bool {
 	d := p.Device
-	// Signs of life count only in an open group, which is one that helpers can join.
+	// Signs of life count only in an open group, which is one that helpers can join. In a closed group, a helper
+	// gets no time beyond the first TakeoverWait unless it is paused.
 	isAlive := p.Group.GetOpen() && p.Pulses.Load() != pulsesBefore
 	// A helper that is paused for an urgent part, the preemptor, cannot show signs of life.
 	isPaused := d.preemptor != nil
