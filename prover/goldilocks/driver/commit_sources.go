@@ -13,7 +13,7 @@ import (
 // columns one coset at a time, for a cosetWalk that hashes the rows.
 
 // extensionSource returns a source that computes each coset from the previous coset, and so needs no copy of the
-// values.
+// values beside its buffers. It is used to build a key, and to compute a commitment alone (commitValues).
 //
 // Each table has a buffer for the first cosets of its LDE. The buffer begins with the values, including the zero rows
 // of a hiding circuit. A coset that lies beyond the buffer is computed in the place of coset 0. That place is available
@@ -27,6 +27,8 @@ import (
 //	coset 0  coset 0   coset 1
 func (w cosetWalk) extensionSource(dev device.Device, buffers []matrix.Matrix) cosetSource {
 	f, steps := w.sys.Ext.Base, make([]device.Extension, len(w.tables))
+	// Between calls, steps holds each table's next input: 2^logHeight rows, in Order, on the coset that begins at From.
+	// The output, a coset of 2^logRows rows, is taller than that if the walk has fewer cosets than the blowup factor.
 	for m, t := range w.tables {
 		steps[m] = device.Extension{Values: buffers[m].Rows(0, 1<<t.logHeight), Order: ntt.Natural, From: f.One()}
 	}
@@ -50,29 +52,31 @@ func (w cosetWalk) extensionSource(dev device.Device, buffers []matrix.Matrix) c
 	}
 }
 
-// evaluationSource returns a source that evaluates the polynomials of the values on each coset, into the given buffers. That
-// saves each coset an inverse NTT, but overwrites the system's values. The cosets must be as tall as the values.
+// evaluationSource returns a source that evaluates the polynomials of the values on each coset, into the given
+// buffers. ExportCommitment uses it. A table that passes ntt.Occupies is interpolated once, which saves an inverse NTT
+// per coset but overwrites the system's values. The cosets must be as tall as the values.
 func (w cosetWalk) evaluationSource(dev device.Device, buffers []matrix.Matrix) cosetSource {
-	var wide, narrow []tablePolynomials
+	var oneByOne, sideBySide []tablePolynomials
 	for m, t := range w.tables {
 		p := tablePolynomials{keyTable: t, rows: buffers[m], columns: matrix.Matrix{Width: t.width, Values: w.sys.Circuit.Tables[t.index].Prep}}
-		// Occupies reports whether the table is wide enough for ntt.Evaluate to keep the threads busy.
+		// Occupies reports whether the table suits ntt.Evaluate, which divides its work among threads by columns.
 		p.interpolated = ntt.Occupies(t.width, w.logRows(t), dev.Workers())
 		if p.interpolated {
 			dev.Interpolate(w.sys.Ext.Base, p.columns, ntt.Natural)
 		}
+		// Tables with too few columns for all threads are evaluated at the same time as each other.
 		if device.SideBySide(t.width, dev.Workers()) {
-			narrow = append(narrow, p)
+			sideBySide = append(sideBySide, p)
 		} else {
-			wide = append(wide, p)
+			oneByOne = append(oneByOne, p)
 		}
 	}
 	return func(coset int) []matrix.Matrix {
-		for _, p := range wide {
+		for _, p := range oneByOne {
 			w.evaluate(dev, p, coset)
 		}
-		dev.For(len(narrow), func(from, to int) { // One narrow table would leave workers idle.
-			for _, p := range narrow[from:to] {
+		dev.For(len(sideBySide), func(from, to int) {
+			for _, p := range sideBySide[from:to] {
 				w.evaluate(dev, p, coset)
 			}
 		})
@@ -83,8 +87,8 @@ func (w cosetWalk) evaluationSource(dev device.Device, buffers []matrix.Matrix) 
 // tablePolynomials are the preprocessed columns of one table.
 type tablePolynomials struct {
 	keyTable
-	// columns holds the coefficients if interpolated is set, and otherwise the values. A narrow table keeps its values,
-	// because only Device.Extend can divide the work on few columns among many threads.
+	// columns holds the coefficients if interpolated is set, and otherwise the values. A table that fails ntt.Occupies
+	// keeps its values for Device.Extend, which can also divide the work by blocks of rows.
 	columns      matrix.Matrix
 	interpolated bool
 	rows         matrix.Matrix // of the latest coset
@@ -98,6 +102,7 @@ func (w cosetWalk) evaluate(dev device.Device, p tablePolynomials, coset int) {
 	const taskElements = 1 << 14
 	f, log, shift := w.sys.Ext.Base, w.logRows(p.keyTable), w.shift(p.keyTable, coset)
 	if p.interpolated {
+		// There are as many coefficients as points, so log gives both sizes.
 		ntt.Evaluate(f, dev.For, p.rows.Values, p.columns.Values, p.width, log, shift, log)
 	} else {
 		dev.Extend(f, []device.Extension{{Rows: p.rows, Values: p.columns, Order: ntt.Natural, From: f.One(), Shift: shift}})

@@ -20,6 +20,7 @@ type Traces interface {
 	Supply(Mode) (AttemptTraces, error)
 	// Reclaim takes the traces back from the participant that holds them, if they are the only copy. A job calls it
 	// before it releases a SplitState, the data that this process holds of a proof that several processes share.
+	// Only HandoverTraces has anything to take back.
 	Reclaim()
 	// Inspect lets check read the traces, and returns its error. It may also return ErrTracesConsumed.
 	Inspect(check func([]matrix.Matrix) error) error
@@ -36,9 +37,10 @@ type AttemptTraces struct {
 	// they must stay as they are until the attempt has ended and its SplitState, if any, is released.
 	Consume bool
 
-	witness       *stark.Witness    // if it is set, it has the traces and replaces Job.Statement
-	prove         proveFunc         // if it is set, it replaces ProveUnchecked in a proof without a group
-	onStateLoaded func(traceHolder) // if it is set, it receives the participant into which Job.LoadState has loaded the traces
+	// These are optional.
+	witness       *stark.Witness    // a ready witness of the traces; otherwise the job makes one from Job.Statement
+	prove         proveFunc         // replaces the usual prover (ProveUnchecked) in a proof without a group
+	onStateLoaded func(traceHolder) // receives the participant of a split that now holds the traces, for Reclaim
 }
 
 // discard frees the traces of an attempt that does not begin.
@@ -48,7 +50,7 @@ func (a AttemptTraces) discard() {
 	}
 }
 
-// GeneratedTraces makes a new witness for each attempt, such as from the inputs of a built-in family.
+// GeneratedTraces makes a new witness for each attempt, such as from the inputs of a built-in circuit.
 type GeneratedTraces func(Mode) (*stark.Witness, error)
 
 // Supply implements Traces.

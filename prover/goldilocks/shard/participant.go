@@ -78,7 +78,7 @@ type Part struct {
 	// the later commitments when their queries are answered.
 	Consume bool
 	// Frugal with Alone selects the frugal mode (see participant) if the number of shards equals the blow-up, so that
-	// each shard is one coset. Without Alone, it is Blocks that saves memory. Frugal then only allows the queries some
+	// each shard is one coset. Without Alone, Frugal matters only if Blocks is set. It then allows the queries some
 	// memory to compute just the rows that they read, instead of whole blocks (reserveForQueries).
 	Frugal bool
 	// Blocks, unless it is 0, limits the rows that a participant holds if it is not alone. The unit is a shard, or a

@@ -19,11 +19,16 @@ type ClaimsOf[T field.Element] struct {
 // ResultOf is the output of a step (one stage of a proof) for one shard (a range of the committed rows). The comment on
 // each field names the kinds of step that set it; see Kind.
 type ResultOf[T field.Element] struct {
-	Digests  []merkle.Digest  // Commit, CommitFold, Query (nodes, in order)
-	Values   map[int][]T      // Evaluate: the quotient, by table; Gather: FRI's codeword and inputs, by log height
+	// Commit, CommitFold: the top of the shard's Merkle subtree.
+	// Query: the nodes of Step.Nodes that lie in that subtree, in the same order.
+	Digests []merkle.Digest
+	// Evaluate: the quotient's values, keyed by table index.
+	// Gather: the shard's part of FRI's current codeword and of each shorter sharded input, keyed by log height.
+	Values map[int][]T
+
 	Kept     bool             // Evaluate: the accelerator has kept the values, as Step.Keep allows
 	Sums     []OpenSumOf[T]   // Open
-	Opened   [][][]field.Elem // Query: for each queried leaf in the shard, the row of every matrix (nil if not sharded)
+	Opened   [][][]field.Elem // Query: [queried leaf in the shard][matrix][column]; an unsharded matrix has a nil row
 	Nonce    uint32           // Grind: the smallest valid nonce of the range, or the range's end if there is none
 	Checksum [32]byte         // Confirm: covers the masks that only the coordinator applies
 }

@@ -15,7 +15,7 @@ import (
 // This file defines the steps in which a coordinator has a proof computed, and checks them. The job's Plan divides the
 // committed rows into equal ranges, called shards. The crown is the top of a Merkle tree, which the coordinator
 // computes itself. A Grind step searches one batch of nonces for a proof of work. The shards search the proof of work
-// before the queries (Step.Bits is 0) and, with Plan.Even, the other long ones too.
+// before the queries (Step.Bits is 0) and, with Plan.Even, most other long ones too.
 
 // StepOf is one operation that every shard must finish before the proof continues. It carries all challenges and values
 // that the coordinator has fixed before it. A step is immutable, so any participant can run it at any time until the
