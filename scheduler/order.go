@@ -51,12 +51,12 @@ func (p *fairness) recordOvertake(j *job) {
 		return
 	}
 	q.overtakes = 0
-	q.promoteOldestJob(j)
+	p.promoteOldestJob(q, j)
 }
 
-// promoteOldestJob gives the highest priority to the oldest job that is not promoted yet. The search begins with
+// promoteOldestJob gives the highest priority to the oldest job of q that is not promoted yet. The search begins with
 // candidate, which is one of the queue's jobs.
-func (q *tenantQueue) promoteOldestJob(candidate *job) {
+func (p *fairness) promoteOldestJob(q *tenantQueue, candidate *job) {
 	oldest := candidate
 	for _, f := range q.flows { // A flow holds the queue's jobs that have similar needs.
 		for _, k := range f.jobs.items {
