@@ -125,6 +125,9 @@ func newPlannedJob(t *testing.T, shape shapetest.Copy) *plannedJob {
 }
 
 func openWithin(t *testing.T, limit int64, threads int) *rig {
+	if underRaceDetector { // The detector's shadow memory counts against the limit, and no real device has it.
+		testenv.SkipToStep(t, "make test")
+	}
 	return open(t, func(o *Options) {
 		o.MemoryBytes, o.Threads = limit, threads
 		o.Env = append(o.Env, fmt.Sprint(limitVariable, "=", limit), fmt.Sprint(serveVariable, "=", threads))
