@@ -115,7 +115,9 @@ type permit struct {
 func (a *admission) acquire(c callClass, who identity.Identity) (*permit, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	limits, p, party := a.limits[c], a.poolFor(c, who.Role), partyOf(who)
+	limits := a.limits[c]
+	p := a.poolFor(c, who.Role)
+	party := partyOf(who)
 	switch {
 	case limits.perCaller > 0 && p.callsByCaller[who.ID] >= limits.perCaller:
 		return nil, overloadError("this caller already has %d calls of this class in progress", limits.perCaller)

@@ -208,13 +208,14 @@ func (r *Recovery) fillStores(l datadir.Dir, from survivors, out *Recovered) err
 	}
 	id := fsm.NodeID(own.Identity().ID)
 	var failed *fault.Error
-	if out.RecoveryResult, failed = state.Recover(fsm.RecoveryOptions{
+	out.RecoveryResult, failed = state.Recover(fsm.RecoveryOptions{
 		Header: fsm.Header{NowMS: r.Now().UnixMilli(), Actor: "rpp-node recover"}, Voter: id,
 		HasProof:      func(d fsm.Digest) bool { return stored[d] == artifact.Proof },
 		HasCircuit:    func(d fsm.Digest) bool { return stored[d] != 0 },
 		HasWitness:    func(d fsm.Digest) bool { return stored[d] == artifact.Witness },
 		KeepOperators: r.KeepOperators, Isolated: r.Drill,
-	}); failed != nil {
+	})
+	if failed != nil {
 		return failed
 	}
 	if err := r.storeFixedSettings(state); err != nil {

@@ -79,7 +79,9 @@ func (s *State) checkStructure() error {
 	if s.jump != (clockJump{}) && !clockWithinJump {
 		return fmt.Errorf("clock: %d ms, with an unconfirmed jump from %d to %d", s.nowMS, s.jump.atMS, s.jump.toMS)
 	}
-	hasVersion, hasStep, hasKeys := s.keyring.Version != 0, s.keyring.Step != 0, len(s.keyring.KeyDigests) != 0
+	hasVersion := s.keyring.Version != 0
+	hasStep := s.keyring.Step != 0
+	hasKeys := len(s.keyring.KeyDigests) != 0
 	if hasVersion != hasStep || hasVersion != hasKeys {
 		return fmt.Errorf("keyring: version %d, step %d, %d keys", s.keyring.Version, s.keyring.Step, len(s.keyring.KeyDigests))
 	}
