@@ -4,6 +4,7 @@ package process
 
 import (
 	"fmt"
+	"hash/crc32"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,7 +12,7 @@ import (
 	"testing"
 )
 
-// program builds the program once and says where it is.
+// program builds the program once, and returns its path.
 func program(t testing.TB) string {
 	path, err := build()
 	if err != nil {
@@ -21,9 +22,13 @@ func program(t testing.TB) string {
 }
 
 var build = sync.OnceValues(func() (string, error) {
-	// The folder stays: it is under the system's one for temporary files, and the same for
-	// every run, so that an unchanged program is not built again.
-	dir := filepath.Join(os.TempDir(), fmt.Sprintf("rpp-processtest-%d", os.Getuid()))
+	// The folder stays, so that an unchanged program is not linked again. Each checkout has its own folder, so that
+	// the tests of one cannot replace the program of another.
+	source, err := os.Getwd()
+	if err != nil {
+		return "", err
+	}
+	dir := filepath.Join(os.TempDir(), fmt.Sprintf("rpp-processtest-%d-%08x", os.Getuid(), crc32.ChecksumIEEE([]byte(source))))
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", err
 	}
