@@ -26,10 +26,12 @@ import (
 type operation struct {
 	dir string // of the package, below prover
 	// kernels are regular expressions for the names of assembly functions, without the suffix of the set.
-	// With its subroutines, each function must take at least a twentieth of the operation's time.
-	kernels []string
-	run     func()
-	except  []exception
+	// With its subroutines, each function must take at least a twentieth of the operation's time, or 1/300 of it if
+	// smallShare is set.
+	kernels    []string
+	smallShare bool
+	run        func()
+	except     []exception
 }
 
 // An exception is a known case in which an operation does not run the kernels of the active set.
@@ -44,15 +46,19 @@ var sharedBySets = []string{"rpp-node/prover/goldilocks/ntt.expandAVX2"}
 
 // An expectation is an operation with the functions that have not yet appeared in a profile.
 type expectation struct {
-	run     func()
-	missing []*regexp.Regexp
+	run      func()
+	missing  []*regexp.Regexp
+	lastTurn time.Duration
 }
 
 // suffix ends the name of every assembly function of a set.
 func suffix(s kernels.Set) string { return strings.ToUpper(s.String()) }
 
 func (o operation) expect(s kernels.Set) expectation {
-	e := expectation{run: o.run}
+	e := expectation{run: o.run, lastTurn: lastTurn}
+	if o.smallShare {
+		e.lastTurn = smallShareLastTurn
+	}
 	for _, name := range o.kernels {
 		// The name of a function that is local to its assembly file has no package.
 		e.missing = append(e.missing, regexp.MustCompile("^(rpp-node/prover/"+o.dir+`\.)?(`+name+")"+suffix(s)+"$"))
@@ -114,17 +120,18 @@ func TestEveryPackageWithAssemblyIsListed(t *testing.T) {
 	}
 }
 
-// The profiler takes a sample every 10 ms of CPU time. In the last turn, a function with a twentieth of
+// The profiler takes a sample every 10 ms of CPU time. In the last turn, a function with the required share of
 // an operation's time escapes all samples with a probability below 10^-8.
 const (
-	firstTurn = 15 * time.Millisecond
-	lastTurn  = 256 * firstTurn
+	firstTurn          = 15 * time.Millisecond
+	lastTurn           = 256 * firstTurn
+	smallShareLastTurn = 16 * lastTurn
 )
 
 // observe runs the operations for longer and longer turns, until all expected functions have appeared.
 // It returns the names of all functions that it has seen.
 func observe(t *testing.T, pending []expectation) (seen []string) {
-	for turn := firstTurn; len(pending) > 0 && turn <= lastTurn; turn *= 2 {
+	for turn := firstTurn; len(pending) > 0; turn *= 2 {
 		names := profile(t, func() {
 			for _, e := range pending {
 				for end := cpuTime(t) + turn; cpuTime(t) < end; {
@@ -140,10 +147,13 @@ func observe(t *testing.T, pending []expectation) (seen []string) {
 			})
 		}
 		pending = slices.DeleteFunc(pending, func(e expectation) bool { return len(e.missing) == 0 })
+		for _, e := range pending {
+			if turn >= e.lastTurn {
+				t.Errorf("no function ran that matches %s", e.missing)
+			}
+		}
+		pending = slices.DeleteFunc(pending, func(e expectation) bool { return turn >= e.lastTurn })
 		seen = append(seen, names...)
-	}
-	for _, e := range pending {
-		t.Errorf("no function ran that matches %s", e.missing)
 	}
 	slices.Sort(seen)
 	return slices.Compact(seen)

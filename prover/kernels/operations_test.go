@@ -96,7 +96,10 @@ func keccakOperations() []operation {
 
 func maskOperations() []operation {
 	masks, dst := mask.New(field.KoalaBear, new([mask.SeedBytes]byte), nil, nil, nil), make([]field.Elem, mask.BlockElements)
-	return []operation{op("mask", func() { masks.Fill(dst, mask.Stream{}, 0) }, "accept").unless(masksAVX512, masksNEON)}
+	fill := op("mask", func() { masks.Fill(dst, mask.Stream{}, 0) }, "accept").unless(masksAVX512, masksNEON)
+	// AES in software takes over 99 % of the time. Go uses it with the build tag purego, or without AES instructions.
+	fill.smallShare = true
+	return []operation{fill}
 }
 
 func byteHashOperations() (list []operation) {
