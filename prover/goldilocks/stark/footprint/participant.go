@@ -117,38 +117,47 @@ func (l layout) participantConstants() (inverse, perBlock int64) {
 	return min(inverse, ntt.MaxConstantBytes), min(perBlock, ntt.MaxConstantBytes>>1)
 }
 
+// blockScratch is the NTT scratch memory of the two ways in which a participant extends a round's matrices.
+type blockScratch struct {
+	// Several blocks are extended together, one matrix after the other.
+	severalBlocks, severalBlocksPerWorker int64
+	// A single block is extended, possibly with all matrices side by side.
+	oneBlock, oneBlockPerWorker int64
+}
+
+// blockScratch returns the largest need of any round.
+func (l layout) blockScratch() (s blockScratch) {
+	for _, r := range l.rounds {
+		var sideBySide int64
+		for _, m := range r.Mats {
+			bytes := func(logCosets, workers int) int64 {
+				return int64(ntt.ScratchBytes(m.Width, m.LogHeight, logCosets, workers))
+			}
+			s.severalBlocks = max(s.severalBlocks, bytes(l.logBlowup, l.Workers))
+			s.severalBlocksPerWorker = max(s.severalBlocksPerWorker, bytes(l.logBlowup, 1))
+			sideBySide += m.times(bytes(l.logCosets(m), l.Workers))
+			s.oneBlockPerWorker = max(s.oneBlockPerWorker, bytes(l.logCosets(m), 1))
+		}
+		s.oneBlock = max(s.oneBlock, sideBySide)
+	}
+	return s
+}
+
 // participantScratch bounds the buffers that a step needs only while it runs. No worker adds more than the second worker does.
 func (l layout) participantScratch() int64 {
-	var panel, widest, wider int64
-	for _, r := range l.rounds {
-		var together int64
-		for _, m := range r.Mats {
-			panel = max(panel, int64(ntt.ScratchBytes(m.Width, m.LogHeight, l.logBlowup, 1)))
-			widest = max(widest, int64(ntt.ScratchBytes(m.Width, m.LogHeight, l.logBlowup, l.Workers)))
-			together += m.times(int64(ntt.ScratchBytes(m.Width, m.LogHeight, l.logCosets(m), l.Workers)))
-		}
-		widest = max(widest, together)
-	}
+	var wider int64
 	for _, mats := range l.widened() {
 		wider = max(wider, sum(mats, l.block))
 	}
-	return min(widest, int64(l.Workers)*panel) + wider
+	s := l.blockScratch()
+	return min(max(s.severalBlocks, s.oneBlock), int64(l.Workers)*s.severalBlocksPerWorker) + wider
 }
 
-// secondBufferBytes is the scratch memory that is needed only while several blocks are extended together. The matrices
-// of a single block may be extended side by side, and if they need as much, the result is 0.
+// secondBufferBytes is the scratch memory that is needed only while several blocks are extended together. It is 0 if
+// a single block needs as much.
 func (l layout) secondBufferBytes() int64 {
-	var severalBlocks, sideBySide, onePanel int64
-	for _, r := range l.rounds {
-		var together int64
-		for _, m := range r.Mats {
-			severalBlocks = max(severalBlocks, int64(ntt.ScratchBytes(m.Width, m.LogHeight, l.logBlowup, l.Workers)))
-			together += m.times(int64(ntt.ScratchBytes(m.Width, m.LogHeight, l.logCosets(m), l.Workers)))
-			onePanel = max(onePanel, int64(ntt.ScratchBytes(m.Width, m.LogHeight, l.logCosets(m), 1)))
-		}
-		sideBySide = max(sideBySide, together)
-	}
-	oneBlock := min(sideBySide, int64(l.Workers)*onePanel)
+	s := l.blockScratch()
+	oneBlock := min(s.oneBlock, int64(l.Workers)*s.oneBlockPerWorker)
 	// With at most one buffer, a further worker never lowers the prediction.
-	return min(max(0, severalBlocks-oneBlock), onePanel)
+	return min(max(0, s.severalBlocks-oneBlock), s.oneBlockPerWorker)
 }
