@@ -13,9 +13,20 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 )
 
-// The cluster does not store the witness of an attached job. The submitting program (the caller) sends it to the
-// worker, directly or through a voter that acts as a relay. That transfer is a feed. Feed receives it on the
-// connection's goroutine, while the part (the device's work on the job) waits in awaitWitness.
+// The cluster does not store the witness (the traces) of an attached job. The submitting program, called the caller,
+// sends it to the worker that has got the job, directly or through a voter that acts as a relay. That transfer is a
+// feed, and this file is its receiving side.
+//
+// Two goroutines meet here. That of the part (one device's work on the job) waits in awaitWitness, and announces when
+// the part can take a feed. That of the caller's connection runs Feed, which receives and checks the bytes. They share
+// the part's witnessState, and its feed state in package workerstate:
+//
+//	state     event                                            next state
+//	unfed     A permitted caller connects (beginFeed).         feeding
+//	unfed     No feed begins in time (offerFeed).              feedFailed
+//	feeding   The witness is complete and correct (endFeed).   fed
+//	feeding   The connection breaks (endFeed).                 unfed, or feedFailed after maxBrokenFeeds breaks
+//	feeding   Any other error occurs (endFeed).                feedFailed
 
 const (
 	// feedStartTimeout is how long a part waits for a feed to begin, once its device has the memory for it.
@@ -33,6 +44,7 @@ type witnessState struct {
 	idleTime        time.Duration // the share of fillTime in which the sending participants had nothing to send
 	err             error         // why the witness will not arrive, or nil
 	brokenFeedCount int
+	adoptionDecided bool // adoptKeptWitness has run, so a feed may begin
 }
 
 // Feed serves a connection on which a caller with a verified identity sends the witness of an attached
@@ -68,7 +80,14 @@ func (w *Worker) Feed(ctx context.Context, caller identity.NodeID, c net.Conn) {
 func (w *Worker) beginFeed(ctx context.Context, caller identity.NodeID, r feed.Request) (p *part) {
 	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(grantWait))
 	defer cancel()
-	find := func() *part { return w.parts[w.state.FeedablePart(caller, r.Job, workerstate.Fence(r.Fence))] }
+	find := func() *part {
+		feedable := w.parts[w.state.FeedablePart(caller, r.Job, workerstate.Fence(r.Fence))]
+		// A witness that the device has kept takes precedence, because a feed would discard the device's results too.
+		if feedable == nil || !feedable.witness.adoptionDecided {
+			return nil
+		}
+		return feedable
+	}
 	// await releases the lock, so another feed may claim the part before update looks it up again.
 	for p == nil && w.await(ctx, func() bool { return find() != nil }) {
 		w.update(func() {
@@ -127,8 +146,8 @@ func (w *Worker) endFeed(p *part, s *spool, err error) {
 	case errors.Is(err, feed.ErrRejected) || errors.Is(err, feed.ErrStalled):
 		w.failFeed(p, err)
 	case !fault.Is(err, fault.CodeUnreachable):
-		// The connection is not the cause. CodeFeedStalled makes the leader count the attempt, so that it does not
-		// grant the job again without limit.
+		// The connection has not broken, so the worker has failed to store the witness. CodeFeedStalled makes the
+		// leader count the attempt, so that it does not grant the job again without limit.
 		w.failFeed(p, fault.New(fault.CodeFeedStalled, "the worker cannot keep the traces: %w", err))
 	case p.witness.brokenFeedCount+1 == maxBrokenFeeds:
 		w.failFeed(p, fault.New(fault.CodeFeedStalled, "the connection for the traces broke %d times", maxBrokenFeeds))
@@ -174,8 +193,9 @@ func (w *Worker) awaitWitness(p *part) error {
 	}
 }
 
-// offerFeed announces to the relays that a part may be fed under a fence (the ID of its lease), for as long as that is
-// true. The part fails if no feed begins within feedStartTimeout.
+// offerFeed announces to the relays that the part can take a feed under the given fence (the ID of its lease). It
+// withdraws the offer and returns when a feed begins, the fence changes, or the part no longer awaits a feed. If
+// feedStartTimeout passes first, the part fails.
 func (w *Worker) offerFeed(p *part, fence workerstate.Fence) {
 	ctx, cancel := context.WithTimeout(p.ctx, feedStartTimeout)
 	defer cancel()
@@ -186,13 +206,13 @@ func (w *Worker) offerFeed(p *part, fence workerstate.Fence) {
 	if w.cfg.Relays != nil {
 		w.goroutines.Go(func() { w.cfg.Relays.Offer(ctx, terms) })
 	}
-	isOpen := func() bool { return w.state.AwaitsFeed(p.Part) && p.Fence() == fence }
-	offerEnded := w.await(ctx, func() bool { return !isOpen() })
+	offerStands := func() bool { return w.state.AwaitsFeed(p.Part) && p.Fence() == fence }
+	offerEnded := w.await(ctx, func() bool { return !offerStands() })
 	if offerEnded {
 		return
 	}
 	w.update(func() {
-		if errors.Is(ctx.Err(), context.DeadlineExceeded) && isOpen() {
+		if errors.Is(ctx.Err(), context.DeadlineExceeded) && offerStands() {
 			w.failFeed(p, fault.New(fault.CodeFeedStalled, "the caller sent no traces within %s", feedStartTimeout))
 		}
 	})

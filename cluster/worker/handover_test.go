@@ -3,7 +3,9 @@ package worker
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
+	"net"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -13,6 +15,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/internal/feed"
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/handover"
@@ -163,6 +166,36 @@ func TestTakeoverGetsTheWitnessOfAHelperThatIsStillStopping(t *testing.T) {
 			}
 		})
 	})
+}
+
+// The caller can learn of a takeover before the worker does. If its feed replaced the kept witness, the device would also
+// discard the helper's results. The feed and the new part wake up together, so the test runs several times.
+func TestEarlyFeedDoesNotReplaceTheKeptWitness(t *testing.T) {
+	for _, stopsAfter := range slices.Repeat([]time.Duration{0, 100 * time.Millisecond}, 10) {
+		withGroup(t, tablePeers(), func(r *rig, leader *conn) {
+			first, takeover := tableGrant(r.t, 1), tableGrant(r.t, 2)
+			takeover.Crew = &internalv1.Crew{LogShards: 2, Seats: takeover.Crew.Seats[2:3], Resumes: true, Open: true}
+			takeover.Feeders = [][]byte{feeder[:]}
+			startHelper(r, leader, first).HandOverWitness(new(tableOwnedWitness))
+			r.dev.set(func() { r.dev.stopsAfter = stopsAfter })
+			leader.revoke(workerstate.FenceOf(first.Fence), false)
+
+			c, served := net.Pipe()
+			defer c.Close()
+			go r.Feed(r.t.Context(), feeder, served)
+			fence := feed.Fence(workerstate.FenceOf(takeover.Fence))
+			binary.Write(c, binary.LittleEndian, feed.Request{Job: [32]byte(takeover.Job), Fence: fence, Size: int64(len(tableWitness))})
+			synctest.Wait()
+			leader.grant(takeover)
+
+			(&feedRig{rig: r}).expect(c, notWaiting)
+			r.dev.set(func() {
+				if len(r.dev.tasks) != 2 || r.dev.tasks[1].KeptWitness == nil {
+					r.t.Errorf("the device has got %d tasks; want a second task with the kept witness", len(r.dev.tasks))
+				}
+			})
+		})
+	}
 }
 
 // The leader has heard that the successor is fed, so it must soon hear that the device has lost the witness after all.

@@ -6,12 +6,17 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 )
 
-// A split proof is made by a coordinator and its helpers. Each of them is a part: one device's work on the job. If the
-// coordinator is lost, the helpers' parts end, and the leader grants new parts that take the proof over. To spare these
-// a second transfer of the witness, a helper's device keeps the witness for a short time.
+// A witness can be gigabytes long, so it should not be sent to a worker twice. That could happen in a split proof, which
+// a coordinator makes with helpers on other devices. If the coordinator is lost, each helper's part (its work under one
+// lease) ends, and the leader grants new parts that continue the proof. This is called a takeover. The new parts need
+// the same witness, so the worker keeps it between the two parts, at most one for each device:
 //
-// releaseWitness keeps at most one witness for each device, and adoptKeptWitness passes it to the new part. A witness
-// in the Go heap is never kept.
+//	event                                                  the witness is                       by
+//	a helper's part fails or is stopped                    normally kept                        releaseWitness
+//	the device gets a part of a split proof of that job    normally passed to the new part      adoptKeptWitness
+//	the device gets any other part                         freed                                adoptKeptWitness
+//	the leader says that the job has ended                 freed                                handleJobEnded
+//	keptWitnessTimeout passes, or the worker stops         freed                                keepWitnessForTakeover
 
 // keptWitnessTimeout is how long a witness is kept for a takeover.
 const keptWitnessTimeout = workerstate.TakeoverWait
@@ -23,8 +28,9 @@ type keptWitness struct {
 	heldWitness
 }
 
-// heldWitness is a witness that is in a spool (a buffer of the worker), or that a device has taken over. The zero
-// value holds nothing.
+// heldWitness refers to the memory that has a witness. That is either a spool, which is a buffer of the worker, or
+// memory that the device's process has taken over (owned). The zero value holds nothing. A witness in the Go heap has
+// no heldWitness, so it is never kept.
 type heldWitness struct {
 	spool *spool
 	owned OwnedWitness
@@ -102,15 +108,17 @@ func (w *Worker) takeKeptWitness(d *workerstate.Device) keptWitness {
 }
 
 // adoptKeptWitness gives a new part the witness that its device has kept for the same job, and reports whether it did.
-// A kept witness that the part cannot use is freed, because the part needs the memory.
+// fetchInputs calls it first, to learn whether the witness must be transferred. A kept witness that the part cannot use
+// is freed, because the part needs the memory. The caller must not hold w.mu.
 //
-// The witness of an attached job normally comes from the submitting program, in a transfer called the feed. The kept
-// witness stands in for that feed, so it is adopted only if a feed could begin now. The caller must not hold w.mu.
+// The cluster does not store the witness of an attached job. The submitting program sends it to the worker, and that
+// transfer is called a feed. Adoption counts as the part's feed, so it is allowed only if a feed could begin now.
 func (w *Worker) adoptKeptWitness(p *part) (adopted bool) {
 	if p.Group.GetResumes() { // This part is a takeover.
 		w.awaitRevokedPart(p)
 	}
 	w.update(func() {
+		p.witness.adoptionDecided = true
 		kept := w.takeKeptWitness(p.Device)
 		hasJobWitness := kept.job == p.Job && kept.usable()
 		isSplit := p.Group != nil
@@ -119,7 +127,8 @@ func (w *Worker) adoptKeptWitness(p *part) (adopted bool) {
 		}
 		if !adopted {
 			kept.release()
-			// A coordinator that was to inherit the witness fails, because the witness will not be sent again.
+			// The worker may already have told the leader that this new coordinator has its witness, counting on the kept
+			// one. Nobody will then send the witness again, so the part must fail.
 			if p.NeedsKeptWitness() {
 				w.failFeed(p, workerstate.ErrWitnessLost)
 			}
