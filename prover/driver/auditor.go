@@ -5,10 +5,15 @@ package driver
 // The width:any directive above says that this file does not depend on the width of a field element, so the generator
 // of prover/goldilocks (the prover for a 64-bit field) does not copy it.
 
-// An Auditor receives the commitment to the preprocessed columns from KeyPlan.ExportCommitment, which computes their
-// low-degree extensions (LDEs) one coset at a time. It does not receive the tallest LDEs in full. Instead, it chooses a
-// weight for each column and a sample of Merkle leaves, and checks the commitment with the weighted sum of each row and
-// with the sampled rows.
+// An Auditor stands for a client, such as the Rust crate, that has this prover compute the Merkle commitment to a
+// circuit's preprocessed columns and wants to check the result. Sending it all the low-degree extensions (LDEs) under
+// the tree would take too much data. Of the tallest LDEs, it therefore gets only two things:
+//
+//   - It gets the weighted sum of each row, with weights of its choice. This shows an accidental error in any cell.
+//   - It gets the whole rows at a sample of the Merkle leaves, also of its choice.
+//
+// KeyPlan.ExportCommitment calls Weights first. It then computes the LDEs one coset at a time. For each coset, it calls
+// Begin, writes the tree's nodes, the shorter LDEs and the sums, and then writes the rows that Sample asks for.
 //
 // An error ends the export. Write has no result, so an implementation reports a failed write from its next call of
 // Begin or Sample.
@@ -21,6 +26,7 @@ type Auditor interface {
 	// not keep the data.
 	Write(part int, offset int64, data []byte)
 	// Sample is called when the leaves [first, first+count) have been written. It returns the sampled leaves in that
-	// range, and the number of sampled leaves before the range.
+	// range, and the number of sampled leaves before the range. For the sample {1, 5, 6, 9}, Sample(4, 4) returns
+	// {5, 6} and 1.
 	Sample(first, count int) (leaves []int, before int, err error)
 }

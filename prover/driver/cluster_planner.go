@@ -6,18 +6,27 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// To place a job, a cluster's scheduler must know each way in which a device could prove it, and the memory for that
-// way. This file lists those ways. Each is a plan (ClusterPlan): a kind of proving key, a mode, and their memory. The
-// main modes are:
+// A proof can trade time for memory in several ways, and a cluster's scheduler must pick a way that fits the device.
+// This file computes the list from which it picks. Each entry, a plan (ClusterPlan), has a kind of proving key, a mode,
+// and the memory that they need for each number of threads. The main modes are:
 //
 //	normal   one device holds the whole low-degree extension (LDE)
 //	frugal   it holds one block of the LDE's rows at a time, and recomputes the others
-//	split    several devices, called members here, share the rows
+//	split    several devices, the members, share the rows
 //
-// If the scheduler names no plan, the device chooses one itself. The plans and the key that it may choose are called
-// implied. Nodes of release 0.7.0 know only implied plans, so those plans keep the larger memory predictions of that
-// release. The same key and mode may therefore be listed twice: as an implied plan, and in a leaner form, which has
-// the present, smaller prediction and which the scheduler must name.
+// The scheduler need not name a plan when it assigns a job, and nodes of release 0.7.0 know no named plans. The device
+// then chooses by itself. The plans and the key that it may choose are called implied. Because of those nodes, an implied
+// plan keeps the larger memory prediction of that release.
+//
+// One key and mode can therefore appear in up to four plans for a whole proof on a CPU. With a peak of 1000 MiB,
+// ImpliedBytes of 50 MiB and SpareBytes of 200 MiB, the candidates are, in this order:
+//
+//	implied, with spare memory  1250 MiB
+//	implied                     1050 MiB
+//	leaner, with spare memory   1200 MiB  dropped, because an earlier plan needs less
+//	leaner                      1000 MiB
+//
+// "Leaner" means the same plan with the present, smaller prediction. It is used only if the scheduler names it.
 
 // Workload describes the memory needs of a cluster's job. Throughout, workers is a device's number of threads.
 type Workload struct {
@@ -28,7 +37,8 @@ type Workload struct {
 	ImpliedBytes func(workers int) int64
 	// LoadBytes, if set, returns the memory of a device while it makes the key.
 	LoadBytes func(workers int, key KeyKind) int64
-	// SpareBytes, if set, is the further memory that a proof in normal mode uses if the device has it.
+	// SpareBytes, if set, is the further memory that a proof in normal mode uses if the device has it, for example to
+	// keep its buffers for the next proof.
 	SpareBytes func(stark.Footprint) int64
 	// GPUBytes is the GPU memory that the job needs. It is 0 if that is not known, or if no GPU supports the job.
 	GPUBytes int64
@@ -104,7 +114,8 @@ func (w Workload) dimensionsOf(p *ClusterPlan, workers int) Dimensions {
 	return dims
 }
 
-// savesMemory reports whether a plan needs less memory than all earlier plans, for at least one number of threads.
+// savesMemory reports whether a plan needs less memory than all earlier plans, for at least one number of threads. After
+// a plan with the HostBytes {100, 120}, a plan with {90, 130} saves memory, but one with {100, 125} does not.
 func savesMemory(p *ClusterPlan, earlier []ClusterPlan) bool {
 	for i, bytes := range p.HostBytes {
 		if !slices.ContainsFunc(earlier, func(e ClusterPlan) bool { return e.HostBytes[i] <= bytes }) {

@@ -2,8 +2,12 @@
 
 package driver
 
-// This file describes the ways of making a proof among which a cluster's scheduler chooses. The width directive says
-// that it serves fields of any size, so prover/goldilocks needs no generated copy of it.
+// A job can be proved in several ways, which trade memory against time. For example, normal mode stores the extended
+// rows (the rows of the LDE), while frugal mode recomputes them, and so fits a smaller device. A cluster's scheduler
+// must choose without knowing the prover, so Workload.Plans gives it a list of these ways with their predicted costs.
+// The grant, the message that assigns the job to a device, may then name one of them.
+//
+// The width directive says that this file serves fields of any size, so prover/goldilocks needs no generated copy.
 
 const (
 	// PlannedWorkers is the most threads with which a device proves a user's circuit.
@@ -12,34 +16,37 @@ const (
 	BuiltInWorkers = 512
 )
 
-// ClusterPlan is one way in which a device of a cluster makes a job's proof, or takes part in a split proof.
-// Workload.Plans lists the plans of a job, and the scheduler's grant, which assigns the job to a device, may name one
-// of them.
+// ClusterPlan is one way in which a device makes a whole proof, or takes part in a split proof, which several devices
+// share.
 type ClusterPlan struct {
-	Key KeyKind // the kind of proving key: ordinary, compact or divided
-	// Mode has no shards and no blocks, because the scheduler chooses those.
+	// Key says how much the proving key stores of the preprocessed columns. A smaller kind of key is slower.
+	Key KeyKind
+	// Mode leaves LogShards and Blocks at 0, because the scheduler decides how a split proof is divided.
 	Mode Mode
 	// Implied says that a device may also choose this plan by itself, if its grant names no plan. Workers of release
 	// 0.7.0 have only such plans.
 	Implied bool
-	// HostBytes is the main memory of a device with 1, 2, … threads. The last entry is also for more threads. For a split in
-	// normal mode, which stores the extended rows instead of recomputing them as frugal mode does, it excludes the blocks
-	// of those rows.
+	// HostBytes[i] is the main memory that a device with i+1 threads needs. The last entry also applies to more threads.
 	HostBytes []int64
 	GPUBytes  int64
-	// A participant of a split in normal mode needs BlockBytes for each block of extended rows that it holds. That
-	// includes a reserve for an overload, in which it serves more blocks than it can hold (see split.Overload). A
-	// participant that holds all blocks cannot be overloaded, and needs only AllBlocksBytes for them.
+	// A participant of a split in normal mode stores some blocks (ranges) of the extended rows. Its share is not known
+	// yet, so HostBytes leaves them out, and the scheduler adds:
+	//
+	//	n*BlockBytes    for n of the blocks
+	//	AllBlocksBytes  for all blocks
+	//
+	// BlockBytes includes a reserve for serving more blocks than fit, such as those of a lost device (split.Overload).
+	// A participant that holds all blocks needs no such reserve, but a GPU or an older worker keeps it anyway.
 	BlockBytes, AllBlocksBytes int64
 	// Slowdown is the plan's time, divided by the time in normal mode.
 	Slowdown float64
-	// KeyCells is the work of making the key, in trace cells (see Cells). It omits what the job's Split model already
-	// counts (see RepeatedKeyCost). If SharesKey is set, the participants of a split divide that work. KeyCells is 0
-	// for a built-in circuit.
-	KeyCells  uint64
+	// KeyCells is the work of making the key, in trace cells (see Cells). It omits the work that the cost model of a
+	// split already counts (see RepeatedKeyCost), and is 0 for a built-in circuit.
+	KeyCells uint64
+	// SharesKey says that the participants of a split divide the work of making the key.
 	SharesKey bool
-	// Even says that a frugal coordinator divides the quotient and the openings equally among all shards (see
-	// shard.Plan.Even).
+	// Even is for a split in frugal mode. It says that the coordinator, the participant that leads the proof, gives every
+	// shard (range of rows) an equal part of the quotient and the openings (see shard.Plan.Even).
 	Even bool
 }
 

@@ -13,17 +13,19 @@ import (
 	"rpp-node/prover/system"
 )
 
-// A cosetWalk commits to the preprocessed columns piece by piece, so that it need not hold their whole LDE. It divides
-// the committed rows, which are in bit-reversed order, into 2^logCosets equal ranges. Each range is a coset, and has
-// its own Merkle subtree. With logCosets = 2:
+// A cosetWalk computes the Merkle commitment to the preprocessed columns, when a proving key is built or exported.
+//
+// The commitment covers the columns' low-degree extension (LDE), which may be too large to hold at once. The walk
+// therefore divides the rows into 2^logCosets equal ranges, and computes and hashes one range at a time. The rows are in
+// bit-reversed order, so each range is a coset, which an NTT can compute without the others. With logCosets = 2:
 //
 //	           commitment           returned by run
 //	    /      /       \      \
 //	tree 0  tree 1  tree 2  tree 3  passed to cosetSink.takeSubtree
 //	rows 0  rows 1  rows 2  rows 3  computed by the cosetSource, in the order 3, 2, 1, 0
 //
-// A walk builds or exports a proving key. Its users differ in the cosetSource that computes the rows, and in the
-// cosetSink that keeps the results.
+// The caller supplies the rows through a cosetSource, and chooses what to keep through a cosetSink. For example, an
+// export writes out the rows and the levels of the tree, whereas a mere computation of the commitment keeps nothing.
 type cosetWalk struct {
 	sys       *system.System
 	tables    []keyTable
@@ -59,7 +61,9 @@ func (p KeyPlan) newWalk(logCosets int) cosetWalk {
 // The caller must release the tree.
 func (w cosetWalk) run(dev device.Device, source cosetSource, sink cosetSink) (*tree.Tree, error) {
 	cosets, capWidth := 1<<w.logCosets, 1<<merkle.LogCap(w.sys.FRI.CapHeight, w.logLeaves())
-	// A subtree ends at its share of the Merkle cap, or at its root if the cap has fewer nodes than there are cosets.
+	// The commitment is the Merkle cap, the level that has capWidth nodes. Each subtree ends at its share of that level:
+	// with 4 cosets and a cap of 8 nodes, topWidth is 2. With a cap of 2 nodes, each subtree ends at its root, and the
+	// final call of dev.Tree hashes the 4 roots into the cap.
 	topWidth := max(1, capWidth>>w.logCosets)
 	tops, roots := make([]merkle.Digest, topWidth*cosets), make([]merkle.Digest, cosets)
 	for done := range cosets {
@@ -88,9 +92,9 @@ func (w cosetWalk) run(dev device.Device, source cosetSource, sink cosetSink) (*
 	return dev.Tree(w.sys.Suite(), tops, nil, capWidth), nil
 }
 
-// hashCoset builds the subtree of a coset, up to the level that has stop nodes. If the sink has onLevel, hashCoset also
-// stores the coset's root in *root.
-func (w cosetWalk) hashCoset(dev device.Device, coset int, ldes []matrix.Matrix, stop int, sink cosetSink, root *merkle.Digest) *tree.Tree {
+// hashCoset builds the subtree of a coset, up to the level that has topWidth nodes. If the sink has onLevel, hashCoset
+// also stores the coset's root in *root.
+func (w cosetWalk) hashCoset(dev device.Device, coset int, ldes []matrix.Matrix, topWidth int, sink cosetSink, root *merkle.Digest) *tree.Tree {
 	var leaves []matrix.Matrix
 	for m, t := range w.tables {
 		leaves = t.appendSalted(w.sys, leaves, ldes[m], coset*ldes[m].Height())
@@ -100,20 +104,20 @@ func (w cosetWalk) hashCoset(dev device.Device, coset int, ldes []matrix.Matrix,
 	if sink.onRows != nil {
 		rowsSent.Go(func() { sink.onRows(coset, ldes) })
 	}
-	suite, width := w.sys.Suite(), 1<<(w.logLeaves()-w.logCosets)
+	suite, leafCount := w.sys.Suite(), 1<<(w.logLeaves()-w.logCosets)
 	// There are three ways to build the subtree: on the CPU if the sink wants every level, from the imported nodes if
 	// they do not lie above the subtree's top, and otherwise on the device.
-	switch importedWidth := width >> logLeafGroup; {
+	switch importedWidth := leafCount >> logLeafGroup; {
 	case sink.onLevel != nil:
-		return tree.BuildVisited(suite, dev.For, leaves, stop, func(level []merkle.Digest) {
+		return tree.BuildVisited(suite, dev.For, leaves, topWidth, func(level []merkle.Digest) {
 			rowsSent.Wait() // The sink's calls must not overlap.
-			sink.onLevel(ntt.Log(width/len(level)), coset*len(level), level)
+			sink.onLevel(ntt.Log(leafCount/len(level)), coset*len(level), level)
 			*root = level[0] // The last level has only the root.
 		})
-	case w.importedNodes != nil && importedWidth >= stop:
-		return tree.Rebuild(suite, dev.For, w.importedNodes[coset*importedWidth:][:importedWidth], leaves, stop)
+	case w.importedNodes != nil && importedWidth >= topWidth:
+		return tree.Rebuild(suite, dev.For, w.importedNodes[coset*importedWidth:][:importedWidth], leaves, topWidth)
 	}
-	return dev.Tree(suite, nil, leaves, stop)
+	return dev.Tree(suite, nil, leaves, topWidth)
 }
 
 // emitTopLevels passes the levels above the cosets' roots to the sink. Every table has a row in each coset, so no rows
@@ -138,7 +142,8 @@ func (w cosetWalk) logLeaves() (log int) {
 // logRows is the log of a table's rows in each coset.
 func (w cosetWalk) logRows(t keyTable) int { return t.logLDE - w.logCosets }
 
-// shift returns the first point of a coset of a table's LDE.
+// shift returns the first point of a coset of a table's LDE. With the field's generator g and the LDE's root of unity
+// r, four cosets begin at g, g·r^2, g·r and g·r^3, because the order is bit-reversed.
 func (w cosetWalk) shift(t keyTable, coset int) field.Elem {
 	f := w.sys.Ext.Base
 	return f.Mul(f.Generator(), f.Exp(f.Root(t.logLDE), uint64(field.ReverseBits(coset, w.logCosets))))
@@ -166,21 +171,24 @@ func (w cosetWalk) memory(workers int) (m walkMemory) {
 	if len(w.tables) == 0 {
 		return m
 	}
-	// The scratch memory has two bounds: the sum over the tables, and the threads times the most that one thread needs
-	// (panelScratch). So have the constants: the sum over the tables, and the cache's limit plus those in use.
-	var scratch, panelScratch, constants, constantsInUse int64
+	// The NTTs need scratch memory and constants. Each amount has two upper bounds, of which the smaller counts:
+	//
+	//	           first bound              second bound
+	//	scratch    the sum over the tables  the threads, times the most that one thread needs
+	//	constants  the sum over the tables  the limit of their cache, plus the most that are in use at once
+	var scratch, threadScratchMax, constants, constantsInUse int64
 	for _, t := range w.tables {
 		logRows := w.logRows(t)
 		logValues := min(t.logHeight, logRows) // the log size of one NTT, as a coset may be shorter than the table
 		all, each := extensionScratch(t.width, logValues, logRows-logValues, workers)
 		scratch += all
-		panelScratch = max(panelScratch, each)
+		threadScratchMax = max(threadScratchMax, each)
 		// Each coset has constants of its own. The cache keeps those of earlier cosets, up to its limit.
 		constants += ntt.ConstantBytes(logValues) + ntt.ConstantBytes(t.logLDE)
 		constantsInUse = max(constantsInUse, ntt.ConstantBytes(logValues)+ntt.ConstantBytes(logRows))
 		m.rows += memory.Size(field.ElemWords * t.width << logRows)
 	}
-	m.transforms = min(scratch, int64(workers)*panelScratch) + min(constants, ntt.MaxConstantBytes+constantsInUse)
+	m.transforms = min(scratch, int64(workers)*threadScratchMax) + min(constants, ntt.MaxConstantBytes+constantsInUse)
 	m.subtree = tree.KeptBytes(1 << (w.logLeaves() - w.logCosets))
 	return m
 }

@@ -7,15 +7,20 @@ import (
 	"rpp-node/prover/ntt"
 )
 
-// This file has the implementations of cosetSource. They compute the low-degree extension (LDE) of the preprocessed
-// columns one coset at a time, for a cosetWalk that hashes the rows.
-
-// extensionSource returns a source that computes each coset from the previous coset, and so needs no copy of the
-// values beside its buffers. It is used to build a key, and to compute a commitment alone (commitValues).
+// Committing to the preprocessed columns means hashing their low-degree extension (LDE), which is several times larger
+// than the columns. To save memory, a cosetWalk hashes the LDE one coset (a range of rows) at a time, from the last
+// coset to the first. It gets each coset's rows from a cosetSource, and this file has the two implementations:
 //
-// Each table has a buffer for the first cosets of its LDE. The buffer begins with the values, including the zero rows
-// of a hiding circuit. A coset that lies beyond the buffer is computed in the place of coset 0. That place is available
-// because the walk visits coset 0 last. For example, with four cosets and a buffer for two:
+//	Source            Computes a coset from             Used to
+//	extensionSource   the previous coset                build a key, or compute only its commitment (commitValues)
+//	evaluationSource  the columns or their polynomials  export the commitment (ExportCommitment)
+
+// extensionSource returns a source that needs no copy of the values beside its buffers. Any one coset determines the
+// columns' polynomials, so the source may overwrite the values, and compute each coset from the previous one.
+//
+// Each table's buffer begins with its values, including the zero rows of a hiding circuit. It has a place for each of
+// the first cosets, which the caller wants to keep. The other cosets are only hashed. They borrow the place of coset 0,
+// which the walk visits last. For example, with four cosets and a buffer for two:
 //
 //	step     place 0   place 1
 //	start    values    -
@@ -24,11 +29,12 @@ import (
 //	coset 1  coset 2   coset 1
 //	coset 0  coset 0   coset 1
 func (w cosetWalk) extensionSource(dev device.Device, buffers []matrix.Matrix) cosetSource {
-	f, steps := w.sys.Ext.Base, make([]device.Extension, len(w.tables))
-	// Between calls, steps holds each table's next input: 2^logHeight rows, in Order, on the coset that begins at From.
-	// The output, a coset of 2^logRows rows, is taller than that if the walk has fewer cosets than the blowup factor.
+	f, extensions := w.sys.Ext.Base, make([]device.Extension, len(w.tables))
+	// Between calls, extensions holds each table's next input: 2^logHeight rows, in Order, on the coset that begins at
+	// From. The output may be taller. With a blowup factor of 8 and a walk of 2 cosets, it has 4 times as many rows, and
+	// only its first quarter is the next input.
 	for m, t := range w.tables {
-		steps[m] = device.Extension{Values: buffers[m].Rows(0, 1<<t.logHeight), Order: ntt.Natural, From: f.One()}
+		extensions[m] = device.Extension{Values: buffers[m].Rows(0, 1<<t.logHeight), Order: ntt.Natural, From: f.One()}
 	}
 	return func(coset int) (ldes []matrix.Matrix) {
 		for m, t := range w.tables {
@@ -37,27 +43,29 @@ func (w cosetWalk) extensionSource(dev device.Device, buffers []matrix.Matrix) c
 			if place >= buffers[m].Height() {
 				place = 0
 			}
-			steps[m].Rows = buffers[m].Rows(place, place+height)
-			steps[m].Shift = w.shift(t, coset)
-			ldes = append(ldes, steps[m].Rows)
+			extensions[m].Rows = buffers[m].Rows(place, place+height)
+			extensions[m].Shift = w.shift(t, coset)
+			ldes = append(ldes, extensions[m].Rows)
 		}
-		dev.Extend(f, steps)
+		dev.Extend(f, extensions)
 		for m, t := range w.tables {
 			// This coset is the input of the next call.
-			steps[m] = device.Extension{Values: ldes[m].Rows(0, 1<<t.logHeight), Order: ntt.Reversed, From: steps[m].Shift}
+			extensions[m] = device.Extension{Values: ldes[m].Rows(0, 1<<t.logHeight), Order: ntt.Reversed, From: extensions[m].Shift}
 		}
 		return ldes
 	}
 }
 
-// evaluationSource returns a source that evaluates the polynomials of the values on each coset, into the given
-// buffers. ExportCommitment uses it. A table that passes ntt.Occupies is interpolated once, which saves an inverse NTT
-// per coset but overwrites the system's values. The cosets must be as tall as the values.
+// evaluationSource returns a source that evaluates the columns' polynomials on each coset, into the given buffers. The
+// cosets must be as tall as the values.
+//
+// Interpolating a table once, in place, saves an inverse NTT for each coset, but overwrites the system's values. The
+// coefficients then go to ntt.Evaluate, which divides its work among threads by columns. A tall table with too few
+// columns for that (see ntt.Occupies) keeps its values for Device.Extend, which can also divide the work by rows.
 func (w cosetWalk) evaluationSource(dev device.Device, buffers []matrix.Matrix) cosetSource {
 	var oneByOne, sideBySide []tablePolynomials
 	for m, t := range w.tables {
 		p := tablePolynomials{keyTable: t, rows: buffers[m], columns: matrix.Matrix{Width: t.width, Values: w.sys.Circuit.Tables[t.index].Prep}}
-		// Occupies reports whether the table suits ntt.Evaluate, which divides its work among threads by columns.
 		p.interpolated = ntt.Occupies(t.width, w.logRows(t), dev.Workers())
 		if p.interpolated {
 			dev.Interpolate(w.sys.Ext.Base, p.columns, ntt.Natural)
@@ -85,8 +93,7 @@ func (w cosetWalk) evaluationSource(dev device.Device, buffers []matrix.Matrix) 
 // tablePolynomials are the preprocessed columns of one table.
 type tablePolynomials struct {
 	keyTable
-	// columns holds the coefficients if interpolated is set, and otherwise the values. A table that fails ntt.Occupies
-	// keeps its values for Device.Extend, which can also divide the work by blocks of rows.
+	// columns holds the coefficients if interpolated is set, and otherwise the values.
 	columns      matrix.Matrix
 	interpolated bool
 	rows         matrix.Matrix // of the latest coset
@@ -94,8 +101,9 @@ type tablePolynomials struct {
 
 // evaluate fills p.rows with the table's LDE on a coset.
 //
-// A hiding circuit commits to its n values with a zero after each value. If g interpolates the values alone, the committed
-// polynomial is g(X)·(1 + X^n)/2. The second factor is constant on a coset of n points, so the zeros need no NTT.
+// A hiding circuit commits to its n values with a zero after each value: a, b becomes a, 0, b, 0. On that domain of 2n
+// points, (1 + X^n)/2 is 1, 0, 1, 0. If g interpolates the values alone, the committed polynomial is therefore
+// g(X)·(1 + X^n)/2. The second factor is constant on a coset of n points, so one scaling replaces an NTT of the zeros.
 func (w cosetWalk) evaluate(dev device.Device, p tablePolynomials, coset int) {
 	const taskElements = 1 << 14
 	f, log, shift := w.sys.Ext.Base, w.logRows(p.keyTable), w.shift(p.keyTable, coset)

@@ -14,16 +14,23 @@ import (
 	"rpp-node/prover/system"
 )
 
-// CompactKey is a proving key that saves memory. A proof reads the low-degree extension (LDE) of the preprocessed
-// columns in full only on the quotient domain, so the key stores only those rows. It recomputes the few other rows that
-// the queries open, with a pruned NTT. The Merkle tree has three layers, from the root down:
+// CompactKey is a proving key that trades time for memory. An ordinary key stores the whole low-degree extension (LDE)
+// of the preprocessed columns, but a proof reads it in full only on the quotient domain. Elsewhere it reads just the few
+// rows that the queries open. A compact key therefore stores the rows of the quotient domain, and recomputes any other
+// row on demand, with an NTT that is pruned to the wanted outputs.
 //
-//   - The top levels are stored in Prep.Tree.
-//   - Below them, each coset of the LDE has a stored subtree.
-//   - The lowest levels may be missing from the subtrees. They are hashed again for the leaf group of each query.
+// The Merkle tree saves memory in the same way: its lowest levels are hashed again for each query, from the four
+// adjacent leaves (the leaf group) that include the queried leaf. For example, with an LDE of 32 rows in 4 cosets,
+// and a single root as the commitment:
 //
-// The key serves proofs on one CPU, in normal or frugal mode (which recomputes rows to save memory). It is safe for
-// concurrent use.
+//	level of         comes from
+//	up to 4 nodes    Prep.Tree, the stored top of the tree
+//	8 nodes          subtrees, one for each coset; these nodes are the roots of the leaf groups
+//	16 or 32 nodes   a small tree that open builds over the leaf group
+//
+// A query for leaf 13 thus needs rows 12 to 15, which are group 3, in coset 1.
+//
+// The key serves proofs on one CPU, in normal or frugal mode (see Mode). It is safe for concurrent use.
 type CompactKey struct {
 	*stark.Key
 	tables   []keyTable
@@ -44,8 +51,8 @@ func NewCompactKey(p KeyPlan, dev device.Device, x KeyExchange) *CompactKey {
 	return k
 }
 
-// open implements shard.Preprocessed.Open. It returns each table's row at each of the leaves, and the digests of the
-// nodes.
+// open implements shard.Preprocessed.Open, which the prover calls to answer the queries. It returns each table's row at
+// each of the leaves, and the digests of the nodes that the leaves' Merkle paths need.
 func (k *CompactKey) open(dev device.Device, leaves []int, nodes []tree.Node) (map[int][][]field.Elem, []merkle.Digest) {
 	logCosets := k.Sys.FRI.LogBlowup
 	logLeaves := ntt.Log(k.subtrees[0].Width()) + logCosets // The tallest LDE has one row for each leaf.
@@ -55,10 +62,11 @@ func (k *CompactKey) open(dev device.Device, leaves []int, nodes []tree.Node) (m
 	const rootChildren = 2
 	suite, groupTrees := k.Sys.Suite(), map[int]*tree.Tree{}
 	for query, leaf := range leaves {
-		groupTrees[leaf>>logLeafGroup] = tree.Build(suite, tree.Sequential, nil, groupRows[query], rootChildren)
+		groupTrees[leaf>>logLeafGroup] = tree.Build(suite, tree.Sequential, nil /* base */, groupRows[query], rootChildren)
 	}
 
-	// Look each node up in its layer of the tree. A node is named by the width of its level and its index there.
+	// A node is named by the width of its level and its index there. In the example of CompactKey, the level of 16 has
+	// 2 nodes for each group, so its node 7 is node 1 of that level in the tree of group 3.
 	logGroups := logLeaves - logLeafGroup
 	digests := make([]merkle.Digest, len(nodes))
 	for i, n := range nodes {
@@ -77,6 +85,13 @@ func (k *CompactKey) open(dev device.Device, leaves []int, nodes []tree.Node) (m
 
 // openRows returns the rows that the queries need from a tree of 2^logLeaves leaves. opened[leaf] has each table's row
 // at that leaf. groupRows[query] has the rows and salts from which the leaf group of leaves[query] is hashed.
+//
+// All tables share the tree, so a row of a shorter table spans several leaves. For leaf 13 of 32:
+//
+//	rows in the table's LDE   opened row   rows in groupRows
+//	32                        13           12 to 15
+//	16                        6            6 and 7
+//	8                         3            none, because the stored root of the group covers row 3
 func (k *CompactKey) openRows(dev device.Device, leaves []int, logLeaves int) (opened map[int][][]field.Elem, groupRows [][]matrix.Matrix) {
 	opened = map[int][][]field.Elem{}
 	groupRows = make([][]matrix.Matrix, len(leaves))

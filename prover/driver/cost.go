@@ -14,17 +14,30 @@ import (
 	"rpp-node/prover/system"
 )
 
-// This file predicts the CPU time of a proof from its circuit and the heights of its traces. The prediction is a sum
-// over the prover's steps, each a count (of cells, rows, hashes, expression nodes) times a unit cost. Cells gives the
-// total. A cluster converts that into a duration with each device's calibrated speed.
+// A cluster must know roughly how long a proof will take before it chooses a device for it. This file predicts the CPU
+// time from the circuit and the heights of its traces. For each step of the prover, it multiplies a count (of rows,
+// hashes, expression nodes and so on) by a unit cost. Cells adds the products up, and the cluster divides that sum by a
+// device's measured speed.
+//
+// For example, take a trace of 2^20 rows and 100 columns over a 31-bit field, with blow-up 2, Keccak and no hiding. Its
+// commitment has 2^21 rows. Each row costs:
+//
+//	extending   100·extendCost + matrixRowCost                    786 ns
+//	hashing     3·keccakCost for its leaf, and 1 for a tree node  452 ns
+//
+// That makes 2.6 s, so this commitment adds 26 million to the result of Cells. A "cell" in that result is a unit of
+// work (CellCost), and not an element of a trace.
 
-// The costs of the steps of a proof, in nanoseconds of one AVX2 core. Only their ratios matter, because each device is
-// calibrated. They are a least-squares fit to the CPU times of 47 circuits from cluster/test/prediction, each proved by a new
-// device process. The costs of hashing were held fixed in the fit, because most of a calibration's work is grinding.
-// constraintCost and cacheMissCost were measured separately, on tables of 2^20 constraints or nodes. cellFactor and
-// productFactor (width.go) scale the costs to the size of a field element, and are 1 for 31-bit fields.
+// The unit costs, in nanoseconds of one AVX2 core. Only their ratios matter, because each device measures its own speed
+// (calibration). cellFactor and productFactor (width.go) scale them to the size of a field element, and are 1 for 31-bit
+// fields.
+//
+// Most are a least-squares fit to the CPU times of 47 circuits from cluster/test/prediction, each proved by a new device
+// process. The costs of hashing were held fixed in the fit, because most of a calibration's work is grinding (proof of
+// work). constraintCost and cacheMissCost were measured separately, on tables of 2^20 constraints or nodes.
 const (
-	// CellCost is the unit of the result of Cells. It is about the cost of one trace cell of a large proof of a built-in family.
+	// CellCost is the unit of the result of Cells. It is about the cost of one trace cell in a large proof of a
+	// built-in circuit.
 	CellCost = 100
 	// baseCost is what a job costs however small it is: 2^16 cells, or about 6.6 ms.
 	baseCost = CellCost << 16
@@ -37,18 +50,20 @@ const (
 	matrixRowCost  = 56                       // one committed row of a matrix, however narrow the matrix is
 	proofByteCost  = 86 * 4 / field.WordBytes // opening, encoding and verifying one byte of the proof
 
-	// fractionCost is for each message in each row of a trace, times the square of the extension's degree.
+	// fractionCost is for computing the LogUp fraction of one lookup message in one row of a trace. It is multiplied by
+	// the square of the extension's degree.
 	fractionCost = 5.4 * productFactor
 
 	// For each row of the quotient:
 	quotientRowCost  = 36 * cellFactor      // times the degree of the extension
-	nodeCost         = 0.44 * productFactor // for each node
+	nodeCost         = 0.44 * productFactor // for each node of the constraints' expression graph
 	constraintCost   = 0.19 * productFactor // for each constraint, times the degree of the extension
 	messageCost      = 0.4 * productFactor  // for each message of a lookup, times the square of the extension's degree
 	messageFieldCost = 0.25 * productFactor // for each field of a message, times the degree of the extension
 
-	// cacheMissCost is added for each node of a table that keeps uncachedValues values of a row live. These exceed the
-	// processor's caches, so a node waits for its operand. A table with fewer live values pays its share.
+	// If evaluating a row keeps many values live (see LiveVectors), they exceed the processor's caches, and nodes wait
+	// for their operands. Each node therefore costs up to cacheMissCost more: in proportion to the live values, and in
+	// full from uncachedValues on.
 	cacheMissCost, uncachedValues = 0.8, 1 << 18
 
 	// compileCost is for each operation. The first job of a circuit on a device pays it.
@@ -63,8 +78,8 @@ const (
 	blockTryCost = 34
 )
 
-// Cells returns the predicted work of a proof, in units of CellCost. It also accepts the system of a built-in circuit
-// family, so that the time of a family's proof can calibrate a device for users' circuits.
+// Cells returns the predicted work of a proof, in units of CellCost. It applies to built-in circuits as well as to
+// users' circuits, so a device can time a built-in proof to calibrate its speed for both.
 func Cells(s *system.System, logHeights []int) uint64 {
 	h := hashCostsOf(s)
 	cost := baseCost + rowsCost(s, logHeights, h) + h.powAttempt*GrindingTries(s, logHeights) +
@@ -72,7 +87,8 @@ func Cells(s *system.System, logHeights []int) uint64 {
 	return uint64(min(cost/CellCost, 1<<62))
 }
 
-// CommittedCells is the part of the work that grows with the heights. Its unit is about one cell of a wide commitment.
+// CommittedCells returns only the work that grows with the heights. Its unit is not CellCost, but roughly the cost of
+// one cell of a wide commitment.
 func CommittedCells(s *system.System, logHeights []int) float64 {
 	// An estimate, in nanoseconds like the costs above.
 	const committedCellCost = 20
@@ -103,7 +119,8 @@ func GrindingTries(s *system.System, logHeights []int) float64 {
 	return tries
 }
 
-// tableCosts are the costs of reading a table's trace, of computing its lookup columns, and of evaluating its constraints.
+// tableCosts returns the costs of reading a table's trace, of computing its lookup columns, and of evaluating its
+// constraints. The last step covers the quotient's domain, which has 2^LogChunks rows for each row of the trace.
 func tableCosts(s *system.System, table, logHeight int) (trace, lookups, quotient float64) {
 	t, d := &s.Circuit.Tables[table], float64(s.Ext.D)
 	node := nodeCost + cacheMissCost*min(1, float64(LiveVectors(s, t))/uncachedValues)
@@ -128,7 +145,8 @@ func commitmentsCost(s *system.System, logHeights []int, h hashCosts) (cost floa
 	return cost
 }
 
-// roundCosts are the costs of one commitment, and of extending its matrices further for the quotient.
+// roundCosts returns the costs of one round, which is a set of matrices under one Merkle tree. commit is for extending,
+// masking and hashing them. reextend is for extending them further if the quotient's domain is larger.
 func roundCosts(s *system.System, r system.Round, logHeights []int, h hashCosts) (commit, reextend float64) {
 	var leafWidths [64]int // by log height; the matrices of one height share their leaves
 	for _, m := range r.Mats {
@@ -172,6 +190,7 @@ func hashCostsOf(s *system.System) hashCosts {
 	if !s.Hash.Algebraic() {
 		return byteHashCostsOf(s)
 	}
+	// element is the cost of a permutation for each element of its width.
 	p, element := s.Protocol(), poseidon2Cost(s.Ext.Base)
 	if p.Permutations != nil {
 		// The protocol has its own permutations. Scale the cost by the largest ratio of their rounds to the standard
@@ -182,7 +201,7 @@ func hashCostsOf(s *system.System) hashCosts {
 		}
 		element *= slowest
 	}
-	// element is the cost of a permutation for each element of its width. A leaf's sponge has a capacity of one digest.
+	// A leaf's sponge has a capacity of one digest, and the rest of its width is the rate.
 	leaf := s.Hash.LeafWidth()
 	return hashCosts{element * float64(leaf), element * float64(s.Hash.NodeWidth()), element * float64(p.Challenger.Width()), leaf - poseidon2.DigestLen, 0}
 }

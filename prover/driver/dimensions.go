@@ -9,12 +9,17 @@ import (
 	"rpp-node/prover/verifier"
 )
 
-// A caller must know the memory of a proof before it starts, in order to choose a Mode and a kind of proving key that
-// fit. Package footprint predicts the prover's own buffers. This file adds the rest: the witness, the periodic columns,
-// the encoded proof, and whatever else the process holds. All sizes are in bytes.
+// A proof that runs out of memory wastes its work, so Dimensions.Plans predicts the peak of each way to prove before one
+// is chosen. This file makes that prediction, in bytes, for one Mode. Package footprint predicts the prover's own
+// buffers. This file adds the periodic columns, the encoded proof, Dimensions.OtherBytes and the witness:
 //
-// Two modes save memory. A frugal proof recomputes extended rows instead of storing them. A split proof is shared among
-// several processes (participants), each of which holds some ranges (blocks) of the extended rows.
+//	mode     the rows of the low-degree extension (LDE)       a witness in memory (Traces.HeldBytes)
+//	normal   are all stored                                   stays, and adds to the peak
+//	frugal   are recomputed when they are needed              is freed once the traces are copied out of it
+//	split    are divided, in blocks, among several processes  is freed likewise
+//
+// The processes of a split are its participants. A built-in circuit gets a fixed allowance (builtInWitnessBytes) in
+// place of the terms for the periodic columns, the proof and the witness.
 
 // Dimensions holds everything on which the memory of a proof depends. Its methods predict that memory for each Mode.
 type Dimensions struct {
@@ -27,9 +32,8 @@ type Dimensions struct {
 	// preprocessed columns' extension they store. If the key already exists, the set has only its kind. The zero value
 	// stands for KeyOrdinary.
 	Keys KeyKind
-	// KeySetupInOtherBytes says that OtherBytes includes the preprocessed values and the building of the key, as it does
-	// for a cluster's job, so Plans adds nothing to the result of Footprint. Otherwise Footprint and ParticipantMemory
-	// assume an ordinary key for every kind but KeyDivided, and Plans corrects for the real kind and adds the setup.
+	// KeySetupInOtherBytes says that OtherBytes already covers loading the preprocessed values and building the key, as
+	// it does for a cluster's job. Otherwise Plans allows for those two phases, and corrects for the key's real size.
 	KeySetupInOtherBytes bool
 	// BuiltIn says that the circuit is part of this program (a circuit family, or a node of an aggregate) and not a user's.
 	// Its traces are generated outside the Go heap from a small witness, and its proof is small. Only the heights of the
@@ -37,38 +41,10 @@ type Dimensions struct {
 	BuiltIn bool
 }
 
-// footprintInput converts the dimensions to the input of package footprint.
-func (s Dimensions) footprintInput() footprint.Proof {
-	input := footprint.Proof{
-		Sys:        s.Sys,
-		LogHeights: s.Statement.LogHeights,
-		Workers:    s.Workers,
-		DividedKey: s.Keys == KeyDivided,
-	}
-	// Package footprint assumes an ordinary key in place of a kind that it does not model, so give it the difference.
-	// Without KeySetupInOtherBytes, that is left to Dimensions.plan.
-	isSingleKind := s.Keys.Name() != ""
-	if s.KeySetupInOtherBytes && isSingleKind && !s.Keys.Traits().ModelledByFootprint {
-		input.MoreKeyBytes = PlanKey(s.Sys, s.Keys).Memory(s.Workers).FootprintCorrection(s.Keys)
-	}
-	return input
-}
-
-// KeyBytes is the part of a mode's footprint that the extended rows of a divided key may take. Such a key stores only
-// the preprocessed values, so the proof has to extend them (see NewDividedKey).
-func (s Dimensions) KeyBytes(m Mode) int64 {
-	switch p := s.footprintInput(); {
-	case m.Split && m.Blocks > 0:
-		return p.KeyBytes(m.LogShards, m.Blocks)
-	case m.Frugal: // one coset at a time
-		return p.KeyBytes(s.Sys.FRI.LogBlowup, 1)
-	default: // all rows, as a single block
-		return p.KeyBytes(0, 1)
-	}
-}
-
 // Footprint predicts the memory of a process that proves in the given mode.
-func (s Dimensions) Footprint(m Mode) stark.Footprint { return s.correctedFootprint(m, 0) }
+func (s Dimensions) Footprint(m Mode) stark.Footprint {
+	return s.correctedFootprint(m, 0 /* keyCorrection */)
+}
 
 // correctedFootprint is Footprint for a key that is keyCorrection bytes larger than Footprint assumes, or smaller if
 // that is negative. The model of a split takes no correction.
@@ -103,6 +79,39 @@ func (s Dimensions) correctedFootprint(m Mode, keyCorrection int64) stark.Footpr
 	return f
 }
 
+// footprintInput converts the dimensions to the input of package footprint.
+//
+// That package models ordinary and divided keys. It takes a compact key for an ordinary one, so its prediction must be
+// corrected by the difference, exactly once. With KeySetupInOtherBytes, that happens here. Without it, Dimensions.plan
+// passes the difference to correctedFootprint.
+func (s Dimensions) footprintInput() footprint.Proof {
+	input := footprint.Proof{
+		Sys:        s.Sys,
+		LogHeights: s.Statement.LogHeights,
+		Workers:    s.Workers,
+		DividedKey: s.Keys == KeyDivided,
+	}
+	isSingleKind := s.Keys.Name() != ""
+	if s.KeySetupInOtherBytes && isSingleKind && !s.Keys.Traits().ModelledByFootprint {
+		input.MoreKeyBytes = PlanKey(s.Sys, s.Keys).Memory(s.Workers).FootprintCorrection(s.Keys)
+	}
+	return input
+}
+
+// KeyBytes is the part of a mode's footprint that the extended rows of a divided key may take. Such a key stores only
+// the preprocessed values, so the proof has to extend them (see NewDividedKey). In the calls below, the rows are divided
+// into 2^logShards shards, and blocks is the number of blocks that are held at once.
+func (s Dimensions) KeyBytes(m Mode) int64 {
+	switch p := s.footprintInput(); {
+	case m.Split && m.Blocks > 0:
+		return p.KeyBytes(m.LogShards, m.Blocks)
+	case m.Frugal: // one coset at a time
+		return p.KeyBytes(s.Sys.FRI.LogBlowup, 1 /* blocks */)
+	default: // all rows, as a single block
+		return p.KeyBytes(0 /* logShards */, 1 /* blocks */)
+	}
+}
+
 // ParticipantMemory predicts the memory of a participant of a split with 2^logShards shards, as a function of the
 // number of blocks of rows that the participant holds.
 func (s Dimensions) ParticipantMemory(logShards int) ParticipantMemory {
@@ -120,8 +129,11 @@ func (s Dimensions) ParticipantMemory(logShards int) ParticipantMemory {
 	return s.coverLoadingPeak(mem)
 }
 
-// coverLoadingPeak raises a participant's prediction, if necessary, so that even with a single block it covers the peak
-// while the witness is loaded.
+// coverLoadingPeak keeps a participant's prediction from falling below loadingBytes, because copying the traces out of
+// the witness can take more memory than proving with few blocks. It checks the smallest case, a single block.
+//
+// For example, let loading take 1,000 MiB. If one block is predicted at 900 MiB, Traces grows by 100 MiB and Overlap
+// becomes 0. If it is predicted at 1,200 MiB, Traces stays, and Overlap is limited to 200 MiB.
 func (s Dimensions) coverLoadingPeak(mem ParticipantMemory) ParticipantMemory {
 	oneBlockBytes := mem.WithoutOverlap().Bytes(1) - mem.Relayed // Relayed is a copy in the worker's own process.
 	surplus := oneBlockBytes - s.loadingBytes()
@@ -142,8 +154,9 @@ func (s Dimensions) loadingBytes() int64 {
 	return footprint.ParticipantProcessBytes + s.OtherBytes + 2*s.Traces.HeldBytes
 }
 
-// panelBytes returns the size of the buffer in which a participant recovers the witness from its own rows, a few
-// columns (a panel) at a time, for a helper that joins the proof.
+// panelBytes returns the size of the buffer in which a participant rebuilds the witness. A helper that joins later needs
+// the witness, which the participant has freed. The participant recovers it from its own rows, a few columns (a panel)
+// at a time.
 func (s Dimensions) panelBytes() (peak int64) {
 	if s.Traces.HeldBytes == 0 {
 		return 0

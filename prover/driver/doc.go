@@ -2,20 +2,26 @@
 // GPU and helpers, verifies the result, and decides what is to blame if there is no valid proof. The mode says
 // whether the proof uses a GPU, is split among processes, or recomputes rows to save memory.
 //
-//   - Job describes a proof by its key and its Traces. Job.Prove makes the proof, and Job.Help takes part in it
-//     from another process, as a helper.
-//   - Traces is the owner of the traces. It supplies them for each attempt, takes them back, and states their memory.
-//   - Policy holds the only rules that differ between built-in circuits, local users and tenants.
-//   - Dimensions.Plans lists the ways to make a proof, each with its Mode, its kind of key and its memory. Cells
-//     predicts the CPU time, in a unit of about one trace cell.
-//   - A proving key holds the preprocessed columns. KeyPlan predicts its memory, and CompactKey trades time for less of
-//     that memory. The participants of a proof share a key from NewDividedKey. A cosetWalk computes the commitment to
-//     the preprocessed columns for NewCompactKey and CommitKey, and for an export to a client.
+// A caller typically proceeds in three steps:
+//
+//  1. It chooses a plan that fits its memory. Dimensions holds the sizes on which a proof's memory depends, and
+//     Dimensions.Plans lists the ways to make the proof, each with its Mode, its kind of proving key and its memory.
+//     Cells predicts the work, from which the caller can estimate the time.
+//  2. It builds the proving key, which holds the circuit's preprocessed columns. An ordinary key stores their whole
+//     low-degree extension (LDE). A CompactKey stores part of it, and recomputes other rows on demand. A divided key
+//     (NewDividedKey) starts with only the columns' values, and each process of a split proof extends its own part.
+//     KeyPlan predicts a key's memory.
+//  3. It puts the key and the traces in a Job, and calls Job.Prove. The other processes of a split proof, the helpers,
+//     call Job.Help.
+//
+// If an attempt (one run of the prover) gives no valid proof, Job.Prove may check the witness or prove again to find
+// the cause. The job's Policy decides that, by whether the circuit is built in, a local user's or a tenant's. An
+// attempt may overwrite the traces to save memory, so the Job asks their owner, a Traces, each time that it needs them.
 //
 // Job.Prove verifies every proof to which a GPU or a helper has contributed. A GPU is blamed only if the CPU does
 // better with the same witness, so that a bug or an invalid witness cannot cost a cluster its GPUs.
 //
 // Package engine calls the driver for users' circuits, and packages proving and aggregate call it for the built-in
 // circuits. This package has no compatibility promise. It uses no clock and no files. No goroutine outlives a call,
-// except that of an EarlyCommitment.
+// except that of an EarlyCommitment, which commits to the traces while the caller is still loading the circuit.
 package driver

@@ -17,18 +17,25 @@ import (
 	"rpp-node/prover/system"
 )
 
-// EarlyCommitment saves time by committing to the traces in the background, while the caller is still loading the
-// circuit's constraints. A commitment needs only an outline: a system with the circuit's scheme and the widths of its
-// tables. A participant (shard.ParticipantOf) extends and hashes the rows, and the proof later continues with it.
+// EarlyCommitment overlaps two slow things: loading a circuit's constraints, and committing to its traces. The
+// commitment does not depend on the constraints. It needs only an outline, which is a system with the proof's
+// parameters and the widths of the tables. A background goroutine therefore extends and hashes the traces in a
+// participant (shard.ParticipantOf, which holds a proof's rows and Merkle trees), and the proof continues from there.
 //
-// The caller calls CommitEarly, checks the loaded system with Matches, uses the EarlyCommitment as the Traces of one
-// attempt (one run of the prover) on a CPU, and calls Release. Only an attempt with the zero Mode and shard.DefaultPlan
-// can use the commitment. Any other attempt, and Inspect, abandon it and get the plain traces from fallback. The flag
-// fallback.supplied also records that an attempt has used the commitment, so the states are:
+// The caller proceeds as follows:
 //
-//	pending                participant is set, and fallback.supplied is false
-//	used by an attempt     participant is set, and fallback.supplied is true; Supply and Inspect return ErrTracesConsumed
-//	abandoned or released  participant is nil, and fallback handles all calls
+//  1. It calls CommitEarly, and loads the circuit meanwhile.
+//  2. It checks with Matches that the outline was right.
+//  3. It passes the EarlyCommitment as the Traces of one attempt (one run of the prover) on a CPU.
+//  4. It calls Release.
+//
+// The commitment is made for the zero Mode and shard.DefaultPlan. Any other attempt, and Inspect, abandon it: they
+// take the traces back from the participant, and continue with these plain traces in fallback. The states are:
+//
+//	state                  participant  fallback.supplied  Supply and Inspect
+//	pending                set          false              use or abandon the commitment
+//	used by an attempt     set          true               return ErrTracesConsumed
+//	abandoned or released  nil          either             are passed on to fallback
 //
 // The background goroutine has exclusive use of the participant until it closes done.
 type EarlyCommitment struct {
@@ -179,12 +186,14 @@ func (e *EarlyCommitment) prove(k *stark.Key, w *stark.Witness, o stark.Options)
 
 // proveEarly runs the proof with the participant of the commitment.
 func proveEarly[T field.Element](e *EarlyCommitment, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
-	// The prover can compile the constraints while the commitment is still running, so wait as late as possible: in
-	// the first call of o.Stop, the cancellation check that the prover makes before its first step.
+	// The prover begins by compiling the constraints, which can overlap with the commitment too. The wait is therefore
+	// put into o.Stop, the cancellation check, which the prover calls before its first step.
+	//
+	// The participant has known only the outline so far. Adopt gives it the job with the whole circuit.
 	waitAndAdopt := sync.OnceFunc(func() {
 		e.wait()
-		hidden.Of(e.participant).(earlyParticipant).Adopt(shardJob(k, w, o)) // This replaces the job of the outline.
-		e.fallback.traces = nil                                              // The participant now owns the traces, and frees them.
+		hidden.Of(e.participant).(earlyParticipant).Adopt(shardJob(k, w, o))
+		e.fallback.traces = nil // The participant now owns the traces, and frees them.
 	})
 	callerStop := o.Stop
 	o.Stop = func() error {

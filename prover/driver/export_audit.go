@@ -12,12 +12,18 @@ import (
 	"rpp-node/prover/matrix"
 )
 
-// KeyPlan.ExportCommitment sends the commitment to the preprocessed columns to an Auditor, which checks it. The auditor
-// does not get the tallest low-degree extensions (LDEs) in full. It chooses a weight for each of their columns, and gets
-// the weighted sum of every row, and the whole of those rows that it samples.
+// A client can have this prover compute the commitment to its preprocessed columns (KeyPlan.ExportCommitment). The
+// client, represented by an Auditor, wants to check the result without receiving the tallest low-degree extensions
+// (LDEs) in full. This file writes the two things that it gets in their place:
 //
-// The export consists of numbered output streams, called parts: one for each LDE, one for each level of the Merkle tree,
-// and one for the sums.
+//   - The weighted sum of every row, with one weight for each column that the auditor chooses. The extension is linear,
+//     so the auditor can compute the same sums by extending a single column: the weighted sums of its own values. An
+//     accidental error in any cell then shows as a wrong sum.
+//   - A sample of whole rows, which the auditor can hash and compare with the leaves of the Merkle tree. It names the
+//     sample of a coset only after that coset's leaves have been written.
+//
+// The export consists of numbered output streams, called parts. With 2 tables and 8 leaves, parts 0 and 1 are the LDEs,
+// parts 2 to 5 are the four levels of the tree, and part 6 has the sums.
 
 // auditWriter writes the sums and the sampled rows, one coset at a time.
 type auditWriter struct {
@@ -69,8 +75,8 @@ func (a *auditWriter) columns() (n int) {
 	return n
 }
 
-// writeSums writes the weighted sums of a coset's rows. It fails for a cell that is not reduced, because such a cell has
-// the right sum but can have a wrong hash.
+// writeSums writes the weighted sums of a coset's rows. It fails for a cell that is not below the modulus p, because
+// the sums would not reveal it: x and x+p give the same sum, but can have different hashes.
 func (a *auditWriter) writeSums(dev device.Device, coset int) error {
 	const taskCells = 1 << 14 // about how many cells (matrix elements) one parallel task sums
 	var unreduced atomic.Bool

@@ -13,9 +13,18 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// Group is one participant's view of a split proof, which several processes compute together. The coordinator calls
-// Job.Prove and runs the transcript, and each helper calls Job.Help. They divide the committed rows in ranges called
-// shards. A participant stores its rows in blocks, usually one coset each, and its memory limits the number of blocks.
+// A proof that is too slow or too large for one process can be split among several, its participants. The extended
+// rows (the rows of the LDE) are divided into equal ranges called shards, and the plan (shard.Plan) says how many there
+// are. This file prepares one participant for its role:
+//
+//   - The coordinator calls Job.Prove and runs the transcript. It chooses the plan (planShards), sends it to the others
+//     (invite), and asks them to compute each step of the prover for their shards.
+//   - Each other participant is a helper, and calls Job.Help. It accepts the invitation and serves those requests.
+//
+// Both load the traces into a SplitState (LoadState). They store extended rows in blocks, usually of one coset each,
+// and their memory limits the number of blocks (maxBlocks).
+
+// Group is one participant's view of a split proof.
 type Group struct {
 	State   *SplitState   // must be empty or belong to this proof; the caller owns it
 	Helpers []*split.Link // the connections to the helpers, if this participant is the coordinator
@@ -71,8 +80,9 @@ func (s *SplitState) freeBuffers() {
 // LoadState loads the witness into Group.State, and returns it. If the state is already loaded for o.Plan, it is
 // reused.
 //
-// The traces come from j.Traces, which says whether the participant only borrows them or consumes (overwrites and frees)
-// them. If it consumes the only copy, j.Traces may keep a handle on the participant, to reclaim them for a later attempt.
+// The traces come from their owner, j.Traces. To save memory, the owner may let the participant consume them, which
+// means to overwrite and free them. A later attempt may need them again, however, so an owner without another copy can
+// ask for a handle on the participant (onStateLoaded), through which Reclaim recovers them.
 func (j *Job) LoadState(o stark.Options) (*stark.Witness, error) {
 	s, k := j.Group.State, j.Key
 	if s.hasLoadedJob() && s.Job.Plan == o.Plan {
@@ -121,7 +131,7 @@ func (j *Job) maxBlocks(p shard.Plan) int {
 // limitsBlocks reports whether the job has both a memory limit and a prediction to compare it with.
 func (j *Job) limitsBlocks() bool { return j.ParticipantMemory != nil && j.MemoryLimit != 0 }
 
-// splitMode completes m for a plan: it sets LogShards, and Blocks if memory limits them. It changes no other field.
+// splitMode returns m with the plan's number of shards and, if memory is limited, the number of blocks to hold.
 func (j *Job) splitMode(m Mode, p shard.Plan) Mode {
 	m.LogShards = p.LogShards
 	if j.limitsBlocks() {
@@ -136,8 +146,8 @@ func (j *Job) splitMode(m Mode, p shard.Plan) Mode {
 }
 
 // shouldStartFrugal reports whether the coordinator should begin in frugal mode, in which it recomputes rows instead of
-// storing them. That is so if it begins a new proof without helpers, helpers may join later, and it lacks the memory
-// for all blocks but could finish the proof by itself.
+// storing them. This is for a new proof whose helpers may join later, but are not there yet. The coordinator must then
+// begin with all shards. It does so frugally if it lacks the memory for all blocks, but could finish the proof alone.
 func (j *Job) shouldStartFrugal(p shard.Plan) bool {
 	g := j.Group
 	if j.Dimensions == nil || len(g.Helpers) > 0 {
@@ -151,10 +161,12 @@ func (j *Job) shouldStartFrugal(p shard.Plan) bool {
 	return blocks > 0 && blocks < j.ParticipantMemory(p.LogShards).Blocks && j.fitsAlone()
 }
 
-// planShards chooses the number of shards if o.Plan has none, and validates the plan. By default, the shards are the
-// cosets of the trace domain, which are independent of each other. There are more shards if the participants outnumber
-// the cosets. On a CPU, the default plan is also even: it gives each shard an equal part of the quotient and the
-// openings.
+// planShards chooses the number of shards if o.Plan has none, and validates the plan.
+//
+// By default, each coset of the LDE is a shard, because cosets can be computed independently. That number is capped
+// at 2^MaxLogShards, and then doubled until every participant can have a shard. At blow-up 2, two participants get 2
+// shards, three get 4, and five get 8. On a CPU, the default plan is also even: it gives each shard an equal part of the
+// quotient and the openings.
 func (j *Job) planShards(o *stark.Options) error {
 	helpers := len(j.Group.Helpers)
 	// Only the coordinator itself may choose frugal mode, which it does after this call (shouldStartFrugal). The error
@@ -207,7 +219,7 @@ func (g *Group) Accept(l *split.Link, maxWitnessBytes int, maxBlocks func(shard.
 // Help takes part in the proof that the other end of a stream makes with Prove. The coordinator chooses the shards.
 func (j *Job) Help(stream io.ReadWriteCloser, o stark.Options) error {
 	link := &split.Link{Stream: stream}
-	in, err := j.Group.Accept(link, 0, j.maxBlocks)
+	in, err := j.Group.Accept(link, 0 /* maxWitnessBytes */, j.maxBlocks)
 	if err != nil {
 		return err
 	}

@@ -15,21 +15,24 @@ import (
 	"rpp-node/prover/verifier"
 )
 
-// Job is one proof to make. Prove chooses a Mode, makes an attempt in that mode, and verifies the proof if a GPU or a
-// helper may have contributed, or if the circuit is a user's circuit in a cluster (the policy Tenant). If there is no
-// valid proof, it finds the cause (see Job.blame).
+// Job is one proof to make. It adds to the STARK prover what its callers have in common: fitting the proof into memory,
+// sharing it with other processes, and finding out why it has failed. Prove takes four steps:
 //
-// In a split proof, this process is the coordinator, and shares the rows, in ranges called shards, with the helpers of
-// its Group. A plan (shard.Plan) says how many shards there are. A frugal attempt saves memory by recomputing extended
-// rows instead of storing them.
+//  1. It chooses a Mode: on a CPU or a GPU, alone or split, and frugal or not. A frugal attempt saves memory by
+//     recomputing extended rows instead of storing them. In a split, this process is the coordinator, and shares the
+//     rows, in ranges called shards, with the helpers of its Group.
+//  2. It makes an attempt in that mode.
+//  3. It verifies the proof if a GPU or a helper may have contributed, or if the circuit is a user's circuit in a
+//     cluster (the policy Tenant).
+//  4. If there is no valid proof, it finds the cause (see Job.blame).
 //
 // Key and Traces are required. An error from one of the job's callbacks ends the job, and is returned unchanged.
 type Job struct {
 	Key    *stark.Key
 	Policy Policy
 	Group  *Group // nil unless the proof is split
-	// Dimensions, if set, lets each attempt give up the GPU or the group, or become frugal, as the circuit and
-	// MemoryLimit require. If it is nil, the options and Group alone decide the mode.
+	// Dimensions, if set, predicts the memory of each mode. An attempt can then give up the GPU or the group, or become
+	// frugal, as the circuit and MemoryLimit require. If it is nil, the options and Group alone decide the mode.
 	Dimensions  *Dimensions
 	MemoryLimit int64 // in bytes; 0 means no limit
 	// ParticipantMemory, if set, predicts all memory of a participant for a plan with 2^logShards shards. The participant
@@ -58,8 +61,8 @@ type Job struct {
 type StageHook = func(stark.Stage)
 
 // Prove returns the encoded proof. If the first attempt gives no valid proof, the error says what is to blame (see
-// Policy). Finding that out may take a second attempt, for whose stages o.Begin is called again unless the policy is
-// Local.
+// Policy). Finding that out may take a second attempt. Unless the policy is Local, o.Begin is called for the stages of
+// that attempt too.
 func (j *Job) Prove(o stark.Options) ([]byte, error) {
 	if err := cmp.Or(required.NonZero("proving key", j.Key), required.NonNil("owner of the traces", j.Traces)); err != nil {
 		return nil, err
@@ -67,7 +70,8 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 	if o.Device == nil {
 		o.Device = new(device.CPU)
 	}
-	// soloOptions are for an attempt without the group, so they have no shards.
+	// Planning a split changes o. soloOptions has no shards, and is for proving without the group: if the split is ruled
+	// out, or if blame repeats the proof.
 	soloOptions := o
 	want := Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: j.Group != nil}
 	if want.Split {
@@ -76,9 +80,9 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 		}
 		if !want.GPU && j.shouldStartFrugal(o.Plan) {
 			want.Frugal = true
-			// An even plan gives every shard an equal part of the quotient and of the openings, so those two steps read
-			// every coset. A frugal coordinator recomputes the rows that it reads, so its plan is even only if the
-			// quotient cannot be divided otherwise.
+			// An even plan gives every shard an equal part of the quotient and of the openings, but those two steps then
+			// read every coset of the extended rows. A frugal coordinator would have to recompute them all, so it uses
+			// an even plan only if the quotient cannot be divided otherwise.
 			o.Plan.Even = ExceedsBlowup(j.Key.Sys)
 		}
 		want = j.splitMode(want, o.Plan)
@@ -99,8 +103,8 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 	return j.blame(mode, first, soloOptions)
 }
 
-// ExceedsBlowup reports whether a quotient has more chunks than the blow-up. Only an even plan (see shard.Plan.Even)
-// divides such a quotient among the shards.
+// ExceedsBlowup reports whether the quotient of some table has more chunks than the blow-up, such as 4 chunks at blow-up
+// 2. Only an even plan (see shard.Plan.Even) divides such a quotient among the shards.
 func ExceedsBlowup(s *system.System) bool {
 	for table := range s.Circuit.Tables {
 		if s.LogExtension(table) > s.LogCosets() {
@@ -138,7 +142,7 @@ func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
 	defer helpers.Dismiss()
 	// Group.State is what this process holds of the proof. If it is already loaded, its results may depend on the steps
 	// of an earlier coordinator, so the attempt cannot count as coordinatorOnly.
-	fresh := j.Group.State.Job == nil
+	startsEmpty := j.Group.State.Job == nil
 	w, onStage, err := j.admitAndLoadState(m, o)
 	if err != nil {
 		return outcome{}, err
@@ -150,7 +154,7 @@ func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
 	proof, st, err := j.runProver(helpers.Prove, w, onStage, meter, o)
 	result, err := j.classifyResult(proof, st, err, o, verify)
 	result.resultsDiffer = result.proofErr != nil && helpers.Compare()
-	result.coordinatorOnly = fresh && helpers.UsedNoHelper()
+	result.coordinatorOnly = startsEmpty && helpers.UsedNoHelper()
 	return result, err
 }
 
@@ -242,7 +246,7 @@ func (j *Job) runProver(prove proveFunc, w *stark.Witness, onStage StageHook, me
 			panic(cause)
 		}
 	}()
-	begin := o.Begin
+	callerBegin := o.Begin
 	o.Begin = func(s stark.Stage) {
 		if s == stark.StagePrepare { // the shapes have been checked, and the traces are not yet used up
 			st = &verifier.Statement{LogHeights: LogHeights(w.Traces), Publics: w.Publics, Periodic: w.Periodic, Start: w.Start}
@@ -250,8 +254,8 @@ func (j *Job) runProver(prove proveFunc, w *stark.Witness, onStage StageHook, me
 		}
 		meter.begin(s)
 		onStage(s)
-		if begin != nil {
-			begin(s)
+		if callerBegin != nil {
+			callerBegin(s)
 		}
 	}
 	proof, err = prove(j.Key, w, o)

@@ -16,8 +16,18 @@ import (
 // keyReportsMin is the least number of reports while the rows of a large key are hashed.
 const keyReportsMin = 256
 
-// keyProgressDevice wraps a device to report progress while a proving key is made. Making a key consists mostly of
-// calls of Extend and Tree, so the wrapper divides these calls into small tasks, and reports after each task.
+// keyProgressDevice reports progress while a proving key is made. The code that makes a key has no progress callback,
+// but it spends most of its time in two methods of its device: Extend, which computes the low-degree extension of the
+// preprocessed columns, and Tree, which hashes the rows. This wrapper overrides both, and reports from their loops.
+//
+// A report has two fractions of the total work, because an extension does not say how far it has come. For example, if
+// one extension is 30% of the work and one tree is 60%, the reports are:
+//
+//	                       done         started
+//	during Extend          0            0.3
+//	after Extend           0.3          0.3
+//	while rows are hashed  0.3 to 0.9   the same as done
+//	after the last Tree    0.9          1
 type keyProgressDevice struct {
 	device.Device
 	report func(done, started float64)
@@ -33,15 +43,15 @@ type keyProgressDevice struct {
 // WithKeyProgress returns a wrapper of dev, on which to make a system's ordinary or compact key (see KeyKind). The
 // wrapper calls report whenever the work has advanced, so that a worker can show the progress and can tell a slow key
 // from a stalled one. report gets two fractions of the work: done is finished, and started is finished or under way.
-// An extension counts as done only at its end, so the progress that is shown lies between the two.
 func WithKeyProgress(s *system.System, dev device.Device, report func(done, started float64)) device.Device {
-	// The walk is not run. It only gives the sizes of the key's tables and tree; 0 leaves them undivided (2^0 cosets).
-	sizes := KeyPlan{Sys: s}.newWalk(0)
+	// A cosetWalk is what commits to a key's columns. This one is not run: it only gives the sizes of the tables and tree.
+	sizes := KeyPlan{Sys: s}.newWalk(0 /* logCosets */)
 	var cells float64 // the number of values in the extended preprocessed columns
 	for _, t := range sizes.tables {
 		cells += math.Ldexp(float64(t.width), t.logLDE)
 	}
-	// KeyCost covers extending and hashing. The total adds a fixed cost and the compilation of the constraints.
+	// Divide the estimated cost into shares. KeyCost is that of extending and hashing, so hashing is what remains of it.
+	// The total also has a fixed cost and the compilation of the constraints, which are never reported as done.
 	hashing := max(KeyCost(s)-extendCost*cells, 0)
 	total := baseCost + extendCost*cells + hashing + compileCost*float64(Operations(s))
 	leaves := 1 << sizes.logLeaves()
@@ -57,20 +67,21 @@ func (d *keyProgressDevice) advance(done, underWay float64) {
 	d.report(d.done, d.started)
 }
 
-// Extend implements device.Device. To report during the extension, it uses device.NewRecorded as a hook: that CPU
-// device hands the tasks of each parallel loop to d.Run, and nothing is recorded. It is given at least two threads,
-// because it would not divide its loops otherwise.
+// Extend implements device.Device. A plain device would be silent until the whole extension is finished. Extend
+// therefore uses device.NewRecorded, a CPU device that lets its caller run the tasks of each parallel loop, here in
+// d.Run. That device is given at least two threads, because it would not divide its loops into tasks otherwise.
 func (d *keyProgressDevice) Extend(f *field.Field, list []device.Extension) {
 	var share float64
 	for _, e := range list {
 		share += d.perCell * float64(len(e.Rows.Values))
 	}
-	d.advance(0, share)
+	d.advance(0 /* done */, share)
 	device.NewRecorded(max(d.Workers(), 2), d).Extend(f, list)
-	d.advance(share, 0)
+	d.advance(share, 0 /* underWay */)
 }
 
-// Run implements device.Recorder for the extension.
+// Run implements device.Recorder, although it records nothing. It runs the tasks of one of Extend's loops on the wrapped
+// device, and reports after each task.
 func (d *keyProgressDevice) Run(n int, task func(i int)) {
 	d.For(n, func(from, to int) {
 		for i := from; i < to; i++ {
@@ -90,10 +101,10 @@ func (d *keyProgressDevice) Tree(s merkle.Suite, base []merkle.Digest, mats []ma
 		if loops.Add(1) == 1 {
 			perItem = share / float64(n)
 		}
-		piece := (n + keyReportsMin - 1) / keyReportsMin
+		itemsPerReport := (n + keyReportsMin - 1) / keyReportsMin
 		d.For(n, func(from, to int) {
-			for ; from < to; from += piece {
-				end := min(from+piece, to)
+			for ; from < to; from += itemsPerReport {
+				end := min(from+itemsPerReport, to)
 				body(from, end)
 				d.advance(perItem*float64(end-from), 0)
 			}
@@ -102,7 +113,7 @@ func (d *keyProgressDevice) Tree(s merkle.Suite, base []merkle.Digest, mats []ma
 	t := tree.Build(s, loop, base, mats, stop)
 	d.leavesLeft -= maxHeight(mats)
 	if d.leavesLeft == 0 { // All remaining work, the compilation of the constraints, counts as under way.
-		d.advance(0, 1)
+		d.advance(0 /* done */, 1 /* underWay */)
 	}
 	return t
 }

@@ -12,18 +12,20 @@ import (
 // The width:any directive above says that this file does not depend on the width of a field element, so the generator
 // of prover/goldilocks (the prover for a 64-bit field) does not copy it.
 
-// Mode is how an attempt at a proof is made. The zero value is normal mode, in which one CPU stores all extended rows.
-// No mode changes the bytes of the proof.
+// Mode says how a proof is computed. Much of a prover's memory goes to the low-degree extension (LDE) of the traces,
+// whose rows are called extended rows. In normal mode, the zero value, one process computes them on its CPU and stores
+// them all. The other modes save memory or time. No mode changes the bytes of the proof.
 type Mode struct {
-	// Frugal recomputes extended rows (rows of the LDE) instead of storing them, which takes less memory and more time.
-	// GPU uses a GPU. Split shares the proof among a group of processes: a coordinator and its helpers.
+	// Frugal recomputes extended rows instead of storing them, which takes less memory and more time.
+	// GPU uses a GPU.
+	// Split shares the proof among a group of processes: a coordinator and its helpers.
 	//
-	// With both Frugal and Split, the coordinator can begin without helpers. It then computes the rows that do not fit
-	// in its memory again in each step.
+	// With both Frugal and Split, the coordinator can begin without helpers. In each step, it then recomputes the rows
+	// that do not fit in its memory.
 	Frugal, GPU, Split bool
 	// These apply only to a split. The extended rows are divided into 2^LogShards ranges, called shards. This process
-	// holds at most Blocks blocks of rows at once, or any number if Blocks is 0. A block is a shard, or a coset of the
-	// traces' height if that is larger.
+	// holds at most Blocks blocks of rows at once, or any number if Blocks is 0. A block is a shard or a coset (as many
+	// rows as the traces have), whichever is larger. If an LDE has 4 cosets and 8 shards, a block is 2 shards.
 	LogShards, Blocks int
 }
 
@@ -44,9 +46,13 @@ const (
 // CPUModes lists the modes of a whole proof on a CPU, the fastest first.
 func CPUModes() []Mode { return []Mode{{}, {Frugal: true}} }
 
-// Implied reports whether a device can choose the mode by itself, so that a grant need not name it. The answer must
-// hold for the devices of every release since 0.7.0, so a mode that is added later is not implied. Those devices can
-// all choose a GPU or a split, but frugal mode only for a user's circuit, not for a built-in one.
+// Implied reports whether a device can choose the mode by itself, so that a grant need not name it. This matters in a
+// cluster of mixed releases: an old worker ignores the mode in a grant, so the scheduler can count only on its implied
+// modes. They are those of release 0.7.0, and a mode that is added later is never implied:
+//
+//	                     built-in circuit   user's circuit
+//	normal, GPU, split   implied            implied
+//	frugal               not implied        implied
 func (m Mode) Implied(builtIn bool) bool {
 	implied := modeGPU | modeSplit
 	if !builtIn {
@@ -106,7 +112,7 @@ func Mebibytes(bytes int64) int64 { return footprint.Mebibytes(bytes) }
 // of 0 means no limit.
 func Fits(need, limit int64) bool { return footprint.Fits(need, limit) }
 
-// ParticipantBytes bounds the memory of a participant that holds all shards and the traces. alone is the memory of the
-// same proof without a split, and cells is the number of its trace cells. The bound adds an estimated allowance of
-// 12 bytes for each cell, and a fixed 32 MiB.
+// ParticipantBytes bounds the memory of one process of a split proof in the worst case, in which it holds the traces and
+// all shards. alone is the memory of the same proof without a split, and cells is the number of its trace cells. The
+// bound adds an estimated allowance of 12 bytes for each cell, and a fixed 32 MiB.
 func ParticipantBytes(alone int64, cells uint64) int64 { return alone + 12*int64(cells) + 32<<20 }

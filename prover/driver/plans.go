@@ -11,22 +11,29 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// This file describes the ways to make a proof (plans), and chooses the fastest that fits the memory. A plan combines a
-// Mode with a kind of proving key. A split is a proof that several processes, its participants, make together.
+// A proof can trade time for memory in two ways, and neither changes its bytes. The Mode says how the proof is made: on
+// a CPU, on a GPU, split among several processes (the participants), or frugally, which recomputes rows of the LDE
+// instead of storing them. The KeyKind says how much the proving key stores. A plan is one combination of the two.
+//
+// Dimensions.Plans lists the plans, fastest first. A Job with Dimensions calls Choose for the first plan that
+// fits the memory. For example, with plans that need 9 GiB (GPU), 6 GiB (CPU) and 2 GiB (frugal), a limit of 8 GiB
+// selects the second. A limit of 1 GiB selects the third although it does not fit, and the caller may refuse it.
 //
 // The width directive above tells the generator of prover/goldilocks that this file does not depend on the width of
 // the field, so that it needs no 64-bit copy.
 
-// KeyKind says how a proving key holds the preprocessed columns. Kinds can be combined into a set with |.
+// KeyKind says how a proving key holds the preprocessed columns, which the circuit fixes for all proofs. "The values"
+// are these columns before they are extended to the LDE. Kinds can be combined into a set with |.
 type KeyKind uint8
 
 // Each kind is slower than the previous kind. No kind changes the bytes of a proof.
 const (
 	// KeyOrdinary stores the whole LDE and its Merkle tree.
 	KeyOrdinary KeyKind = 1 << iota
-	// KeyCompact stores the LDE only on the quotient domain (see CompactKey). It takes the values out of its system.
+	// KeyCompact stores only the rows of the LDE on which the quotient is evaluated (see CompactKey). Building it takes
+	// the values out of the circuit's system.System.
 	KeyCompact
-	// KeyDivided stores only the values (see NewDividedKey).
+	// KeyDivided stores only the values, and a proof extends and hashes them as it needs them (see NewDividedKey).
 	KeyDivided
 	keyKindsEnd
 
@@ -41,7 +48,8 @@ type KeyTraits struct {
 	ReadsAllRows bool
 	// Shared says that each participant of a split makes only its own part of the key.
 	Shared bool
-	// ModelledByFootprint says that package footprint predicts the key. Only KeyPlan.Memory predicts any other key.
+	// ModelledByFootprint says that package footprint, which predicts the memory of a proof, knows this kind of key.
+	// The memory of any other kind is predicted only by KeyPlan.Memory.
 	ModelledByFootprint bool
 	// ValuesCopies counts the copies of the preprocessed values that a worker's device keeps beside the key. A proof's
 	// footprint omits them (see DeviceValuesBytes).
@@ -62,7 +70,8 @@ func (k KeyKind) Traits() KeyTraits { return traitsOfKeys[k] }
 // Name is empty unless k is a single, known kind.
 func (k KeyKind) Name() string { return k.Traits().Name }
 
-// ServesSplits reports whether a participant of a split can use such a key. That includes 0, which stands for DefaultClusterKey.
+// ServesSplits reports whether a participant of a split can use such a key. It is true for 0, which leaves the choice
+// to DefaultClusterKey.
 func (k KeyKind) ServesSplits() bool { return k == 0 || k.Traits().ReadsAllRows }
 
 // ReadsInPlace reports whether a device's key refers to the buffer in which the values arrived, without a copy.

@@ -7,8 +7,17 @@ import (
 	"rpp-node/prover/system"
 )
 
-// This file estimates how much of a proof is finished, for the callback Job.Progress. It weights the stages of the proof
-// by the cost model of cost.go. An attempt is one run of the prover on a job.
+// This file estimates how much of a proof is finished, for the callback Job.Progress. The prover only says which stage
+// it begins, and sometimes how many of the stage's shards (ranges of rows) are finished. The stages differ greatly in
+// length, so a progressMeter weights them by the costs that cost.go predicts.
+//
+// It reports two fractions of the whole work: done is finished, and started is finished or under way. For example,
+// with three stages that cost 20, 50 and 30:
+//
+//	event                                                    done    started
+//	The second stage begins.                                 0.2     0.7
+//	One of its 4 shards is finished, and one is under way.   0.325   0.45
+//	The third stage begins.                                  0.7     1
 
 // stageCost is the work of one stage, in the unit of the costs in cost.go.
 type stageCost struct {
@@ -16,8 +25,8 @@ type stageCost struct {
 	cost  float64
 }
 
-// stageCosts divides the work of a proof among its stages, in their order. It omits making the key. If recomputes is
-// set, the prover extends the committed rows again for the quotient and for the queries.
+// stageCosts divides the work of a proof among its stages, in their order. It omits making the key. recomputes means
+// that the prover lacks the memory to keep the committed rows, and extends them again for the quotient and the queries.
 func stageCosts(s *system.System, logHeights []int, recomputes bool) []stageCost {
 	h := hashCostsOf(s)
 	commits := map[system.RoundKind]float64{}
@@ -27,18 +36,18 @@ func stageCosts(s *system.System, logHeights []int, recomputes bool) []stageCost
 		commits[r.Kind] = commit
 		quotient += reextend
 		for _, m := range r.Mats {
-			// coset is the cost of extending the matrix to one coset. It also serves as the estimate for opening the
-			// matrix, which is divided equally between StageOpen and StageReduce below.
-			coset := math.Ldexp(extendCost*float64(m.Width), m.LogHeight)
-			open += coset
+			// Opening the matrix is estimated to cost as much as extending it to one coset. That cost is divided
+			// equally between StageOpen and StageReduce below.
+			cosetCost := math.Ldexp(extendCost*float64(m.Width), m.LogHeight)
+			open += cosetCost
 			if !recomputes {
 				continue
 			}
 			// The queries need the matrix on all cosets again, and the quotient needs the traces on one coset for each of
 			// its chunks. The buffers exist by then, so each coset is estimated to cost half as much as at first.
-			query += math.Ldexp(coset/2, s.FRI.LogBlowup)
+			query += math.Ldexp(cosetCost/2, s.FRI.LogBlowup)
 			if r.Kind != system.Quotient && r.Kind != system.Random {
-				quotient += math.Ldexp(coset/2, min(s.Layout.Tables[m.Table].LogChunks, s.FRI.LogBlowup))
+				quotient += math.Ldexp(cosetCost/2, min(s.Layout.Tables[m.Table].LogChunks, s.FRI.LogBlowup))
 			}
 		}
 	}
@@ -62,8 +71,8 @@ func stageCosts(s *system.System, logHeights []int, recomputes bool) []stageCost
 	}
 }
 
-// progressMeter converts the stages and the shards of one attempt into fractions of its work, for Job.Progress. It
-// weights each stage by its predicted cost. On a nil meter, initCosts and begin do nothing.
+// progressMeter tracks one attempt, which is one run of the prover on a job. Call initCosts once, begin at the start of
+// each stage, and advance within a stage. On a nil meter, initCosts and begin do nothing.
 type progressMeter struct {
 	report         func(done, started float64)
 	recomputesRows bool
@@ -100,8 +109,10 @@ func (p *progressMeter) initCosts(s *system.System, logHeights []int) {
 }
 
 // recomputesRows reports whether the attempt begins with too little memory for all its rows. That is so in frugal
-// (low-memory) mode, and for a group of devices that together hold fewer blocks than the extension has. A block is one
-// coset, or one shard if there are fewer shards than cosets.
+// (low-memory) mode, and for a group of devices that together cannot hold all blocks of the extension.
+//
+// A block is the unit in which rows are stored: one coset, or one shard if there are fewer shards than cosets. For
+// example, a blow-up of 8 and 16 shards give 8 blocks, so three devices that hold 2 blocks each must recompute rows.
 func (j *Job) recomputesRows(o stark.Options) bool {
 	if o.Frugal || j.Group == nil {
 		return o.Frugal

@@ -6,9 +6,12 @@ import (
 	"rpp-node/prover/stark/footprint"
 )
 
-// This file has the types that describe the memory of keys and of split proofs, which several devices (participants)
-// compute together. The directive above says that the file does not depend on the width of a field element, so the
-// generator of prover/goldilocks refers to it instead of copying it.
+// Memory must be predicted before a proof begins, to choose a device and a way of proving that fit. This file has the
+// types of two such predictions: KeyMemory for a proving key, and Split for a proof that several devices (participants)
+// compute together.
+//
+// The directive above says that the file does not depend on the width of a field element, so the generator of
+// prover/goldilocks refers to it instead of copying it.
 
 // MaxLogShards bounds log2 of the number of shards (ranges of rows) of a split proof. With more shards, the proof's
 // steps would not fit the journal in which a participant records them.
@@ -17,28 +20,32 @@ const MaxLogShards = 5
 // ParticipantMemory is the memory of one participant of a split proof.
 type ParticipantMemory = footprint.ParticipantMemory
 
-// KeyMemory is the predicted memory of a key's preprocessed columns, in bytes. An ordinary key stores their whole
-// low-degree extension (LDE). A compact key stores a part of it, and recomputes the rest when a proof needs it.
+// KeyMemory is the predicted memory of a proving key, in bytes, as KeyPlan.Memory computes it. A key is the commitment
+// to a circuit's preprocessed columns. An ordinary key stores their whole low-degree extension (LDE). A compact key
+// stores a part of it, and recomputes the rest when a proof needs it.
 type KeyMemory struct {
 	Heap, Tree int64 // what the key holds in the Go heap, and its Merkle tree, which lies outside the heap
 	Building   int64 // further memory while the key is built
 	Querying   int64 // further memory in each proof
 	Omitted    int64 // the rows of the LDE that a compact key does not store
 	Dropped    int64 // the values before extension that the key does not keep (see CompactKey.WithValues)
-	// FootprintShare is the part of a proof's footprint (its predicted memory) that stands for the key.
-	// Parallel proofs need it only once.
+	// FootprintShare is what a proof's footprint (its total predicted memory) already counts for the key. Parallel
+	// proofs share the key, so they need this amount only once.
 	FootprintShare int64
 }
 
 // Bytes is the memory that a process needs for holding the key. It adds 1/16 of the heap for the garbage collector.
 func (m KeyMemory) Bytes() int64 { return m.Heap + m.Heap/16 + m.Tree }
 
-// FootprintCorrection returns what a proof needs for the key, less what package footprint already counts for it
-// (FootprintShare). Building is left out, because it ends before the proof begins.
+// FootprintCorrection returns the amount that the planner adds to a proof's footprint so that it reflects this key.
 //
-//   - If that package models the kind (KeyTraits.ModelledByFootprint), its prediction stands as a minimum. The correction
-//     only adds what it omits, such as the values that an ordinary key keeps beside their LDE.
-//   - Otherwise that package assumes an ordinary key, so the correction is negative if this key stores less.
+// Package footprint predicts a whole proof, and assumes an ordinary key in place of a kind that it does not model. The
+// correction is what the key needs during the proof, less what was assumed. For example, if a compact key holds 180 MB
+// and needs 20 MB for queries, but the footprint counts 780 MB for it, the correction is 180 + 20 - 780 = -580 MB.
+// Building is left out, because it ends before the proof begins.
+//
+// For a kind that the package does model, the correction is never negative. It only adds what the model omits, such as
+// the values that an ordinary key keeps beside their LDE.
 func (m KeyMemory) FootprintCorrection(kind KeyKind) int64 {
 	bytes := m.Bytes() + m.Querying - m.FootprintShare
 	if kind.Traits().ModelledByFootprint {
@@ -56,9 +63,10 @@ type Split struct {
 	// A participant with n blocks needs SeatBytes + n·BlockBytes, and ThreadBytes for each thread after the first.
 	// SeatBytes is the base memory, which every participant needs regardless of its shards.
 	SeatBytes, BlockBytes, ThreadBytes int64
-	// These are fractions of the time of the whole proof. Repeated is the work that a split does not shorten: every
-	// participant does it, or waits while the coordinator does. Extension is the computing of the LDE, which is divided
-	// by blocks. The remaining work is divided by shards.
+	// These divide the time of the whole proof into three fractions, by how a split shortens them:
+	//   - Repeated is not shortened: every participant does this work, or waits while the coordinator does.
+	//   - Extension, the computing of the LDE, is divided by blocks.
+	//   - The rest, 1 - Repeated - Extension, is divided by shards.
 	Repeated, Extension float64
 	// WireBytes is the size of the quotient polynomials' values, which cross the network. The coordinator collects them,
 	// and the participants then pass them on to each other.

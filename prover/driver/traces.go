@@ -5,40 +5,45 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// Traces is the owner of a job's traces. Traces are large, and the prover saves memory by overwriting them, but a
-// second attempt or a diagnosis needs them again. The implementations differ in how they provide the traces again:
-//   - GeneratedTraces generates them, and FileTraces and SharedFileTraces read them from a file.
-//   - LentTraces never lets the prover overwrite them.
-//   - HandoverTraces recovers them from the prover's extended rows.
-//   - OwnedTraces and EarlyCommitment cannot provide them after an attempt on a CPU.
+// Traces is the owner of a job's traces: it knows where they are, and which code frees them.
 //
-// Only the owner knows where the traces are, and which code frees them. No method is called concurrently with another.
+// Traces are large, so the prover saves memory by overwriting them. But if an attempt (one run of the prover) fails,
+// the Job may need them again, to check the witness or to prove once more. The Job therefore asks the owner each time
+// that it needs the traces. The owners differ in how they can still answer after an attempt:
+//
+//	GeneratedTraces                generates the traces again
+//	FileTraces, SharedFileTraces   reads them from a file again
+//	LentTraces                     never lets the prover overwrite them
+//	HandoverTraces                 recovers them from the prover's low-degree extension, if that is the only copy
+//	OwnedTraces, EarlyCommitment   returns ErrTracesConsumed once an attempt has used them up
+//
+// No method is called concurrently with another.
 type Traces interface {
-	// Supply returns the traces for an attempt in a mode. If an earlier attempt has used them up, the error is ErrTracesConsumed.
+	// Supply returns the traces for an attempt in the given mode, or ErrTracesConsumed if they are used up.
 	Supply(Mode) (AttemptTraces, error)
-	// Reclaim takes the traces back from the participant that holds them, if they are the only copy. A job calls it
-	// before it releases a SplitState, the data that this process holds of a proof that several processes share.
-	// Only HandoverTraces has anything to take back.
+	// Reclaim rescues the traces before the prover's buffers are freed. In a split proof, which several processes share,
+	// those buffers (the SplitState) outlive the attempt, and may hold the only copy. Only HandoverTraces has anything
+	// to rescue.
 	Reclaim()
 	// Inspect lets check read the traces, and returns its error. It may also return ErrTracesConsumed.
 	Inspect(check func([]matrix.Matrix) error) error
-	// Memory says what the owner adds to the memory of a proof.
+	// Memory returns what the owner adds to the predicted memory of a proof.
 	Memory() TraceMemory
 	// Release frees what the owner still has. The creator of the owner calls it after the job, and may call it again.
 	Release()
 }
 
-// AttemptTraces has the traces of one attempt.
+// AttemptTraces is the result of Supply: the traces of one attempt, and what the attempt may do with them.
 type AttemptTraces struct {
 	Traces []matrix.Matrix
 	// Consume says that the attempt may overwrite the traces, and must free them. Otherwise it only reads them, and
 	// they must stay as they are until the attempt has ended and its SplitState, if any, is released.
 	Consume bool
 
-	// These are optional.
-	witness       *stark.Witness    // a ready witness of the traces; otherwise the job makes one from Job.Statement
-	prove         proveFunc         // replaces the usual prover (ProveUnchecked) in a proof without a group
-	onStateLoaded func(traceHolder) // receives the participant of a split that now holds the traces, for Reclaim
+	// An owner may set these fields to take part in the attempt.
+	witness       *stark.Witness    // a ready witness of the traces; if nil, the job makes one from Job.Statement
+	prove         proveFunc         // replaces the usual prover (ProveUnchecked) in a proof that is not split
+	onStateLoaded func(traceHolder) // in a split proof, learns where the traces now are, for Reclaim
 }
 
 // discard frees the traces of an attempt that does not begin.
@@ -89,8 +94,13 @@ func (LentTraces) Reclaim()            {}
 func (LentTraces) Memory() TraceMemory { return TraceMemory{InPlace: true} }
 func (LentTraces) Release()            {}
 
-// OwnedTraces holds the only copy of traces that the caller has given up. The first attempt on a CPU uses them up. They
-// can be inspected only before the first attempt.
+// OwnedTraces holds the only copy of traces that the caller has given up. An attempt on a CPU uses them up, whereas an
+// attempt on a GPU only reads them:
+//
+//	after                      Supply              Inspect
+//	no attempt                 succeeds            calls check
+//	only attempts on a GPU     succeeds            ErrTracesConsumed
+//	a CPU attempt or Release   ErrTracesConsumed   ErrTracesConsumed
 type OwnedTraces struct {
 	traces   []matrix.Matrix // nil when an attempt has used them up
 	supplied bool            // Supply or Release has been called

@@ -10,19 +10,27 @@ import (
 	"rpp-node/prover/matrix"
 )
 
-// HandoverTraces supplies a job's traces to each attempt (run of the prover), from a file of traces that lies within a
-// witness in memory. Copying the traces would keep them in memory twice, so an attempt gets them in one of three ways:
-//   - An ordinary attempt copies them from the file all the same.
-//   - An attempt that is meant to save memory (a split or frugal one; see Mode) takes the witness over. The traces
-//     move out of the witness, which frees their bytes, and a witnessOwner tracks the only copy.
-//   - After such a takeover, every attempt recovers them from the witnessOwner.
+// HandoverTraces supplies a job's traces when the witness, which contains the file of traces, is already in memory.
+//
+// Each attempt (run of the prover) needs the traces as matrices that it may overwrite. Copying them from the witness
+// keeps them in memory twice. That is acceptable for an ordinary attempt, but not for one that is meant to save memory:
+// a split attempt, which shares the proof with other processes, or a frugal attempt, which recomputes extended rows
+// instead of storing them. Such an attempt takes the witness over, which frees the witness's tables as they are copied.
+//
+// The attempt then has the only copy of the traces, but a retry needs them again. A witnessOwner therefore tracks where
+// they are, and can recompute them from the attempt's extended rows. Supply does one of three things:
+//
+//	witness     attempt          Supply
+//	intact      ordinary         copies the traces, and leaves the witness intact (FileTraces.Supply)
+//	intact      split or frugal  moves the traces out of the witness (takeOver)
+//	taken over  any              gets them back from the witnessOwner (recoverTraces)
 //
 // Releasing the witness frees the traces, wherever they are.
 type HandoverTraces struct {
 	FileTraces
-	Bytes   []byte // of the file
+	Bytes   []byte // the file of traces, which lies within Witness
 	Witness *handover.Witness
-	Digest  [32]byte // of the witness
+	Digest  [32]byte // the expected digest of the whole witness
 }
 
 // owner returns the witnessOwner of the traces, or nil until an attempt has taken the witness over.
@@ -58,6 +66,7 @@ func (h HandoverTraces) takeOver(owner *witnessOwner) (traces []matrix.Matrix, e
 	for i, place := range tableBytes {
 		tables = append(tables, handover.Table{Bytes: place, Rows: 1 << h.LogHeights[i], Columns: h.Sys.Circuit.Tables[i].Width})
 	}
+	// The file is parsed as usual, but through a reader that frees the tables' bytes as they are copied.
 	err = h.Witness.Take(owner, h.Bytes, tables, func(data io.ReaderAt) (err error) {
 		file := h.FileTraces
 		file.Source = definition.TraceFile{Data: data, Size: h.Source.Size}

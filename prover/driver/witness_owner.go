@@ -11,17 +11,19 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// A job's traces can be too large to keep twice. An attempt that must save memory therefore gives the only copy to its
-// participant, the object that computes the steps of the proof, which may overwrite the traces with their extended
-// rows (the LDE). A second attempt or a diagnosis needs the traces again. This file keeps the participant alive after
-// the attempt, so that it can recover them from those rows.
+// A job's traces can be too large to keep twice. An attempt (one run of the prover) that must save memory therefore
+// gives the only copy to its participant, the object that computes the steps of the proof. The participant may overwrite
+// the traces with their low-degree extension (LDE). But if the attempt fails, a retry or a diagnosis needs the traces
+// again. The participant is therefore kept after the attempt, so that it can recover them from the LDE.
 
-// witnessOwner tracks the only copy of a job's traces, after HandoverTraces has moved them out of the witness. It
-// implements handover.Holder, through which the witness reads and frees them. The traces move in this order:
+// witnessOwner records where the only copy of a job's traces is, once HandoverTraces has moved them out of the witness:
 //
-//  1. HandoverTraces.Supply gives them to an attempt. Both traces and holder are nil.
-//  2. The attempt gives them to its participant, and calls setHolder. They stay in holder after the attempt.
-//  3. reclaim recovers them into traces, from where the next attempt takes them.
+//	the traces are with  traces  holder  until
+//	an attempt           nil     nil     the attempt gives them to its participant, and calls setHolder
+//	a participant        nil     set     reclaim recovers them, which may be long after the attempt
+//	the witnessOwner     set     nil     HandoverTraces.Supply gives them to the next attempt
+//
+// It implements handover.Holder, so that the witness can still read the traces (Columns) and free them (Release).
 type witnessOwner struct {
 	traces []matrix.Matrix // nil while an attempt or its participant has them
 
@@ -29,7 +31,8 @@ type witnessOwner struct {
 	holder traceHolder // guarded by mu; nil unless a participant has the traces
 }
 
-// traceHolder has the internal methods of a shard.ParticipantOf, for any element type. hidden.Of exposes them.
+// traceHolder is a participant that has the traces. The methods that recover them are not in the public API of
+// shard.ParticipantOf, so hidden.Of is needed to reach them.
 type traceHolder interface {
 	TraceColumns(table, first, width int) (columns matrix.Matrix, ok bool)
 	ReleaseToTraces() []matrix.Matrix
@@ -93,9 +96,13 @@ func proveKeepingTraces[T field.Element](owner *witnessOwner, k *stark.Key, w *s
 	// Alone lets the participant extend each matrix as a whole. Consume lets it overwrite the traces. Frugal makes it hold
 	// only a part of each extension at a time, to save memory.
 	part := shard.Part{Alone: o.Accelerator == nil, Consume: true, Frugal: o.Frugal, Accelerator: o.Accelerator}
-	o.Plan.Even = false            // A plan that spreads the work evenly over shards would make the participant ignore part.Alone.
-	o.Consume = false              // Only the participant may overwrite the traces (part.Consume).
-	if part.Alone && part.Frugal { // A frugal participant holds one coset at a time, so each coset is a shard.
+	// A plan that spreads the work evenly over the shards would make the participant ignore part.Alone.
+	o.Plan.Even = false
+	// Only the participant may overwrite the traces.
+	o.Consume = false
+	// A frugal participant holds one coset of the LDE at a time, and needs each shard to be one coset. With a blow-up
+	// of 8, for example, there must be 8 shards.
+	if part.Alone && part.Frugal {
 		o.Plan.LogShards = k.Sys.FRI.LogBlowup
 	}
 	participant := shard.NewParticipantOf[T](shardJob(k, w, o), w.Traces, o.Device, part)

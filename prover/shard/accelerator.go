@@ -11,10 +11,23 @@ import (
 	"rpp-node/prover/system"
 )
 
-// Accelerator is a device with separate memory, such as a GPU, which does the steps of a participant. The crown (the
-// tree tops and the short matrices, which are not sharded) stays on the CPU. If Plan.Even is set, which spreads
-// more of the work evenly over the shards, an accelerator is used only if it has a method TakesEvenPlans() bool that
-// returns true.
+// A participant computes the steps of a proof for its shards, which are ranges of the committed rows. If it has a GPU,
+// doShard passes most steps to that. A GPU can fail in the middle of a proof, and the proof should survive. Results do
+// not depend on where they are computed, so the CPU takes over and recomputes what was in the GPU's memory:
+//
+//	the accelerator returns        what follows (fallBackToCPU)
+//	no error                       the result is used
+//	ErrDenominator or ErrWrong     the proof ends
+//	any other error                the accelerator is released, and the CPU does this step and all later ones
+//
+// Hiding (zero-knowledge) proofs need more care, because a faulty GPU could reveal the witness. See runsOnAccelerator
+// and checkAcceleratorSubtree.
+
+// Accelerator is a device with separate memory, such as a GPU, which does the steps of a participant. The work that is
+// not divided into shards stays on the CPU. That is the crown: the tops of the Merkle trees, and the short matrices.
+//
+// A plan with Plan.Even divides the work among the shards differently. An accelerator is used for such a plan only if it
+// has a method TakesEvenPlans() bool that returns true.
 type Accelerator interface {
 	// Take begins a job. The traces must stay unchanged until the returned job is released.
 	Take(j *Job, traces []matrix.Matrix) AcceleratedOf[field.E]
@@ -57,18 +70,21 @@ func (p *participant[T]) fallBackToCPU(err error) bool {
 		return false
 	}
 	p.accel.Release()
-	p.dropLookups() // they lack the sharded tables, which the accelerator computed
-	p.dropMasked()  // likewise
+	p.dropLookups() // The CPU's lookup columns lack the sharded tables, which the accelerator computed.
+	p.dropMasked()  // So do its masked traces.
 	p.accel, p.accelShards = nil, nil
 	return true
 }
 
-// runsOnAccelerator reports whether the accelerator does a step. The CPU does the steps for the preprocessed tree, the
-// Confirm steps (checksums of masks), and the grinding of a hiding (zero-knowledge) proof.
+// runsOnAccelerator reports whether the accelerator does a step. Three kinds of step stay on the CPU:
 //
-// All attempts at a hiding proof must choose the same queries, or they would reveal further rows under the same masks.
-// The queries depend on the nonce, so grinding must find the smallest. If a faulty accelerator missed it, the proof
-// would still be valid, and nobody would notice.
+//   - the steps for the tree of the preprocessed columns (keyTree);
+//   - the Confirm steps, which compute checksums of the random masks that hide the witness;
+//   - the grinding (proof of work) of a hiding proof.
+//
+// Grinding stays because its nonce determines the queries. All attempts at a hiding proof use the same masks, so they
+// must open the same rows, or together they would reveal more rows. They agree by taking the smallest valid nonce. If a
+// faulty accelerator missed that nonce, the proof would still be valid, and nobody would notice.
 func (p *participant[T]) runsOnAccelerator(s *StepOf[T]) bool {
 	if p.accel == nil {
 		return false
@@ -84,13 +100,18 @@ func (p *participant[T]) Start(s *StepOf[T], shards ...int) {
 	}
 }
 
-// extendOnAccelerator lets the accelerator extend the matrices of a commitment. It starts the Commit step with an empty
-// list of shards.
+// extendOnAccelerator lets the accelerator begin the low-degree extension for a commitment ahead of its Commit step. To
+// ask for that alone, it starts a Commit step without shards.
 func (p *participant[T]) extendOnAccelerator(k system.RoundKind) {
 	p.Start(&StepOf[T]{Kind: Commit, Tree: TreeID{Round: k}, Seen: SeenOf[T]{Challenges: p.challenges, Chunks: p.chunks}})
 }
 
-// doOnAccelerator runs a step on the accelerator, and records what the CPU needs if it has to take over later.
+// doOnAccelerator runs a step on the accelerator, and records three facts for later:
+//
+//   - accelShards has the shards that the accelerator has committed to, which Holds reports.
+//   - accelCrownNodes has the top digests of a hiding proof's subtrees, for checkAcceleratorSubtree.
+//   - accelKeptQuotient says that some quotient values stayed on the accelerator. If it fails, restoreChunks must
+//     recompute them.
 func (p *participant[T]) doOnAccelerator(s *StepOf[T], shard int) (ResultOf[T], error) {
 	r, err := p.accel.Do(s, shard)
 	if err == nil && s.Kind == Commit && !slices.Contains(p.accelShards, shard) {
@@ -104,8 +125,9 @@ func (p *participant[T]) doOnAccelerator(s *StepOf[T], shard int) (ResultOf[T], 
 	return r, err
 }
 
-// checkAcceleratorSubtree compares the CPU's subtree with the one that a failed accelerator has contributed to a hiding
-// proof. Wrong masks could reveal the witness, and the accelerator may have failed before it could check its own.
+// checkAcceleratorSubtree runs before the CPU opens rows of a shard for the queries. If an accelerator committed to those
+// rows of a hiding proof and then failed, it checks that the CPU's subtree has the same top digests. Wrong masks could
+// reveal the witness, and the accelerator may have failed before it could check its own.
 func (p *participant[T]) checkAcceleratorSubtree(s *StepOf[T], shard int) error {
 	top, ok := p.accelCrownNodes[treeKey{s.Tree, shard}]
 	if !ok {

@@ -6,9 +6,17 @@ import (
 	"rpp-node/prover/matrix"
 )
 
-// A deferred trace is a trace with Poseidon2 permutations whose cells have not been written yet, because an accelerator
-// can compute them from a few given columns. The CPU writes the cells when it needs them itself. It writes them all at
-// the start if the proof is hiding, or if no accelerator can compute them.
+// A table of Poseidon2 permutations is wide, but the columns of each permutation follow from its 16 inputs. If an
+// accelerator (a GPU) can compute those columns, the CPU need not write them, and they need not be uploaded. The code
+// that makes the witness therefore asks FillsPermutations, and may then leave the trace unwritten. It supplies only the
+// given columns: the permutations' inputs, and the table's other columns. Such a trace is called deferred.
+//
+// The cells are then computed by whichever side needs them:
+//
+//	situation                                          function        effect
+//	the proof is hiding, or no accelerator can fill    completeTraces  the CPU writes all traces at the start
+//	the accelerator needs a trace                      Job.Given       it computes its copy from the given columns
+//	the CPU extends a trace, or makes lookup columns   completeTrace   the CPU writes that trace, on its first use
 
 // PermutingAccelerator is an Accelerator that can compute the columns of Poseidon2 permutations itself.
 // It must call Job.Given before it reads a trace.
@@ -24,8 +32,8 @@ func FillsPermutations(a Accelerator, f *field.Field) bool {
 	return ok && permuting.FillsPermutations(f)
 }
 
-// Given returns the columns from which a deferred trace is computed (see matrix.Deferred). The cells
-// of such a trace are unspecified, and an accelerator must not read them.
+// Given reports whether a table's trace is deferred, and if so returns the columns from which it is computed (see
+// matrix.Deferred). An accelerator must not read such a trace itself, because its cells may not have been written.
 func (j *Job) Given(table int) (given matrix.Matrix, deferred bool) {
 	if table >= len(j.Deferred) || j.Deferred[table] == nil {
 		return matrix.Matrix{}, false

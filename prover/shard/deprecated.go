@@ -18,13 +18,24 @@ import (
 //   - CommitFold and Fold, once in each round of FRI, hash the current codeword and fold it.
 //   - Query returns rows and Merkle nodes.
 //
-// A task relies on the tasks before it, but a participant now runs steps (step.go), which carry all their inputs. Run
-// therefore remembers the inputs of each shard's earlier tasks, and builds a step from them.
+// The two APIs differ in who remembers the proof so far. A task carries only its new input, and relies on the tasks
+// before it. A step (step.go), which is what a participant runs, carries all inputs so far in its field Seen. Run
+// bridges the two by collecting a Seen for each shard:
+//
+//	task           Seen of the step that runs
+//	Reduce(c)      claims c
+//	CommitFold     claims c
+//	Fold(β0)       claims c, Betas [β0]
+//	CommitFold     claims c, Betas [β0]
+//	Fold(β1)       claims c, Betas [β0, β1]
+//
+// The number of Betas before a task is thus the index of its folding round.
 //
 // The width directive above leaves this file out of the generated copy for the 64-bit Goldilocks field.
 
-// TaskOf is one kernel over one shard. Only the fields that its Kind reads are set. The coordinator commits to the
-// quotient and opens it. From Reduce on, the tasks of a shard must run in order, on one participant.
+// TaskOf is one operation on one shard. Only the fields that its Kind reads are set. No task commits to the quotient or
+// opens it, because the coordinator does that itself. From Reduce on, the tasks of a shard must run in order, on one
+// participant.
 //
 // Deprecated: use StepOf, which any participant can run in any order.
 type TaskOf[T field.Element] struct {
@@ -87,8 +98,10 @@ func (p *participant[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
 	return p.doShard(&StepOf[T]{Kind: t.Kind, Seen: *seen, Tree: treeID, Rows: t.Rows, Nodes: t.Nodes}, t.Shard)
 }
 
-// restartFRI drops the codewords of a Reduce task's shard, and recomputes its reduced openings from the task's claims
-// and addends.
+// restartFRI begins FRI afresh for a Reduce task's shard. The inputs of FRI are the reduced openings: for each height,
+// a random combination of the quotients that prove the claimed values. A step has no field for the coordinator's
+// contribution (Addends), so restartFRI computes the reduced openings in advance, adds that contribution, and leaves
+// the sums in the participant's cache, where the step finds them.
 func (p *participant[T]) restartFRI(t *TaskOf[T], seen *SeenOf[T]) {
 	maps.DeleteFunc(p.codewords, func(k codewordKey, _ []T) bool { return k.shard == t.Shard })
 	for _, logHeight := range p.job.CutHeights() { // the log heights of the matrices that are divided into shards

@@ -9,11 +9,18 @@ import (
 	"rpp-node/prover/system"
 )
 
+// Two computations run a compiled program on every row of a table: the quotient (quotient.go) and the columns of the
+// LogUp lookup argument (lookups.go). The programs do not contain the proof's challenges, but get them as inputs. This
+// file prepares those inputs, for the CPU and for package gpu alike.
+//
+// A program computes in the base field. An element of the extension field, such as a challenge, therefore enters or
+// leaves it as D coefficients in the basis 1, X, …, X^(D-1).
+
 // Evaluation is a compiled program that runs on each row of a table, together with its inputs other than the rows. It
-// computes either the table's quotient or its lookup (LogUp) columns.
+// computes either the table's quotient or its lookup columns.
 type Evaluation struct {
 	Program *packet.Program
-	Publics []field.Elem
+	Publics []field.Elem // the table's public values, followed by lookupPublicValues if it has lookups
 	// Coefficients are the weights of the program's outputs, by coset of the trace domain (see constraintWeights).
 	// They are nil for a program that computes lookup columns.
 	Coefficients [][]field.Elem
@@ -38,24 +45,30 @@ func fractionEvaluation[T field.Element](j *Job, table int, c *system.Challenges
 	return Evaluation{Program: j.Programs.fractions[table](), Publics: slices.Concat(j.Publics[table], values)}
 }
 
-// constraintWeights returns the weights with which the program's outputs are summed into the quotient, for each coset
-// of the trace domain. The vanishing polynomial Z is constant on such a coset, and constraint k of n has the weight
-// α^(n-1-k)/Z. A lookup constraint is over the extension field, so it has D outputs, and output i has the further
-// factor X^i, where 1, X, …, X^(D-1) is the basis of that field. Each weight is stored as its D coefficients.
+// constraintWeights returns the weights that turn the program's outputs into the quotient Σ α^(n-1-k)·C_k/Z, for n
+// constraints C_k. The vanishing polynomial Z is constant on each coset of the trace domain, so there is one list of
+// weights for each coset. Each weight is stored as its D coefficients.
+//
+// The table's own constraints come first, and have one output each. A lookup constraint has its value in the extension
+// field, so it has D outputs, and the factor X^i reassembles them. For example, with D = 2, two own constraints and one
+// fraction column, n is 2 + 1 + 3 = 6, and the weights are these values divided by Z:
+//
+//	own constraints      α^5,  α^4
+//	lookup constraints   α^3, α^3·X,  α^2, α^2·X,  α, α·X,  1, X
 func constraintWeights[T field.Element](j *Job, table int, alpha T) [][]field.Elem {
 	x, l, domain := field.Over[T](j.Sys.Ext), &j.Sys.Layout.Tables[table], j.quotientDomain(table)
-	constraints, columns := len(j.Sys.Circuit.Tables[table].Constraints), len(l.Columns)
-	count := constraints
-	if columns > 0 {
-		count += columns + 3 // one for each fraction column, and three for the running sum
+	ownConstraints, fractionColumns := len(j.Sys.Circuit.Tables[table].Constraints), len(l.Columns)
+	count := ownConstraints
+	if fractionColumns > 0 {
+		count += fractionColumns + 3 // one for each fraction column, and three for the running sum
 	}
 	powers := x.Powers(alpha, count)
 	out := make([][]field.Elem, 1<<j.logEvaluatedCosets(table))
 	for c := range out {
-		inv := domain.vanishingInv(c)
+		inverseZ := domain.vanishingInv(c)
 		for k := range count {
-			v := x.MulBase(powers[count-1-k], inv)
-			if k < constraints {
+			v := x.MulBase(powers[count-1-k], inverseZ)
+			if k < ownConstraints {
 				out[c] = append(out[c], field.Parts(&v)[:x.D]...)
 				continue
 			}

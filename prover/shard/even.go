@@ -14,17 +14,24 @@ import (
 	"rpp-node/prover/system"
 )
 
-// This file implements Plan.Even, which gives the shards equal parts of the quotients and openings where it can.
-// A shard is a range of consecutive committed rows, in bit-reversed order. Without Plan.Even, only the shards that hold
-// the quotient domain or the opened coset would have work.
+// The committed rows, in bit-reversed order, are divided into S equal ranges, the shards. Evaluating a quotient or
+// opening a polynomial often needs only the first of these rows, which leaves the later shards idle. Plan.Even spreads
+// that work, by taking a few rows from every shard instead. Those rows are the shard's sample.
 //
-// For S shards and a polynomial f of degree below S·K, each shard j uses its first K rows, called its sample. They form
-// a coset, on which f agrees with a remainder r_j of degree below K. Then f(X) = Σ L_j(X^K)·r_j(X), for Lagrange
-// polynomials L_j. Package sampling has the details and an example.
+// For example, a trace of 8 rows with a blow-up of 4 has 32 committed rows, and a quotient of 2 chunks needs 16 values.
+// With 4 shards, the constraints are evaluated on these rows:
 //
-// If a quotient is sampled, each shard returns the coefficients of its r_j. The coordinator, which collects the shards'
-// results, then stores the quotient's chunks (Seen.Chunks) as coefficients too. Each chunk is a linear combination of
-// the r_j, so the coordinator needs no NTT.
+//	                   shard 0  shard 1  shard 2  shard 3
+//	without Plan.Even  0-7      8-15     none     none
+//	with Plan.Even     0-3      8-11     16-19    24-27
+//
+// Either set of 16 values determines the quotient. In general, a polynomial f of degree below S·K has samples of K rows.
+// Shard j interpolates its sample, which gives a polynomial r_j, the remainder. Then f(X) = Σ L_j(X^K)·r_j(X), for the
+// Lagrange polynomials L_j of package sampling. Two steps use this sum:
+//
+//   - In Evaluate, each shard returns the coefficients of its r_j (interpolateSample). The coordinator, which collects
+//     the results, combines them into the coefficients of the quotient's chunks, without an NTT (chunksFromRemainders).
+//   - In Open, each shard returns its term of the sum at the opening point (openSample).
 
 // rowRange is a range of rows of a quotient domain, or of committed rows.
 type rowRange struct{ from, to int }
@@ -59,9 +66,11 @@ func (j *Job) logEvaluatedCosets(table int) int {
 	return j.Sys.Layout.Tables[table].LogChunks
 }
 
-// evaluatedRows returns the rows on which a shard evaluates a table's constraints. If the quotient domain is larger
-// than the committed domain, it is divided into parts of the committed size, and the shard has the same range within
-// each part. If it is smaller and is not sampled, the shards that lie beyond its end get no rows.
+// evaluatedRows returns the rows on which a shard evaluates a table's constraints. These are its sample if there is one,
+// and otherwise its part of the quotient domain, which may be empty.
+//
+// A quotient domain that is larger than the committed domain is cut into parts of the committed size, and the shard has
+// the same range in each. With 32 committed rows, 4 shards and a domain of 64, shard 1 has the rows 8-15 and 40-47.
 func (j *Job) evaluatedRows(table, shard int) (rows []rowRange) {
 	if !j.EvaluatedByShards(table) {
 		return nil
@@ -70,10 +79,10 @@ func (j *Job) evaluatedRows(table, shard int) (rows []rowRange) {
 		from, to := set.Rows(shard)
 		return []rowRange{{from, to}}
 	}
-	log, logRows := j.LogQuotient(table), j.logCommittedRows(table)
-	n := 1 << (logRows - j.Plan.LogShards)
-	for from := shard * n; from < 1<<log; from += 1 << logRows {
-		rows = append(rows, rowRange{from, min(from+n, 1<<log)})
+	logQuotient, logRows := j.LogQuotient(table), j.logCommittedRows(table)
+	shardRows := 1 << (logRows - j.Plan.LogShards)
+	for from := shard * shardRows; from < 1<<logQuotient; from += 1 << logRows {
+		rows = append(rows, rowRange{from, min(from+shardRows, 1<<logQuotient)})
 	}
 	return rows
 }
@@ -146,16 +155,19 @@ func (j *Job) chunksFromRemainders(each tree.For, table int, dst []field.Elem, r
 }
 
 // remainderWeights returns the matrix whose entry (i, j) is the factor of r_j in the i-th run of K coefficients of a
-// table's chunks. For a trace of N rows, the chunk on the coset with the shift s is the quotient modulo X^N - s^N. With
-// Y = X^K, that is Σ (L_j(Y) mod (Y^(N/K) - s^N))·r_j(X).
+// table's chunks.
+//
+// For a trace of N rows, the chunk on the coset with the shift s is the quotient modulo X^N - w, where w = s^N. Write Y
+// for X^K. Only the L_j(Y) need reducing, modulo Y^(N/K) - w, and the coefficient of Y^i is then the factor for the
+// chunk's run i. For example, with N = 8, K = 4 and 4 shards, L_j = a + bY + cY² + dY³ reduces to (a + cw) + (b + dw)Y.
+// So r_j has the factor a + cw in the chunk's first run, and b + dw in its second.
 func (j *Job) remainderWeights(each tree.For, table int) matrix.Matrix {
 	f, shards, logRows := j.Sys.Ext.Base, j.Shards(), j.logCommittedRows(table)
 	set, _ := j.quotientSamples(table)
 	logRunLength := set.LogLength()                           // log K
 	runsPerChunk := 1 << (j.LogHeights[table] - logRunLength) // N/K
 	weights := matrix.New(shards, shards)
-	// Reducing L_j modulo Y^runsPerChunk - wrap, where wrap = s^N, moves its coefficient k to the position
-	// k%runsPerChunk and multiplies it by wrap^(k/runsPerChunk).
+	// wrap is w. The coefficient k of L_j is multiplied by wrap^(k/runsPerChunk), and added to the run k%runsPerChunk.
 	fillColumn := func(shard int) {
 		basis := set.LagrangeBasis(f, shard)
 		for firstRun := 0; firstRun < shards; firstRun += runsPerChunk {

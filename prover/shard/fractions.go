@@ -9,19 +9,26 @@ import (
 	"rpp-node/prover/matrix"
 )
 
-// This file computes the LogUp fractions count/denominator of a table's lookups, for the 31-bit fields. A compiled
-// program does all the arithmetic over the base field, including the division. For a denominator d in the extension
-// field of degree D, 1/d = conjugates/norm, where conjugates is the product of d's other conjugates and the norm
-// d·conjugates lies in the base field.
+// In the LogUp lookup argument, each message that a row sends or receives contributes a fraction count/denominator, and
+// the fractions must cancel. This file computes them for the 31-bit fields, in two halves:
+//
+//   - addFractionOutputs writes a table's fractions as expressions, which fractionProgram (lookups.go) compiles.
+//   - fractionWorker runs that program on a packet (a batch of rows) at a time, and stores the results.
+//
+// The program computes over the base field, but a denominator d lies in the extension field of degree D. The program
+// therefore uses 1/d = conjugates/norm, where conjugates is the product of d's other conjugates. The norm d·conjugates
+// lies in the base field, so it can be inverted there. Complex numbers do the same: 1/(a+bi) = (a-bi)/(a²+b²).
 //
 // The width directive keeps this file out of the generated copy of the package in prover/goldilocks.
 
-// addFractionOutputs defines the outputs of the program. It uses the graph's assertions only to mark outputs, so the
-// values need not be zero. The outputs are, in order:
+// addFractionOutputs defines the outputs of the program. In the graph, an output is marked by asserting that it is
+// zero, but nothing checks these assertions. For D = 4 and a table with two fraction columns, the outputs are:
 //
-//  1. The D coefficients of each fraction column.
-//  2. The D coefficients of the sum of those columns.
-//  3. The norm and the count of each division, with which fillPacket detects a division by zero.
+//	output       value                                      column in fractionWorker.columns
+//	0-3          coefficients of the first fraction column  4-7
+//	4-7          coefficients of the second                 8-11
+//	8-11         coefficients of their sum                  0-3
+//	12, 13, ...  norm and count of each division            none: fillPacket uses them to detect a division by zero
 //
 // A lookup message with count 0 contributes nothing, even if its denominator is 0, because inverse maps 0 to 0.
 func (g *lookupGraph) addFractionOutputs() {
@@ -53,8 +60,9 @@ func (g *lookupGraph) addFractionOutputs() {
 	}
 }
 
-// inverse returns a^(p-2), which is 1/a, and 0 for 0. Both 31-bit fields have p - 2 = 2^31 - 2^k - 1, whose binary
-// digits are mostly long runs of ones. This is therefore square-and-multiply, with one step for a whole run.
+// inverse returns a^(p-2), which is 1/a, and 0 for 0. In both 31-bit fields, the binary digits of p-2 are mostly long
+// runs of ones, so this is square-and-multiply with one step for a whole run. For BabyBear, the digits are 111, 0 and
+// 27 ones, and the steps give a^7, a^14 and (a^14)^(2^27) · a^(2^27 - 1).
 func (g *extGraph) inverse(a air.Expr) air.Expr {
 	exponent := g.x.Base.Modulus() - 2
 	isOne := func(bit int) bool { return (exponent>>bit)&1 == 1 }

@@ -12,10 +12,19 @@ import (
 	"rpp-node/prover/system"
 )
 
-// Job describes one proof. Its methods derive the layout of the proof: which
-// matrices and trees are divided among the shards (equal ranges of the committed rows), and which belong to the crown.
-// The crown is the part that the coordinator computes alone: the narrow top levels of each Merkle tree, and the
-// matrices that are no taller than those. Names that begin with Log are base-2 logarithms.
+// Job describes one proof, and which parts of it are divided. The coordinator and the other participants each derive
+// that division from their Job, so they agree on who computes what.
+//
+// The committed rows are divided into equal ranges, called shards, which can be computed independently. What is too
+// small to divide is left to the coordinator, and is called the crown: the narrow top levels of each Merkle tree, and
+// the matrices that are no taller than those levels are wide. For example, with 4 shards and a crown of 2^12 nodes:
+//
+//   - A matrix of 2^20 committed rows is sharded. Each shard hashes 2^18 rows into 2^10 nodes, and the coordinator
+//     continues from the resulting level of 2^12 nodes.
+//   - A matrix of 2^12 committed rows is not sharded. The coordinator computes all of it.
+//
+// "Cut" in a name means sharded. Names that begin with Log are base-2 logarithms. A "round" is a commitment in Rounds,
+// Round and ShardedRound, and otherwise one of FRI's folding rounds.
 type Job struct {
 	Sys        *system.System
 	Prep       *Preprocessed // nil without preprocessed columns
@@ -53,9 +62,10 @@ func NewJob(s *system.System, prep *Preprocessed, programs *Programs, logHeights
 		logCrown: plan.CrownLog(max(s.FRI.CapHeight, s.Protocol().FoldCapHeight)),
 	}
 	// The shards fold until the codeword is short enough for the coordinator, or until one fold would combine more
-	// values than a shard has.
-	for k, a := range j.Arities {
-		if h := j.LogCodeword(k); h <= max(plan.LogGather, j.logCrown) || a > h-plan.LogShards {
+	// values than a shard has. For example, if each round halves a codeword of 2^20 values and the coordinator takes
+	// over at 2^13, then 4 shards compute 7 rounds.
+	for round, logArity := range j.Arities {
+		if logLen := j.LogCodeword(round); logLen <= max(plan.LogGather, j.logCrown) || logArity > logLen-plan.LogShards {
 			break
 		}
 		j.shardedFoldCount++
@@ -126,8 +136,9 @@ func (j *Job) CutHeights() (heights []int) {
 	return slices.Compact(heights)
 }
 
-// Among returns the intersection of a shard with the first 2^log committed rows of a matrix. The range is empty if the
-// matrix is not sharded.
+// Among returns those of a shard's rows that are among the first 2^log committed rows of a matrix, as the range
+// [from, to). For example, with 16 committed rows, 4 shards and log = 3, shard 1 has [4, 8), and shard 2 has the empty
+// range [8, 8). The range is also empty if the matrix is not sharded.
 func (j *Job) Among(m *system.Mat, log, shard int) (from, to int) {
 	if !j.Sharded(m) {
 		return 0, 0
@@ -149,7 +160,7 @@ func (j *Job) Round(k system.RoundKind) *system.Round {
 // CrownLog is the log width of the crown's widest level.
 func (j *Job) CrownLog() int { return j.logCrown }
 
-// LDELog is the log height of a committed matrix.
+// LDELog is the log height of a matrix as it is committed, after its low-degree extension (LDE).
 func (j *Job) LDELog(m *system.Mat) int { return m.LogHeight + j.Sys.FRI.LogBlowup }
 
 // Sharded reports whether a matrix is divided into shards. The coordinator computes all rows of the other matrices.

@@ -8,16 +8,21 @@ import (
 	"rpp-node/prover/system"
 )
 
-// The preprocessed columns are the same in every proof, so a proving key saves work by storing their LDE and Merkle
-// tree. That takes much memory, so there are three kinds of key:
+// The preprocessed columns are the same in every proof, so an ordinary proving key saves work by storing their whole
+// LDE and Merkle tree. That takes much memory. In a split proof it is also wasteful, because a participant needs only
+// the rows of its own shards. A divided key therefore stores only the columns' values, and has a cache in which each
+// process keeps the blocks (ranges of LDE rows) that it used last time.
 //
-//   - An ordinary key stores the whole LDE and tree.
-//   - A compact key stores only a part of them. Its participant must prove alone.
-//   - A divided key stores only the columns' values, and has a cache. Each participant extends just the blocks (ranges
-//     of rows) that its shards need, and leaves them in the cache for the next proof.
+// This file lends those blocks to a proof. A participant holds each block in a buffer that is called a slot:
 //
-// This file moves blocks between that cache and the participant's slots, which are its buffers for one block each. It
-// also supplies the key's nodes for the crown, the top of the tree, which the coordinator builds.
+//  1. When it needs a block, it moves the block from the cache to the slot (takeCachedBlock).
+//  2. If the block is not cached, it frees as many cached rows (evictCachedRows), and computes the block.
+//  3. When it is released, it moves its blocks to the cache, if the proof has confirmed them (cacheKeyBlocks).
+//
+// For example, a process that held block 1 in its last proof, and now gets block 3, frees block 1 and ends with block 3
+// in its cache. If it gets block 3 again, it need not compute it.
+//
+// The coordinator builds the crown, the top levels of the key's tree, from nodes that the shards supply (keyCrownNodes).
 
 // keyCache returns nil unless the job's key is divided (see package divided).
 func (j *Job) keyCache() *divided.Cache {
@@ -27,7 +32,8 @@ func (j *Job) keyCache() *divided.Cache {
 	return divided.CacheOf(j.Prep)
 }
 
-// keyHoldsRows reports whether the key itself has the rows of a commitment.
+// keyHoldsRows reports whether a commitment's rows are read from the key, and not from the participant's slots. That is
+// so for the preprocessed columns, unless the key is divided.
 func (j *Job) keyHoldsRows(k system.RoundKind) bool {
 	return k == system.Preprocessed && j.keyCache() == nil
 }
@@ -40,7 +46,9 @@ func (j *Job) acceptsTreeSteps(id TreeID) bool {
 	if id != keyTree || j.Prep == nil {
 		return j.Cut(id) // The tree is divided into shards.
 	}
-	// A coordinator with a divided key needs these steps even from a participant with an ordinary key.
+	// The members of a group may have different kinds of key. A coordinator with a divided key needs these steps even
+	// from a participant with an ordinary key. A compact key, which stores only a part of the LDE and the tree, is for
+	// proving alone.
 	isCompact := j.Prep.Open != nil
 	return !isCompact && j.ShardedRound(j.Round(id.Round))
 }
@@ -71,8 +79,12 @@ func (p *participant[T]) evictCachedRows(mat int, blockIndices []int) {
 	}
 }
 
-// cacheKeyBlocks updates a divided key's cache when the participant is released. It discards the cache if this proof
-// casts doubt on it, and stores the participant's blocks if this proof has confirmed them.
+// cacheKeyBlocks updates a divided key's cache when the participant is released. A corrupt cache would make later proofs
+// fail too, so the update depends on how far this proof has come:
+//
+//	before Evaluate         the cache is cleared, if the proof has used its Merkle nodes
+//	then, before Query      the participant's blocks are unconfirmed, and are not stored
+//	Query has run           the blocks are stored, unless some are incomplete
 func (p *participant[T]) cacheKeyBlocks() {
 	p.clearSuspectKeyCache()
 	p.storeConfirmedKeyBlocks()
@@ -107,8 +119,9 @@ func (p *participant[T]) storeConfirmedKeyBlocks() {
 	})
 }
 
-// keyCrownNodes returns a shard's nodes in the widest level of the crown of the key's tree. It reads them from
-// an ordinary key's tree or a divided key's cache, or else hashes the shard's rows once.
+// keyCrownNodes returns a shard's nodes in the widest level of the crown of the key's tree. With 4096 nodes in that
+// level and 4 shards, shard 1 has nodes 1024 to 2047. It reads them from an ordinary key's tree or a divided key's
+// cache, or else hashes the shard's rows once.
 //
 // It never adds nodes to the cache, which accepts only nodes that have been checked against the circuit's commitment
 // (divided.Cache.PutDigests). This participant's nodes stay unchecked if the coordinator uses another's result.

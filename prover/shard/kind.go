@@ -4,37 +4,42 @@ package shard
 
 import "rpp-node/prover/system"
 
-// The width:any directive above says that this file does not depend on the width of a field element, so the generator
-// of prover/goldilocks (the prover for a 64-bit field) does not copy it.
+// The directive above says that this file also serves the 64-bit field, and is not copied to prover/goldilocks.
 
-// Kind is the operation that a step performs for each shard. A proof is a sequence of steps, and a shard is a range of
-// the committed rows. A participant computes the results of its shards, and the coordinator combines them.
+// Kind is the operation that a step performs. So that several devices can share a proof, the committed rows are divided
+// into ranges, called shards, and the prover's work into steps. The coordinator (package stark) requests a step for
+// every shard, and combines the results. In a Commit step, for example, each shard is hashed into a Merkle subtree,
+// and the coordinator builds the top of the tree from the returned digests.
+//
+// FRI takes several kinds of step. Reduce makes its inputs, one for each height of table. Each folding round is then a
+// CommitFold, which leads to a challenge, and a Fold with that challenge. Once the codeword is too short to divide,
+// Gather moves it to the coordinator, which does the remaining rounds alone.
 type Kind int
 
-// The kinds of step, roughly in the order of a proof's stages. The shard's result follows the arrow.
+// The kinds of step, roughly in the order of a proof's stages.
 const (
-	Commit     Kind = iota // rows and subtree of one commitment → digests
-	Evaluate               // constraints on the shard's quotient rows → values
-	Open                   // what the rows contribute to the openings → partial sums
-	Reduce                 // DEEP quotients of the shard's rows; the participant keeps them as FRI's inputs
-	Fold                   // folds the FRI codeword with a challenge, and adds the input of the new length
-	CommitFold             // rows and subtree of the codeword → digests
-	Gather                 // → the codeword, and the inputs that have not been added to it yet
-	Query                  // → the queried rows and nodes of one tree
-	Grind                  // a range of nonces for the proof of work → the smallest valid nonce
-	Confirm                // zero-knowledge masks that only the coordinator applies → checksum, equal for all shards
+	Commit     Kind = iota // extends and hashes the shard's rows of one commitment, and returns digests
+	Evaluate               // returns the values of the constraints on the shard's rows of the quotient domain
+	Open                   // returns the partial sums that the shard's rows contribute to the opened values
+	Reduce                 // computes the DEEP quotients of the shard's rows, and keeps them as FRI's inputs
+	Fold                   // folds the shard's part of the FRI codeword, and adds the input of the new length
+	CommitFold             // hashes the shard's part of the codeword, and returns digests
+	Gather                 // returns the shard's part of the codeword, and of the inputs that are not added to it yet
+	Query                  // returns the queried rows and Merkle nodes of one tree
+	Grind                  // searches a range of nonces for the proof of work, and returns the smallest valid nonce
+	Confirm                // returns a checksum with which the coordinator checks its zero-knowledge masks (confirm.go)
 )
 
 func (k Kind) String() string {
 	return [...]string{"commit", "evaluate", "open", "reduce", "fold", "commit-fold", "gather", "query", "grind", "confirm"}[k]
 }
 
-// TreeID names a Merkle tree: that of FRI's folding round Index if Folding is set, and otherwise that of the commitment
-// Round.
+// TreeID names one of a proof's Merkle trees. For example, {Round: system.Main} is the tree of the main traces, and
+// {Folding: true, Index: 0} is the tree of FRI's first folding round.
 type TreeID struct {
-	Round   system.RoundKind
+	Round   system.RoundKind // the commitment, if Folding is false
 	Folding bool
-	Index   int
+	Index   int // the folding round, if Folding is true
 }
 
 // Work counts the expensive operations that a participant has done for sharded matrices and trees.

@@ -8,16 +8,20 @@ import (
 	"rpp-node/prover/system"
 )
 
-// ParticipantOf computes the steps of one job on one device, for the shards (ranges of committed rows) that it is
-// given. It caches rows and Merkle subtrees between steps. It is not safe for concurrent use.
+// ParticipantOf does one device's share of a proof. So that devices can share the work, the committed rows are divided
+// into ranges called shards, and the proof into steps, such as a commitment or a round of FRI (see Kind). For each step,
+// a coordinator draws the challenges, has every shard computed by some participant, and combines the results.
 //
-// A step is one phase of the proof, which the coordinator requests once it has drawn the challenges for it. Call Do for
-// each step, and Release at the end. The other methods are optional, and fall into three groups:
+// For example, with four shards and two participants a and b, a commitment takes a.Do(step, 0, 1) and b.Do(step, 2, 3).
+// If b fails, a.Do(step, 2, 3) returns the same digests. A participant caches rows and Merkle subtrees between steps,
+// so it is cheapest to give it the same shards each time.
+//
+// Call Do for each step, and Release at the end. The other methods are optional, and fall into three groups:
 //   - Expect, Start and SetChallenges begin work ahead of Do.
 //   - Split, Terminals, Quotient, NewReducer and Whole serve the work that the coordinator does between the steps.
 //   - Ran, Made and Holds report what has been done, and change nothing.
 //
-// This type is the exported wrapper; the work is done in participant.go.
+// A ParticipantOf is not safe for concurrent use. It only forwards the calls to the type participant (participant.go).
 type ParticipantOf[T field.Element] struct {
 	job  *Job
 	impl participantMethods[T]
@@ -30,8 +34,9 @@ type ParticipantOf[T field.Element] struct {
 // hiddenValue is an alias, so that the embedded field has an unexported name.
 type hiddenValue = hidden.Value
 
-// participantMethods hides the type participant from importers. Go compiles all methods of a generic
-// type again in every package that reaches the type, even through an unexported field.
+// participantMethods exists to avoid repeated compilation. Go compiles all methods of a generic type again in every
+// package that reaches the type, even through an unexported field. Behind this interface, importers do not reach the
+// type participant.
 type participantMethods[T field.Element] interface {
 	Ran() map[Kind]int
 	Made() Work
@@ -80,8 +85,9 @@ func (p *ParticipantOf[T]) Made() Work { return p.impl.Made() }
 // Holds lists the shards whose trace rows the participant has hashed, or for which its accelerator has done a Commit.
 func (p *ParticipantOf[T]) Holds() (shards []int) { return p.impl.Holds() }
 
-// Expect extends the traces in advance for shards that steps will request one by one, so that the shards share one
-// interpolation. It may also extend the lookup columns and the quotient's chunks, once these have been computed.
+// Expect announces shards that steps will request one by one. It computes their rows of the traces' low-degree
+// extension now, which takes one interpolation for all of them. It may also extend the lookup columns and the
+// quotient's chunks, once these have been computed.
 func (p *ParticipantOf[T]) Expect(shards []int) { p.impl.Expect(shards) }
 
 // SetChallenges records the challenges drawn so far, and computes the lookup columns as soon as the lookup challenges

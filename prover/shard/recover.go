@@ -13,11 +13,21 @@ import (
 	"rpp-node/prover/system"
 )
 
-// A participant (one device's side of a proof) may consume its traces: it overwrites or frees them to save memory. It
-// then has each trace in one of three forms: the trace itself, its masked copy (in a hiding proof, the rows interleaved
-// with random rows), or one coset of its low-degree extension. Each form determines the trace, so the caller need not
-// keep a copy for a retry. This file recovers the traces from these forms. H is the subgroup on which the trace, or its
-// masked copy, has its values.
+// Traces are large, so a participant (one device's side of a proof) may consume them: it overwrites or frees them while
+// it extends them. Yet they may be needed again, for example to retry a failed proof. Keeping a copy would undo the
+// saving, so this file computes the traces back from what the participant still holds. ReleaseToTraces recovers all of
+// them and ends the participant's work, and TraceColumns copies some columns while the proof continues.
+//
+// That is possible because the values of a polynomial on any coset determine its values on H, the subgroup on which it
+// was interpolated. The participant holds each trace in at least one of these forms:
+//
+//	form                                   how the trace is recovered
+//	the trace itself                       as it is
+//	its masked copy, in a hiding proof     take every second row; the others are random masks
+//	one coset of its low-degree extension  move the values to H with NTTs, drop any masks, and undo the bit reversal
+//
+// For example, the masked copy of the rows t0 to t3 is t0 m0 t1 m1 t2 m2 t3 m3. A coset is stored in bit-reversed order,
+// so moving it to H gives t0 t2 t1 t3 m0 m2 m1 m3, whose first half is the trace in bit-reversed order.
 
 // traceForm holds the values of a trace's polynomials on the coset shift·H.
 type traceForm struct {
@@ -63,8 +73,8 @@ func (p *participant[T]) cheapestTraceForm(table int) traceForm {
 	return form
 }
 
-// copyTraceRows copies the trace's rows to dst, from the values of the columns first, first+1, … on the subgroup.
-// In a hiding proof, every second value of the subgroup is a mask.
+// copyTraceRows fills dst in natural order from values, whose rows are in the given order. It copies as many columns as
+// dst has, beginning with the column first. If values is twice as tall as dst, it skips the masks.
 func copyTraceRows(each tree.For, dst, values matrix.Matrix, order ntt.Order, first int) {
 	log, step := ntt.Log(values.Height()), values.Height()/dst.Height()
 	parallel.Blocks(each, dst.Height(), foldRowsPerTask, func(from, to int) {
@@ -154,7 +164,7 @@ func (p *participant[T]) recoverTrace(table int, form traceForm) matrix.Matrix {
 	if height := 1 << j.LogHeights[table]; values.Height() > height { // The form has masks.
 		defer values.Put()
 		trace := matrix.Get(height, j.Sys.Circuit.Tables[table].Width)
-		copyTraceRows(p.dev.For, trace, values, form.order, 0)
+		copyTraceRows(p.dev.For, trace, values, form.order, 0 /* first */)
 		return trace
 	}
 	if form.order == ntt.Reversed {

@@ -22,11 +22,22 @@ import (
 // example, if a matrix of 3 columns is opened at ζ and at the next row's point, and a matrix of 2 columns at ζ only,
 // the three openings start at α^0, α^3 and α^6. The claims are the opened values f(z).
 //
-// There are two ways to compute a shard (a range of the committed rows) of a codeword, and they give the same result:
-//   - Direct reduction evaluates the sum at each row (ReducerOf).
+// The committed rows consist of consecutive cosets, as many as the blow-up factor. Independently, they are divided into
+// equal ranges, called shards, and each participant of a proof computes some shards of a codeword. There are two ways
+// to do that, which give the same result:
+//   - Direct reduction evaluates the sum at each row (ReducerOf). Its cost grows with the number of columns.
 //   - Extension reduces only one coset directly, the source coset, and derives the other cosets from it by an NTT
 //     (extendReduced). That is cheaper for wide tables. It works because, if the claims are true, the codeword is a
 //     polynomial that, like the columns, is determined by any one coset.
+//
+// For example, take a wide table with a blow-up of 4 and 16 shards, and a participant that is asked for shards 0 to 7:
+//
+//	coset    |     0      |     1      |     2      |     3      |
+//	shards   |   0 - 3    |   4 - 7    |   8 - 11   |  12 - 15   |
+//	method   |   direct   |  extended  |   other participants    |
+//
+// The call of reduce for shard 0 computes the shards 0 to 3 as one batch, which becomes the source coset. The call for
+// shard 4 extends it to the shards 4 to 7. The other six calls find their results in the cache.
 
 // NewClaimsOf prepares the opened values for the reduction. v = values[r][m][k] holds the columns of matrix m of
 // commitment r at the matrix's k-th point. For each such opening, Sums gets Σ α^i·v[i], and Starts gets the power of α
@@ -80,8 +91,9 @@ func (p *participant[T]) reduce(seen *SeenOf[T], logHeight, shard int) []T {
 	return p.reducedOpenings[key]
 }
 
-// reduceBatchSize is the number of neighbouring shards whose openings of one log height are reduced at once. A participant
-// that has many shards which are smaller than a coset reduces whole cosets, because it can extend one coset to the others.
+// reduceBatchSize is the number of neighbouring shards whose openings of one log height are reduced at once. Extension
+// works on whole cosets, so a batch is the shards of one coset if extension pays, and otherwise one shard. With 4 shards
+// in a coset, it takes at least 6 requested shards to pay. If a shard is a coset or larger, a batch is always one shard.
 func (p *participant[T]) reduceBatchSize(logHeight int) int {
 	j := p.job
 	perCoset := 1 << (j.Plan.LogShards - j.logBlocks())
@@ -106,10 +118,11 @@ func (p *participant[T]) shardReducer(seen *SeenOf[T], logHeight, shard int) *Re
 	return red
 }
 
-// extendColumnsPerWorkerMin is the number of columns per worker from which extending a codeword is cheaper than
-// reducing more rows. The threshold grows with the workers because a codeword is a single NTT panel (a group of
-// adjacent columns), which one worker extends unless ntt.InBlocks holds. It is 48 in a 31-bit field, and 12 in
-// Goldilocks, where reducing a column costs more.
+// extendColumnsPerWorkerMin is the number of columns per worker (thread) from which extension is cheaper than direct
+// reduction. It is 48 in a 31-bit field, and 12 in Goldilocks, where reducing a column costs more.
+//
+// The threshold is per worker because all workers share a direct reduction. An NTT is normally divided among them by
+// groups of columns, and a codeword is only one such group, so one worker extends it unless ntt.InBlocks holds.
 const extendColumnsPerWorkerMin = 48 * 16 / (field.WordBytes * field.WordBytes)
 
 // ExtendsCodeword reports whether the reduced openings of traces of one log height are extended from
@@ -129,9 +142,10 @@ func ExtendsCodeword(rounds []system.Round, logHeight, workers int) bool {
 	return columns >= extendColumnsPerWorkerMin*workers
 }
 
-// extendsCodeword is ExtendsCodeword for the committed rows of one log height. It is also true if the rows may not be
-// in memory, so that reading them would cost an NTT: several cosets take turns in one buffer (sharesSlot), or the
-// proving key does not store them (keyLacksRows).
+// extendsCodeword reports whether extension pays for the committed rows of one log height. It does for wide tables
+// (ExtendsCodeword). It also does if the rows may not be in memory, because direct reduction would then need an NTT of
+// all columns: either several cosets take turns in one buffer (sharesSlot), or the proving key does not store the rows
+// (keyLacksRows).
 func (p *participant[T]) extendsCodeword(logHeight int) bool {
 	j := p.job
 	return p.sharesSlot() || j.keyLacksRows(logHeight) || ExtendsCodeword(j.Rounds, logHeight-j.Sys.FRI.LogBlowup, p.dev.Workers())
@@ -193,10 +207,12 @@ func (p *participant[T]) extendSourceCoset(codeword []T, logHeight, shard int, s
 	}
 }
 
-// verifyExtension reports whether an extended codeword may be used, and records the result of its check in
-// p.claimsVerified. It skips a check that would cost an NTT, if the claims are already known to be true.
+// verifyExtension reports whether an extended codeword may be used, which requires true claims. It records the result
+// of its check in p.claimsVerified. The check reads committed rows, which costs an NTT if they are not in memory. In
+// that case it is skipped if the claims are already known to be true.
 func (p *participant[T]) verifyExtension(codeword []T, seen *SeenOf[T], logHeight, shard int) bool {
-	// In both of these cases, the participant does all shards, so it has computed the claims itself.
+	// A frugal participant recomputes rows instead of storing them. Like one whose key lacks the rows, it does all
+	// shards, so it has computed the claims itself.
 	if p.frugal || p.job.keyLacksRows(logHeight) {
 		return true
 	}
@@ -272,7 +288,7 @@ const reduceRowsPerTask = 512
 // AddTo adds the reduced openings of the taken matrices of one log height to codeword. Both codeword and the taken rows
 // begin at the committed row from.
 func (r *ReducerOf[T]) AddTo(codeword []T, logHeight, from int, zeta T) {
-	r.addRows(codeword, logHeight, from, 0, zeta)
+	r.addRows(codeword, logHeight, from, 0 /* skip */, zeta)
 }
 
 // addRows implements ReducerOf.addRows. For each point z, it adds (Σ start·sum - Σ start·dot)/(z - x), where the sums

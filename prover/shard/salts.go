@@ -12,10 +12,17 @@ import (
 	"rpp-node/prover/system"
 )
 
-// This file builds Merkle trees, with salts in a hiding proof. A salt is a few random elements that are hashed with a
-// row. Salts are derived from the job's mask generator when they are needed, so every participant gets the same salts
-// without storing them. Only the salts of the preprocessed columns are stored, in the system. Each shard builds a
-// subtree, and the coordinator builds the levels above the subtrees, which are called the crown.
+// This file builds the Merkle trees of a proof, and supplies their salts.
+//
+// A tree is built in pieces, so that several participants can share the hashing. The rows of each tall matrix are divided
+// into ranges, the shards, and each shard gets its own subtree. The coordinator collects the top nodes of the subtrees,
+// and builds the remaining levels, which are called the crown. Short matrices are not sharded, and enter the tree there.
+//
+// In a hiding (zero-knowledge) proof, each row is hashed with a few random elements, its salt, so that the digests
+// cannot be used to test a guess of the row. Salts are derived on demand from the job's random generator (Job.Masks), by
+// tree, matrix and row, so all participants get the same salts without storing them. For example, if a matrix has 8 rows
+// in each shard, shard 2 derives the salts of rows 16 to 23. Only the salts of the preprocessed columns are stored, in
+// System.PrepSalts.
 
 // saltRows is a matrix of salts, or a mask.Reader that derives them.
 type saltRows interface {
@@ -36,14 +43,14 @@ func (j *Job) saltReader(id TreeID, mat, first, height int) saltRows {
 	return r
 }
 
-// Crown builds the top of a tree, up to its cap. base holds the digests of the shards, if the tree is sharded. rows has
-// an entry for every matrix of the tree, which is empty if the matrix is sharded.
+// Crown builds the top of a tree, up to its Merkle cap. base has the top nodes of all subtrees, if the tree is sharded.
+// rows has an entry for every matrix of the tree. The entry of a sharded matrix is empty, because base covers its rows.
 func (j *Job) Crown(dev device.Device, id TreeID, base []merkle.Digest, rows []matrix.Matrix) *tree.Tree {
-	return j.buildTree(dev, id, base, rows, 0, 1<<merkle.LogCap(j.Trees(id).CapHeight, j.LogLeaves(id)))
+	return j.buildTree(dev, id, base, rows, 0 /* shard */, 1<<merkle.LogCap(j.Trees(id).CapHeight, j.LogLeaves(id)))
 }
 
-// buildTree builds a part of a tree over a shard's rows of each matrix, up to the level of stopWidth nodes. Empty
-// matrices are left out.
+// buildTree builds a subtree or the crown, up to the level of stopWidth nodes. rows has one shard's rows of each matrix,
+// of which the empty ones are left out. shard serves only to find the salts of those rows.
 func (j *Job) buildTree(dev device.Device, id TreeID, base []merkle.Digest, rows []matrix.Matrix, shard, stopWidth int) *tree.Tree {
 	mats, indices := nonEmptyMatrices(rows)
 	if salter := j.salter(id, rows, indices, shard); salter != nil {
@@ -93,8 +100,8 @@ func (j *Job) Salts(id TreeID, leaves []int) [][][]field.Elem {
 	if !id.Folding {
 		logHeights = j.Sys.Shape(j.Round(id.Round)).LogHeights
 	}
-	// To read a row, a reader derives the row's block of the stream from the block's start up to that row, and keeps the
-	// result. The leaves are visited in descending order, so that further rows of the same block are already derived.
+	// A reader derives salts in runs of rows, always from the start of a run up to the requested row, and keeps the
+	// result. Visit the leaves in descending order, so that later requests in the same run find their salts derived.
 	descending := make([]int, len(leaves))
 	for q := range descending {
 		descending[q] = q
@@ -102,7 +109,7 @@ func (j *Job) Salts(id TreeID, leaves []int) [][][]field.Elem {
 	slices.SortFunc(descending, func(a, b int) int { return leaves[b] - leaves[a] })
 	salts := make([][][]field.Elem, len(leaves))
 	for mat, log := range logHeights {
-		reader := j.saltReader(id, mat, 0, 1<<log)
+		reader := j.saltReader(id, mat, 0 /* first */, 1<<log)
 		for _, q := range descending {
 			row := leaves[q] >> (logLeaves - log) // A row of a shorter matrix covers several leaves.
 			salts[q] = append(salts[q], slices.Clone(reader.Row(row)))

@@ -7,26 +7,35 @@ import (
 	"rpp-node/prover/stark/footprint"
 )
 
-// This file chooses the owner of each shard (a range of the committed rows), at the start and when an owner is lost.
-// The choice balances two things. A member's share is its weight in the division of the shards. Its capacity is the
-// number of blocks whose rows fit in its memory, where a block is a run of shards that are extended together (see
-// blockOf). The members are the participants that are currently in the group. members[0] is the coordinator, which has
-// no link, and the others are its helpers.
+// A split proof divides its committed rows into ranges, called shards, and each shard needs an owner that computes it.
+// The coordinator chooses the owners at the start (AssignShards), and again for the shards of a lost owner (reassign).
+// It chooses among the members, which are the participants that are in the group now. members[0] is the coordinator
+// itself, which has no link, and the others are its helpers.
+//
+// The choice must balance the work without exhausting any member's memory:
+//
+//   - Work is counted in shards. A member should own shards in proportion to its share.
+//   - Memory is counted in blocks. A block is a run of shards whose rows are extended together (blockOf). A member's
+//     capacity is the number of blocks whose rows it can store.
+//
+// For example, 16 shards form the blocks 0-3, 4-7, 8-11 and 12-15, and a helper with a capacity of 1 owns shard 0.
+// Shard 1 fits, because it is in the same block. Shard 4 overloads the helper, which must then recompute rows instead
+// of storing them. With shards 0 and 4, it cannot take shard 8, because three blocks exceed the limit (Overload).
 
 // Overload is the factor by which the blocks that a participant owns may exceed its capacity. The participant computes
 // the rows of the excess blocks again when a step needs them.
 const Overload = footprint.Overload
 
-// AssignShards gives each shard an owner. s is the coordinator's own state, which must be loaded. shares has each
-// participant's number of shards by rank, and may be nil. After a takeover from an earlier coordinator, a shard stays
-// with the participant that computed it last.
+// AssignShards gives each shard its first owner. s is the coordinator's own state, which must be loaded. shares has each
+// participant's number of shards by rank, and may be nil. In a takeover, which continues the proof of a lost
+// coordinator, a shard stays with the participant that computed it last, so that its results are reused.
 func (c *Coordinator) AssignShards(s *ParticipantState, shares []int) {
 	self := c.members[0]
 	c.state = s
 	self.readyMessage = s.readyMessage()
-	// A member that already holds shards shows that this is a takeover. The helpers' answers to the invitation (their
-	// ready messages) then say who holds which shard, so they are needed first. A coordinator without timeouts always
-	// waits for them. Any other proof starts without them.
+	// Each helper answers its invitation with a ready message, which lists the shards that it still holds. A new proof
+	// can start without those lists, but a takeover needs them, and any held shard is the sign of a takeover. A
+	// coordinator without timeouts always waits for the lists.
 	if self.heldShards != nil || c.helperHoldsShards() || !c.clock.hasTimeouts() {
 		c.awaitReadyMessages()
 	}
@@ -63,12 +72,19 @@ func assignRanges(members, byShard []*member) {
 	}
 }
 
-// reassign gives a shard to the member that would then have the fewest shards relative to its share. It first considers
-// the members that have the capacity for the shard's rows, and then those that the shard would overload. In each of
-// these two passes, a member that needs a warm-up is the last choice.
+// reassign chooses an owner for one shard. The candidates are the first of these sets that is not empty. Helpers that
+// are still joining are in none of them.
 //
-// If the shard fits no member, an open group (one that helpers can join) leaves it without an owner and waits for a
-// joiner. Any other group fails with ErrTooFew.
+//  1. Members that can store the shard's rows, and need no warm-up.
+//  2. Members that can store the shard's rows.
+//  3. Members that can take the shard as an overload, and need no warm-up.
+//  4. Members that can take the shard as an overload.
+//
+// The candidate with the least (shards+1)/share wins. For example, a member with 2 shards and a share of 2 (3/2) beats
+// a member with 1 shard and a share of 1 (2/1).
+//
+// Without a candidate, an open group (one that helpers can join) leaves the shard unowned and waits for a new helper.
+// Any other group fails with ErrTooFew.
 func (c *Coordinator) reassign(shard int) {
 	for _, loadFactor := range [...]int{1, Overload} {
 		candidates := slices.DeleteFunc(slices.Clone(c.members), func(m *member) bool {
@@ -92,9 +108,9 @@ func (c *Coordinator) reassign(shard int) {
 	}
 }
 
-// needsWarmUp reports whether m is a helper without shards in a proof that is under way, and could extend its rows in
-// the background before it owns any (a warm-up, see join.go). As the least loaded member, such a helper would otherwise
-// inherit all shards of a lost member, and the others would wait for its rows.
+// needsWarmUp reports whether m is a helper without shards that should first extend its rows in the background (a
+// warm-up, see join.go). That applies once the proof of an open group is under way. As the least loaded member, such a
+// helper would otherwise inherit all shards of a lost member, and the others would wait for its rows.
 func (c *Coordinator) needsWarmUp(m *member) bool {
 	isUnderWay := c.resumed || len(c.finishedSteps) > 0
 	canWarmUp := c.isOpen() && m.link != nil

@@ -9,25 +9,28 @@ import (
 )
 
 // In a hiding (zero-knowledge) proof, a Merkle subtree that was built from wrong rows, masks or salts can reveal the
-// witness. The verifier does not notice this if no query reads the wrong part, so the coordinator checks before it
-// releases the proof.
+// witness. The verifier does not notice this if no query reads the wrong part. So when the proof is complete, and
+// before it is returned, the coordinator calls confirmTrees.
 //
-// Each shard (a range of the committed rows) has a subtree and an owner, the member of the group that normally does its
-// steps. The member that computes the subtree is its builder, and the member that answers its queries is its answerer.
-// All three are usually the same, but can differ if the shard has moved or a member was late.
+// Each shard (a range of the committed rows) has a subtree in each tree, and two steps use it. In the commit step, a
+// member of the group builds it: the builder. In the query step, a member opens it: the answerer. Usually both are the
+// shard's owner, which does all of the shard's steps. That case needs no further work: a CPU's wrong rows would fail
+// FRI's degree check, and a GPU checks its own masks before it answers.
 //
-// A CPU returns a checksum of the subtree's inputs, both as builder and as answerer. A GPU returns none. Nor does a
-// frugal CPU, which holds one shard at a time to save memory, so it counts as a GPU when subtrees are chosen for
-// rebuilding. Every subtree must pass one check:
+// These checks miss a builder that has left or lost its shards. For example, helper 1 builds the subtree of shard 5 and
+// leaves, and helper 2 folds and opens that shard from rows of its own. FRI then says nothing about helper 1's rows. A
+// CPU therefore returns a checksum of the subtree's inputs in both steps, and the two must agree. The last resort is to
+// rebuild the subtree and compare the results:
 //
 //	builder and answerer                  check
 //	one CPU, whose rows FRI has folded    FRI's degree check
-//	one CPU, whose rows it has not        the subtree is built again, and the results are compared
-//	one GPU                               the GPU checks its own masks before it answers
-//	two CPUs                              their checksums are compared
-//	two members, at least one a GPU       the subtree is built again, and the results are compared
+//	one CPU, whose rows it has not        rebuild
+//	one GPU                               the GPU's own check
+//	two CPUs                              compare the checksums
+//	two members, at least one a GPU       rebuild
 //
-// Below, commit is the step that has built a tree, and query is the step that has opened it.
+// A GPU returns no checksum. Nor does a frugal CPU, which holds one shard at a time to save memory, so needsRebuilding
+// treats it as a GPU.
 
 // confirmTrees checks the subtrees of every queried tree except the proving key's. It returns an error that wraps
 // stark.ErrResult if two members disagree about a subtree.
@@ -49,9 +52,9 @@ func (c *Coordinator) confirmTrees() error {
 	return nil
 }
 
-// ownerMustConfirm reports whether a shard's owner, instead of its builder, should answer the queries, so that there are
-// two checksums to compare. That is so if the builder is a CPU whose rows FRI does not fold, and so does not check:
-// either it owns no shard, or FRI has already gone on without it (isUncheckedByFRI).
+// ownerMustConfirm reports whether a shard's owner should answer its queries. They normally go to the builder, which
+// has the subtree already. But if the builder is a CPU that owns no shard, or that FRI has gone on without, nothing
+// checks its rows. The owner's answer then provides a second checksum to compare.
 func (c *Coordinator) ownerMustConfirm(commit *step, shard int) bool {
 	builder := commit.computedBy[shard]
 	if !commit.hasChecksum(shard) || c.owners[shard] == nil {
@@ -61,9 +64,9 @@ func (c *Coordinator) ownerMustConfirm(commit *step, shard int) bool {
 	return builderOwnsNothing || c.isUncheckedByFRI(builder)
 }
 
-// isUncheckedByFRI reports whether the last sharded FRI codeword has been gathered without a result from m. The
-// codeword's degree then says nothing about m's rows. That holds even if m has since become the owner of a shard, by
-// computing it in place of a late member.
+// isUncheckedByFRI reports whether FRI's degree check says nothing about m's rows, because m gave no result to the
+// Gather step, which collects the last sharded codeword. It makes no difference if m has become the owner of a shard
+// since then.
 func (c *Coordinator) isUncheckedByFRI(m *member) bool {
 	return slices.ContainsFunc(c.finishedSteps, func(s *step) bool {
 		return s.kind == shard.Gather && !slices.Contains(s.computedBy, m)

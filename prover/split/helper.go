@@ -7,24 +7,31 @@ import (
 	"rpp-node/prover/shard"
 )
 
-// In a split proof, one device (the coordinator) divides each step of the proof among several devices, and the others
-// (the helpers) compute the shards that it requests. This file is the helper's side. For each proof, a helper calls
-// Accept, loads its state unless it has kept the state from an earlier coordinator, and calls Serve.
+// In a split proof, one device (the coordinator) divides each step of the proof among several devices. The others are
+// its helpers, and compute the shards (ranges of rows) that it requests. This file is the helper's side, a loop of
+// requests and answers. For each proof, a helper calls Accept, then Load unless it has kept its state from an earlier
+// coordinator, and then Serve.
 //
-// The kinds of request differ in which fields are empty:
+// A request has no tag for its kind. The kind follows from which of three lists are empty: the shards to compute now,
+// the expectedShards to prepare for later steps, and the crowns. A crown is the top of a finished Merkle tree, which a
+// helper keeps so that a new coordinator need not build the tree again (crowns.go).
 //
 //	shards  expectedShards  crowns  kind       the helper
-//	some    any             any     step       computes the shards (ranges of rows), and sends their results
+//	some    any             any     step       computes the shards, and sends their results
 //	none    some            any     rows only  extends the rows of expectedShards, and sends an acknowledgement
-//	none    none            some    notice     keeps the crowns (crowns.go), and does not answer
+//	none    none            some    notice     keeps the crowns, and does not answer
 //	none    none            none    dismissal  returns from Serve
+//
+// The only large input of a step is the quotient polynomial, in pieces called chunks. A helper receives them once, and
+// keeps them. They come on its own link, or on the relay: a second stream, on which one write of the coordinator
+// reaches all helpers (chunks.go).
 
 // Accept waits for a coordinator's invitation, whose witness may have up to maxWitnessBytes, and answers it. It returns
 // io.EOF if the coordinator has closed the stream.
 //
-// If s is already loaded for the invitation's plan (division into shards), the answer lists the shards and results
-// that s holds. Otherwise it gives the capacity: the number of blocks of rows that fit in memory (shard.Part.Blocks).
-// A nil capacity function means no limit.
+// The answer tells the coordinator which shards it can assign to this helper. If s is already loaded for the
+// invitation's plan (division into shards), it lists the shards and results that s holds. Otherwise it gives the result
+// of capacity: the number of blocks of rows that fit in memory (shard.Part.Blocks). A nil capacity means no limit.
 func (s *ParticipantState) Accept(l *Link, maxWitnessBytes int, capacity func(shard.Plan) int) (*Invitation, error) {
 	in := &Invitation{}
 	if err := l.receive(encodedBytes(in.visit)+maxWitnessBytes, in.visit); err != nil {
@@ -59,7 +66,7 @@ func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *optio
 		if isDismissal {
 			return nil
 		}
-		// Any message may bring crowns (the results of finished commitments), which are kept for a takeover.
+		// A step or a request for rows may bring crowns too.
 		s.crowns.add(r.crowns...)
 		p.cacheKeyCrown(s.Job, r.crowns)
 		if r.isNotice() { // A notice has no step, and gets no answer.
@@ -81,8 +88,10 @@ func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *optio
 	}
 }
 
-// answerRequest runs a request, and returns the frames of the answer. It updates the timings in s, and adds the results
-// to the journal. recordedCPU is the CPU time that the journal has accounted for, and advances with each entry.
+// answerRequest runs a request, updates the timings in s, and returns the frames of the answer.
+//
+// It also adds each result to the journal, from which an audit finds the faulty participant if the proof is invalid. An
+// entry gets the CPU time since the previous result, and recordedCPU is the sum of those times.
 func (p *participant[T]) answerRequest(s *ParticipantState, r *request[T], clock *optionalClock, recordedCPU *time.Duration) ([]frame, error) {
 	stepID := stepDigest(s.Job, &r.step, r.chunksDigest)
 	began := clock.now()
@@ -101,7 +110,6 @@ func (p *participant[T]) answerRequest(s *ParticipantState, r *request[T], clock
 		s.updateRecency(r.step.Kind, r.shards)
 		s.timePerShard += took / time.Duration(len(r.shards))
 	}
-	// The journal records each result, so that a wrong participant can be found if the proof is invalid.
 	for k, result := range shardResults {
 		cpu := clock.cpu() - *recordedCPU
 		*recordedCPU += cpu

@@ -4,23 +4,26 @@ package split
 
 import "io"
 
-// The directive at the top says that this file does not depend on the width of a field element, so it is not copied
-// for the 64-bit field (see prover/goldilocks).
+// The directive above says that this file also serves the 64-bit field, and is not copied to prover/goldilocks.
 
-// Listener admits helpers to a running proof, and reports the coordinator's progress through callbacks. A group with a
-// listener is called open.
+// Listener lets a running proof take on devices that become available after it has begun. The coordinator, which leads
+// the proof, does not find such helpers itself: the application connects to them, and sends them on Joins. The
+// coordinator then moves shards (ranges of rows) to them, as join.go describes. A group with a Listener is called open.
+//
+// The callbacks, each of which may be nil, report in the other direction. A worker uses OnResult and OnWait for its
+// heartbeats, and OnJournal for the job's live timeline. A step is one operation of the prover, done for every shard.
 type Listener struct {
 	// Joins delivers the new helpers. The coordinator reads it while a step runs.
 	Joins <-chan Joiner
-	// OnResult is called for each successful answer to the running step, and OnClose when no further joiner will be
-	// admitted. Both may be nil.
+	// OnResult is called for each successful answer to the running step, and so shows that the proof advances. OnClose
+	// is called when no further helper will be admitted, so that a sender on Joins can stop waiting.
 	OnResult, OnClose func()
-	// OnWait, if set, is called with a helper's rank whenever, during a step, the coordinator has nothing to do but
-	// wait for that helper's results. It is called with 0 when the coordinator is not waiting for a helper.
+	// OnWait is called with a helper's rank whenever, during a step, the coordinator has nothing to do but wait for
+	// that helper's results. It is called with 0 when the coordinator is not waiting for a helper.
 	OnWait func(rank int)
-	// OnJournal, if set, is called with the coordinator's journal of results, and with an entry without an end time for
-	// each shard that is being computed. It is called during a step whenever either may have changed, and may keep both
-	// slices. The journal only grows.
+	// OnJournal is called during a step whenever one of its arguments may have changed. journal lists the coordinator's
+	// results so far, and only grows. underWay has an entry without an end time for each shard that is being computed.
+	// The callback may keep both slices.
 	OnJournal func(journal, underWay []Entry)
 }
 
@@ -28,6 +31,7 @@ type Listener struct {
 type Joiner struct {
 	Rank   int // its index in the group, which no other participant has ever had
 	Stream io.ReadWriteCloser
-	// Shares has the number of shards that each participant should own from now on, by rank.
+	// Shares has the number of shards that each participant should own from now on, by rank. For example, if
+	// rank 1 joins a coordinator (rank 0) that owns all eight shards, {4, 4} moves half of them to the joiner.
 	Shares []int
 }

@@ -8,20 +8,26 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// A hiding (zero-knowledge) proof masks its matrices with random values. The coordinator alone masks the tables and
-// trees that are too small to divide into shards, so a fault there could reveal the witness unnoticed. A helper
-// therefore computes a checksum of the same masks in a Confirm step (see shard.Confirm), and the coordinator compares
-// the two checksums.
+// A hiding (zero-knowledge) proof masks its matrices with random values. If a fault omits a mask, the proof may reveal
+// the witness and still verify. Tables and trees that are too small to divide among the group are masked by the
+// coordinator alone, so nobody would notice such a fault there. The coordinator (members[0]) therefore asks a helper to
+// compute the same masks in a Confirm step (see shard.Confirm), and compares the two checksums.
 //
-// The proof does not stop for these checks. A helper does a check while it would wait for the coordinator anyway, and
-// before its next step, so that a commitment is confirmed even if the helper leaves later. finishMaskChecks collects
-// the missing answers at the end.
+// There are two kinds of check:
+//
+//	Kind        Covers                                          Goes to
+//	streams     the random streams that yield masks and salts   every helper that has begun, because it is cheap
+//	commitment  the small tables of one commitment              one helper at a time, until it is confirmed
+//
+// The steps do not wait for the checks. startMaskCheck records the coordinator's checksum, and barrier.dispatch gives
+// each idle helper its dueCheck before its next step, so that a commitment is confirmed even if the helper leaves later.
+// finishMaskChecks collects the missing answers at the end.
 
-// The members of a proof are the coordinator, which is members[0], and its helpers. A shard is a range of the committed
-// rows, and a barrier collects the results of one step.
-
-// maskCheck is the state of one Confirm step, whose single result is recorded as that of shard 0. One matching answer
-// confirms the check. One differing answer disputes it and fails the proof, even if another answer has confirmed it.
+// maskCheck is the state of one Confirm step. One matching answer confirms the check. One differing answer disputes it
+// and fails the proof, even if another answer has confirmed it.
+//
+// A check is sent and journalled like any other step, for which it needs a barrier. It has only one result, which is
+// requested and recorded as that of shard 0.
 type maskCheck struct {
 	*barrier
 	want      Digest    // the coordinator's result
@@ -42,13 +48,13 @@ func (c *Coordinator) startMaskCheck(s *step) error {
 	c.awaitWrites(written)
 	localCall := &call{member: c.members[0], shards: []int{0}, start: c.clock.now()}
 	before := c.clock.cpu()
-	localCall.shardResults, localCall.err = s.executor.compute(localCall.shards, nil)
+	localCall.shardResults, localCall.err = s.executor.compute(localCall.shards, nil /* expected */)
 	if localCall.err != nil {
 		return localCall.err
 	}
 	localCall.cpu = c.clock.cpu() - before
 	k.want = localCall.shardResults[0].digest
-	k.recordResult(k.label, localCall, 0, "")
+	k.recordResult(k.label, localCall, 0 /* position */, "" /* moved */)
 	return nil
 }
 
@@ -59,8 +65,9 @@ func (c *Coordinator) dueCheck(m *member) *maskCheck {
 	if !hasBegun {
 		return nil
 	}
-	// A commitment's check goes only to a helper with shards, because another would first have to mask all tables. If
-	// the helper then loses its shards, perhaps by being late, the check may go to the next helper.
+	// A commitment's check goes only to a helper that owns shards (ranges of the committed rows), because another would
+	// first have to mask all tables. If the asked helper loses its shards, perhaps by being late, its answer is no longer
+	// awaited, and the check may go to the next helper.
 	ownsShards := func(helper *member) bool { return slices.Contains(c.owners, helper) }
 	return c.nextCheck(m, func(k *maskCheck) bool {
 		if k.isStreamsCheck() {
@@ -95,7 +102,7 @@ func (c *Coordinator) sendChecksToIdle(choose func(*member) *maskCheck) (written
 		}
 		if k := choose(m); k != nil {
 			k.asked = append(k.asked, m)
-			written = append(written, k.startRemote(&call{member: m, barrier: k.barrier, maskCheck: k, shards: []int{0}}, nil))
+			written = append(written, k.startRemote(&call{member: m, barrier: k.barrier, maskCheck: k, shards: []int{0}}, nil /* expected */))
 		}
 	}
 	return written
@@ -103,7 +110,7 @@ func (c *Coordinator) sendChecksToIdle(choose func(*member) *maskCheck) (written
 
 // compareAnswer compares a helper's result with the coordinator's result.
 func (k *maskCheck) compareAnswer(r *call) {
-	k.recordResult(k.label, r, 0, "")
+	k.recordResult(k.label, r, 0 /* position */, "" /* moved */)
 	if r.shardResults[0].digest == k.want {
 		k.confirmed = true
 	} else {
@@ -170,8 +177,9 @@ func (c *Coordinator) shouldAwaitCheck(m *member) bool {
 	return maySupportConfirm && (isInitialMember || hasHadRows)
 }
 
-// repeatDisputedCheck asks the other helpers to repeat a disputed check, so that a majority of the members' journals can
-// show which member is wrong. It reports whether there is such a check.
+// repeatDisputedCheck asks the other helpers to repeat a disputed check, and reports whether there is such a check. Two
+// different checksums do not show which member is wrong, so Compare calls it to get a majority. Each member's answer is
+// in its journal, the record of its results.
 func (c *Coordinator) repeatDisputedCheck() bool {
 	disputed := c.disputedCheck()
 	if disputed == nil {

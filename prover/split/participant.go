@@ -13,32 +13,37 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// ParticipantState holds one participant's data for a proof. The zero value is empty, and Load fills it. It is not safe
-// for concurrent use.
+// ParticipantState holds what one device knows about a split proof. The zero value is empty, and Load fills it. It is
+// not safe for concurrent use.
 //
-// A participant computes some shards (ranges of the committed rows) of the proof, one step at a time, as the coordinator
-// requests. The state survives the loss of the coordinator. The next coordinator skips a commitment if a participant
-// has kept its crown (the results of all shards for that step), and its other steps reuse the rows and Merkle subtrees.
+// Each participant computes some shards (ranges of the committed rows), one step at a time. One of them, the
+// coordinator, requests the steps and combines the results, and the others are helpers (helper.go).
+//
+// The state is separate from these roles so that it survives the loss of the coordinator. The next coordinator learns
+// what each participant holds (ready.go), and need not start from nothing (takeover.go): the rows and Merkle subtrees
+// are reused, and a commitment is skipped if someone has kept its results.
 type ParticipantState struct {
 	Job         *shard.Job
 	Participant Participant
 	Journal     []Entry // the results that it has computed or, as the coordinator, received
 
-	capacity     int           // the number of blocks of rows that fit in its memory; 0 is unlimited
-	frugal       bool          // it recomputes rows, and has the memory for the trees and codewords of all shards
-	timePerShard time.Duration // its time for one shard as a helper, which estimates a shard's cost if it becomes the coordinator
-	// longestRequest is the longest time that it has taken as a helper for one request.
+	capacity int  // how many blocks (runs of shards whose rows are extended together) fit in its memory; 0 is unlimited
+	frugal   bool // it recomputes rows instead of storing them, so it has the memory for all shards' trees and codewords
+	// timePerShard is its time as a helper for one shard, summed over the steps so far. After a takeover, it estimates
+	// the cost of moving a shard.
+	timePerShard time.Duration
+	// longestRequest is its longest time as a helper for one request. It sets how long a coordinator that takes over
+	// waits for the participants' answers.
 	longestRequest time.Duration
 
-	crowns crowns
+	crowns crowns // the tops of the finished Merkle trees, which are the results of their commitments (crowns.go)
 	// recency has, by shard, how far the proof had come when this participant last worked on the shard, or 0 if it
-	// never has. See updateRecency.
+	// never has. After a takeover, a shard goes to the participant with the highest value (updateRecency).
 	recency []int
 }
 
-// Participant is a shard.ParticipantOf with any element type. serve runs it as a helper, which answers requests on the
-// link l and may get the quotient's chunks through relay (chunks.go). coordinate runs it as the coordinator, which
-// returns the proof.
+// Participant computes a device's shards. It wraps a shard.ParticipantOf and hides its element type, which Load chooses
+// at run time. serve runs it as a helper (see Serve), and coordinate runs it as the coordinator and returns the proof.
 type Participant interface {
 	Made() shard.Work
 	Release()
@@ -62,14 +67,16 @@ func (s *ParticipantState) Load(j *shard.Job, traces []matrix.Matrix, dev device
 	}
 }
 
-// participant implements Participant for the element type T. It remembers the challenges of earlier steps, and refuses
-// a step that contradicts them. It would otherwise answer from data that it has cached for the earlier challenges, and
-// a faulty coordinator could have it blamed for that wrong answer.
+// participant implements Participant for the element type T.
+//
+// It caches data that depends on the proof's challenges. If a faulty coordinator changed a challenge between two steps,
+// the participant would answer from stale data, and be blamed for the wrong result. It therefore remembers the
+// challenges, and refuses a step that contradicts them.
 type participant[T field.Element] struct {
 	*shard.ParticipantOf[T]
 	dev          device.Device
 	challenges   shard.SeenOf[T]
-	chunksDigest Digest // identifies the quotient's chunks; zero before they exist
+	chunksDigest Digest // identifies the chunks of the quotient polynomial (chunks.go); zero before they exist
 }
 
 var errChallengeChanged = fmt.Errorf("%w: a step contradicts the challenges of an earlier step", stark.ErrResult)
@@ -79,9 +86,11 @@ type checksummer interface {
 	Checksum(id shard.TreeID, shard int) Digest
 }
 
-// runRequest computes the request's step. For each requested shard, it returns the result and the frame that encodes
-// the result. It first extends the rows of r.expectedShards, the shards that steps are expected to request, so that
-// these share one interpolation.
+// runRequest computes the request's step for r.shards. For each shard, it returns the result and the frame (the message
+// on the link) that encodes it.
+//
+// r.expectedShards announces the shards that later requests will probably name. Their rows are extended first and
+// together, because that takes one interpolation instead of one for each request.
 func (p *participant[T]) runRequest(r *request[T]) ([]shardResult, []frame, error) {
 	consistent := p.recordChallenges(&r.step.Seen, r.chunksDigest)
 	if !consistent {

@@ -9,11 +9,17 @@ import (
 	"rpp-node/prover/shard"
 )
 
-// A coordinator begins a split proof by inviting each helper. If it takes over from a lost coordinator, the helpers
-// already have work that need not be repeated. This file defines the answer in which they describe that work.
+// If the coordinator of a split proof is lost, its helpers still have much of the work, and a new coordinator should not
+// repeat it. A coordinator begins by inviting each helper. This file defines the helper's answer, which says what it has:
 //
-// A shard is a range of the committed rows, and a block is a run of shards that are extended together. Each shard has
-// a Merkle subtree. The crown of a commitment holds the digests at which those subtrees end.
+//	the helper reports       so the coordinator can
+//	its shards, how recent   give each shard to the participant that worked on it last (assignToLastHolders)
+//	its crowns               skip the commitments that are finished
+//	its Merkle subtrees      find out who has built each subtree (builderOf)
+//
+// A shard is a range of the committed rows, and a block is a run of shards that are extended together. In a commitment,
+// each shard's rows are hashed into a Merkle subtree. The crown lists the top digests of all those subtrees, so it is
+// enough to compute the commitment without the rows.
 
 // readyMessage is a helper's answer to an invitation: its memory capacity, and the work that it has kept.
 type readyMessage struct {
@@ -123,19 +129,24 @@ func (s *ParticipantState) readyMessage() readyMessage {
 	return m
 }
 
-// updateRecency records that the participant has computed a step for some shards. After a takeover, each shard goes to
-// the participant with the highest recency. Queries, proofs of work and confirmations do not count, because they need
-// not go to a shard's owner.
+// updateRecency records that the participant has computed a step for some shards. A shard's recency says how far the
+// proof had come at that time. After a takeover, each shard goes to the participant with the highest recency.
 //
-// Recencies must be comparable between participants, so they count the crowns, which the coordinator sends to all
-// helpers. Each crown adds two levels: one for the ordinary steps, and a higher one for the commitment that follows
-// them. Zero is left to mean that the participant has never computed the shard.
+// Recencies must be comparable between participants, so their clock is the number of crowns, which the coordinator sends
+// to all helpers. A commitment is the last step before the next crown, so it ranks above the other steps:
+//
+//	crowns so far  other step  commitment
+//	0              1           2
+//	1              3           4
+//
+// Zero means that the participant has never computed the shard. Queries, proofs of work and confirmations do not count,
+// because they need not go to a shard's owner.
 func (s *ParticipantState) updateRecency(k shard.Kind, shards []int) {
 	if k == shard.Query || k == shard.Grind || k == shard.Confirm {
 		return
 	}
 	progress := 2*len(s.crowns) + 1
-	if k == shard.Commit || k == shard.CommitFold { // It is the last step before the next crown.
+	if k == shard.Commit || k == shard.CommitFold {
 		progress++
 	}
 	for _, i := range shards {

@@ -12,26 +12,31 @@ import (
 	"rpp-node/prover/system"
 )
 
-// A step is one stage of a split proof, which the members of the group compute shard by shard. A shard is a range of
-// the committed rows. This file encodes a helper's result for one shard. Four kinds of hash occur in it:
+// In a split proof, the coordinator sends each step (one stage of the prover) to its helpers, and a helper answers with
+// one result for each of its shards (ranges of the committed rows). This file is the wire format of such an answer.
 //
-//	ResultOf.Digests      Merkle nodes, which are the result of a Commit or CommitFold, and a part of that of a Query
-//	ResultOf.Checksum     the result of a Confirm step, which checks the coordinator's masks (masks.go)
-//	shardResult.checksum  a hash of a subtree's inputs, which accompanies the result in a hiding (zero-knowledge) proof
-//	shardResult.digest    a hash of the encoded result, without shardResult.checksum
+// The coordinator knows what it has asked for, so an answer contains no lengths. The helper encodes a resultMessage.
+// The coordinator allocates a zeroed result of the expected shape (blankResult), and decodes into it. A result of the
+// wrong size thus fails to decode.
+//
+// Four hashes with similar names occur here. The first two are outputs of a step, and the others describe an answer:
+//
+//	ResultOf.Digests      Merkle nodes, which a Commit, CommitFold or Query step returns
+//	ResultOf.Checksum     what a Confirm step returns, to check the coordinator's masks (masks.go)
+//	shardResult.digest    a hash of the encoded result, by which results are identified and compared
+//	shardResult.checksum  a hash of the inputs of the shard's Merkle subtree, only in a hiding (zero-knowledge) proof
 
 // shardResult is a member's answer for one shard.
 type shardResult struct {
 	result any    // a shard.ResultOf
 	digest Digest // identifies the result in journals
-	// checksum lets two members be compared (confirm.go), because a subtree that was built from wrong inputs can reveal
-	// the witness of a hiding proof. It is zero if the message has none (see newResultMessage), or comes from a GPU.
+	// A subtree that was built from wrong inputs can reveal the witness of a hiding proof. confirm.go therefore compares
+	// the checksum of the member that built a subtree with that of the member that answered its queries. checksum is
+	// zero if the message has none (see newResultMessage), or comes from a GPU.
 	checksum Digest
 }
 
-// resultMessage is a helper's message with the result of a step for one shard. Its encoding has no lengths, because the
-// coordinator derives them from the job and decodes into a blankResult. A result of the wrong size thus fails to
-// decode.
+// resultMessage is a helper's message with the result of a step for one shard.
 type resultMessage[T field.Element] struct {
 	job       *shard.Job
 	result    *shard.ResultOf[T]
@@ -107,8 +112,9 @@ func blankResult[T field.Element](j *shard.Job, s *shard.StepOf[T], i int) shard
 	r := shard.ResultOf[T]{Values: map[int][]T{}}
 	switch s.Kind {
 	case shard.Commit, shard.CommitFold:
-		// The shards end at the tree's level of 2^CrownLog nodes, or at its leaves if there are fewer. Each shard
-		// returns an equal share of that level, and the coordinator hashes the levels above it.
+		// The coordinator hashes the top of the Merkle tree, the crown, whose widest level has 2^CrownLog nodes. Each
+		// shard returns an equal share of that level, or of the leaves if there are fewer. For example, with CrownLog 6
+		// and 4 shards, a shard of a large tree returns 64/4 = 16 nodes.
 		r.Digests = make([]merkle.Digest, 1<<min(j.CrownLog(), j.LogLeaves(s.Tree))/j.Shards())
 	case shard.Evaluate: // Values has, by table, the shard's n values of the quotient.
 		for table := range j.LogHeights {
@@ -119,9 +125,10 @@ func blankResult[T field.Element](j *shard.Job, s *shard.StepOf[T], i int) shard
 	case shard.Open:
 		r.Sums = blankSums[T](j, s.Spread, i)
 	case shard.Gather:
-		// Values has, by log length, the shard's share of the FRI codeword and of the inputs that are not yet folded
-		// into it. The codeword has been folded once for each challenge in Betas, and now has 2^top values.
-		// CutHeights lists the log lengths of the sharded inputs.
+		// The coordinator collects what FRI has yet to fold: the current codeword, and the shorter inputs that are
+		// added to it later. The codeword has been folded once for each challenge in Betas, and has 2^top values.
+		// CutHeights lists the log lengths of the sharded inputs. For example, with top 10, CutHeights 12 and 8, and
+		// 4 shards, Values[10] has 256 values and Values[8] has 64. The input of 2^12 values is already folded in.
 		top := j.LogCodeword(len(s.Seen.Betas))
 		for _, h := range append(j.CutHeights(), top) {
 			if h <= top {
@@ -170,7 +177,7 @@ func blankSums[T field.Element](j *shard.Job, spread bool, i int) (sums []shard.
 
 // blankRows returns the zeroed rows of one leaf of a tree. A matrix that is not divided into shards gets a nil row.
 func blankRows(j *shard.Job, id shard.TreeID) [][]field.Elem {
-	if id.Folding {
+	if id.Folding { // A leaf of a FRI tree has the 2^arity extension elements that fold into one, each of D words.
 		return [][]field.Elem{make([]field.Elem, j.Sys.Ext.D<<j.Arities[id.Index])}
 	}
 	mats := j.Round(id.Round).Mats

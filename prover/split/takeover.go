@@ -2,19 +2,26 @@ package split
 
 import "slices"
 
-// The members of a split proof are a coordinator and its helpers, and each computes some shards (ranges of rows).
+// The members of a split proof are a coordinator and its helpers, and each computes some shards (ranges of rows). When
+// the coordinator is lost, a helper takes over and runs the proof again from the first step. This file lets it reuse
+// the work that the members still hold. Each member describes that work in its ready message, which is its answer to
+// the new coordinator's invitation:
 //
-// When a coordinator is lost, a helper takes over and runs the proof again from the start. The members' answers to its
-// invitation (ready messages) list the shards whose rows they hold, and the crowns of the finished commitments. A crown
-// holds the digests at which the shards' Merkle subtrees end. The new coordinator leaves each shard with its last holder,
-// and skips the steps for which a member has a crown.
+//   - The message lists the shards whose rows the member holds. Each shard stays with the member that has computed it
+//     last (assignToLastHolders).
+//   - It has the crowns of the finished commitments. A crown holds the digests at the top of all shards' Merkle
+//     subtrees, so the step that built those subtrees can be skipped (restoreStep).
 //
-// A Coordinator has no flag for a takeover among its inputs. It detects one from its own state, from an answer that has
-// arrived before AssignShards (helperHoldsShards), or from an answer during the first step (revealsTakeover).
+// Nobody tells a Coordinator that it takes over, and a proof normally starts without waiting for the ready messages.
+// The coordinator therefore looks for a member that already holds shards, and then waits (awaitReadyMessages):
+//
+//	who holds shards                    noticed by          what follows the wait
+//	the coordinator itself              AssignShards        the first assignment
+//	a helper that has already answered  helperHoldsShards   the first assignment
+//	a helper that answers later         revealsTakeover     reassignAfterTakeover, and the first step starts again
 
-// helperHoldsShards reports whether an answer that has already arrived lists shards from an earlier coordinator. A new
-// coordinator that had only just joined holds no shards itself, and detects the takeover in this way. The answers are
-// put back into their channel.
+// helperHoldsShards reports whether a ready message that has already arrived lists shards. It only peeks: the finished
+// calls (requests to members, with their answers) are put back into their channel.
 func (c *Coordinator) helperHoldsShards() (holds bool) {
 	for range len(c.finishedCalls) {
 		r := <-c.finishedCalls
@@ -24,9 +31,11 @@ func (c *Coordinator) helperHoldsShards() (holds bool) {
 	return holds
 }
 
-// awaitReadyMessages waits for the initial helpers' remaining answers to the invitation. A helper must first finish its
-// last request from the earlier coordinator. That takes about as long as the requests of the members that have
-// answered, so the wait ends after twice their longest request plus resumeSlack.
+// awaitReadyMessages waits for the missing ready messages, except those of helpers that are joining later.
+//
+// A helper must first finish its last request from the earlier coordinator, which should take about as long as the
+// requests of the members that have answered. The wait therefore ends after twice their longest request plus
+// resumeSlack. For example, a longest request of 4 s allows 2*4 + 10 = 18 s.
 func (c *Coordinator) awaitReadyMessages() {
 	began := c.clock.now()
 	// The invitation belongs to no step, so its call has no barrier.
@@ -47,15 +56,16 @@ func (c *Coordinator) awaitReadyMessages() {
 	}
 }
 
-// assignToLastHolders gives each shard that a member has from an earlier coordinator to the member that has computed it last.
+// assignToLastHolders gives each shard that is held from an earlier coordinator to the member that has computed it
+// last. Several members may hold a shard if it was moved. Each reports a recency, which grows with the progress of the
+// proof (see updateRecency), and the highest recency wins.
 func (c *Coordinator) assignToLastHolders() {
-	// A recency says how far the proof had got when a member last computed a shard (see updateRecency).
 	latest := make([]int, len(c.owners)) // by shard, the highest recency so far
 	for _, m := range c.members {
-		for k, i := range m.heldShards {
-			if m.recency[k] > latest[i] {
-				latest[i] = m.recency[k]
-				c.owners[i] = m
+		for k, shard := range m.heldShards {
+			if m.recency[k] > latest[shard] {
+				latest[shard] = m.recency[k]
+				c.owners[shard] = m
 				c.resumed = true
 			}
 		}
@@ -90,15 +100,15 @@ func (c *Coordinator) reassignAfterTakeover() {
 // departedMember stands for the builder of a subtree, if no member has reported that it built the subtree.
 var departedMember = &member{lost: true}
 
-// restoreStep finishes a step with the results that it had under an earlier coordinator, and returns them. It returns
-// nil if no member has kept a well-formed crown of the step.
+// restoreStep finishes a step without computing it, from a crown that a member has kept, and returns the results by
+// shard. runStep tries it before every step. It returns nil if no member has a well-formed crown of the step.
 func (c *Coordinator) restoreStep(s *step) []any {
 	for _, m := range c.members {
-		k := m.crowns.find(s.digest)
-		if k == nil || (!s.extendsMatrices && !s.buildsSubtrees) {
+		kept := m.crowns.find(s.digest)
+		if kept == nil || (!s.extendsMatrices && !s.buildsSubtrees) {
 			continue
 		}
-		shardResults := s.executor.restore(k)
+		shardResults := s.executor.restore(kept)
 		if shardResults == nil {
 			continue
 		}

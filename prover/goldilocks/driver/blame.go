@@ -18,8 +18,13 @@ import (
 )
 
 // When an attempt gives no valid proof, the cause may be the witness, the circuit, a GPU, this machine, or a helper
-// (another process that shares a split proof). This file tells them apart with two experiments: it checks the witness
-// row by row, and it repeats the proof on this CPU alone. The job's Policy decides what the results mean:
+// (another process that shares a split proof). The caller needs to know which, because another device can make up for
+// faulty hardware, but not for a wrong witness. blame tells the causes apart with up to two experiments:
+//
+//  1. It checks the witness row by row (diagnose). A violated constraint settles the matter.
+//  2. It repeats the proof on this CPU alone, and compares the outcomes (verdict).
+//
+// What the outcomes mean depends on whose circuit it is, which the job's Policy says:
 //
 //	BuiltIn  our own circuit              every valid witness has a proof
 //	Local    a user's, on their machine   the CPU's proof or error is final
@@ -38,7 +43,8 @@ func indicatesInvalidProof(err error) bool {
 // blame finds out why the first attempt, in mode m, gave no valid proof, and returns an error that names the cause. It
 // returns a proof in one case only: under the policy Local, the CPU has reproduced the GPU's proof.
 func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
-	if m.Split && o.Stop != nil { // A caller that stops a split also ends its links, which may be why the attempt failed.
+	// A caller that stops a split proof also closes the connections to the helpers, which may be why the attempt failed.
+	if m.Split && o.Stop != nil {
 		if err := o.Stop(); err != nil {
 			return nil, err
 		}
@@ -81,6 +87,15 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 
 // verdict returns the result of blame if the row check has found no cause. m is the mode of the first attempt. last is
 // the repetition if there was one, and otherwise the first attempt. rowsValid says that all rows were found valid.
+//
+//	policy   first attempt  last has failed  last has succeeded
+//	BuiltIn  GPU alone      ErrFault         BlameGPU
+//	BuiltIn  CPU or split   ErrFault         (no repetition)
+//	Local    GPU alone      last's error     the proof if it equals the GPU's, otherwise BlameGPU
+//	Local    CPU alone      last's error     (no repetition)
+//	Local    split          ErrFault         (no repetition)
+//	Tenant   GPU alone      ErrUnprovable    BlameGPU
+//	Tenant   CPU or split   ErrUnprovable    ErrFault
 func (j *Job) verdict(m Mode, first, last outcome, rowsValid bool) ([]byte, error) {
 	gpuAlone := m.GPU && !m.Split
 	if last.proofErr != nil {
@@ -115,9 +130,9 @@ func (j *Job) discardExtendedRows(m Mode) {
 	}
 }
 
-// blameKey finds out why the hashes of a divided key did not match its commitment. Such a key has no Merkle tree, so
-// the participants hash its preprocessed columns during the proof. blameKey hashes them again on this device. If the
-// result differs too, the key's values are wrong. Otherwise a participant has hashed them wrongly.
+// blameKey finds out why the preprocessed columns did not hash to the key's commitment. This can happen with a divided
+// key, which stores no Merkle tree, so that the participants hash the columns during the proof. blameKey hashes them
+// again on this device. If the result differs too, the key's values are wrong. Otherwise a participant is faulty.
 func (j *Job) blameKey(m Mode, o stark.Options) error {
 	if j.Policy == Local && !m.Split { // The first result is final.
 		return divided.ErrCommitment

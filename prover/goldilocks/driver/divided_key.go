@@ -18,21 +18,15 @@ import (
 	"rpp-node/prover/internal/hidden"
 )
 
-// DefaultClusterKey returns the kind of key that a device makes for a circuit if the scheduler's grant names no kind.
-// (A grant is the message that assigns a job to a device.) Workers of older releases use this kind for every proof, and
-// the memory demands in the Raft log assume it. The threshold must therefore not change.
-func DefaultClusterKey(s *system.System) KeyKind {
-	const ordinaryBytesMax = 72 << 20
-	if definition.ValuesBytes(s) > ordinaryBytesMax {
-		return KeyDivided
-	}
-	return KeyOrdinary
-}
+// An ordinary proving key stores the LDE of the circuit's preprocessed columns and its Merkle tree, which takes several
+// times the memory of the columns' values. A divided key only refers to the values, and the work is divided among the
+// processes that share a proof: each extends and hashes the cosets of the LDE that it needs (see package divided).
+//
+// The commitment to the columns (System.PrepCap) still depends on the whole LDE. This file computes it one coset at a
+// time, so that the whole LDE need not be in memory.
 
-// NewDividedKey returns a divided key. Such a key only refers to the system's preprocessed values, and each participant
-// of a proof extends and hashes the cosets that it needs (see package divided). The key's first proof compares the
-// values with the system's commitment. If the system has no commitment, NewDividedKey sets it to the result of
-// CommitKey.
+// NewDividedKey returns a divided key. If the system has no commitment yet, NewDividedKey sets it to the result of
+// CommitKey. Otherwise nothing is hashed now, and the key's first proof compares the values with the commitment.
 func NewDividedKey(s *system.System, dev device.Device) *stark.Key {
 	k := &stark.Key{Sys: s, Programs: shard.NewPrograms(s)}
 	if !s.HasPreprocessed() {
@@ -46,6 +40,17 @@ func NewDividedKey(s *system.System, dev device.Device) *stark.Key {
 	return k
 }
 
+// DefaultClusterKey returns the kind of key that a device makes for a circuit if the scheduler's grant names no kind.
+// (A grant is the message that assigns a job to a device.) Workers of older releases use this kind for every proof, and
+// the memory demands in the Raft log assume it. The threshold must therefore not change.
+func DefaultClusterKey(s *system.System) KeyKind {
+	const ordinaryBytesMax = 72 << 20
+	if definition.ValuesBytes(s) > ordinaryBytesMax {
+		return KeyDivided
+	}
+	return KeyOrdinary
+}
+
 // KeyCache returns the rows and digests that a divided key keeps between proofs. It returns nil for any other key.
 func KeyCache(k *stark.Key) *divided.Cache {
 	if k.Prep == nil {
@@ -54,19 +59,23 @@ func KeyCache(k *stark.Key) *divided.Cache {
 	return divided.CacheOf(k.Prep)
 }
 
-// CommitKey computes the commitment of a divided key from its values, one coset at a time. It clears the key's cache,
-// and stores there the lowest level of the crown, unless the crown is the whole tree. The crown is the top of the Merkle
-// tree, which the coordinator builds on the shards' subtrees.
+// CommitKey computes the commitment of a divided key from its values, and clears the key's cache.
+//
+// In a proof, the Merkle tree is built in two parts: a subtree for each shard (range of rows), and above these the top
+// of the tree, called the crown. CommitKey builds the whole tree anyway, so it caches the crown's lowest level for
+// later proofs. It works by cosets, not by shards. The leaves are in bit-reversed order, so each coset is a contiguous
+// range of them. For example, if the level has 64 nodes and there are 4 cosets, coset 2 supplies the nodes 32 to 47.
 func CommitKey(k *stark.Key, dev device.Device) []merkle.Digest {
-	s, cache, w := k.Sys, KeyCache(k), dividedWalk(k.Sys)
+	s, cache, walk := k.Sys, KeyCache(k), dividedWalk(k.Sys)
 	cache.Clear()
 	logCrown := defaultCrownLog(s)
-	if w.logLeaves() <= logCrown { // The whole tree lies in the crown.
-		return w.commitValues(dev, cosetSink{})
+	if walk.logLeaves() <= logCrown { // The whole tree lies in the crown, so nothing is cached.
+		return walk.commitValues(dev, cosetSink{})
 	}
-	n := 1 << (logCrown - w.logCosets) // the nodes of the crown's lowest level that belong to one coset
-	return w.commitValues(dev, cosetSink{takeSubtree: func(coset int, t *tree.Tree) {
-		cache.PutDigests(1<<logCrown, coset*n, divided.CrownNodes(s.Suite(), t, n, 0, n))
+	nodesPerCoset := 1 << (logCrown - walk.logCosets)
+	return walk.commitValues(dev, cosetSink{takeSubtree: func(coset int, t *tree.Tree) {
+		// Take the whole level of the coset's subtree that is nodesPerCoset wide, and store it at the coset's offset.
+		cache.PutDigests(1<<logCrown, coset*nodesPerCoset, divided.CrownNodes(s.Suite(), t, nodesPerCoset, 0 /* first */, nodesPerCoset))
 		t.Release()
 	}})
 }
@@ -91,8 +100,9 @@ func dividedWalk(s *system.System) cosetWalk {
 	return KeyPlan{Sys: s}.newWalk(min(s.FRI.LogBlowup, shard.MaxLogShards))
 }
 
-// commitValues returns the commitment. It holds one coset in memory, and leaves the system's values as they are. The
-// sink must not fail, because the walk's error is ignored.
+// commitValues extends and hashes the values coset by coset, hands the intermediate results to sink, and returns the
+// commitment. It works on a copy, so the system's values stay as they are. The sink must not fail, because the walk's
+// error is ignored.
 func (w cosetWalk) commitValues(dev device.Device, sink cosetSink) []merkle.Digest {
 	if dev == nil {
 		dev = new(device.CPU)
@@ -110,7 +120,8 @@ func (w cosetWalk) commitValues(dev device.Device, sink cosetSink) []merkle.Dige
 	return slices.Clone(top.Top())
 }
 
-// keyHeights returns log heights for a job that has no traces. Only those of the preprocessed tables matter.
+// keyHeights returns the log height of each preprocessed table, and 0 for the others, whose heights depend on a witness.
+// That is enough for KeyCost, which considers only the preprocessed columns.
 func keyHeights(s *system.System) []int {
 	heights := make([]int, len(s.Circuit.Tables))
 	for i := range heights {

@@ -13,20 +13,28 @@ import (
 // batchCells is the approximate number of field elements, of all matrices together, that are written in one batch.
 const batchCells = 1 << 18
 
-// exporter streams the commitment to the preprocessed columns to a client that needs the same commitment, while a
-// cosetWalk computes it one coset at a time. The output consists of numbered byte streams, called parts: one for each
-// table's low-degree extension (LDE), and then one for each level of the Merkle tree, from the leaves to the root (see
-// KeyExchange.Write).
+// exporter streams the commitment to a circuit's preprocessed columns to a client, so that the client need not compute
+// it too. The commitment consists of each table's low-degree extension (LDE) and the Merkle tree over their rows.
+//
+// The rows are in bit-reversed order, so each coset is an equal, contiguous range of the rows of every LDE. A cosetWalk
+// passes the cosets to the exporter from the last to the first, so the exporter writes at offsets, as if to files.
+// These files are called parts (see KeyExchange.Write). With two LDEs of 32 and 16 rows, in four cosets, they are:
+//
+//	part    contents                          coset 3 supplies
+//	0       the first LDE                     rows 24 to 31
+//	1       the second LDE                    rows 12 to 15
+//	2       the tree's 32 leaves              leaves 24 to 31
+//	3 to 7  the higher levels, to the root
 type exporter struct {
 	write        func(part int, offset int64, data []byte)
-	tables       int  // the number of LDEs
-	omitsTallest bool // skip the rows of the tallest LDEs; ExportCommitment writes a sample of them instead
+	tables       int  // the number of LDEs, and thus the part that has the leaves
+	omitsTallest bool // skip the LDEs with the most rows; an Auditor gets only weighted row sums and sampled rows
 }
 
 func (e exporter) sink() cosetSink { return cosetSink{onRows: e.writeRows, onLevel: e.writeLevel} }
 
-// writeRows writes one coset of each LDE. It interleaves the matrices in batches of rows, so that a reader that hashes
-// their rows together need not hold a whole coset.
+// writeRows writes one coset of each LDE; ldes has only the rows of that coset. The matrices take turns, one batch of
+// rows each, so that a client that hashes their rows together need not hold a whole coset.
 func (e exporter) writeRows(coset int, ldes []matrix.Matrix) {
 	columns := 0
 	for _, m := range ldes {
@@ -46,7 +54,8 @@ func (e exporter) writeRows(coset int, ldes []matrix.Matrix) {
 	}
 }
 
-// writeLevel writes the nodes, from index first on, of the level that lies depth levels above the leaves.
+// writeLevel writes consecutive nodes of one level of the tree. depth is 0 for the leaves, and first is the index of
+// nodes[0] in its level.
 func (e exporter) writeLevel(depth, first int, nodes []merkle.Digest) {
 	const digestBytes = int(unsafe.Sizeof(merkle.Digest{}))
 	e.write(e.tables+depth, int64(first)*int64(digestBytes), unsafe.Slice((*byte)(unsafe.Pointer(&nodes[0])), len(nodes)*digestBytes))

@@ -9,19 +9,22 @@ import (
 	"rpp-node/prover/goldilocks/matrix"
 )
 
-// This file serves the light set-up. A program that uses this prover needs the Merkle commitment to a circuit's
-// preprocessed columns, but does not keep their low-degree extensions (LDEs). The prover computes the commitment and
-// streams it to that program, the Auditor. The tallest LDEs are not sent in full. The auditor checks them instead with
-// a weighted sum of each row and a sample of the rows; it chooses both the weights and the sample.
+// A program that uses this prover, such as the Rust crate, needs the Merkle commitment to a circuit's preprocessed
+// columns. Computing it takes the columns' low-degree extensions (LDEs), which are large and which that program does not
+// otherwise need. In the light set-up, this prover therefore computes the commitment and streams it to the program.
+//
+// The program checks what it receives, and so is called the Auditor. To keep the stream small, it does not get the
+// tallest LDEs in full. It chooses a weight for each of their columns and a sample of their rows, and gets only the
+// weighted sum of every row, and the sampled rows.
 
 // ExportCommitment streams the commitment to the auditor, without building a key. It holds only one coset of each LDE
 // at a time. It overwrites the system's preprocessed values, which saves an inverse NTT for each coset.
 //
-// The output consists of numbered byte streams, called parts, in this order:
+// The output consists of numbered byte streams, called parts. For two tables and a tree with 8 leaves, they are:
 //
-//   - One for each table's LDE, in bit-reversed order. Those of the tallest LDEs have only the sampled rows.
-//   - One for each level of the Merkle tree, from the leaves to the root.
-//   - One with the weighted sum of each row of the tallest LDEs.
+//	0, 1     each table's LDE in bit-reversed order, or only its sampled rows if it is among the tallest
+//	2 to 5   each level of the Merkle tree, from the leaves to the root
+//	6        the weighted sum of each row of the tallest LDEs
 func (p KeyPlan) ExportCommitment(dev device.Device, auditor Auditor) error {
 	w := p.newWalk(p.Sys.LogCosets()) // The walk extends and hashes the columns, one coset after another.
 	var buffers []matrix.Matrix       // the current coset of each LDE
@@ -35,7 +38,8 @@ func (p KeyPlan) ExportCommitment(dev device.Device, auditor Auditor) error {
 	if err != nil {
 		return err
 	}
-	// The exporter writes the shorter LDEs and the tree. After each coset, the audit adds the sums and the sample.
+	// For each coset, the walk has source fill the buffers, hashes them, and passes the results to sink. The sink writes
+	// the shorter LDEs and the tree. Before the buffers are reused, audit writes the sums and the sampled rows.
 	sink := exporter{write: auditor.Write, tables: len(w.tables), omitsTallest: true}.sink()
 	sink.beforeCoset = auditor.Begin
 	sink.afterCoset = func(coset int) error {

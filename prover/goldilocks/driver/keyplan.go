@@ -12,12 +12,19 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// A proving key holds a circuit's preprocessed columns, whose low-degree extension (LDE) can take much memory. The three
-// kinds of key (KeyKind) trade that memory for time:
+// A proving key holds a circuit's preprocessed columns. Their low-degree extension (LDE) is several times as large as
+// their values, and may not fit in memory. There are therefore three kinds of key (KeyKind), which trade memory for
+// time. This file predicts the memory of each kind before a key is built, so that the planner (planner.go) can choose.
 //
-//   - An ordinary key stores the whole LDE.
-//   - A compact key stores only the rows of the quotient domain. A proof recomputes any other row that it queries.
-//   - A divided key stores only the columns' values. Each participant of a proof extends the part that it needs.
+// For example, take a table with 1 GiB of values, a blowup of 8, two quotient chunks, no lookups and no hiding:
+//
+//	kind      stores                                size       how a proof gets the other rows of the LDE
+//	ordinary  the whole LDE, and the values         8 + 1 GiB  there are none
+//	compact   the LDE on the quotient domain only   2 GiB      it recomputes the rows that FRI queries
+//	divided   the values only                       1 GiB      each participant of a split proof extends its own part
+//
+// Package footprint predicts the memory of a whole proof, its footprint. That already includes an amount for the key,
+// so the predictions here also say how much that is, and callers avoid counting it twice.
 
 // KeyPlan says how much of the LDE a key stores, and predicts the key's memory before it is built. A plan with only Sys
 // set is for an ordinary key.
@@ -39,11 +46,13 @@ func (p KeyPlan) Kind() KeyKind {
 	return KeyOrdinary
 }
 
-// A panel is a group of columns that the NTT transforms together. One thread for every panelsPerWorker panels of a table
-// recomputes its queried rows, so that the threads' buffers take at most half the size of its values.
+// panelsPerWorker limits the threads (workers) that recompute a compact table's queried rows. The NTT transforms a few
+// columns at a time, which are called a panel, and each thread needs buffers for that. With one thread for every four
+// panels, those buffers take at most half the size of the table's values.
 const panelsPerWorker = 4
 
-// PlanKey plans a key of one kind. The result is an ordinary key if that kind would store just as much.
+// PlanKey plans a key of one kind. The result is an ordinary key if that kind would store just as much. A compact key
+// is planned table by table: a narrow or short table keeps its whole LDE.
 func PlanKey(s *system.System, kind KeyKind) KeyPlan {
 	if kind != KeyCompact {
 		return KeyPlan{Sys: s, divided: kind == KeyDivided && s.HasPreprocessed()}
@@ -54,7 +63,7 @@ func PlanKey(s *system.System, kind KeyKind) KeyPlan {
 	for _, t := range ordinary.tables() {
 		wideEnough := ntt.Panels(t.width) >= panelsPerWorker // for one recomputing thread
 		highEnough := t.logHeight >= logHeightMin
-		// Only a table that is higher than the crown has its rows divided among the subtrees.
+		// A table that fits within the crown (see defaultCrownLog) is not divided among the subtrees.
 		compact.Compact[t.index] = wideEnough && highEnough && t.logLDE > defaultCrownLog(s)
 	}
 	if !slices.ContainsFunc(compact.tables(), keyTable.isPartlyStored) {
@@ -63,13 +72,14 @@ func PlanKey(s *system.System, kind KeyKind) KeyPlan {
 	return compact
 }
 
-// defaultCrownLog returns the log of the width of the crown under the default plan. The crown is the top of a Merkle
-// tree, which the coordinator builds on the shards' subtrees.
+// defaultCrownLog returns log2 of the width of the crown under the default plan. A Merkle tree is built as separate
+// subtrees, one for each range of rows. The crown is the top of the tree, which joins those subtrees.
 func defaultCrownLog(s *system.System) int {
 	return shard.DefaultPlan().CrownLog(max(s.FRI.CapHeight, s.Protocol().FoldCapHeight))
 }
 
-// keyTable is the shape of one table's preprocessed columns in a key.
+// keyTable is the shape of one table's preprocessed columns in a key. Its heights are base-2 logarithms. If the table in
+// the example above has 2^20 rows, a compact key has logHeight 20, logStored 21 and logLDE 23.
 type keyTable struct {
 	index       int  // in the circuit
 	width       int  // the number of preprocessed columns
@@ -104,7 +114,8 @@ func (p KeyPlan) tables() (list []keyTable) {
 	return list
 }
 
-// reusesValues reports whether the table's stored rows take the place of its values.
+// reusesValues reports whether the table's stored rows overwrite its values, and so need no further memory. That
+// requires that the key drops the values, and that the stored rows have exactly their size.
 func (p KeyPlan) reusesValues(t keyTable) bool {
 	return t.dropsValues && t.logStored == t.logHeight && !p.Sys.Hides()
 }
@@ -112,8 +123,8 @@ func (p KeyPlan) reusesValues(t keyTable) bool {
 // withFootprintAllowance adds 20 % for garbage, as package footprint does when it predicts the memory of a proof.
 func withFootprintAllowance(bytes int64) int64 { return bytes * 6 / 5 }
 
-// Memory predicts the memory of the key, for a device with that many threads. KeyMemory.FootprintShare is what the
-// footprint of a proof already counts for the key, which for a compact key is the whole LDE.
+// Memory predicts the memory of the key, for a device with that many threads. Package footprint treats a compact key
+// as an ordinary key, so KeyMemory.FootprintShare includes the whole LDE for both kinds.
 func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 	s, logBlowup := p.Sys, p.Sys.FRI.LogBlowup
 	if !s.HasPreprocessed() {
@@ -126,8 +137,8 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 	for _, t := range p.tables() {
 		p.addTableMemory(&m, t, workers)
 	}
-	// newWalk(n) describes committing to the LDE in 2^n pieces, each with its own subtree.
-	onePiece := p.newWalk(0).memory(workers)
+	// The tables' Merkle tree remains to be counted. newWalk(n) models building it as 2^n subtrees.
+	onePiece := p.newWalk(0 /* one subtree */).memory(workers)
 	// Count the NTT constants of the whole LDE. A compact key is built coset by coset, but the garbage collector may not
 	// run before the constants of all cosets have accumulated.
 	m.Building += onePiece.transforms

@@ -10,9 +10,21 @@ import (
 	"rpp-node/prover/goldilocks/stark/footprint"
 )
 
-// A plan is one way to make a proof: a Mode, a kind of proving key, and the predicted memory (footprint) of the two.
-// The kinds of key differ in how much of the extended preprocessed columns they store (see KeyKind). Frugal mode saves
-// memory by recomputing the extended rows of the proof itself.
+// The fastest way to make a proof stores every low-degree extension (LDE), and may not fit in memory. Two independent
+// choices save memory by recomputing rows instead:
+//
+//   - The Mode applies to the proof's own LDEs. Normal mode stores them, and frugal mode recomputes them.
+//   - The KeyKind applies to the LDE of the preprocessed columns. An ordinary proving key stores all of it, a compact
+//     key stores a part, and a divided key stores only the values before extension.
+//
+// A plan is a mode and a kind of key, with the predicted memory (footprint) of the two. This file lists the plans that
+// are worth considering, so that a caller can take the first that fits. For example, with two kinds of key:
+//
+//	plan, the fastest first   memory   listed
+//	normal, ordinary key      10 GB    yes
+//	normal, compact key        7 GB    yes
+//	frugal, ordinary key       8 GB    no, because the previous plan is both faster and smaller
+//	frugal, compact key        4 GB    yes
 
 // Plans lists the ways to make the proof, the preferred way first. Local provers, a worker's devices and the
 // leader's predictions all choose from this list, so a rule about modes or keys belongs in this file.
@@ -103,8 +115,8 @@ func (s Dimensions) plan(m Mode, key KeyPlan) ProvingPlan {
 		return plan
 	}
 
-	// Package footprint assumes a size for the key, which may differ from the size of this key. The difference belongs
-	// both to the footprint and to the key's share of it.
+	// Package footprint counts its own estimate for the key (FootprintShare), which may not suit this key. If it counts
+	// 4 GB for a compact key that needs 1 GB, the correction is -3 GB, both to the footprint and to the key's share of it.
 	correction := plan.KeyMemory.FootprintCorrection(plan.Key)
 	plan.Footprint = s.correctedFootprint(m, correction)
 	plan.KeyMemory.FootprintShare += correction

@@ -27,28 +27,32 @@ const (
 	wireByteCost = 4
 )
 
-// SplitOf predicts the memory and the time of a proof that is split among devices. memoryOf predicts all memory of a
-// participant that has the given number of threads (workers), in a proof with 2^logShards shards.
+// SplitOf predicts the memory and the time of a proof that is split among devices. memoryOf must predict the memory of
+// one participant that has the given number of threads (workers), in a proof with 2^logShards shards.
 //
-// The work falls into three classes:
+// The time is modelled as in Amdahl's law, with three classes of work:
 //
-//   - Split.Repeated is not divided, because every participant does it or waits for it. It is the work on the traces,
+//   - Split.Repeated does not shrink, because every participant does it or waits for it. It is the work on the traces,
 //     the lookups and the small matrices, the sending of the quotient, and the encoding of the proof.
-//   - Split.Extension is divided by blocks.
+//   - Split.Extension is divided by blocks. A participant pays for a whole block even if it owns only one of its shards.
 //   - The remainder is divided by shards.
+//
+// For example, let Repeated be 0.1 and Extension 0.3, with 4 blocks of 2 shards each. A participant that owns one shard
+// then needs 0.1 + 0.3/4 + 0.6/8 = 0.25 of the time of the whole proof.
 func SplitOf(s *system.System, logHeights []int, memoryOf func(workers, logShards int) ParticipantMemory) Split {
-	// Predict the memory. The smallest shards are assumed, because their trees take the most. WithoutOverlap selects
-	// the more cautious prediction, which is the one that the Raft log records.
+	// Predict the memory, as a base amount, an amount per block and an amount per thread. Assume the smallest shards,
+	// because their Merkle trees take the most memory. WithoutOverlap selects the more cautious prediction, which is the
+	// one that the Raft log records.
 	oneThread := memoryOf(1, MaxLogShards).WithoutOverlap()
-	m := Split{
+	model := Split{
 		Blocks:    oneThread.Blocks,
 		SeatBytes: oneThread.Bytes(0), // the memory without any block
-		// A participant may own Overload times as many blocks as it can store. It recomputes the rows of the excess
-		// blocks when it needs them, but keeps their Merkle trees.
+		// For each block whose rows it stores, a participant may own Overload blocks. It recomputes the rows of the
+		// others when it needs them, but keeps the Merkle trees of all of them.
 		BlockBytes: oneThread.Rows + split.Overload*oneThread.Trees,
 	}
 	twoThreads := memoryOf(2, MaxLogShards).WithoutOverlap()
-	m.ThreadBytes = twoThreads.Bytes(0) - m.SeatBytes // No further thread adds more than the second.
+	model.ThreadBytes = twoThreads.Bytes(0) - model.SeatBytes // No further thread adds more than the second.
 
 	// Add up the repeated work and the extension, in nanoseconds.
 	hashing, degree := hashCostsOf(s), float64(s.Ext.D)
@@ -56,13 +60,13 @@ func SplitOf(s *system.System, logHeights []int, memoryOf func(workers, logShard
 	extension := 0.0
 	for _, r := range s.Rounds(logHeights) {
 		if r.Kind == system.Preprocessed && DefaultClusterKey(s) == KeyOrdinary {
-			continue // RepeatedKeyCost accounts for this commitment.
+			continue // This commitment is part of the proving key; see RepeatedKeyCost.
 		}
 		for _, mat := range r.Mats {
 			logRows := mat.LogHeight + s.FRI.LogBlowup
 			cells := math.Ldexp(float64(mat.Width), logRows)
 			isSmall := logRows <= shard.DefaultPlan().LogCrown
-			if isSmall { // The coordinator commits to it alone.
+			if isSmall { // The matrix is not divided into shards, so the coordinator commits to it alone.
 				repeated += extendCost*cells + hashing.treeCost(logRows, mat.Width)
 				continue
 			}
@@ -72,6 +76,7 @@ func SplitOf(s *system.System, logHeights []int, memoryOf func(workers, logShard
 			}
 		}
 	}
+	// Add the work on each table's trace and lookups, which is repeated too.
 	for i, logHeight := range logHeights {
 		t := &s.Circuit.Tables[i]
 		rowCost := traceCellCost * float64(t.Width)
@@ -80,21 +85,21 @@ func SplitOf(s *system.System, logHeights []int, memoryOf func(workers, logShard
 		}
 		repeated += math.Ldexp(rowCost, logHeight)
 		// WireBytes is the size of the quotient: one extension element for each row of each chunk.
-		m.WireBytes += int64(field.WordBytes*s.Ext.D) << (logHeight + s.Layout.Tables[i].LogChunks)
+		model.WireBytes += int64(field.WordBytes*s.Ext.D) << (logHeight + s.Layout.Tables[i].LogChunks)
 	}
-	if m.WireBytes > MaxWireBytes {
+	if model.WireBytes > MaxWireBytes {
 		return Split{Blocks: 1} // This forbids a split.
 	}
 
 	// Express both as fractions of the whole proof.
-	whole := CellCost*float64(Cells(s, logHeights)) - RepeatedKeyCost(s)
-	m.Repeated = min((repeated+wireByteCost*float64(m.WireBytes))/whole, 1)
-	m.Extension = min(extension/whole, 1-m.Repeated)
-	return m
+	wholeCost := CellCost*float64(Cells(s, logHeights)) - RepeatedKeyCost(s)
+	model.Repeated = min((repeated+wireByteCost*float64(model.WireBytes))/wholeCost, 1)
+	model.Extension = min(extension/wholeCost, 1-model.Repeated)
+	return model
 }
 
-// RepeatedKeyCost returns the cost of the proving key that every participant pays, but only for its first proof of a
-// circuit. A Split omits that cost. It depends on the kind of key that a cluster uses:
+// RepeatedKeyCost returns the time that every participant spends on building the proving key. A Split omits it, because
+// a participant pays it only for its first proof of a circuit. It depends on the kind of key that a cluster uses:
 //
 //   - An ordinary key stores the extension and the Merkle tree of the preprocessed columns. Each participant builds
 //     the whole key.

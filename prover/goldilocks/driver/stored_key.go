@@ -14,20 +14,23 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// A proving key commits to a circuit's preprocessed columns: it extends their values to a low-degree extension (LDE),
-// and hashes its rows into a Merkle tree. This file does that for the keys that store extended rows. An ordinary key
-// stores the whole LDE, and a compact key stores a part of it (see KeyKind). A KeyPlan says which rows are stored, and
-// a cosetWalk does the work, one coset at a time.
+// A circuit's preprocessed columns are the same in every proof, so they are committed once, in its proving key. Their
+// values are extended to a low-degree extension (LDE), whose rows are hashed into a Merkle tree. This file builds the
+// two kinds of key that then keep extended rows. An ordinary key keeps the whole LDE. A compact key saves memory by
+// keeping large tables only on the quotient domain; a proof recomputes the other rows that FRI queries (keyplan.go).
+//
+// An ordinary key is extended in one piece. A compact key is extended and hashed one coset at a time, for example in
+// eight pieces at a blowup of 8, so that it need not hold the whole LDE at once.
 
-// KeyExchange avoids doing that work twice when a client needs the same commitment. Either the key exports its
-// commitment through Write, or it imports the client's hashes from Nodes. At most one field is set.
+// KeyExchange lets a key share that work with a client program, whose own set-up needs the same commitment. If the key
+// is built first, it exports the commitment through Write. If the client has committed first, the key imports the
+// client's hashes from Nodes. At most one field is set, and the zero value exchanges nothing.
 type KeyExchange struct {
-	// Write receives the whole preprocessed commitment, apart from the salts, but including the rows and the levels that
-	// the key does not keep.
+	// Write receives the LDEs and the whole Merkle tree, including what the key does not keep, but no salts.
 	//
-	// The parts are numbered byte streams: the bit-reversed LDEs in the order of the commitment, and then the levels of
-	// the tree from the leaves to the root. Each byte is written once. Calls do not overlap, and must not keep the
-	// data.
+	// Each call writes at an offset of a numbered part, as if to a file. With two tables, parts 0 and 1 are their
+	// bit-reversed LDEs in the order of the commitment, part 2 has the leaves, and each further part is the next level
+	// towards the root. Each byte is written once. Calls do not overlap, and must not keep the data.
 	Write func(part int, offset int64, data []byte)
 	// Nodes is one level of the Merkle tree, of length KeyPlan.ImportedNodes. The key uses it instead of hashing most rows.
 	//
@@ -39,8 +42,8 @@ type KeyExchange struct {
 // logSingleCoset is the logCosets of a walk that treats the whole LDE as one coset.
 const logSingleCoset = 0
 
-// ImportedNodes is the length of KeyExchange.Nodes, or 0 if the key's Merkle tree has no such level. The level is
-// logLeafGroup levels above the leaves.
+// ImportedNodes returns the length of KeyExchange.Nodes. That level is logLeafGroup levels above the leaves, so a tree
+// with 1024 leaves imports 256 nodes. The result is 0 if the tree is too small to have the level.
 func (p KeyPlan) ImportedNodes() int {
 	leaves := 1 << p.newWalk(logSingleCoset).logLeaves()
 	return leaves >> logLeafGroup
@@ -62,7 +65,7 @@ func NewOrdinaryKey(s *system.System, dev device.Device, x KeyExchange) *stark.K
 
 // commitAndStore extends and hashes the preprocessed values in 2^logCosets cosets. It returns the stored rows of each
 // table, the Merkle subtree of each coset, and the top of the tree above those subtrees, which the caller must release.
-// It may remove the values from p.Sys (see takeValues).
+// It may remove the values from p.Sys (see takeValues). A cosetWalk does the work, and passes its results to a sink.
 func (p KeyPlan) commitAndStore(dev device.Device, logCosets int, x KeyExchange) (ldes []matrix.Matrix, subtrees []*tree.Tree, top *tree.Tree) {
 	w := p.newWalk(logCosets)
 	w.importedNodes = x.Nodes
@@ -91,7 +94,8 @@ func (p KeyPlan) takeValues(t keyTable) matrix.Matrix {
 		return values
 	}
 	stored, logMasking := matrix.New(1<<t.logStored, t.width), p.Sys.LogMasking()
-	// In a hiding (zero-knowledge) circuit, a zero row follows each row of values. Otherwise logMasking is 0.
+	// A hiding (zero-knowledge) circuit has a logMasking of 1, so the rows a, b become a, 0, b, 0. Otherwise logMasking
+	// is 0, and the rows stay adjacent.
 	for r := range values.Height() {
 		copy(stored.Row(r<<logMasking), values.Row(r))
 	}

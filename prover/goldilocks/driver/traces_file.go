@@ -8,22 +8,25 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// FileTraces reads a new copy of the traces for each attempt. Its errors are of type *TracesError.
+// FileTraces supplies a Job with traces that are stored in a file. The prover saves memory by overwriting its traces,
+// but a second attempt or a diagnosis needs the originals, so each of them reads its own copy from the file. Errors in
+// reading are of type *TracesError.
 type FileTraces struct {
 	Source     definition.TraceFile
 	Sys        *system.System
 	LogHeights []int
-	Each       func(n int, body func(from, to int)) // runs the copying in parallel
-	Mapped     bool                                 // the source lies in memory outside the Go heap
+	Each       func(n int, body func(from, to int)) // a parallel loop over [0, n), for the copying
+	Mapped     bool                                 // Source is in memory outside the Go heap, so Memory counts it
 }
 
-// Supply implements Traces.
+// Supply implements Traces. If the attempt stores the whole low-degree extension (LDE), the buffers get spare capacity,
+// so that the prover can extend the traces in place.
 func (f FileTraces) Supply(m Mode) (AttemptTraces, error) {
 	traces, err := f.read(!m.HoldsPartialLDE())
 	return AttemptTraces{Traces: traces, Consume: true}, err
 }
 
-// read returns a new copy of the traces, in buffers with capacity for their whole LDE if reserveExtension is set.
+// read returns a new copy of the traces. reserveExtension asks for buffers with capacity for the LDE.
 func (f FileTraces) read(reserveExtension bool) ([]matrix.Matrix, error) {
 	f.Source.NoRoom = !reserveExtension
 	traces, err := f.Source.Read(f.Sys, f.LogHeights, f.Each)
@@ -35,7 +38,7 @@ func (f FileTraces) read(reserveExtension bool) ([]matrix.Matrix, error) {
 
 // Inspect implements Traces.
 func (f FileTraces) Inspect(check func([]matrix.Matrix) error) error {
-	traces, err := f.read(false)
+	traces, err := f.read(false /* reserveExtension */)
 	if err != nil {
 		return err
 	}
@@ -55,16 +58,20 @@ func (f FileTraces) Memory() (m TraceMemory) {
 func (FileTraces) Reclaim() {}
 func (FileTraces) Release() {}
 
-// SharedFileTraces is a FileTraces whose bytes lie in memory, where a participant of a split reads them without a copy.
-// The bytes must not change until the SplitState is released.
+// SharedFileTraces saves the copy when the file is already in memory and the proof is split among several processes.
+// The matrices then point into the file's bytes, and the prover only reads them. An attempt that is not split still
+// gets its own copy.
+//
+// The bytes must not change until the SplitState, which is this process's data of the split proof, is released.
 type SharedFileTraces struct {
 	FileTraces
 	bytes []byte
 }
 
-// SharedWith returns a SharedFileTraces for the bytes of the file, or the file itself if the group cannot read them in place.
+// SharedWith returns traces that a split proof reads directly from bytes, the contents of f.Source. It returns f itself
+// if there is no group, if the group's hook OnTraces might change the traces, or if bytes is empty or misaligned.
 func (f FileTraces) SharedWith(bytes []byte, g *Group) Traces {
-	if g == nil || g.OnTraces != nil || !CanBorrow(bytes) { // OnTraces may change the traces.
+	if g == nil || g.OnTraces != nil || !CanBorrow(bytes) {
 		return f
 	}
 	return SharedFileTraces{f, bytes}

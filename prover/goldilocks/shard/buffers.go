@@ -14,36 +14,53 @@ import (
 
 // buffers owns the memory outside the Go heap that a participant keeps between steps.
 //
-// The committed rows of a matrix (its low-degree extension) are kept in blocks. A block is one shard, or one coset of
-// the trace's height if shards are smaller than that. One block suffices to interpolate the columns, so the participant
-// can give up a matrix's original values once it has a block, and computes any further block from a block that it has. A
-// matrix that is not sharded is one block. So is every matrix of the witness if participant.alone is set.
+// The committed rows of a matrix (its low-degree extension) are several times as large as its values, and may not all
+// fit in memory. The rows are therefore kept in blocks, each of which is large enough to determine the columns'
+// polynomials. Once the participant has one block, it can free the values, and compute any other block with NTTs.
 //
-// A block lives in a slot. If the slots are limited, the last slot is shared: it is converted in place into whichever of
-// its blocks is needed. A block never changes its slot, because its subtree refers to the buffer. Frugal mode
-// (Part.Frugal) has one slot. For example, with a limit of 2, blocks that are first used in the order 3, 0, 1 get the
-// slots 0, 1, 1.
+// A block is one shard, or one coset of the trace's height if that is larger. With a blow-up of 4 and 8 shards, for
+// example, there are 4 blocks of 2 shards each. A matrix that is not sharded is a single block, and so is every matrix
+// of the witness if participant.alone is set.
+//
+// A slot is the buffer for one block of a matrix. Each block gets the next free slot when it is first used. If the
+// slots run out, the remaining blocks share the last slot, whose contents are overwritten with the block that is
+// needed. With a limit of 2 slots:
+//
+//	block used  slot 0  slot 1 (shared)
+//	3           3       -
+//	0           3       0
+//	1           3       1, computed from block 3
+//	0           3       0, computed again
+//
+// A block never changes its slot, because its Merkle subtree refers to the buffer. Frugal mode (Part.Frugal) saves the
+// most memory, by having only one slot.
 type buffers struct {
 	// These are the values from which rows are extended, by matrix: the traces, the lookup columns, the quotient's
-	// chunks and, in a hiding proof, their masked copies.
+	// chunks and, in a zero-knowledge proof, their masked copies.
 	traces, lookups, chunks []matrix.Matrix
 	maskedValues            map[system.RoundKind][]matrix.Matrix
 	ownsTraces, ownsChunks  bool // otherwise they are only read
 
-	slotLimit              int         // 0 if there is no limit
-	slots                  map[int]int // the slot of each block, which is the same for every matrix
-	blocks                 map[slotKey]block
-	sharedSlotBlock        int                      // the block that entered the shared slot last; using it first saves an NTT
-	sharedSlotBlockByRound map[system.RoundKind]int // likewise, by commitment, because a Query step reads only one
-	hasUnfilledSlots       bool                     // some blocks are incomplete: an extension is under way, or was interrupted
+	slotLimit        int         // the number of slots per matrix, or 0 if there is no limit
+	slots            map[int]int // the slot of each block, which is the same for every matrix
+	blocks           map[slotKey]block
+	hasUnfilledSlots bool // some blocks are incomplete: an extension is under way, or was interrupted
 
-	trees       map[treeKey]*tree.Tree
-	unusedBytes int64 // memory for the queries' NTTs (pruned.go): what discard has freed, or a fixed allowance
+	// sharedSlotBlock is the block that entered the shared slot last. A step begins with that block, which saves a
+	// conversion. A Query step reads only one commitment, so the block is also recorded for each commitment (round).
+	sharedSlotBlock        int
+	sharedSlotBlockByRound map[system.RoundKind]int
+
+	trees map[treeKey]*tree.Tree // the shards' Merkle subtrees
+	// unusedBytes is the memory that the queries may spend on recomputing rows (pruned.go). It comes from what discard
+	// has freed, or from a fixed allowance.
+	unusedBytes int64
 }
 
 // allRows is the shard number and the slot number that stand for all rows of a matrix.
 const allRows = -1
 
+// slotKey identifies a slot of one matrix of one commitment.
 type slotKey struct {
 	round     system.RoundKind
 	mat, slot int
@@ -52,7 +69,7 @@ type slotKey struct {
 // block is the content of a slot.
 type block struct {
 	matrix.Matrix
-	index int
+	index int // which block of the matrix it is (Job.blockOf)
 }
 
 type treeKey struct {

@@ -16,12 +16,16 @@ import (
 	"rpp-node/prover/internal/parallel"
 )
 
-// In a hiding (zero-knowledge) proof, one participant may build a shard's Merkle subtree, and another may answer the
-// queries for it. The two must have the same rows and salts, but building the subtree twice is expensive. Instead, each
-// computes a cheap checksum, and the coordinator compares them (docs/operate/security.md). A checksum covers:
+// In a split proof, one participant may build the Merkle subtree of a shard, and another may later answer the queries for
+// it, from its own copy of the rows. In a hiding (zero-knowledge) proof, the coordinator must confirm that the two had the
+// same rows and salts (docs/operate/security.md). Building the subtree twice would show that, but is expensive.
+//
+// Instead, each computes a cheap checksum: the builder in buildSubtreeWithChecksum, and the other in recordChecksum.
+// The coordinator compares the two (confirmTrees in package split). A checksum covers:
 //
 //   - every cell of the shard's rows, to find a wrong trace, a lost mask or a single wrong cell;
-//   - the first of the subtree's top nodes, to find wrong salts or a wrong hash function.
+//   - one digest, to find wrong salts or a wrong hash function. Like a Merkle cap, a subtree's top level may have several
+//     nodes. The digest is the first of them, so the second participant hashes only the rows under that node.
 //
 // A checksum detects faults, but not an attack. It depends on secrets, and must not appear in an error.
 
@@ -31,7 +35,9 @@ func (p *participant[T]) Checksum(id TreeID, shard int) [32]byte {
 	return p.checksums[treeKey{id, shard}]
 }
 
-// needsChecksum reports whether another participant may answer the queries for a subtree of a hiding proof.
+// needsChecksum reports whether the participant computes checksums for a tree. Only a hiding proof needs them, and not
+// for the tree of the proving key. In the modes alone and frugal, one participant does all shards, so it answers the
+// queries for its own subtrees.
 func (p *participant[T]) needsChecksum(id TreeID) bool {
 	doesAllShards := p.alone || p.frugal
 	return p.job.Sys.Hides() && !doesAllShards && id != keyTree
@@ -53,7 +59,8 @@ func newRowChecksum(rows []matrix.Matrix) *rowChecksum {
 	return &rowChecksum{rows: rows, table: crc32.MakeTable(crc32.Castagnoli)}
 }
 
-// add adds the pieces of a matrix that begin in the rows [from, to). It is safe for concurrent use.
+// add adds the pieces of a matrix that begin in the rows [from, to), so that adjacent ranges count each piece once. For
+// example, [10, 40) adds the pieces that begin at rows 16 and 32, which end with row 47. It is safe for concurrent use.
 func (s *rowChecksum) add(mat, from, to int) {
 	m := s.rows[mat]
 	var sum uint64

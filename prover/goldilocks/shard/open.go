@@ -9,27 +9,32 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// This file evaluates the committed columns at the out-of-domain point ζ, and at the next row's point where needed. A
-// polynomial f of degree below N is determined by its values on a coset s·H of N points (the barycentric formula):
+// This file evaluates ("opens") the committed columns at the out-of-domain point ζ, and at the next row's point where
+// needed. The rows are divided into ranges, the shards, which may be on different machines. So it uses the barycentric
+// formula, which gives a polynomial f of degree below N as a weighted sum of its values on a coset s·H of N points:
 //
 //	f(z) = Σ w_x·f(x) over x in s·H,   w_x = ((z/s)^N - 1)/N · x/(z - x)
 //
-// The sum can be divided: each shard sums over its rows of the coset, and the coordinator adds the partial sums. The
-// committed rows are in bit-reversed order, so each aligned run of N rows is such a coset. Under Plan.Even, which gives
-// the shards equal work, every shard uses a smaller coset instead, called its sample (even.go).
+// Each shard sums over its own rows of the coset, and the coordinator adds the partial sums. The committed rows are in
+// bit-reversed order, so any aligned run of N rows can serve as the coset, and the choice decides which shards have
+// work. For example, with 8 shards and a blow-up of 4, each coset covers 2 shards:
+//
+//	by default      Every sharded matrix uses its first coset, so shards 0 and 1 do all the work.
+//	StepOf.Spread   The tallest matrices use shards 0 and 1, those of half that height use 2 and 3, and so on.
+//	Plan.Even       Where possible, every shard sums a smaller coset of its own rows, called its sample (even.go).
 //
 // The participant selects the rows (open, openedRows), and an OpenerOf computes their weights and their sum.
 
-// opening is one shard's rows of one matrix, which begin at the committed row from.
+// opening is the part of one matrix that one shard sums.
 type opening struct {
 	mat      *system.Mat
 	rows     matrix.Matrix
-	from     int
-	sumIndex int // in the shard's result
+	from     int // the index of the first of rows among the matrix's committed rows
+	sumIndex int // the index in the shard's ResultOf.Sums
 }
 
-// open returns each shard's partial sums for every sharded matrix. The participant must be able to hold the rows of all
-// these shards at once (see assignSlots).
+// open returns each shard's partial sums for every sharded matrix. The caller must pass no more shards than the
+// participant can hold in memory at once (see assignSlots).
 func (p *participant[T]) open(s *StepOf[T], shards ...int) []ResultOf[T] {
 	out := make([]ResultOf[T], len(shards))
 	var tasks []func()
@@ -94,8 +99,7 @@ func (j *Job) openedRows(spread bool, m *system.Mat, shard int) (from, to int) {
 	}
 	coset := 0
 	if spread {
-		// There are 2^LogBlowup cosets. The tallest matrices use coset 0, those of half that height use coset 1, and so
-		// on cyclically, so that the work falls on different shards.
+		// Each halving of the height moves on to the next of the 2^LogBlowup cosets, cyclically.
 		coset = (j.LogMax() - j.LDELog(m)) % (1 << j.Sys.FRI.LogBlowup)
 	}
 	shardFrom, shardTo := j.Among(m, j.LDELog(m), shard)
@@ -197,7 +201,7 @@ const openRowsPerTask = 256
 // z must not be in that coset. That holds because the cosets lie in the base field, where checkStep allows no ζ.
 func (o *OpenerOf[T]) rowWeights(logRows, logCoset, from, n int, z T) []T {
 	x, f := field.Over[T](o.j.Sys.Ext), o.j.Sys.Ext.Base
-	cosetStart := from >> logCoset << logCoset
+	cosetStart := from >> logCoset << logCoset // from, rounded down to a multiple of the coset's size
 	shift := o.j.rowPoint(logRows, cosetStart) // The point of the coset's first row is its shift.
 	offsetInCoset := from % (1 << logCoset)
 	w := make([]T, n)

@@ -13,20 +13,27 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// Preprocessed is the part of a proving key that covers the preprocessed columns: their low-degree extension (LDE) and
-// its Merkle tree. An ordinary key stores both in full. To save memory, a compact key stores only a part (see Open),
-// and a divided key leaves both to the shards (see package divided).
+// Preprocessed is the part of a proving key that covers the preprocessed columns. These columns are the same in every
+// proof of a circuit, so their low-degree extension (LDE) and its Merkle tree can be computed once and stored. That
+// takes much memory, and two kinds of key therefore store less and recompute the rest:
+//
+//	kind      LDE                                        Tree            the rest comes from
+//	ordinary  all rows                                   all levels      -
+//	compact   possibly only the quotient domain's rows   the top levels  Open, when the queries need it
+//	divided   nil                                        nil             each participant, for its own shards
+//
+// Preprocess makes an ordinary key. Package divided explains divided keys.
 type Preprocessed struct {
-	LDE  []matrix.Matrix // by matrix of the commitment; whole, bit-reversed
+	LDE  []matrix.Matrix // by matrix of the commitment; not divided into shards, with the rows in bit-reversed order
 	Tree *tree.Tree
-	// Open is nil unless the key is compact. In a compact key, the LDE of a sharded matrix may have only the rows of the
-	// quotient domain, and Tree has only the top levels. Open supplies the rest for the queries: it returns the rows at
-	// the given leaves, by leaf and matrix, and the digests of nodes on their authentication paths.
+	// Open is nil unless the key is compact. A query may hit any leaf, including those whose rows the key omits, so Open
+	// recomputes what the queries need. It returns the rows at the given leaves, by leaf and matrix, and the digests of
+	// the given nodes, which lie on the leaves' authentication paths.
 	//
 	// A participant with a compact key must prove alone (Part.Alone), with one shard or with Part.Frugal.
 	Open func(dev device.Device, leaves []int, nodes []tree.Node) (map[int][][]field.Elem, []merkle.Digest)
 
-	// hiddenValue holds the cache of a divided key, without exporting it. The other fields of such a key are empty.
+	// hiddenValue holds the cache of a divided key without adding to the public API. divided.CacheOf returns the cache.
 	//lint:ignore U1000 The package hidden reaches it through a promoted method.
 	hiddenValue
 }
@@ -43,7 +50,7 @@ func Preprocess(s *system.System, dev device.Device) *Preprocessed {
 	p := &Preprocessed{}
 	f := s.Ext.Base
 	logMax := 0
-	var list []device.Extension
+	var extensions []device.Extension
 	var leaves, copies []matrix.Matrix
 	for i := range s.Circuit.Tables {
 		t := &s.Circuit.Tables[i]
@@ -53,24 +60,26 @@ func Preprocess(s *system.System, dev device.Device) *Preprocessed {
 		log := ntt.Log(t.PrepHeight()) + s.LogCosets()
 		lde := matrix.New(1<<log, t.PrepWidth)
 		values := matrix.Matrix{Width: t.PrepWidth, Values: t.Prep}
-		if s.Hides() { // The copy interleaves rows of zeros, to reach the height of the masked trace.
+		if s.Hides() {
+			// A zero-knowledge proof masks each trace, which makes it taller. Interleave rows of zeros to match it.
 			values = divided.CopyValues(s, i, 0, dev.For)
 			copies = append(copies, values)
 		}
-		list = append(list, device.Extension{Rows: lde, Values: values, Order: ntt.Natural, From: f.One(), Shift: f.Generator()})
+		extensions = append(extensions, device.Extension{Rows: lde, Values: values, Order: ntt.Natural, From: f.One(), Shift: f.Generator()})
 		logMax = max(logMax, log)
 		p.LDE, leaves = append(p.LDE, lde), append(leaves, lde)
-		if salt := s.Hiding().Salt; salt > 0 {
+		if salt := s.Hiding().Salt; salt > 0 { // The salt columns are hashed with the rows, but not extended.
 			leaves = append(leaves, matrix.Matrix{Width: salt, Values: s.PrepSalts[i]})
 		}
 	}
-	dev.Extend(f, list)
+	dev.Extend(f, extensions)
 	putAll(copies)
 	p.Tree = dev.Tree(s.Suite(), nil, leaves, 1<<merkle.LogCap(s.FRI.CapHeight, logMax))
 	return p
 }
 
-// keyLacksRows reports whether the key omits rows of a preprocessed matrix whose LDE has the given log height.
+// keyLacksRows reports whether the key is compact and omits rows of a preprocessed matrix whose LDE has the given log
+// height. FRI's codeword of that height cannot then be computed from stored rows alone (see extendsCodeword).
 func (j *Job) keyLacksRows(log int) bool {
 	if j.Prep == nil || j.Prep.Open == nil {
 		return false

@@ -17,19 +17,26 @@ import (
 
 // This file answers the FRI queries cheaply on a participant (one device of a proof) that has little memory.
 //
-// Such a participant holds only some blocks (ranges of committed rows) of a matrix: several blocks take turns in one
-// buffer, the shared slot (see buffers). The queries read a few rows of every block, and to load each block would take a
-// full NTT. A pruned NTT instead computes only the queried rows of the absent blocks. It runs in
-// p.unusedBytes: memory that Discard has freed, or that reserveForQueries has set aside.
+// Such a participant cannot store all committed rows of a matrix. The rows are divided into blocks, and several blocks
+// take turns in one buffer, the shared slot (see buffers). A block that is in its slot is held. The queries read only a
+// few rows of each block, but to bring a block into the slot takes an inverse and a forward NTT. A pruned NTT computes
+// just the queried rows, and leaves the slot as it is.
 //
-// computePrunedRows plans and runs these NTTs once for a Query step. overlayPrunedRows then swaps a shard's rows into
-// the slot while the shard's queries are answered.
+// For example, take four blocks of 1024 rows, each of which is one shard. The only slot holds block 0, and the queries
+// read rows 5, 1030 and 3000:
+//
+//  1. At the start of the Query step, computePrunedRows computes rows 1030 and 3000 from block 0.
+//  2. While shard 1 is answered, overlayPrunedRows swaps row 1030 with row 6 of the slot (1030 mod 1024), because the
+//     shard's Merkle subtree looks for it there. Row 3000 of shard 2 later takes the place of row 952 in the same way.
+//
+// The pruned NTT needs working memory. Discard and reserveForQueries provide for it in p.unusedBytes. If it does not
+// fit, or is not predicted to be faster, the participant holds each block in turn instead.
 
-// prunedRows are some rows of one shard, by matrix.
+// prunedRows are the rows that the pruned NTTs have computed for one shard. Each field is indexed by matrix.
 type prunedRows struct {
 	slotRows   []matrix.Matrix // the shard's part of the slot's buffer
 	rowIndices [][]int         // the numbers of the rows in the whole extension
-	values     []matrix.Matrix
+	values     []matrix.Matrix // the rows, in the order of rowIndices
 }
 
 // prunedMatrix is the plan for the pruned NTT of one matrix.
@@ -41,10 +48,12 @@ type prunedMatrix struct {
 	workers           int   // the number of threads; assignWorkers sets it
 }
 
-// Discard frees the rows and subtrees of a commitment whose queries have been answered, if the participant is frugal
-// (saves memory by recomputing rows) and owns its traces. The freed bytes are added to p.unusedBytes. The traces stay,
-// because the caller may still recover them for a retry, and so does the proving key's commitment. Package stark
-// calls it.
+// Discard frees the rows and subtrees of a commitment, and adds their size to p.unusedBytes. Package stark calls it when
+// the commitment's queries have been answered. It acts only if the participant is frugal (saves memory by recomputing
+// rows) and owns its traces.
+//
+// Two commitments stay: the traces, because the caller may still recover them for a retry, and the preprocessed columns,
+// which belong to the proving key.
 func (p *participant[T]) Discard(k system.RoundKind) {
 	discardable := k != system.Main && k != system.Preprocessed
 	if p.frugal && p.ownsTraces && discardable {
@@ -147,8 +156,9 @@ func (p *participant[T]) runPrunedNTT(k system.RoundKind, m prunedMatrix) matrix
 	return values
 }
 
-// queriedRows lists the rows of a matrix that a Query step reads, in ascending order. These are the opened rows, and
-// the rows below the nodes that a subtree does not keep and therefore hashes again.
+// queriedRows lists the rows of a matrix that a Query step reads, in ascending order. Besides the opened rows, these are
+// the rows for the Merkle paths: a large subtree drops its lowest levels, so a requested node of such a level must be
+// hashed again from the rows below it.
 func (p *participant[T]) queriedRows(s *StepOf[T], m *system.Mat) (rows []int) {
 	j := p.job
 	leaves, height := 1<<j.LogLeaves(s.Tree), 1<<j.LDELog(m)
@@ -169,8 +179,9 @@ func (p *participant[T]) queriedRows(s *StepOf[T], m *system.Mat) (rows []int) {
 	return slices.Compact(rows)
 }
 
-// widestKeptLevel returns the number of nodes, over all shards, in the widest level that the subtrees of a tree keep. A
-// large subtree drops its lowest levels, and the widest remaining level has half of the kept nodes.
+// widestKeptLevel returns the number of nodes, over all shards, in the widest level that the subtrees of a tree keep.
+// That level has half of the kept nodes. For example, four subtrees of 2^16 leaves each drop their two lowest levels, so
+// the result is 4·2^14.
 func (j *Job) widestKeptLevel(leaves int) int {
 	const digestBytes = int64(unsafe.Sizeof(merkle.Digest{}))
 	keptNodes := int(tree.KeptBytes(leaves/j.Shards())/digestBytes) * j.Shards()

@@ -11,11 +11,18 @@ import (
 	"slices"
 )
 
-// This file evaluates a table's quotient Σ α^(n-1-k)·C_k(x)/Z(x), for its n constraints C_k and the vanishing
-// polynomial Z of the trace domain. A participant (one of the provers that share a proof) does so for its shards, which
-// are ranges of the committed rows. It processes them one block at a time, where a block is the range of rows that it
-// stores as a unit (see buffers). A quotientEvaluator collects the rows of one table, and its quotientWorkers run the
-// compiled constraints on packets, which are small batches of rows.
+// A STARK shows that a table satisfies its n constraints C_k by committing to the quotient Σ α^(n-1-k)·C_k(x)/Z(x),
+// where Z vanishes on the trace domain. The value at one point depends only on that row of the table's low-degree
+// extension (its committed rows) and on the next trace row, so several provers can share the evaluation. Each of them,
+// a participant, evaluates the quotient on its own shards, which are ranges of the committed rows.
+//
+// A participant may lack the memory for all its rows, so it extends and stores them in blocks of one or more shards
+// (see buffers). This file divides the work of an Evaluate step as follows:
+//
+//	participant.evaluate            takes the shards block by block, and each block table by table
+//	participant.evaluateBlock       makes the rows of one table available, in a quotientEvaluator
+//	quotientEvaluator.evaluate      divides one shard's rows into packets (small batches), for parallel goroutines
+//	quotientWorker.evaluatePacket   runs the compiled constraints on one packet
 
 // evaluate returns, for each of the shards, its values of the tables' quotients. It omits the tables that the
 // coordinator evaluates itself (see Job.EvaluatedByShards).
@@ -45,8 +52,9 @@ func (p *participant[T]) evaluate(shards []int) []ResultOf[T] {
 		}
 		pending = nil
 	}
-	// A quotient with a small domain may be sampled: each shard has evaluated it on a subset of its own rows (even.go).
-	// Such a shard returns coefficients instead of values, so interpolate them in place.
+	// A quotient domain that is smaller than the committed domain would leave some shards without work. Such a quotient
+	// may be sampled instead: every shard evaluates it on its first few rows, and returns the coefficients of the
+	// polynomial through those values (even.go).
 	device.Each(p.dev, len(shards)*len(j.LogHeights), func(task int) {
 		table, i := task/len(shards), task%len(shards)
 		if j.isQuotientSampled(table) {
@@ -64,9 +72,16 @@ type shardValues[T field.Element] struct {
 
 // evaluateBlock computes a table's quotient for some shards of one block, and stores it in their byTable.
 //
-// The quotient domain consists of parts: one if it fits in the committed domain, and otherwise several of the committed
-// size. A shard has one range of rows in each part. The block is evaluated part by part, so that the rows of a part are
-// extended only once for all its shards.
+// Constraints of a high degree need a quotient domain that is larger than the committed domain. It is then divided into
+// parts of the committed size, and a shard has the same range of rows in each. With 16 committed rows, 4 shards and a
+// quotient domain of 32 rows, a block of the shards 0 and 1 evaluates these rows:
+//
+//	          shard 0    shard 1    parts[k]
+//	part 0    [0, 4)     [4, 8)     [0, 8)
+//	part 1    [16, 20)   [20, 24)   [16, 24)
+//
+// The outer loop is over the parts, so that the rows of a part are extended only once for all shards. A quotient domain
+// that fits in the committed domain is a single part.
 func (p *participant[T]) evaluateBlock(table int, block []shardValues[T]) {
 	j := p.job
 	block = slices.DeleteFunc(slices.Clone(block), func(s shardValues[T]) bool { return j.Evaluates(table, s.shard) == 0 })

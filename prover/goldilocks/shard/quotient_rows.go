@@ -11,13 +11,18 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// To evaluate a table's quotient at a row, a worker goroutine needs that row and its successor from the table's traces.
-// Usually those are committed rows of the low-degree extension, which the participant gets shard by shard. If the
-// quotient has more chunks than the blow-up, however, its domain is larger than the committed rows. A range that goes
-// beyond them is extended here, into a buffer of its own.
+// To evaluate a table's constraints at a point, a goroutine of quotient.go needs two rows of each of the table's
+// matrices: the row at that point, and its successor (the next trace row). A rowSource hides where these are stored.
+//
+// The quotient domain and the committed rows (the low-degree extension) are both in bit-reversed order, so the smaller
+// is a prefix of the larger. For example, a matrix of 8 rows with a blow-up of 2 has 16 committed rows. If its quotient
+// has 4 chunks of 8 rows, the quotient domain has 32 rows:
+//
+//	rows 0-15    are committed. The participant supplies them, by shard (a range of rows) or as one matrix.
+//	rows 16-31   are not committed. If a range includes any of them, the rowSource computes all of it, in extraRows.
 
-// rowSource supplies the quotient's workers with the extended rows of one table in one commitment. prefetch may compute
-// rows, so it must be called before the workers start. fill and fillNext only read, and may run concurrently.
+// rowSource supplies the extended rows of one table in one commitment. It is used in two phases. First, one goroutine
+// calls prefetch, which may compute rows. Then fill and fillNext, which only read, may run concurrently.
 type rowSource[T field.Element] struct {
 	p            *participant[T]
 	kind         system.RoundKind      // the commitment
@@ -52,7 +57,10 @@ func (p *participant[T]) newRowSource(k system.RoundKind, table int, rows rowRan
 	return nil
 }
 
-// extendExtraRows extends the matrix to the smallest coset that holds the given rows of the quotient domain.
+// extendExtraRows computes the given rows of the quotient domain, and stores them in extraRows.
+//
+// An extension yields a whole coset: an aligned range of rows whose length is a power of two, and at least the matrix's
+// height. The smallest such range is used. For a matrix of 8 rows, rows 20-21 need 16-23, and rows 20-27 need 16-31.
 func (s *rowSource[T]) extendExtraRows(m *system.Mat, rows rowRange) {
 	j := s.p.job
 	// The highest bit in which the first and the last row differ gives the smallest aligned range that holds both.
@@ -100,8 +108,8 @@ func (s *rowSource[T]) fill(rows [][]field.Elem, from, n int) {
 	}
 }
 
-// fillNext sets rows to the successors (the next trace rows) of n committed rows of one shard. The successors also lie
-// in a single shard.
+// fillNext points rows[:n] at the successors of the n rows that begin at from, which must lie in one shard. In
+// bit-reversed order the successors are scattered, so each is located separately, but they too lie in a single shard.
 func (s *rowSource[T]) fillNext(rows [][]field.Elem, d *quotientDomain, from, n int) {
 	shard, _ := s.locate(d.next(from))
 	part := s.byShard[shard]

@@ -11,16 +11,20 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// The prover commits to the low-degree extension of each matrix. Its rows, the committed rows, are computed from the
-// matrix's source values, such as a trace. This file returns committed rows, and computes them on first use. They come
-// from one of three places:
+// The prover commits to the low-degree extension (LDE) of each matrix, and later steps read those committed rows again.
+// A step should not have to know where the rows are stored, or whether they exist yet. It calls shardRows, which
+// computes them on first use and returns them from one of three places:
 //
-//   - The proving key may hold them already.
-//   - A participant that is alone (Part.Alone) and not frugal extends whole matrices, in place if it can (extendAll).
-//   - Other participants extend blocks of rows on demand (blocks.go).
+//   - The proving key may hold the rows of the preprocessed columns.
+//   - A participant (one device) in the mode called alone does all shards itself, and stores all rows. It extends
+//     each of the other matrices once, into one buffer (extendAll).
+//   - Otherwise, the participant extends only the range of rows that is needed (blocks.go).
+//
+// Rows are extended from a matrix's source values: a trace, its lookup columns or a chunk of the quotient. These are
+// large too, so the extension reuses or frees their buffer if no later step needs them (sourceValues).
 //
 // A matrix is identified by its commitment, k, and its index in that commitment, mat. A shard is one of the equal
-// ranges into which the committed rows are divided, and a block holds the rows of one or more shards.
+// ranges into which the committed rows are divided.
 
 // Whole returns all committed rows of a matrix that is not sharded.
 func (p *participant[T]) Whole(k system.RoundKind, mat int) matrix.Matrix {
@@ -32,8 +36,9 @@ func (p *participant[T]) extendsWhole(k system.RoundKind) bool {
 	return p.alone && k != system.Preprocessed
 }
 
-// rowCapacity returns the capacity, in rows, to allocate for 2^log unmasked rows, so that a participant that is alone
-// can extend them in place.
+// rowCapacity returns how many rows to allocate for 2^log source values. A participant that is alone extends them in
+// place, so at blow-up 4 it allocates 4096 rows for 1024 values. A hiding (zero-knowledge) proof gets no extra rows,
+// because it extends a masked copy instead.
 func (p *participant[T]) rowCapacity(log int) int {
 	if p.alone {
 		log += p.job.Sys.LogRoom()
@@ -42,7 +47,7 @@ func (p *participant[T]) rowCapacity(log int) int {
 }
 
 // shardRows returns the committed rows of one shard of a matrix, or all rows if shard is allRows. It computes them if
-// they are not in memory. If blocks share a buffer, a later call may overwrite the rows.
+// they are not in memory. If memory is limited, a later call for another shard may overwrite the result.
 func (p *participant[T]) shardRows(k system.RoundKind, mat, shard int) matrix.Matrix {
 	j := p.job
 	var all matrix.Matrix
@@ -76,12 +81,13 @@ func (p *participant[T]) sourceValues(k system.RoundKind) (mats []matrix.Matrix,
 	return p.unmaskedSourceValues(k)
 }
 
-// unmaskedSourceValues is sourceValues without the masks of a hiding proof.
+// unmaskedSourceValues is sourceValues without the masks of a hiding proof. Values that the participant has only
+// borrowed must stay intact, so isLastUse is false for them.
 func (p *participant[T]) unmaskedSourceValues(k system.RoundKind) (mats []matrix.Matrix, isLastUse bool) {
 	switch k {
 	case system.Random: // Only a hiding proof has this commitment, which consists of random values alone.
 		return nil, false
-	case system.Permutation:
+	case system.Permutation: // This is the commitment to the lookup columns.
 		return p.lookups, true
 	case system.Quotient:
 		return p.chunks, p.ownsChunks
@@ -98,7 +104,8 @@ func (p *participant[T]) extensionOfValues(k system.RoundKind, mat int) device.E
 		p.completeTrace(m.Table) // The writing of its cells may have been deferred.
 	}
 	values, _ := p.sourceValues(k)
-	// The values lie on the coset that begins at From, and are extended to the coset that begins at Shift.
+	// The values lie on the coset that begins at From, and are extended to the coset that begins at Shift. A trace lies
+	// on the subgroup itself, in natural order. Each quotient chunk lies on its own coset, in bit-reversed order.
 	e := device.Extension{Values: values[mat], Order: ntt.Natural, From: f.One(), Shift: f.Generator()}
 	if k == system.Quotient {
 		e.Order, e.From = ntt.Reversed, p.job.chunkShift(m)

@@ -12,10 +12,13 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// This file defines the steps in which a coordinator has a proof computed, and checks them. The job's Plan divides the
-// committed rows into equal ranges, called shards. The crown is the top of a Merkle tree, which the coordinator
-// computes itself. A Grind step searches one batch of nonces for a proof of work. The shards search the proof of work
-// before the queries (Step.Bits is 0) and, with Plan.Even, most other long ones too.
+// To spread one proof over several processes, the committed rows are divided into equal ranges, called shards. A
+// coordinator runs the Fiat-Shamir transcript, and turns the work between two challenges into steps, such as "commit to
+// the main traces". Participants compute each step's result for their shards, and the coordinator combines the results.
+// For a Merkle tree, each shard hashes a subtree, and the coordinator hashes the top levels, called the crown.
+//
+// This file defines the step, which is the request to the participants. A step may come from another process, so a
+// participant validates it first (checkStep). The end of the file divides a proof of work among the shards.
 
 // StepOf is one operation that every shard must finish before the proof continues. It carries all challenges and values
 // that the coordinator has fixed before it. A step is immutable, so any participant can run it at any time until the
@@ -28,8 +31,9 @@ type StepOf[T field.Element] struct {
 	Rows  []int       // Query: leaves of the whole tree; a shard answers for those that lie in it
 	Nodes []tree.Node // Query: likewise
 
-	// Keep, in Evaluate, says that one participant does all shards of all steps. Its accelerator, such as a GPU, may then
-	// keep a table's quotient values (Result.Kept). That table's entries in Seen.Chunks are empty in later steps.
+	// Keep, in Evaluate, says that one participant does all shards of all steps, so nobody else needs the quotient. The
+	// participant's accelerator, such as a GPU, may then keep a table's quotient values instead of returning them
+	// (Result.Kept). That table's entries in Seen.Chunks are empty in later steps.
 	Keep bool
 
 	Spread bool // Open: tables are opened on different cosets, so that more shards have work
@@ -57,10 +61,11 @@ type RunnerOf[T field.Element] interface {
 // the step depends. It does not check the lengths of the values in Seen; the step's creator is responsible for those.
 func checkStep[T field.Element](j *Job, s *StepOf[T]) error {
 	seen := &s.Seen
-	// Each condition says that Seen has the inputs of one more phase: the quotient, the openings, and FRI. The shards
-	// take part in FRI only if the tallest matrix reaches below the crown.
+	// Each condition says that Seen has the inputs of one more phase: the quotient, the openings, and FRI. The opening
+	// point ζ must lie outside the base field, which puts it outside every domain. The shards take part in FRI only if
+	// the tallest matrix is sharded, which means that it has more rows than the crown's widest level has nodes.
 	canEvaluate := seen.Lookups != nil || !j.Sys.Circuit.HasLookups()
-	canOpen := canEvaluate && seen.Chunks != nil && seen.Zeta != field.Over[T](j.Sys.Ext).FromBase(seen.Zeta[0]) // a ζ outside the base field is outside every domain
+	canOpen := canEvaluate && seen.Chunks != nil && seen.Zeta != field.Over[T](j.Sys.Ext).FromBase(seen.Zeta[0])
 	canFold := canOpen && seen.Claims != nil && j.LogMax() > j.logCrown
 	ok := false
 	switch s.Kind {
@@ -132,6 +137,14 @@ func isQueryInRange[T field.Element](j *Job, s *StepOf[T]) bool {
 
 // Owner returns the shard that contains a node. The node's level must have at least as many nodes as there are shards.
 func (j *Job) Owner(n tree.Node) int { return n.Index / (n.Width >> j.Plan.LogShards) }
+
+// A proof of work is a search for a nonce. The coordinator cannot know how long it will take, so it sends Grind steps
+// with Batch 0, 1, 2 and so on, until a shard finds one. Each batch is a range of nonces that the shards divide equally.
+// For example, with 20 bits before the queries and 4 shards, a batch has 2^16 nonces and a shard tries 2^14 of them. In
+// batch 1, shard 2 begins at (1·4 + 2)·2^14.
+//
+// Step.Bits is 0 for the proof of work before the queries, whose difficulty is FRI.QueryPoWBits. With Plan.Even, the
+// shards also search most other long proofs of work, and Step.Bits is then the difficulty.
 
 // MaxPuzzle is the maximum number of words in the Puzzle of a step whose Bits is not zero.
 const MaxPuzzle = 1 << 10

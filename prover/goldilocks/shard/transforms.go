@@ -14,11 +14,18 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// extendOnDevice computes some cosets of a low-degree extension to 2^logRows rows. Each coset is as high as the source
-// src.Values. cosets[c] receives the rows of coset c, or is nil to skip them. One destination may alias the source.
+// A participant often needs only some rows of a low-degree extension, because other participants have the rest or
+// because memory is short. blocks.go decides which rows those are, and this file runs the NTTs that compute them.
 //
-// The source holds either the coefficients of polynomials, or their values on the coset src.From·H in the row order
-// src.Order, where H is the subgroup of the source's height.
+// The extension is in bit-reversed order, so it consists of consecutive cosets, each as high as the source, which can
+// be computed independently. For example, an extension from 8 to 32 rows has four cosets, and coset c has the rows 8c
+// to 8c+7. To get only rows 16-23, a caller passes the destinations {nil, nil, buffer, nil}.
+
+// extendOnDevice computes some cosets of an extension to 2^logRows rows. cosets[c] receives the rows of coset c, or is
+// nil to skip them. One destination may alias the source.
+//
+// src.Values has one polynomial in each column. It holds either their coefficients, or their values on the coset
+// src.From·H in the row order src.Order, where H is the subgroup of the source's height.
 func (p *participant[T]) extendOnDevice(cosets [][]field.Elem, src extensionSource, logRows int) {
 	_, isCPU := p.dev.(*device.CPU)
 	switch {
@@ -94,10 +101,15 @@ func (p *participant[T]) extendWithDeviceTransforms(cosets [][]field.Elem, src e
 // evaluateCoset evaluates the polynomials in the columns of coeffs on one coset of an extension to 2^logRows rows. The
 // coset begins at row number first, and its values are written to rows.
 //
-// The chunk of a quotient has too few columns to divide them among the workers (threads), so a large coset is split
-// into 64 smaller cosets, the parts, of m rows each. Write a polynomial as P(X) = Σ X^(m·i)·P_i(X), where each P_i has
-// degree below m. X^m is a constant c on each part, so P agrees there with its remainder Σ c^i·P_i(X). One NTT of size
-// 64 over i gives the remainders for all parts, which are then evaluated in parallel.
+// The chunk of a quotient has too few columns to divide them among the threads, so the rows are divided instead. A
+// large coset is split into 64 smaller cosets, the parts, of m rows each:
+//
+//  1. X^m is a constant c on a part, so a polynomial P agrees there with its remainder modulo X^m - c. If P is written
+//     as Σ X^(m·i)·P_i(X), with each P_i of degree below m, that remainder is Σ c^i·P_i(X). One NTT of size 64 over i
+//     gives the remainders of all parts.
+//  2. Each remainder is evaluated on its part, by an NTT of size m. These NTTs run in parallel.
+//
+// For example, with m = 2, the remainder of a0 + a1·X + a2·X² + a3·X³ is (a0 + c·a2) + (a1 + c·a3)·X.
 func (p *participant[T]) evaluateCoset(rows []field.Elem, coeffs matrix.Matrix, logRows, first int) {
 	const logParts, leastLogPart = 6, 6 // 64 parts of at least 64 rows
 	f, logHeight := p.job.Sys.Ext.Base, ntt.Log(coeffs.Height())
@@ -106,13 +118,14 @@ func (p *participant[T]) evaluateCoset(rows []field.Elem, coeffs matrix.Matrix, 
 		ntt.Evaluate(f, p.dev.For, rows, coeffs.Values, coeffs.Width, logHeight, shift, logHeight)
 		return
 	}
-	words := coeffs.Width << logPart
+	partWords := coeffs.Width << logPart
 	memory.ReadyOn(p.dev.For, field.Words(rows)) // Fault in the pages of rows in parallel.
-	// Compute the remainders, by viewing the coefficients as 64 wide rows, of which row i holds P_i.
-	ntt.Evaluate(f, p.dev.For, rows, coeffs.Values, words, logParts, f.Exp2(shift, logPart), logParts)
+	// Step 1 views the coefficients as 64 wide rows, of which row i holds P_i.
+	ntt.Evaluate(f, p.dev.For, rows, coeffs.Values, partWords, logParts, f.Exp2(shift, logPart), logParts)
+	// Step 2 replaces each remainder by its values.
 	p.dev.For(1<<logParts, func(from, to int) {
 		for i := from; i < to; i++ {
-			part := rows[i*words:][:words]
+			part := rows[i*partWords:][:partWords]
 			ntt.Evaluate(f, tree.Sequential, part, part, coeffs.Width, logPart, p.job.rowPoint(logRows, first+i<<logPart), logPart)
 		}
 	})

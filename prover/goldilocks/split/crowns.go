@@ -9,15 +9,18 @@ import (
 	"rpp-node/prover/goldilocks/shard"
 )
 
-// The crown of a Merkle tree is its top, which is too small to divide into shards. A crown is stored here as its lowest
-// level: the digests at which the shards' subtrees meet it. Those digests are the results of the step that has
-// committed to the tree.
+// If the coordinator is lost, a helper takes over and runs the proof again from the start. Rebuilding the Merkle trees
+// would be expensive, so the helpers get a small backup of the finished trees.
 //
-// When a commitment is complete, the coordinator usually sends its crown to the helpers. A helper that takes over from
-// a lost coordinator then has the results of the lost participants too, so it does not run that step again.
+// Each shard hashes its own rows up to a fixed level of the tree. The coordinator computes the rest, called the crown,
+// from the digests at that level. Those digests are the results of the step that commits to the tree, so they serve as
+// the backup, and "crown" in this file means just them. By default the level has 4096 digests (128 KiB), so each of
+// 4 shards contributes 1024.
+//
+// After a step, RunStep asks shouldShareCrown, and if so calls recordCrown and shareCrowns. After a takeover,
+// restoreStep turns a member's crown back into the step's results (restore), instead of running the step.
 
-// These bound the crowns that a participant keeps. A crown usually has 128 KiB, and a proof has at most one for each
-// Merkle tree.
+// These bound the crowns that a participant keeps. A proof has at most one crown for each Merkle tree.
 const (
 	maxCrowns     = 2 * maxLogHeight
 	maxCrownBytes = 16 << 20 // of all crowns together
@@ -72,8 +75,8 @@ func (list *crowns) add(more ...crown) {
 	}
 }
 
-// deduplicateCrowns replaces each crown in a helper's list by a member's copy for the same step, if there is one, so
-// that each crown takes memory only once.
+// deduplicateCrowns takes the list with which a helper has answered the invitation. Several members may list the same
+// crown, so it replaces each by a member's existing copy, if there is one, to keep it in memory only once.
 func (c *Coordinator) deduplicateCrowns(list crowns) {
 	for i := range list {
 		for _, m := range c.members {
@@ -97,9 +100,11 @@ func (c *Coordinator) takeUnsentCrowns(m *member) (unsent crowns) {
 }
 
 // shouldShareCrown reports whether the helpers get the crown of a step. Every proof pays for sending a crown, while
-// only a takeover gains from it. The crowns of matrix commitments are always sent. The crowns of FRI rounds are sent
-// only in a group that helpers can join, because other proofs are short. Even there, the last rounds are left out,
-// since a new coordinator builds their trees again in about the time that the sending takes.
+// only a takeover gains from it, so the answer depends on what the step commits to:
+//   - The crown of a commitment to matrices is always sent.
+//   - The crown of a FRI round is sent only in an open group, which helpers can join during the proof. Other proofs are
+//     short. The tree must also be large (2^18 leaves by default), because a new coordinator rebuilds a smaller tree in
+//     about the time that the sending takes.
 func (c *Coordinator) shouldShareCrown(s *step) bool {
 	if s.extendsMatrices {
 		return true
@@ -114,8 +119,8 @@ func (c *Coordinator) shouldShareCrown(s *step) bool {
 func (c *Coordinator) shareCrowns() {
 	var (
 		calls   []*call
-		encoded crowns // Most helpers lack the same crowns, so they share one frame.
-		shared  frame
+		shared  frame  // Most helpers lack the same crowns, so the latest frame is reused.
+		encoded crowns // the crowns in that frame
 	)
 	for _, m := range c.members[1:] { // Member 0 is the coordinator.
 		if m.inFlight != nil || !m.hasLoadedTraces {
@@ -146,13 +151,13 @@ func (r runner[T]) recordCrown(s *step, results []shard.ResultOf[T]) {
 // restore splits a crown into the results by shard. It returns nil if the crown has the wrong shape or invalid digests.
 func (t *stepExecutor[T]) restore(k *crown) []shardResult {
 	j := t.template.job
-	width := len(blankResult(j, &t.template.step, 0).Digests)
-	if len(k.nodes) != width*j.Shards() || len(k.checksums) != j.Shards() || !validDigests(j, k.nodes) {
+	nodesPerShard := len(blankResult(j, &t.template.step, 0).Digests)
+	if len(k.nodes) != nodesPerShard*j.Shards() || len(k.checksums) != j.Shards() || !validDigests(j, k.nodes) {
 		return nil
 	}
 	shardResults := make([]shardResult, j.Shards())
 	for i := range shardResults {
-		result := shard.ResultOf[T]{Digests: slices.Clone(k.nodes[i*width:][:width])}
+		result := shard.ResultOf[T]{Digests: slices.Clone(k.nodes[i*nodesPerShard:][:nodesPerShard])}
 		digest := resultMessage[T]{job: j, result: &result}.resultDigest()
 		shardResults[i] = shardResult{result: result, digest: digest, checksum: k.checksums[i]}
 	}

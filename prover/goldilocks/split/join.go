@@ -8,30 +8,36 @@ import (
 	"time"
 )
 
-// The members of a group are a coordinator and its helpers. Each member owns some shards (ranges of the proof's rows),
-// and its share is the number that it should own. A barrier is the coordinator's state for one step of the proof, and a
-// call is one request to a member.
+// A proof that began on few machines should get faster when another machine becomes free. The difficulty is that the
+// newcomer must first extend its rows (compute their low-degree extension), and the proof should not wait for that. So
+// the newcomer prepares in the background, while the others go on, and takes over their work only when it is ready.
 //
-// A group is open if helpers can join it while it proves. A joiner has no rows, and the proof should not wait while the
-// joiner extends them. A helper that owns fewer shards than its share therefore takes further shards in three stages:
+// The members of a group are a coordinator and its helpers. The group is open if further helpers, the joiners, can
+// enter while it proves. The rows are divided into ranges, called shards. Each shard is computed by its owner, and a
+// member's share is the number of shards that it should own.
 //
-//   - Reserved: planWarmUp picks shards of members that own more than their share, and marks them in nextOwners.
-//   - Warming up: the helper gets the current step for one of those shards, and extends the rows of all of them. The
-//     old owners go on computing the shards, so these do not wait for the helper's answer.
-//   - Owned: when the answer arrives, the helper has the rows, and finishWarmUp makes it the owner. If the rows are out
-//     of date by then, or the shards are pinned (see below), the reservation is dropped.
+// For each step of the proof, the coordinator has a barrier, which collects the results of all shards. Its method
+// dispatch sends requests (calls) to idle members. A helper with no other work and fewer shards than its share normally
+// gets a warm-up call, and the shards move to it in three stages:
 //
-// For example, a coordinator C owns eight shards when J joins with the shares 4 and 4. J's warm-up asks for the result
-// of shard 7, and lists shards 4 to 7 as expected, which means that their rows are to be extended:
+//  1. Reserved: planWarmUp picks shards of members that own more than their share, and marks them in nextOwners.
+//  2. Warming up: the helper extends the rows of these shards, and computes the current step for the last of them. The
+//     old owners go on computing all of them.
+//  3. Owned: the helper answers, and finishWarmUp makes it the owner. If its rows are out of date by then, the
+//     reservation is dropped instead.
+//
+// For example, a coordinator C owns eight shards when J joins, and each gets a share of 4. J extends the rows of shards
+// 4 to 7, and answers with the result of shard 7:
 //
 //	                   owners     nextOwners
 //	J has joined       CCCCCCCC   --------
 //	J warms up         CCCCCCCC   ----JJJJ
 //	J has answered     CCCCJJJJ   --------
 //
-// Late in the proof, moving a shard costs too much. The shards are then pinned, and stay with their owners.
+// From the step shard.Reduce on, moving a shard would cost more than it saves. The shards are then pinned: a warm-up no
+// longer changes their owners.
 //
-// A helper that has lost its shards by being late regains shards in the same way, after a back-off.
+// A helper that has lost its shards by being late regains shards through a warm-up too, after a back-off.
 
 const (
 	// minBackoff is the least time until a member that was late may warm up again; see markLate.
@@ -81,16 +87,16 @@ func (c *Coordinator) setShares(shares []int) {
 	}
 }
 
-// planWarmUp reserves further shards for an idle helper, fills r with the warm-up request, and returns the reserved
-// shards. It leaves r without shards if the helper should not warm up.
-func (b *barrier) planWarmUp(r *call) (expected []int) {
+// planWarmUp reserves further shards for an idle helper, and fills r with the warm-up request. It returns the reserved
+// shards, whose rows the helper is to extend. It leaves r without shards if the helper should not warm up.
+func (b *barrier) planWarmUp(r *call) (reserved []int) {
 	m := r.member
 	isCoordinator := m.link == nil
 	if !b.isOpen() || isCoordinator || b.clock.now().Before(m.backoffUntil) {
 		return nil
 	}
-	// Pinned shards cannot be reserved, but a new helper can still share the proof of work, which needs no rows. To
-	// qualify, it must have answered one request, so it gets a warm-up for the last shard.
+	// Pinned shards cannot be reserved, but a new helper can still help with grinding (the proof of work), which needs
+	// no rows. To qualify, it must have answered one request, so it gets a warm-up for the last shard.
 	if b.shardsPinned {
 		if b.isGrinding && !m.hasLoadedTraces {
 			r.shards = []int{len(b.owners) - 1}
@@ -103,12 +109,12 @@ func (b *barrier) planWarmUp(r *call) (expected []int) {
 	if b.hasChunks && slices.Contains(b.owners, m) {
 		return nil
 	}
-	expected = b.reserveUpToShare(m)
-	if expected != nil {
-		r.shards = expected[len(expected)-1:] // The request asks for the result of only the last shard.
+	reserved = b.reserveUpToShare(m)
+	if reserved != nil {
+		r.shards = reserved[len(reserved)-1:] // The request asks for the result of only the last shard.
 		r.isWarmUp = true
 	}
-	return expected
+	return reserved
 }
 
 // reserveUpToShare reserves shards for m until it has its share or none is available. It returns them in ascending
@@ -126,10 +132,13 @@ func (b *barrier) reserveUpToShare(m *member) (reserved []int) {
 	return reserved
 }
 
-// pickSurplusShard returns a shard that m could take in addition to those in taking, or -1. It considers only
-// unreserved shards whose owner is above its share. It prefers a shard in a block (a run of shards that are extended
-// together) that m already has, and adds a block only within m's capacity. Among the remaining choices, it picks the
-// last shard of the owner that is furthest above its share.
+// pickSurplusShard returns one more shard for m, which has already reserved those in taking, or -1 if there is none.
+// The candidates are the unreserved shards of other members that are above their share. In order, it prefers:
+//
+//  1. A shard in a block that m already has. A block is a run of shards whose rows are extended together. A further
+//     block is allowed only within m's capacity.
+//  2. A shard of the owner that is furthest above its share.
+//  3. The shard with the highest index.
 func (c *Coordinator) pickSurplusShard(m *member, taking []int) int {
 	shardCounts := map[*member]int{} // as they will be when all warm-ups have succeeded
 	blocks := m.blocksIncluding(c, taking)

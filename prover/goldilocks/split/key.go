@@ -12,16 +12,22 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// A divided key is a proving key that stores the preprocessed columns without their LDE and Merkle tree. In the first
-// proof with such a key, the members (the coordinator and its helpers) build that tree together, in shards. The level at
-// which the shards' subtrees end is the crown, and has 2^Job.CrownLog digests. The coordinator sends it to the helpers,
-// and each member caches it, so that any member can coordinate a later proof without hashing the key again.
+// A proof needs the Merkle tree over the circuit's preprocessed columns. An ordinary proving key stores that tree, but a
+// divided key stores only the columns' values. The tree is the same in every proof, so this file lets the members of a
+// group (the coordinator and its helpers) remember it instead of hashing the columns again.
 //
-// Job.Cut(keyTree) reports whether the key's tree is built in shards, which requires a divided key.
+// They exchange one level of the tree, the crown: the 2^Job.CrownLog digests at which the shards' subtrees end.
+//
+//  1. In the first proof with the key, each member hashes its own shards, and so knows only its piece of the crown.
+//  2. The coordinator collects the pieces, and sends the whole crown to the helpers.
+//  3. Each helper checks and caches it (cacheKeyCrown), and can then coordinate a later proof without step 1.
+//  4. A coordinator that skips step 1 may send its cached crown instead (recordCachedKeyCrown).
+//
+// None of this applies unless Job.Cut(keyTree) is true, which means that the key is divided and its tree has shards.
 
-// logLeavesPerKeyNode limits which cached crowns are sent to the helpers again in later proofs: each digest must cover
-// at least 2^logLeavesPerKeyNode leaves. Only a helper that has missed the first proof gains from the crown, and
-// sending it would noticeably slow a short proof.
+// logLeavesPerKeyNode decides whether a key is large enough for its cached crown to be sent in every proof: each digest
+// must cover at least 2^8 leaves, so a crown of 16 digests needs a tree of 4096. Only a helper that has missed the first
+// proof gains from the repetition, and it would noticeably slow a short proof.
 const logLeavesPerKeyNode = 8
 
 // keyTree names the tree over the preprocessed columns.
@@ -32,16 +38,16 @@ func keyStepDigest[T field.Element](j *shard.Job) Digest {
 	return stepDigest(j, &shard.StepOf[T]{Kind: shard.Commit, Tree: keyTree}, Digest{})
 }
 
-// recordCachedKeyCrown adds the cached crown of a divided key to the crowns that the helpers get. This coordinator
-// skips the step that hashes the key, and a helper that takes over can then skip it too.
+// recordCachedKeyCrown adds the cached crown of a divided key to the crowns that the helpers get, as if this proof had
+// hashed the key. A helper that takes over as coordinator can then skip that step too. It runs after the first step.
 func (r runner[T]) recordCachedKeyCrown() {
 	j := r.state.Job
 	if !j.Cut(keyTree) {
 		return
 	}
 	cache, width := divided.CacheOf(j.Prep), 1<<j.CrownLog()
-	// The crown may come from a proof without helpers, so this process's first split with the key sends it, however
-	// small the key is.
+	// If a proof without helpers has filled the cache, the crown has not been sent yet. This process's first split with
+	// the key therefore sends it, however small the key is.
 	isFirstSplit := cache.MarkCoordinated()
 	if !isFirstSplit && j.LogLeaves(keyTree) < j.CrownLog()+logLeavesPerKeyNode {
 		return
@@ -52,8 +58,8 @@ func (r runner[T]) recordCachedKeyCrown() {
 	}
 }
 
-// cacheKeyCrown caches the crown of a helper's divided key, if that crown is among the received crowns. Any member may have
-// sent false digests, so the helper compares them with the circuit's commitment itself.
+// cacheKeyCrown runs on a helper for each message from the coordinator, and caches the key's crown if the message has
+// it. Any member may have contributed false digests, so the helper first checks them against the circuit's commitment.
 func (p *participant[T]) cacheKeyCrown(j *shard.Job, received crowns) {
 	if len(received) == 0 || !j.Cut(keyTree) {
 		return
@@ -64,7 +70,8 @@ func (p *participant[T]) cacheKeyCrown(j *shard.Job, received crowns) {
 	if !wellFormed || cache.Digests(width, 0, width) != nil { // unusable, or already cached
 		return
 	}
-	// The commitment also covers the matrices that are too short to divide into shards.
+	// Matrices that are too short to divide into shards enter the tree above the shards' subtrees, so the check needs
+	// their rows too.
 	mats := j.Round(keyTree.Round).Mats
 	small := make([]matrix.Matrix, len(mats))
 	for i := range mats {

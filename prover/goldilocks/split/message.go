@@ -12,24 +12,26 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// This file defines the coordinator's messages to a helper: one invitation, then requests and notices, and a final
-// dismissal (docs/formats/step.md). Each visit function lists the fields of a message in wire order, and a coder uses
-// it to measure, encode or decode the message. The last argument of visitNumber and visitLength is the largest value
-// that decoding accepts; for an enumeration, it is the highest constant.
+// In a split proof, the committed rows are divided into ranges, called shards, and a coordinator has its helpers compute
+// some of them. This file encodes what the coordinator sends to a helper (docs/formats/step.md). The first message is an
+// Invitation, which identifies the proof. The later messages share the encoding of a request. They have no tag, and
+// differ in which of three lists are empty:
 //
-// The messages after the invitation share the encoding of a request, and differ in which lists are empty:
+//	message           crowns  shards  expectedShards  the helper
+//	request           any     some    any             runs a step, such as a commitment, and sends the results
+//	request for rows  any     none    some            extends those shards' rows in advance, and acknowledges that
+//	notice            some    none    none            keeps the crowns, and does not answer
+//	dismissal         none    none    none            ends the job, and does not answer
 //
-//	message           crowns  shards  expectedShards  the helper answers with
-//	request           any     some    any             the step's results for those shards
-//	request for rows  any     none    some            an acknowledgement
-//	notice            some    none    none            nothing
-//	dismissal         none    none    none            nothing, and the job ends
+// A crown is a backup of the top of a finished Merkle tree. If a helper has to replace the coordinator, the crown saves
+// it from building the tree again (crowns.go).
 //
-// A shard is a range of the committed rows. A crown has the digests at the top of all shards' Merkle subtrees for one
-// commitment. Package shard explains the fields of a plan (the division into shards) and of a step.
+// Each message has one visit function, which lists its fields in wire order. Depending on the coder's mode, that
+// function measures, encodes or decodes the message. For example, visitNumber(c, &n, 7) writes n when encoding. When
+// decoding, it sets n, and refuses a value above 7. For an enumeration, that limit is the highest constant.
 
-// magic begins an invitation; its last byte is a version of the format. A helper refuses any other value, so the byte
-// stays 5 although version 6 exists. A helper that supports version 6 says so in its answer.
+// magic begins an invitation. Its last byte is the protocol version, and a helper refuses any other value. The byte stays
+// 5 in version 6, so that helpers of version 5 can still take part. A helper announces version 6 in its answer.
 var magic = [8]byte{'R', 'P', 'P', 'S', 'T', 'E', 'P', 5}
 
 // maxLogHeight exceeds the base-2 logarithm of every height.
@@ -39,8 +41,8 @@ const maxLogHeight = 32
 type Invitation struct {
 	Fingerprint [32]byte // of the circuit's key
 	ChainID     uint64
-	Plan        shard.Plan
-	Witness     []byte // empty if the helpers already have it
+	Plan        shard.Plan // how the proof is divided into shards
+	Witness     []byte     // empty if the helpers already have it
 }
 
 func (m *Invitation) visit(c *coder) {
@@ -70,15 +72,15 @@ func visitShards(c *coder, shards *[]int, shardCount int) {
 	}
 }
 
-// request asks a helper for the results of a step for some shards. If shards is empty, it asks only to extend the rows
-// of expectedShards. If both lists are empty, it is a notice, which has no step and gets no answer.
+// request is any message after the invitation (see the table at the top of this file). A notice and a dismissal end after
+// the three lists.
 type request[T field.Element] struct {
-	job            *shard.Job // not sent; it gives the lengths and limits of the fields
-	crowns         crowns     // of the finished commitments, if the helper lacks them
-	shards         []int
-	expectedShards []int  // their rows are extended together, ahead of their requests; see shard.ParticipantOf.Expect
-	chunksDigest   Digest // identifies the chunks of the quotient; zero before they exist
-	delivery       chunkDelivery
+	job            *shard.Job    // not sent; it gives the lengths and limits of the fields
+	crowns         crowns        // of the finished commitments, if the helper lacks them
+	shards         []int         // the shards whose results are wanted now
+	expectedShards []int         // likely to be requested later; extending their rows together is cheaper
+	chunksDigest   Digest        // identifies the quotient's chunks, which are sent separately; zero before they exist
+	delivery       chunkDelivery // how the helper gets those chunks
 	step           shard.StepOf[T]
 }
 
@@ -86,8 +88,8 @@ type request[T field.Element] struct {
 func visitNotice(list crowns) func(*coder) {
 	return func(c *coder) {
 		list.visit(c)
-		visitShards(c, new([]int), 0)
-		visitShards(c, new([]int), 0)
+		visitShards(c, new([]int), 0 /* shardCount */) // no shards
+		visitShards(c, new([]int), 0 /* shardCount */) // no expectedShards
 	}
 }
 
@@ -97,6 +99,7 @@ func visitDismissal(c *coder) { visitNotice(nil)(c) }
 // visitAcknowledgement is the empty answer to a request that is only for rows.
 func visitAcknowledgement(*coder) {}
 
+// isNotice reports whether m has no step, which is true of a dismissal too.
 func (m *request[T]) isNotice() bool { return len(m.shards)+len(m.expectedShards) == 0 }
 
 func (m *request[T]) visit(c *coder) {
@@ -121,6 +124,7 @@ func stepDigest[T field.Element](j *shard.Job, s *shard.StepOf[T], chunksDigest 
 	}).digest()
 }
 
+// visitStep visits the same fields for every kind of step. shard.StepOf says which kinds use each field.
 func visitStep[T field.Element](c *coder, j *shard.Job, s *shard.StepOf[T]) {
 	visitNumber(c, &s.Kind, shard.Confirm)
 	visitSeen(c, j, &s.Seen)
@@ -142,9 +146,10 @@ func visitStep[T field.Element](c *coder, j *shard.Job, s *shard.StepOf[T]) {
 	visitNumber(c, &s.Batch, j.BatchesOf(s.Bits)-1)
 }
 
-// maxPuzzleWords returns the most words of a grinding puzzle. A puzzle holds a sponge, or a digest with the final
-// polynomial and the arities, or at most shard.MaxPuzzle other words. The final polynomial has D<<LogFinalPolyLen base
-// field elements, and 2*maxLogHeight elements are allowed for the rest.
+// maxPuzzleWords bounds the 32-bit words of a puzzle, which is the state of the transcript from which a helper searches
+// for a proof of work. A puzzle holds a sponge, or a digest with FRI's final polynomial and arities, or at most
+// shard.MaxPuzzle other words. The final polynomial has D<<LogFinalPolyLen base field elements, where D is the degree of
+// the extension field. A further 2*maxLogHeight elements are allowed for the rest.
 func maxPuzzleWords(j *shard.Job) int {
 	return max(shard.MaxPuzzle, field.ElemWords*(2*maxLogHeight+j.Sys.Ext.D<<j.Sys.FRI.LogFinalPolyLen))
 }

@@ -13,9 +13,23 @@ import (
 	"rpp-node/prover/internal/hidden"
 )
 
-// Cache holds the extended rows and Merkle digests of a key's preprocessed columns that earlier proofs have computed. A
-// block has one owner at a time: Take passes it to a participant (a prover that computes a share of a proof), and Put
-// passes it back. The zero value is empty. mu guards all fields.
+// Cache saves a process from extending and hashing a key's preprocessed columns again in every proof. Its user is the
+// participant, the prover that computes this process's shards of a proof. It holds two things:
+//
+//   - Blocks of extended rows. These are large, so they are moved instead of copied. A participant removes the blocks
+//     that it needs with Take, computes those that are missing, and returns them with Put if its proof has reached the
+//     queries. A block thus has one owner at a time.
+//   - Levels of the Merkle tree. These are small, so Digests and PutDigests copy them. A level is identified by its
+//     width, the number of its nodes.
+//
+// There are three ways to free memory:
+//
+//	        blocks  digests  a later Put
+//	Shrink  freed   kept     stores its block
+//	Clear   freed   dropped  stores its block
+//	Close   freed   kept     frees its block
+//
+// The zero value is an empty cache. mu guards all fields.
 type Cache struct {
 	mu     sync.Mutex
 	blocks map[Block]matrix.Matrix
@@ -25,7 +39,7 @@ type Cache struct {
 	coordinated bool
 }
 
-// Block names a range of committed rows of one preprocessed matrix.
+// Block names Height extended rows, beginning at row First, of the preprocessed matrix with index Mat.
 type Block struct{ Mat, First, Height int }
 
 // CacheOf returns the cache of a *shard.Preprocessed, or nil if the key is not divided (see the package comment).
@@ -43,8 +57,9 @@ func (c *Cache) Take(b Block) (matrix.Matrix, bool) {
 	return rows, ok
 }
 
-// EvictFor frees cached blocks of b's matrix, the last first, until it has freed at least b.Height rows or none are
-// left, so that the key does not grow when a participant needs other rows than in its previous proof.
+// EvictFor makes space for a block that a participant is about to compute. Without it, the cache would grow whenever
+// the process got other shards than in its previous proof. It frees cached blocks of b's matrix, beginning with the
+// highest rows, until it has freed at least b.Height rows or none are left.
 func (c *Cache) EvictFor(b Block) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -73,7 +88,7 @@ func (c *Cache) Put(b Block, rows matrix.Matrix) {
 	c.blocks[b] = rows
 }
 
-// Digests returns n nodes of the level with the given width, or nil if any of them is unknown.
+// Digests returns n nodes, from index first on, of the level with the given width, or nil if any of them is unknown.
 func (c *Cache) Digests(width, first, n int) []merkle.Digest {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -117,8 +132,9 @@ func (c *Cache) Shrink() {
 	c.blocks = nil
 }
 
-// MarkCoordinated records that the key coordinates a split, and reports whether that split is its first. In the
-// first split, the coordinator sends its cached digests of the key to the other participants, however small the key is.
+// MarkCoordinated records that this process coordinates a split proof with the key, and reports whether it does so for
+// the first time. A coordinator normally sends its cached digests to its helpers only if the key is large. The first
+// time, it sends them for any key, because they may come from a proof in which no helper took part.
 func (c *Cache) MarkCoordinated() (first bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -9,10 +9,18 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// Set describes how S = 2^LogShards shards sample a polynomial f of degree below 2^LogValues that is committed on
-// 2^LogRows rows. The sample of shard j is its first K = 2^LogValues/S rows, which form a coset with the shift h_j. If
-// r_j interpolates f on that sample, then f(X) = Σ L_j(X^K)·r_j(X), where the L_j are the Lagrange basis of the points
-// h_j^K. The package comment has an example.
+// Set chooses the rows that each shard uses for a polynomial f, so that all shards have equal work.
+//
+// f has degree below 2^LogValues, and is committed on 2^LogRows rows. That is more rows than are needed to determine it.
+// Taking just the first 2^LogValues rows would leave the later shards idle, so each of the S = 2^LogShards shards takes
+// its own first K = 2^LogValues/S rows, called its sample. For example, Set{2, 3, 1} has S = K = 2:
+//
+//	shard j  its rows  its sample  the sample's points  h_j (Shift)
+//	0        0 to 3    0, 1        g, -g                g
+//	1        4 to 7    4, 5        g·ω, -g·ω            g·ω
+//
+// Here g is the field's generator, and ω has order 8. To compute f(z), shard j interpolates its sample by a polynomial
+// r_j, and contributes the term L_j(z^K)·r_j(z). The terms add up to f(z) (see the package comment).
 type Set struct{ LogValues, LogRows, LogShards int }
 
 // OfMatrix returns the samples from which a committed matrix is opened, and whether it has any.
@@ -47,7 +55,8 @@ func (s Set) Shift(f *field.Field, shard int) field.Elem {
 	return f.Mul(f.Generator(), f.Exp(f.Root(s.LogRows), uint64(field.ReverseBits(shard, s.LogShards))))
 }
 
-// LagrangeBasis returns the coefficients of a shard's L_j, the lowest first.
+// LagrangeBasis returns the coefficients of a shard's L_j, the lowest first. L_j is the polynomial of degree S-1 that is
+// 1 at h_j^K, and 0 at h_i^K for every other shard i.
 func (s Set) LagrangeBasis(f *field.Field, shard int) []field.Elem {
 	// L_j(Y) is the product of (Y - c)/(own - c) over the points c = h_i^K of the other shards, where own = h_j^K.
 	node := func(shard int) field.Elem { return f.Exp2(s.Shift(f, shard), s.LogLength()) }
