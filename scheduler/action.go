@@ -2,14 +2,25 @@ package scheduler
 
 import "time"
 
-// Action is an instruction that Step returns, and that the Raft leader must execute. It is one of the types below.
-// Every Reason field is plain text for status output and logs.
+// Action is an instruction from the scheduler to the Raft leader. The scheduler does no I/O: the leader passes each event
+// to Step, and executes the actions that Step returns, for example by sending a message to a worker or by proposing a
+// Raft command. Every Reason field is plain text for status output and logs.
 //
 // Most actions concern a part, which is one device's work for a job: the whole proof, or a share of a proof that a
-// group of devices makes together. A device runs a part under a lease, and a Fence identifies that lease.
+// group of devices makes together. A device runs a part under a lease, and a Fence identifies that lease. A simple job
+// needs three actions: Grant starts its part, Renew answers each heartbeat, and Assembled announces its proof.
 type Action interface{ action() }
 
-// Grant leases a job's part to a device.
+// Grant leases a job's part to a device. The device may prove alone, or in a group that a coordinator leads. A group is
+// open if further devices may join it while the proof runs. The fields show which case applies:
+//
+//	the device                             Participants     Open     Resumes   Joins
+//	proves alone                           none             no       no        no
+//	begins alone, but others may join      only itself      yes      no        no
+//	begins together with others            the group        either   no        no
+//	continues after a lost coordinator     the group        either   yes       no
+//	joins a running proof                  the group        yes      yes       yes
+//	audits an invalid split proof          only itself      no       yes       no
 type Grant struct {
 	Job    JobID
 	Worker WorkerID
@@ -24,21 +35,23 @@ type Grant struct {
 	Alone bool
 	// Preempts is true if the device must pause its running part for this part.
 	Preempts bool
-	// First is true if the job has had no earlier lease in this term, and this part is not a helper's. Waited is the
-	// time since the job's acceptance, or since the election if that was later.
+	// First and Waited let the leader record how long jobs queue. First marks the job's first lease in this Raft term,
+	// and is false for a helper. Waited is the time since the job's acceptance, or since the election if that was later.
 	First  bool
 	Waited time.Duration
 	Reason string
 	Other  JobID // the job for which the placeholder OtherJob in Reason stands, if any
-	// Participants lists the group by rank, coordinator first, if the proof is split or open. Each participant gets a
-	// Grant in the same step. Resumes is true if they continue from the results that they made for a lost coordinator.
+	// Participants lists the group, coordinator first. An index in this list is called a rank. When a group is formed,
+	// all its participants get their Grants from the same call of Step.
 	Participants []Participant
-	Resumes      bool
-	Division     Division
-	// Frugal is true if the coordinator began alone in frugal mode, which recomputes rows to save memory.
+	// Resumes is true if the proof was begun earlier. Participants that have results from it continue from those.
+	Resumes  bool
+	Division Division
+	// Frugal is true if the coordinator began alone in frugal mode, which saves memory by recomputing rows instead of
+	// storing them.
 	Frugal bool
-	// Open is true if participants may be added while the proof runs, and Joins is true if this grant adds a
-	// participant. Only the new participants get a Grant then, and the others get a Regroup.
+	// Open is true if the group is open. Joins is true if this grant adds a device to it; the existing participants then
+	// get a Regroup instead of a Grant.
 	Open, Joins bool
 	Plan        PlanName // how the device is to prove the part; see plans.go
 	PeakBytes   uint64   // the predicted memory of the part on its device
@@ -55,8 +68,8 @@ type Regroup struct {
 // results only under the same division.
 type Division struct {
 	LogShards int // log2 of the number of shards
-	// Accelerated is true if the work on the quotient and the openings belongs to the first shards, instead of being
-	// spread over all shards. That suits a GPU and frugal mode.
+	// Accelerated says which shards do the work on the quotient and the openings: only the first shards if it is true,
+	// and all shards otherwise. Despite the name, a CPU in frugal mode may use it as well as a GPU.
 	Accelerated bool
 }
 
@@ -76,8 +89,9 @@ type Revoke struct {
 	Device      DeviceID
 	Fence       Fence
 	IfUnstarted bool
-	// Recoverable is true if the lease of a long part that may be running has expired. The leader should then close the
-	// worker's session instead of sending the revocation, so that the worker reconnects and announces the part again.
+	// Recoverable is true if the lease has expired for lack of heartbeats, but its part is long and may still be running.
+	// To save that work, the leader should close the worker's session instead of sending the revocation. The worker then
+	// reconnects and announces the part, which the scheduler can adopt.
 	Recoverable bool
 	// JobEnded is true if no other grant of the job is expected to follow this helper's part, so that its worker need
 	// not keep the witness.
@@ -91,8 +105,9 @@ type Lost struct {
 	Reason string
 }
 
-// Renew answers a heartbeat. The leases in Fences last for another Config.Lease, except those of dismissed helpers (see
-// role). Any other lease that the heartbeat listed has ended or is being revoked.
+// Renew answers a heartbeat. The leases in Fences last for another Config.Lease. The exception is a dismissed helper,
+// whose coordinator has already reported: it keeps its part, but its lease is not extended. Any other lease that the
+// heartbeat listed has ended or is being revoked.
 type Renew struct {
 	Worker WorkerID
 	Fences []Fence
@@ -142,9 +157,11 @@ type QuarantineSpec struct {
 	Reason string
 }
 
-// RecordSuspects asks the leader to replicate the workers that may have caused a failed check of a job (suspicion.go),
-// unless a later revision is already stored. Report, unless it is zero, is the fence of the report that has caused the
-// change. The worker should keep that report until the change is committed.
+// RecordSuspects asks the leader to store through Raft which workers may have caused a failed check of a job, so that a
+// later leader knows them too (suspicion.go). The leader skips this if a later revision of the list is already stored.
+//
+// If a worker's report has changed the list, Report is its fence; otherwise it is zero. The worker should keep that
+// report until the change is committed.
 type RecordSuspects struct {
 	Job      JobID
 	Suspects Suspects

@@ -6,9 +6,11 @@ import (
 	"time"
 )
 
-// Admission decides whether a new job may enter the cluster, before the job is written to the Raft log. An admitted job
-// holds a reservation until then. Reservations count as unfinished jobs, so that concurrent submissions cannot exceed a
-// limit together.
+// An overloaded cluster should refuse a job at once, rather than accept it and prove it far too late or not at all. The
+// leader therefore calls Admit before it writes a new job to the Raft log.
+//
+// The scheduler gets the job only after that write, so concurrent submissions could all pass the same check, and exceed
+// a limit together. To prevent that, an admitted job holds a reservation meanwhile, which counts as an unfinished job.
 
 // ErrOversized is the error that callers should wrap when they report a Verdict with Oversized set.
 var ErrOversized = errors.New("the job needs more memory than any device has")
@@ -140,13 +142,13 @@ func (s *Scheduler) admissionVerdict(a AdmissionRequest) Verdict {
 	// to wait for workers.
 	reconnecting := s.now.Before(s.joinGraceUntil) && !a.RefuseWithoutDevice
 	workersExpected := reconnecting || s.config.DeviceWait > 0
-	n := s.Need(a)
-	waitsForWorkers := n.Obstacles == NoDevice && workersExpected
+	need := s.Need(a)
+	waitsForWorkers := need.Obstacles == NoDevice && workersExpected
 	// A stranded job cannot run until a worker or a limit changes. It is admitted only if such a change is expected.
-	changeExpected := n.upgrading || waitsForWorkers
-	if n.isStranded() && !changeExpected {
-		workersHealthy := n.Obstacles&workerFaults == 0
-		return Verdict{Code: CodeNoDevice, Reason: n.Reason, RetryAfter: min(s.config.Lease, noDeviceRetryMax), Oversized: workersHealthy}
+	changeExpected := need.upgrading || waitsForWorkers
+	if need.isStranded() && !changeExpected {
+		workersHealthy := need.Obstacles&workerFaults == 0
+		return Verdict{Code: CodeNoDevice, Reason: need.Reason, RetryAfter: min(s.config.Lease, noDeviceRetryMax), Oversized: workersHealthy}
 	}
 	if v := s.checkJobLimits(a.Tenant, a.Class); !v.OK {
 		return v
@@ -171,13 +173,19 @@ const noDeviceRetryMax = 10 * time.Second
 const jobsPerFreePlace = 10
 
 // checkJobLimits returns a refusal if one more job of the tenant and class would exceed a limit on unfinished jobs.
-// It checks the cluster's limit for the class, then the tenant's own quota, and then the places that are kept free so
-// that one tenant cannot shut out the others.
+// Besides the cluster's limit and the tenant's quota, three rules keep places free, so that one busy tenant cannot shut
+// out urgent jobs or other tenants. For example, Config.JobsMax is 20, and only tenant A has jobs, mostly ordinary:
+//
+//	jobs of A   refused                   reason
+//	17          ordinary jobs of A        the last ordinary place is for tenants with few jobs (exceedsQueueShare)
+//	18          ordinary jobs of A        the last tenth of the queue is for consensus jobs (jobsLimit)
+//	19          consensus jobs of A too   the last place is for another tenant (oneTenantHasAllJobs)
+//
+// In each row, another tenant's first job is admitted, whatever its class.
 func (s *Scheduler) checkJobLimits(tenant string, c Class) Verdict {
 	total, own := s.unfinishedCount(), s.unfinishedCountOf(tenant)
 	quota := s.fairness.limitsOf(tenant).Jobs
-	// If one tenant has all jobs, the last place in the queue is kept for the first job of another tenant, whatever its
-	// class.
+	// These are the two sides of the third rule: a new tenant may take the last place, and the only tenant may not.
 	mayTakeKeptPlace := func() bool { return own == 0 && total < s.config.JobsMax && s.oneTenantHasAllJobs() }
 	wouldFillQueueAlone := func() bool { return own == s.config.JobsMax-1 && s.oneTenantHasAllJobs() }
 	refuse := func(code, reason string) Verdict {
@@ -222,9 +230,8 @@ func (s *Scheduler) jobsLimit(c Class) int {
 	return s.config.JobsMax - s.config.JobsMax/10
 }
 
-// oneTenantHasAllJobs reports whether there are more than jobsPerFreePlace unfinished jobs, all of one tenant. In a
-// small queue, that tenant's consensus jobs can take the places that exceedsQueueShare keeps free. The last place is
-// then kept for the first job of another tenant.
+// oneTenantHasAllJobs reports whether there are more than jobsPerFreePlace unfinished jobs, all of one tenant. This
+// matters in a small queue, which that tenant could fill with too few consensus jobs for exceedsQueueShare to stop it.
 func (s *Scheduler) oneTenantHasAllJobs() bool {
 	n := s.unfinishedCount()
 	for name := range s.fairness.tenants { // At most one tenant matches.

@@ -6,14 +6,19 @@ import (
 	"time"
 )
 
-// If devices differ greatly in speed, it is wasteful to give each job to the device that would finish it first. The
-// fast devices spend time on jobs that others prove nearly as quickly, and long jobs are left for last. The scheduler
-// therefore plans all unstarted jobs together, so that the last device finishes early (balance.go has the algorithm and
-// an example). This plan, the allotment, says how many jobs of each type each device should get. The order of the queue
-// still decides which jobs those are.
+// The scheduler normally gives each job to the device that would finish it first. That is wasteful if devices differ
+// greatly in speed, because a fast device spends time on jobs that a slow device proves nearly as quickly. For example,
+// job A takes 4 s on a GPU and 6 s on a CPU, and four jobs B each take 1 s on the GPU and 5 s on the CPU. Placed one by
+// one, A goes to the GPU, and the last job ends after 7 s. With A on the CPU, all are done after 6 s.
 //
-// The unstarted jobs are those in the queue, and those that are leased to a device but wait behind its running job. The
-// latter are revoked if they are better placed elsewhere. A step is the scheduler's handling of one event.
+// The scheduler therefore plans all unstarted jobs together. The plan, called an allotment, says how many jobs of each
+// type each device should get. It is made afresh in every step, which is the handling of one event:
+//
+//  1. allot collects the queued jobs, and the movable leases, whose jobs are granted to a device but have not begun.
+//  2. distribute divides these jobs among the devices, with the algorithm in balance.go.
+//  3. If moving leases saves enough time, revokeBeyondAllotment takes them back from devices that have too many.
+//  4. The queued jobs are then placed in their usual order. A job that the plan covers waits until a device with a
+//     remainingAllotment for its type can take it.
 
 const (
 	// speedRatioMin is how many times slower than another a device must be, for some job type, to warrant an allotment.
@@ -27,12 +32,13 @@ const (
 	movesMax = 2
 	// consensusDelayMax is how much longer than on the fastest device a consensus job (the most urgent class) may run.
 	consensusDelayMax = 2 * time.Second
-	// allotWaitMax keeps a stream of new jobs from postponing a job for ever. If jobs are still arriving this long after
-	// an allotment first delayed a job, that job is left out of later allotments.
+	// allotWaitMax prevents starvation. Each new job changes the plan, which could postpone an older job for ever. A job
+	// is therefore left out of the plans if others still arrive this long after a plan first delayed it.
 	allotWaitMax = 5 * time.Second
 )
 
-// jobType is the same for jobs that an allotment treats as interchangeable.
+// jobType holds what decides where a job can run and how long it takes. The plan treats jobs of one type as
+// interchangeable.
 type jobType struct {
 	rate          int    // job.rateIndex, which selects a device's measured speed for such jobs
 	cells, memory uint64 // the predicted work, and the memory in bytes
@@ -49,7 +55,7 @@ type allotment struct {
 	loads    []deviceLoad // loads[i].count[k] is how many more jobs of jobTypes[k] devices[i] should get
 }
 
-// jobAllotment bounds how much allotments can delay a job.
+// jobAllotment records how allotments have affected one job, so that allotWaitMax and movesMax can be enforced.
 type jobAllotment struct {
 	delayedSince time.Time // when an allotment first made the job wait; zero if none has
 	moves        int       // how often an allotment has revoked a lease of the job
@@ -144,10 +150,12 @@ func (s *Scheduler) allottableDevices() (devices []*device, movable []*lease, re
 
 // distribute decides how many jobs of each type each device gets, and stores that in a.loads. It compares two plans:
 //
-//  1. Distribute the queued jobs, and the jobs of the leases that are already being revoked.
-//  2. Distribute those, and the jobs of all other movable leases too.
+//  1. Leave the leases where they are, except for those that are already being revoked. Distribute the jobs of those,
+//     and the queued jobs.
+//  2. Take back every movable lease, and distribute all the jobs.
 //
-// It chooses the second plan if that saves enough time, and reports whether it did.
+// It chooses the second plan if that saves more than allotGainMin, and reports whether it did. For example, if the first
+// plan ends in 100 s, the second must end in less than 99 s.
 func (a *allotment) distribute(queued []*job, movable []*lease) (movesLeases bool) {
 	var counts [allotJobTypesMax]int // the jobs to distribute, by type
 	for _, j := range queued {
@@ -160,7 +168,7 @@ func (a *allotment) distribute(queued []*job, movable []*lease) (movesLeases boo
 		}
 	}
 	rebalanced := slices.Clone(a.loads) // Both plans start from these loads, and balanceLoads changes its argument.
-	end := balanceLoads(a.loads, counts[:len(a.jobTypes)])
+	keptEnd := balanceLoads(a.loads, counts[:len(a.jobTypes)])
 	if len(movable) == 0 {
 		return false
 	}
@@ -172,7 +180,7 @@ func (a *allotment) distribute(queued []*job, movable []*lease) (movesLeases boo
 		}
 	}
 	rebalancedEnd := balanceLoads(rebalanced, counts[:len(a.jobTypes)])
-	if rebalancedEnd < (1-allotGainMin)*end {
+	if rebalancedEnd < (1-allotGainMin)*keptEnd {
 		a.loads = rebalanced
 		return true
 	}
@@ -235,7 +243,8 @@ func (s *Scheduler) runTimeRange(j *job, devices []*device) (shortest, longest t
 	return shortest, longest
 }
 
-// revokeBeyondAllotment counts the movable leases against their devices' allotted numbers, and revokes the excess.
+// revokeBeyondAllotment revokes the movable leases that exceed their device's allotment. For example, if a device has
+// three of one type and is allotted two, it keeps the first two. These use up its allotment, and the third is revoked.
 func (s *Scheduler) revokeBeyondAllotment(movable []*lease) {
 	for _, l := range movable {
 		switch left := s.remainingAllotment(l.device, l.job); {
@@ -245,7 +254,7 @@ func (s *Scheduler) revokeBeyondAllotment(movable []*lease) {
 		default:
 			const reason = "the waiting jobs finish earlier if another device runs this job"
 			s.recordDecision(Decision{Kind: "steal-asked", Job: l.job.ID, From: l.device.id, Fence: l.fence, Reason: reason})
-			s.revokeIfUnstarted(l, nil, "steal: "+reason)
+			s.revokeIfUnstarted(l, nil /* thief */, "steal: "+reason)
 			l.job.allotment.moves++
 			l.job.allotment.delayedSince = cmp.Or(l.job.allotment.delayedSince, s.now)
 		}

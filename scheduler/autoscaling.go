@@ -2,13 +2,20 @@ package scheduler
 
 import "time"
 
-// This file computes the metrics by which an external autoscaler sizes the fleet: how much work waits, how many workers
-// are busy, and how many workers are needed. A job that is too large for one device needs a group of devices, with a
-// coordinator and helpers, and so may need several workers at once.
+// An external autoscaler sizes the fleet from three metrics, which this file computes for the scheduler's View:
+//
+//	waitingWork    how much queued work a further worker could take
+//	busyWorkers    how many workers must be kept
+//	neededWorkers  how many workers are needed so that even the most demanding job can run
+//
+// The amount of work alone would not suffice. A job that is too large for one device needs a group of devices (a
+// coordinator and its helpers), and so may need several workers at once, however short it is.
 
-// waitingWork predicts how long one average worker would need for the queued jobs. It leaves out the jobs that another
-// worker would not take: those that are running, wait for their client's witness, are parked because no device can hold
-// them, or whose tenant is at its limit on devices. Without any worker, the prediction uses the default rate.
+// waitingWork predicts how long one average worker would need for the queued jobs. If four workers together would need
+// 30 s, the result is 120 s. Without any worker, the prediction uses the default rate.
+//
+// A queued job is left out if a further worker would not take it: it waits for its client's witness, it is parked
+// because no device can hold it, or its tenant is at its limit on devices.
 func (s *Scheduler) waitingWork() time.Duration {
 	working := map[*worker]bool{}
 	for _, d := range s.devices {
@@ -73,12 +80,18 @@ func (p *groups) neededMembers(l *lease) []*device {
 	return members
 }
 
-// neededWorkers returns the number of busy workers plus the most workers that any one job lacks. That job is either
-// waiting, or has a group that has lost members. A sum over all jobs would start a group for each of them, however
-// short they are. The result is at least the number of workers that a recently refused job needed.
+// neededWorkers returns the number of busy workers plus the largest shortfall of any one job. A queued job is short of
+// all the workers that it needs. A running group that has lost members is short of the workers that would replace them.
+// A queued job is left out if it waits for its client's witness, or if its tenant's limit leaves it too few devices.
+//
+// For example, with 3 busy workers and queued jobs that need 1, 4 and 4 workers, the result is 3 + 4 = 7. The sum of the
+// shortfalls would instead start a group for each job, however short the jobs are.
+//
+// A job that was refused for lack of workers is in no queue, so the result is also at least what such a job has recently
+// needed (see refusedGroups).
 func (p *groups) neededWorkers(busy int) int {
-	most, needs := 0, map[requirements]Need{} // needs is a cache for jobs with equal requirements
-	for _, j := range p.s.jobs {              // a maximum: any order
+	shortfall, needs := 0, map[requirements]Need{} // needs is a cache for jobs with equal requirements
+	for _, j := range p.s.jobs {                   // a maximum: any order
 		waitsForClient := j.state == JobQueued && j.caller.absent
 		if !j.state.isUnproved() || waitsForClient {
 			continue
@@ -90,16 +103,16 @@ func (p *groups) neededWorkers(busy int) int {
 			needs[key] = n
 		}
 		if j.state == JobQueued && j.tenant.remainingDevices() >= n.Devices {
-			most = max(most, n.Workers)
+			shortfall = max(shortfall, n.Workers)
 		}
 		for _, l := range j.leases {
 			// A running group lacks the workers that the job needs beyond its present members.
 			if members := p.neededMembers(l); members != nil {
-				most = max(most, n.Workers-len(workersOf(members)))
+				shortfall = max(shortfall, n.Workers-len(workersOf(members)))
 			}
 		}
 	}
-	return max(busy+most, p.s.refusedGroups.largest(p.s.now))
+	return max(busy+shortfall, p.s.refusedGroups.largest(p.s.now))
 }
 
 // refusalRetention is how long a refused job counts as demand. An autoscaler needs a few minutes to start a group.

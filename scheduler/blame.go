@@ -5,12 +5,22 @@ import (
 	"slices"
 )
 
-// blame is the policy that decides whether a job or a device has caused a failure, and when a job has had enough
-// attempts. One failure does not show the cause, so the job is retried alone and preferably on another worker. A job
-// that fails on several workers has its spec (the statement to prove) quarantined, and a device that fails on several
-// jobs gets no work for a while. vanished.go handles workers that disappear.
+// blame is the policy that decides what to do after an attempt has crashed, timed out or run out of memory. Either the
+// job or the device may be the cause. A bad job that is retried for ever crashes device after device, and a bad device
+// that keeps getting work fails job after job.
 //
-// The state for each job is in jobBlame.
+// One failure does not show the cause, so the job is retried alone (with no other job on its device), preferably on
+// another worker. If the crashes follow the job, its spec (the statement to prove) is quarantined. If they stay with
+// the device, the device gets no work for a while. With the default limits and three workers, a job that is never
+// split or open to helpers goes through these steps:
+//
+//	crash on w1    it is queued again, runs alone from now on, and avoids w1
+//	crash on w2    it is queued again, and avoids w1 and w2
+//	crash on w3    its spec is quarantined (failedWorkersLimit)
+//
+// If w1 is the only worker, the job fails after Config.AttemptsMax crashes, without a quarantine.
+//
+// The state for each job is in jobBlame. vanished.go handles workers that disappear without a report.
 type blame struct {
 	s              *Scheduler
 	anyLostWorkers bool // some job has had an entry in lostWorkers
@@ -92,8 +102,8 @@ func (p *blame) handleCrashOrTimeout(j *job, d *device, o Outcome, reportedReaso
 	p.countFailure(j, d)
 
 	limit := p.failedWorkersLimit()
-	// A joinable attempt, which other devices could have joined, runs the code for split proofs. That code may be the
-	// cause, so the job gets an unsplit attempt before the limit on workers applies.
+	// An attempt that other devices could have joined runs the code for split proofs, even if none has joined. That code
+	// may be the cause, so the job gets an unsplit attempt before the limit on workers applies.
 	wasJoinable := p.s.groups.isJoinable(j, d)
 	if !p.mayRetrySplit(j, d.worker, limit) {
 		j.groupState.disableSplitting()
@@ -136,8 +146,9 @@ func (p *blame) failedWorkersLimit() int {
 	return max(limit, 2)
 }
 
-// mayRetrySplit reports whether a job that has just failed on w may still be split. The job must be able to afford
-// another failure, and w must be a possible sole cause.
+// mayRetrySplit reports whether a job that has just failed on w may still be split among devices. Splitting may itself
+// be the cause, so it is tried again only if w could explain the failures, and if one more failure would not reach
+// the limit on workers or on attempts.
 func (p *blame) mayRetrySplit(j *job, w *worker, workersLimit int) bool {
 	canAffordFailure := len(j.blame.failedOn)+1 < workersLimit && j.blame.attempts+1 < p.s.config.AttemptsMax
 	return canAffordFailure && p.onlyWorkerAtFault(j, w)

@@ -2,12 +2,22 @@ package scheduler
 
 import "slices"
 
-// checks is the policy that decides which of a job's proofs goes to the Raft voters, and whether a witness is invalid
-// (witness.go). The chosen proof is called assembled. The voters verify it, and then release it as final or reject it.
+// checks is the policy that deals with devices which may compute wrongly. It chooses which of a job's proofs goes to
+// the Raft voters, and decides whether a witness is invalid (witness.go). The chosen proof is called assembled. The
+// voters verify it, and then release it as final or reject it.
 //
-// Proving is deterministic, so a faulty device can be found by comparing digests. The policy therefore repeats two
-// kinds of proof: those that the voters have rejected, and a sample of those from GPUs (takeSample). If two proofs
-// differ, it may open a dispute, which a voter settles by making a reference proof (dispute.go).
+// Proving is deterministic, so a faulty device can be found by proving a job again and comparing the digests. A job is
+// therefore proved in rounds. Each round collects one or two proofs, and chooses one of them. The main cases are:
+//
+//	situation                                                proofs wanted
+//	normal                                                   1
+//	a GPU's proof is picked for a spot check (takeSample)    2, including that proof
+//	the voters have rejected the job's first proof           2, in a new round
+//	the same, but the job can run only one attempt at once   1, in a new round (repeatedOnce)
+//	the assembled proof's bytes are lost                     1, in a new round
+//
+// If two proofs from the same software build differ, the policy may open a dispute. A voter settles it by making a
+// reference proof (dispute.go).
 //
 // The policy owns jobChecks. These invariants hold after each step:
 //
@@ -19,8 +29,7 @@ type checks struct {
 	disputes map[JobID]*dispute
 }
 
-// jobChecks is the checks policy's state for one job. A job is proved in rounds, each of which collects proofsWanted
-// proofs and chooses one of them. Another round begins if the job must be proved again.
+// jobChecks is the checks policy's state for one job.
 type jobChecks struct {
 	// proofsWanted is the number of proofs that this round needs: normally 1, or 2 if they are to be compared.
 	proofsWanted int
@@ -34,10 +43,10 @@ type jobChecks struct {
 	rejectedFrom WorkerID
 	// verified is set once the voters have released the assembled proof.
 	verified bool
-	// repeatedOnce is set if a single attempt repeats a rejected proof. The release of a different proof then shows
-	// which device to blame.
+	// repeatedOnce is set if a rejected proof is repeated by one attempt instead of two. That round has no pair of
+	// proofs to compare, so the blame waits until the voters release a different proof (handleReleased).
 	repeatedOnce bool
-	// invalidOn has at most invalidReportsMax devices that have reported the witness as invalid.
+	// invalidOn lists the devices that have reported the witness as invalid, up to invalidReportsMax.
 	invalidOn []DeviceID
 }
 
@@ -45,8 +54,8 @@ type jobChecks struct {
 type result struct {
 	device  DeviceID
 	worker  WorkerID
-	build   string
-	fence   Fence
+	build   string // the worker's software build
+	fence   Fence  // the ID of the lease under which the proof was made
 	digest  [32]byte
 	split   bool
 	helpers []DeviceID // if several devices shared the proof (split): all but the coordinator, which is in device
@@ -110,7 +119,7 @@ func (p *checks) handleProofLost(e ProofLost) {
 	if j == nil || j.state != JobAssembled || j.checks.assembled.digest != e.ProofDigest {
 		return
 	}
-	p.newRound(j, 1, "the proof was lost: "+truncateReason(e.Reason))
+	p.newRound(j, 1 /* wanted */, "the proof was lost: "+truncateReason(e.Reason))
 }
 
 // newRound queues the job for another round, which needs the given number of proofs.

@@ -43,8 +43,8 @@ type Config struct {
 	// AttemptsMax is the number of failed attempts that ends a job. Not every failure counts: for example, a worker's
 	// announced shutdown does not.
 	AttemptsMax int
-	// SuspicionsMax is the number of workers on which a job must crash or time out before its spec is quarantined with
-	// attempts still left. The number is lower if the cluster has fewer workers, but it is never less than two.
+	// SuspicionsMax is the number of workers on which a job must crash or time out before its spec is quarantined, even
+	// if the job has not reached AttemptsMax. The number is lower if the cluster has fewer workers, but at least two.
 	SuspicionsMax int
 	// If IntakeSpecs specs of one tenant are quarantined within IntakeWindow, the tenant's new jobs are refused for
 	// IntakeClosedFor.
@@ -77,7 +77,8 @@ type Config struct {
 	DeviceWait time.Duration
 	// CallerWait applies to attached jobs, whose witness the submitting client (the caller) sends to the worker. It is
 	// how long the caller may be absent before the job fails. Zero means one minute. After a quarter of this time, the
-	// job gets no new lease, unless a helper takes over.
+	// job gets no new lease, unless its proof was split over several devices that can continue with their copy of the
+	// witness.
 	CallerWait time.Duration
 
 	// RateDefault is the assumed speed of a device without any calibration, in cells per second and thread.
@@ -113,8 +114,8 @@ type Config struct {
 	TimeLimitMin, TimeLimitMax time.Duration
 	// CircuitTimeLimit replaces TimeLimitMax for the jobs of tenants' own circuits, unless it is zero.
 	CircuitTimeLimit time.Duration
-	// LongCircuits removes the bound on the whole attempt for such jobs. Their limit without progress may then exceed
-	// CircuitTimeLimit too, if the predicted time requires that.
+	// LongCircuits removes the bound on the whole attempt for such jobs, so that they may run for as long as they make
+	// progress. It also keeps CircuitTimeLimit from capping the time that they may go without progress.
 	LongCircuits bool
 
 	// DecisionsMax is how many of the latest decisions are kept for View and TakeDecisions.

@@ -5,23 +5,87 @@ import (
 	"slices"
 )
 
-// A proof is a pure function of its job, so a device may be faulty if two proofs of one job differ, or if a proof does
-// not verify. This file finds that device, and decides how the job continues.
+// Faulty hardware or software can make a wrong proof. A proof is a pure function of its job, so such a fault shows when
+// two proofs of one job differ, or when a proof does not verify. This file finds the faulty device, and decides how the
+// job continues.
 //
-// A job is proved in rounds. A round collects one or two proofs, and "assembles" one of them: it sends it to the Raft
-// voters, which verify it and then either release it to the client or reject it. A round wants two proofs after a
-// rejection, or as a sample check, in which another device repeats a GPU's proof. If two proofs differ, the devices'
-// builds (software versions) decide what happens:
+// A job is proved in rounds. A round collects proofs from devices, and sends ("assembles") one of them to the Raft
+// voters. They verify it, and either release it to the client or reject it. One proof is normally enough. A round may
+// want two after a rejection (handleProofRejected), or as a sample check, in which another device repeats a GPU's proof.
+// tryResolveRound then compares the proofs, and the builds (software versions) that made them:
 //
-//   - With the same build, a dispute opens. A voter makes a reference proof with the portable CPU kernels, and a device
-//     whose own proof differs from the reference is quarantined.
-//   - With different builds, no device is blamed until the voters have released a proof (compareAcrossBuilds).
+//	proofs     builds     outcome
+//	equal      any        That proof is chosen.
+//	different  equal      A dispute opens: a voter makes a reference proof with the portable CPU kernels. A device whose
+//	                      own proof differs from it is quarantined (handleReferenceResult).
+//	different  different  mostTrustedResult chooses. Blame waits until a proof is released (compareAcrossBuilds).
+//
+// For example, the voters reject the proof X from device A. In the next round, B and C, which have A's build, both make
+// the proof Y. concludeRound sends Y to the voters, and proposes A for quarantine. Had B and C made X again, the job would
+// have failed, and no device would have been blamed.
 
 // dispute is a disagreement that waits for a voter's reference result. It outlives its job, so that a faulty device is
 // still found after the job has ended.
 type dispute struct {
 	results       []result // the conflicting proofs
 	witnessReport string   // a worker's report of an invalid witness, if the dispute is about the witness
+}
+
+// tryResolveRound compares the proofs of a round that wants two. It concludes the round, or opens a dispute if the
+// proofs differ under the same build. It returns false, and does nothing, while a second proof may still arrive.
+func (p *checks) tryResolveRound(j *job) bool {
+	lacksProof := len(j.checks.roundResults) < j.checks.proofsWanted
+	if lacksProof && (len(j.leases) > 0 || p.s.hasUntriedWorker(j)) {
+		return false // A device is making the second proof, or another worker still can.
+	}
+	p.s.dequeue(j)
+	p.s.cancelJobLeases(j, "the comparison is done")
+	if len(j.checks.roundResults) < 2 || j.checks.roundResults[0].digest == j.checks.roundResults[1].digest {
+		p.concludeRound(j, p.mostTrustedResult(j))
+		return true
+	}
+	a, b := j.checks.roundResults[0], j.checks.roundResults[1]
+	if a.build != b.build {
+		p.concludeRound(j, p.mostTrustedResult(j))
+		return true
+	}
+	p.s.setState(j, JobDisputed)
+	j.decision = decisionText("two devices disagree: a reference proof will decide")
+	requested := p.requestReference(j, a, b)
+	if !requested {
+		p.concludeRound(j, p.mostTrustedResult(j))
+	}
+	return true
+}
+
+// tryResolveWithOneProof ends a round that has one of its two proofs if no other worker can make the second. It reports
+// whether it has done so.
+func (p *checks) tryResolveWithOneProof(j *job) bool {
+	awaitsSecondProof := j.checks.proofsWanted > 1 && len(j.checks.roundResults) == 1
+	if !awaitsSecondProof {
+		return false
+	}
+	return p.tryResolveRound(j)
+}
+
+// concludeRound ends a round with r as the chosen proof. Normally it sends r to the voters, and blames the devices that
+// made a rejected proof.
+func (p *checks) concludeRound(j *job, r result) {
+	if j.isSampleCheck() && p.s.quarantine.isQuarantined(r.device, r.worker) {
+		p.newRound(j, 1 /* proof */, "the device was quarantined while its proof waited for the sample check")
+		return
+	}
+	j.checks.proofsWanted = 1
+	if slices.Contains(j.checks.rejectedDigests, r.digest) {
+		p.retryOrFailRejectedProof(j, r)
+		return
+	}
+	p.blameRejected(j, r)
+	reason := "repeated after a rejection"
+	if len(j.checks.rejectedDigests) == 0 {
+		reason = fmt.Sprintf("sample check, proved by %s", plural(len(j.checks.roundResults), "device"))
+	}
+	p.assemble(j, r, reason)
 }
 
 // compareWithEarlier compares a new result with the job's earlier results, and records it. A different proof from the
@@ -38,9 +102,11 @@ func (p *checks) compareWithEarlier(j *job, r result) {
 	j.checks.recordResult(r)
 }
 
-// compareAcrossBuilds handles a result that differs from the released proof and comes from a different build. A device
-// with the cluster's build is quarantined, but only if the voters have rejected its proof. A device with any other
-// build is drained, so that it gets no more work.
+// compareAcrossBuilds handles a result that differs from the released proof, and comes from a different build than that
+// proof. What happens to the result's device depends on its own build:
+//
+//   - With the cluster's build, it is quarantined if the voters have rejected its proof.
+//   - With any other build, it is drained, so that it gets no more work.
 func (p *checks) compareAcrossBuilds(j *job, r result) {
 	released := j.checks.assembled
 	rejected := slices.Contains(j.checks.rejectedDigests, r.digest)
@@ -149,7 +215,7 @@ func (p *checks) handleReferenceResult(e ReferenceResult) {
 			p.s.failJob(j, CodeAttempts, fmt.Sprintf("no device reproduced the reference proof in %s", plural(j.blame.attempts, "attempt")))
 			return
 		}
-		p.newRound(j, 1, "no device reproduced the reference proof")
+		p.newRound(j, 1 /* proof */, "no device reproduced the reference proof")
 	}
 }
 
@@ -206,16 +272,17 @@ func (p *checks) handleProofRejected(e ProofRejected) {
 		if d := p.s.deviceByID[j.checks.assembled.device]; d != nil {
 			j.blame.avoid(d)
 		}
-		p.newRound(j, 1, reason)
+		p.newRound(j, 1 /* proof */, reason)
 		return
 	}
-	p.newRound(j, 2, reason)
+	p.newRound(j, 2 /* proofs */, reason)
 }
 
-// retryElsewhere gives a job another round if both the invalid proof r and the first rejected proof come from one
-// worker, because that worker may be the cause. It reports whether it has queued the job, which needs a remaining
-// attempt and, unless the job is oversized, another worker. If it returns false, it may still have changed the job,
-// which the caller must then fail.
+// retryElsewhere gives a job another round after a repeated failure, if one faulty worker could explain it: the invalid
+// proof r must come from the same worker as the first rejected proof. The job also needs a remaining attempt, and either
+// another worker or a size that fits no single device (isOversized).
+//
+// It reports whether it has queued the job. If not, the caller must fail the job, which may already have been changed.
 func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
 	if r.worker != j.checks.rejectedFrom {
 		return false
@@ -234,65 +301,8 @@ func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
 		return false
 	}
 	j.checks.repeatOnce()
-	p.newRound(j, 1, reason)
+	p.newRound(j, 1 /* proof */, reason)
 	return true
-}
-
-// tryResolveRound compares the proofs of a round that wants two. It concludes the round, or opens a dispute if the
-// proofs differ under the same build. It returns false, and does nothing, while a second proof may still arrive.
-func (p *checks) tryResolveRound(j *job) bool {
-	lacksProof := len(j.checks.roundResults) < j.checks.proofsWanted
-	if lacksProof && (len(j.leases) > 0 || p.s.hasUntriedWorker(j)) {
-		return false // A device is making the second proof, or another worker still can.
-	}
-	p.s.dequeue(j)
-	p.s.cancelJobLeases(j, "the comparison is done")
-	if len(j.checks.roundResults) < 2 || j.checks.roundResults[0].digest == j.checks.roundResults[1].digest {
-		p.concludeRound(j, p.mostTrustedResult(j))
-		return true
-	}
-	a, b := j.checks.roundResults[0], j.checks.roundResults[1]
-	if a.build != b.build {
-		p.concludeRound(j, p.mostTrustedResult(j))
-		return true
-	}
-	p.s.setState(j, JobDisputed)
-	j.decision = decisionText("two devices disagree: a reference proof will decide")
-	requested := p.requestReference(j, a, b)
-	if !requested {
-		p.concludeRound(j, p.mostTrustedResult(j))
-	}
-	return true
-}
-
-// tryResolveWithOneProof ends a round that has one of its two proofs if no other worker can make the second. It reports
-// whether it has done so.
-func (p *checks) tryResolveWithOneProof(j *job) bool {
-	awaitsSecondProof := j.checks.proofsWanted > 1 && len(j.checks.roundResults) == 1
-	if !awaitsSecondProof {
-		return false
-	}
-	return p.tryResolveRound(j)
-}
-
-// concludeRound ends a round with r as the chosen proof. Normally it sends r to the voters, and blames the devices that
-// made a rejected proof.
-func (p *checks) concludeRound(j *job, r result) {
-	if j.isSampleCheck() && p.s.quarantine.isQuarantined(r.device, r.worker) {
-		p.newRound(j, 1, "the device was quarantined while its proof waited for the sample check")
-		return
-	}
-	j.checks.proofsWanted = 1
-	if slices.Contains(j.checks.rejectedDigests, r.digest) {
-		p.retryOrFailRejectedProof(j, r)
-		return
-	}
-	p.blameRejected(j, r)
-	reason := "repeated after a rejection"
-	if len(j.checks.rejectedDigests) == 0 {
-		reason = fmt.Sprintf("sample check, proved by %s", plural(len(j.checks.roundResults), "device"))
-	}
-	p.assemble(j, r, reason)
 }
 
 // retryOrFailRejectedProof handles a round whose chosen proof r is one that the voters have already rejected. No device

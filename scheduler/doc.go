@@ -17,8 +17,10 @@
 //   - A Fence identifies a lease. It is a pair (term, sequence) that increases with every grant.
 //   - An attempt is the lease of a whole proof or of a coordinator, from its grant to its report. A hedge is a second,
 //     parallel attempt at a late job.
-//   - A preemptor is a part for which a device pauses its running part. It belongs to a job of the most urgent class,
-//     Consensus, or to a job for which pausing a helper costs less than recalling it (cancelling its lease).
+//   - A preemptor is a part for which a device pauses its running part. Its job may be of the most urgent class,
+//     Consensus. Another job may pause a helper, if that costs less than recalling the helper (cancelling its lease).
+//   - A job is assembled while its proof awaits the voters' verification, and disputed while it awaits a voter's check.
+//   - In a takeover, a helper replaces the lost coordinator of its group.
 //   - A reference proof is a repetition of a job's proof on a voter (checks.go).
 //   - A reservation holds a job's place between its admission (Admit) and its acceptance in Raft (JobAccepted).
 //   - The witness of an attached job is not stored in the cluster. The job's caller, which is the submitting client,
@@ -40,7 +42,8 @@
 //     helper is worth.
 //   - checks has some proofs made twice and compares them, and decides whether a witness is invalid.
 //   - blame counts failures against jobs and devices.
-//   - suspicion keeps a zero-knowledge job from the workers that may have caused a failed check of its split proof.
+//   - suspicion bars the workers of a split zero-knowledge proof that failed a check from retrying that job. One of
+//     these suspects is faulty, and could leak the witness unnoticed if it proved alone.
 //   - quarantine keeps work away from quarantined devices, workers and specs.
 //   - fairness applies the tenants' limits and weights.
 //   - attachments tracks the callers and feeds of attached jobs.

@@ -7,21 +7,28 @@ import (
 	"time"
 )
 
-// Tenants share the devices by start-time fair queueing. A tenant's virtual time is the device time that it has used,
-// in seconds, divided by its weight. The tenant with the least virtual time is served next. For example, a 10 s job
-// advances a tenant of weight 1 by 10, and a tenant of weight 2 by 5, so the second tenant gets twice as many such
-// jobs.
+// A tenant that submits many or long jobs must not crowd out the others, so tenants share the devices by start-time
+// fair queueing. A tenant's virtual time is the device time that it has used, in seconds, divided by its weight. The
+// tenant with the least virtual time is served next (order.go). For example, a 10 s job advances a tenant of weight 1
+// by 10, and a tenant of weight 2 by 5, so the second tenant gets twice as many such jobs.
 //
-// A lease is charged in advance with its predicted time (prepay). The charge is then corrected by the leader's clock
-// (meterDevice, refund), because a tenant's circuit can be far from its prediction.
+// A job's real time is known only afterwards, and can be far from its prediction. A lease is therefore charged in
+// advance, and corrected by the leader's clock. For a lease that is predicted to take 10 s:
 //
-// A tenant that begins to queue jobs starts no lower than fairness.baseline, which follows the virtual time of the
-// tenants that are being served. It therefore cannot save up turns while it is idle. The baseline excludes charges in
-// advance, so that other tenants' predictions do not delay the new tenant.
+//	event                function     charge
+//	the lease begins     prepay       10 s
+//	a heartbeat arrives  meterDevice  nothing for the first 10 s, and then the time that has elapsed
+//	the lease ends       settleLease  the unused time is refunded: 6 s if it has run for 4 s
 //
-// Consensus jobs, the most urgent class, have a second virtual time (see fairShare). They go before other tenants' jobs
-// only within an allowance: each grant moves the tenant's consensusPaidUntil into the future, and the tenant loses that
-// precedence while this time is too far ahead (isWithinConsensusShare).
+// An idle tenant's virtual time stands still, so on its return it would go before everyone for a long time. It is
+// therefore raised to fairness.baseline, which follows the virtual time of the tenants that are being served. The
+// baseline excludes charges in advance, so that other tenants' predictions do not delay the returning tenant.
+//
+// Consensus jobs, the most urgent class, go before other tenants' less urgent jobs, but only at a limited rate. The
+// limit is a leaky bucket: each grant moves the tenant's consensusPaidUntil into the future, and the tenant loses its
+// precedence while that time is ahead by more than the allowance, 90 s by default. For a tenant with a quarter of the
+// total weight, a job that needs the whole cluster for 10 s adds 40 s. Three such grants at once make 120 s, so the
+// tenant regains its precedence 30 s later.
 
 const (
 	// creditMax is how far a tenant's virtual time may lag behind the baseline. It lags while the tenant's jobs find no
@@ -155,9 +162,11 @@ func (p *fairness) refund(l *lease) {
 	p.addPrepaid(l, -l.prepaid)
 }
 
-// credit gives device time back to the job's tenant. If that tenant has queued jobs, the baseline follows its virtual
-// time down, by at most the credit. A new tenant would otherwise start at the old baseline, and wait until this tenant
-// had caught up with it.
+// credit gives device time back to the job's tenant.
+//
+// That can leave the tenant's virtual time below the baseline. A new tenant would start at the baseline, and wait until
+// this tenant had caught up. So if this tenant has queued jobs, the baseline is lowered towards its virtual time, by at
+// most the credit. With a baseline of 100, a credit that takes the tenant from 104 to 94 lowers the baseline to 94.
 func (p *fairness) credit(j *job, d time.Duration) {
 	t := j.tenant
 	p.charge(j, -d)
@@ -186,9 +195,10 @@ func (p *fairness) settleLease(l *lease) {
 }
 
 // meterDevice accounts the device's time since the last call to the lease that has been running. It is called with
-// every heartbeat, and before the device's leases change. If that lease is paused for a more urgent lease, the
-// preemptor, the time goes to the preemptor. The paused lease's start then moves forward, so that the pause makes it
-// neither late nor slow.
+// every heartbeat, and before the device's leases change.
+//
+// If the device's current lease is paused for a more urgent one, the preemptor, the time goes to the preemptor. The
+// paused lease records the pause, so that it appears neither late nor slow.
 func (p *fairness) meterDevice(d *device) {
 	elapsed := p.s.now.Sub(d.meteredUntil)
 	d.meteredUntil = p.s.now

@@ -7,12 +7,20 @@ import (
 )
 
 // The witness of an attached job is not stored in the cluster. The submitting client, called the caller, sends it to
-// the worker after the job is leased to a device. This transfer is the feed, and the lease is unfed until the worker
-// has checked the whole witness.
+// the worker after the job is leased to a device. This transfer is the feed. It may be slow or never finish, and the
+// witness occupies the device's memory even before the proof starts. This file keeps feeds from blocking other work.
 //
-// An unfed lease waits at the end of its device's queue. It does not count as begun, so a slow feed is never mistaken
-// for a slow device. Other parts (the device's work for other jobs) overtake it, if they fit in memory beside the
-// witness.
+// The lease of an attached job has two phases:
+//
+//	phase   the worker                         place in the device's queue   time limit
+//	unfed   has not checked the whole witness  last; others overtake it      feedTimeout
+//	fed     has checked the whole witness      ahead of any unfed lease      isFedProofOverdue
+//
+// An unfed lease does not count as begun, so a slow feed is not mistaken for a slow device.
+//
+// Before placement grants a lease, it asks whether the tenant may start another feed (mayFeed), and whether a busy
+// device has the memory (hasCapacityFor). Each heartbeat then calls updateFeeds, which marks leases as fed and enforces
+// the time limits. A part, in the comments below, is the work that a device does under one lease.
 
 // feedRateMin is the slowest feed, in bytes per second, that may go on while other tenants' jobs wait.
 const feedRateMin = 4 << 20
@@ -63,20 +71,20 @@ func (d *device) enqueueLease(l *lease) {
 }
 
 // fitsBesideWitnesses reports whether the device has the memory to take the job. The witnesses of all its attached jobs
-// occupy memory at the same time, but only one part runs at a time. The device therefore needs the sum of the witnesses
-// plus the largest working memory. The result is true if there is no attached witness.
+// occupy memory at the same time, but only one part runs at a time. For example, two jobs with witnesses of 2 and 3 GiB
+// and working memory of 8 and 6 GiB need 2 + 3 + max(8, 6) = 13 GiB. The result is true if there is no attached witness.
 func (d *device) fitsBesideWitnesses(j *job) bool {
-	witnesses, working := j.AttachedBytes, j.workingBytes(d)
+	witnessBytes, workingBytesMax := j.AttachedBytes, j.workingBytes(d)
 	for _, leases := range [...][]*lease{d.queue, d.incoming} {
 		for _, l := range leases {
-			witnesses += l.job.AttachedBytes
-			working = max(working, l.job.workingBytes(d))
+			witnessBytes += l.job.AttachedBytes
+			workingBytesMax = max(workingBytesMax, l.job.workingBytes(d))
 		}
 	}
-	if witnesses == 0 {
+	if witnessBytes == 0 {
 		return true
 	}
-	return witnesses <= d.memoryBytes && working <= d.memoryBytes-witnesses
+	return witnessBytes <= d.memoryBytes && workingBytesMax <= d.memoryBytes-witnessBytes
 }
 
 // workingBytes returns the memory that the job needs only while it runs on the device.
@@ -85,7 +93,8 @@ func (j *job) workingBytes(d *device) uint64 {
 	return bytes - min(j.AttachedBytes, bytes)
 }
 
-// hasCapacityFor reports whether the feeds and witnesses of a device that is not empty allow it to take the job too.
+// hasCapacityFor reports whether the job may queue on a device that already has leases, as far as feeds and witnesses
+// are concerned.
 func (p *attachments) hasCapacityFor(d *device, j *job) bool {
 	if d.unfedLease() != nil {
 		// A device takes one feed at a time.
@@ -157,8 +166,9 @@ func (j *job) feedTime() time.Duration {
 	return time.Second + j.slowestFeedTime()
 }
 
-// feedTimeout returns how long a lease of the job may stay unfed. The timeout is much longer while no other tenant has
-// queued jobs, because a slow feed then delays no other tenant.
+// feedTimeout returns how long a lease of the job may stay unfed. With the default configuration, a witness of 1 GiB
+// gets 60 s for the caller plus 256 s at feedRateMin. It gets an hour more while no other tenant has queued jobs,
+// because a slow feed then delays no other tenant.
 func (p *attachments) feedTimeout(j *job) time.Duration {
 	limit := p.s.config.callerWait() + j.slowestFeedTime()
 	for _, c := range p.s.classes {

@@ -5,16 +5,26 @@ import (
 	"slices"
 )
 
-// filter decides which devices one job may use for one purpose, such as a grant or a steal. It selects the relevant
-// entries of the table rules (feasible.go) once, so that many devices can be checked cheaply. It is valid until the job
-// changes.
+// filter answers the question "may this job use that device?" for one job and many devices.
+//
+// The conditions are in the table rules (feasible.go), such as "the device has enough memory" and "the device answers".
+// Which of them matter depends on the job, and on the purpose of the question: a silent device must not get the job
+// now (forGrant), but still counts when the job is admitted (forCapacity). A filter selects the rules once, so that a
+// loop over the devices evaluates only those:
+//
+//	f := s.filter(j, forGrant)
+//	for _, d := range s.devices {
+//		if f.allows(d) { ... }
+//	}
+//
+// The selection depends on the job's state, so a filter must not be used after the job has changed.
 type filter struct {
 	s      *Scheduler
 	j      *job
-	active uint64 // bit i is set if rules[i] is to be checked
+	active uint64 // the selected rules, one bit each: 0b101 stands for rules[0] and rules[2]
 }
 
-// filter returns a filter with the rules that apply to the job, and that do not exempt the purpose.
+// filter returns a filter with the rules that apply to both the job and the purpose.
 func (s *Scheduler) filter(j *job, p purpose) filter {
 	f := filter{s: s, j: j}
 	for i := range rules {
@@ -25,29 +35,8 @@ func (s *Scheduler) filter(j *job, p purpose) filter {
 	return f
 }
 
-// allows reports whether the job may use the device for the purpose.
-func (s *Scheduler) allows(p purpose, j *job, d *device) bool { return s.filter(j, p).allows(d) }
-
-// withoutRulesOf leaves out the rules that another filter has already checked.
-func (f filter) withoutRulesOf(checked filter) filter {
-	f.active &^= checked.active
-	return f
-}
-
-// withoutRule leaves out the rule with that name, which must exist.
-func (f filter) withoutRule(name string) filter {
-	f.active &^= 1 << slices.IndexFunc(rules, func(r rule) bool { return r.name == name })
-	return f
-}
-
-// candidateJob returns a job without a history, so that the rules for capacity can be applied before it is accepted.
-func (s *Scheduler) candidateJob(j *Job) *job {
-	t := s.fairness.tenants[j.Tenant]
-	if t == nil {
-		t = &tenant{name: j.Tenant, limits: s.fairness.limitsOf(j.Tenant)}
-	}
-	return &job{Job: *j, tenant: t}
-}
+// allows reports whether the device passes all selected rules.
+func (f filter) allows(d *device) bool { return f.rejectingRule(d) == nil }
 
 // rejectingRule returns the first rule that keeps the job off the device, or nil.
 func (f filter) rejectingRule(d *device) *rule {
@@ -59,7 +48,21 @@ func (f filter) rejectingRule(d *device) *rule {
 	return nil
 }
 
-func (f filter) allows(d *device) bool { return f.rejectingRule(d) == nil }
+// allows is a shorthand for testing a single device.
+func (s *Scheduler) allows(p purpose, j *job, d *device) bool { return s.filter(j, p).allows(d) }
+
+// withoutRulesOf leaves out the rules of another filter. It saves work for a caller that tests only devices which the
+// other filter has allowed.
+func (f filter) withoutRulesOf(checked filter) filter {
+	f.active &^= checked.active
+	return f
+}
+
+// withoutRule leaves out the rule with that name, which must exist.
+func (f filter) withoutRule(name string) filter {
+	f.active &^= 1 << slices.IndexFunc(rules, func(r rule) bool { return r.name == name })
+	return f
+}
 
 // allowedDevices returns the allowed devices of a list, in a new slice.
 func (f filter) allowedDevices(devices []*device) []*device {
@@ -78,4 +81,14 @@ func (f filter) whyRejected(d *device) string {
 		return r.reason(f.s, f.j, d)
 	}
 	return ""
+}
+
+// candidateJob wraps a job's description in a temporary record without leases or failures. The rules need such a
+// record, and the scheduler has none for a job that it has not accepted yet.
+func (s *Scheduler) candidateJob(j *Job) *job {
+	t := s.fairness.tenants[j.Tenant]
+	if t == nil {
+		t = &tenant{name: j.Tenant, limits: s.fairness.limitsOf(j.Tenant)}
+	}
+	return &job{Job: *j, tenant: t}
 }

@@ -6,13 +6,17 @@ import (
 	"time"
 )
 
-// This file predicts, for the capacity planner, what a cluster would do with a job. It builds a Scheduler with
-// idle, equal workers, submits the job and reads the grant, so that the answer follows the real placement rules.
+// The capacity planner asks questions such as "how long would this job take on four such machines?". A separate formula
+// could disagree with the real placement rules, so ForecastOn runs those rules: it builds a throwaway Scheduler with
+// idle, equal workers, submits the job and reads the grant. A grant has one of three outcomes:
 //
-// A proof that is split over a group of devices is cut into shards, which are ranges of its rows. A block is a run of
-// shards that a device must hold as a whole, usually one coset. A cut says how many shards each device gets.
-// A group is open if devices may join it while it runs. The file ends with the methods of SplitProfile (a job's costs
-// when it is split) with which a caller can size a cut without a Scheduler.
+//   - A group of devices splits the proof from the start (forecastOf).
+//   - One device begins the proof (forecastAlone).
+//   - One device begins it in frugal mode, which recomputes rows to save memory, and others join (forecastFrugalJoins).
+//
+// A split proof's extended rows consist of blocks (usually cosets), which are subdivided into shards. A Cut says how many
+// consecutive shards each device computes. A device must store every block that its shards touch, so shards decide its
+// time, and blocks its memory. The methods of SplitProfile at the end of the file size a cut without a Scheduler.
 
 // Forecast describes how an idle cluster would prove one job.
 type Forecast struct {
@@ -62,7 +66,7 @@ func idleCluster(c Config, level uint32, offer Device, workers int) *Scheduler {
 	c.HoldOff = 0
 	c.JoinGrace = 0
 	c.TrustClaims = true
-	s := New(c, 1, time.Unix(1e9, 0))
+	s := New(c, 1 /* term */, time.Unix(1e9, 0))
 	for i := range workers {
 		id := WorkerID(fmt.Sprintf("%04d", i))
 		offer.ID = DeviceID(id + "/0")
@@ -85,8 +89,9 @@ func (s *Scheduler) forecastOf(grant Grant) Forecast {
 	plan := s.groups.planGroup(j, devices)
 	cut, coordinator, helpers := plan.cut, devices[0], len(devices)-1
 
-	// The forecast reports the planned cut. The grant of an open group divides the same shares into smaller shards,
-	// which matters only for the time: each further shard adds some serial work.
+	// The forecast reports the planned cut. If devices may join the group later (it is open), the grant divides the
+	// same shares into smaller shards, and each further shard adds some serial work. For example, if the plan has the
+	// shares [2 2] and the grant has [8 8], the busiest device has 6 further shards.
 	mostShards := slices.Max(cut.Shares)
 	grantedCut := cut.refined(grant.Division.LogShards)
 	furtherShards := slices.Max(grantedCut.Shares) - mostShards
@@ -94,7 +99,8 @@ func (s *Scheduler) forecastOf(grant Grant) Forecast {
 	wireSeconds := s.groups.downloadSeconds(j, helpers) + s.groups.quotientSeconds(j, devices)
 	wire := clampDuration(wireSeconds * 1e9)
 
-	// cut.Time is relative to the coordinator's own time, and slowdown makes it relative to normal mode.
+	// cut.Time is a fraction of the time that the coordinator would need alone. Its slowdown converts that to a fraction
+	// of the time in normal mode, which is the unit of Forecast.Computing.
 	cutFraction := cut.Time * coordinator.slowdown(j)
 	serialFraction := j.SerialOn(coordinator.threads).PerShard * float64(furtherShards)
 	computing := cutFraction + serialFraction
@@ -113,7 +119,7 @@ func (s *Scheduler) forecastAlone(l *lease) Forecast {
 	j, d := l.job, l.device
 	tradesSpeedForMemory := d.slowdown(j) > 1
 	alone := Forecast{Devices: 1, Shards: 1, MostShards: 1, MemoryBytes: j.bytesOn(d), Computing: d.slowdown(j), Frugal: tradesSpeedForMemory}
-	if l.isInOpenGroup() {
+	if l.isInOpenGroup() { // The device coordinates a group that has no helpers yet.
 		alone.Computing *= l.group.timeFraction
 	}
 	// isFrugal is narrower than Forecast.Frugal: it also requires that the device leads a group, which others can join.

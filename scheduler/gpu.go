@@ -7,11 +7,19 @@ import (
 	"time"
 )
 
-// This file has two rules that apply only to GPUs.
+// This file has two independent rules that apply only to GPUs.
 //
-// Sharing: a worker may offer one GPU as several devices, called slots, each with a share of the GPU's memory. A part
-// (one device's work on a job) that needs more than its slot's share takes the whole GPU, so it waits for the other
-// slots and blocks them. The scheduler predicts these waits. It tracks each part that it has granted with a lease.
+// Sharing: a small proof does not need a whole GPU, so a worker may offer one GPU as several devices, called slots. Each
+// slot has a share of the GPU's memory. A part (one device's work on a job, tracked by a lease) that needs more than that
+// share takes the whole GPU. An idle slot therefore cannot always start a job, and the scheduler must allow for that.
+//
+// For example, take the slots A and B with 12 GB each. A is idle, and a job is large if it needs more than 12 GB. A part
+// is long if it takes more than longPartThreshold.
+//
+//	B's part                  job for A   consequence
+//	large and long            any         A gets no job (isGPUTakenByOtherSlot)
+//	long                      large       the job would wait until B's part ends (waitForGPU)
+//	granted, but not started  large       the job would delay B's older part (wouldOvertakeOtherSlot)
 //
 // Sampling: a GPU that computes a wrong Merkle node can still produce a proof that verifies. Some of the proofs that
 // GPUs make are therefore repeated by another worker and compared. See takeSample.
@@ -74,9 +82,11 @@ func (d *device) wouldOvertakeOtherSlot(j *job) bool {
 	})
 }
 
-// waitsForOtherSlot reports whether another slot of the GPU may be the reason why a part has not started. That slot must
-// be running a part that was granted by the time that this part was due to start. Later parts do not count, so a worker
-// cannot extend the wait for ever.
+// waitsForOtherSlot reports whether a part that has not started may be waiting for a part that runs on another slot of
+// its GPU. Such a wait does not count towards the part's time limit.
+//
+// The other part must have been granted by the time that this part was due to start. Otherwise a worker could extend the
+// wait for ever, with one later part after another.
 func (l *lease) waitsForOtherSlot() bool {
 	d := l.device
 	return d.isGPU && !l.isRunning() && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
@@ -101,12 +111,18 @@ func (id DeviceID) isGPUOf(w WorkerID) bool {
 	return strings.HasPrefix(string(id), string(w)+"/"+UUIDPrefix)
 }
 
-// takeSample decides whether the proof r becomes a sample, which another worker must repeat before its release. It
-// records a deferred sample in device.sampleDeferred.
+// takeSample decides whether the proof r becomes a sample, which another worker must repeat before its release.
 //
-// A sample is due for about one in Config.RepeatEvery jobs, chosen by the job's ID. If no other worker could repeat the
-// proof soon, the sample is deferred to the GPU's next proof, but only until another sample is due. It is not deferred
-// if RepeatEvery is 1.
+// A sample is due for about one in Config.RepeatEvery jobs, chosen by the job's ID. It delays the job, so it is deferred
+// to the GPU's next proof if no other worker is free soon. device.sampleDeferred records that:
+//
+//	a sample is               another worker is free soon   result
+//	neither due nor deferred  yes or no                     no sample
+//	due, deferred or both     yes                           sample, and clear sampleDeferred
+//	either due or deferred    no                            no sample, and set sampleDeferred
+//	both due and deferred     no                            sample, although the job must wait
+//
+// If RepeatEvery is 1, a sample is never deferred.
 func (p *checks) takeSample(j *job, r result) bool {
 	every := uint64(p.s.config.RepeatEvery)
 	// There is no sample if sampling is off, if the job is already being proved twice, or if the job is attached, which
@@ -115,7 +131,7 @@ func (p *checks) takeSample(j *job, r result) bool {
 		return false
 	}
 	due := binary.LittleEndian.Uint64(j.ID[:])%every == 0
-	var gpus []*device // the GPUs that worked on the proof and owe a sample
+	var gpus []*device // the GPUs that worked on the proof, and whose sample is due or deferred
 	for _, id := range r.participants() {
 		d := p.s.deviceByID[id]
 		if d == nil || !IsGPU(d.kind) {

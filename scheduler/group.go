@@ -9,9 +9,18 @@ import (
 // with rank 0 is the coordinator, and the other participants are helpers. The scheduler gives each participant a lease,
 // and the coordinator decides which participant computes which shard (a range of the proof's rows).
 //
-// This file has the state of groups, starts a group, and handles the loss of a participant. Other files form a group
-// for an oversized job, which fits no single device (group_form.go), add idle devices to a running group (grow.go),
-// recall helpers for other jobs (recall.go), and let a helper take over from a lost coordinator (takeover.go).
+// A job's first group begins in one of two ways:
+//
+//   - startGroup grants the job to several devices at once.
+//   - createSoloLease gives a long job to one device, but can have it cut into shards, so that helpers can join later.
+//     Until the first one does, this group of one is treated as a whole (unsplit) proof.
+//
+// A group is open if all its workers support joins. While it runs, idle devices can then be added (grow.go), and helpers
+// can be recalled for other jobs (recall.go). If a helper is lost, the others redo its shards (handleHelperLost). If the
+// coordinator is lost, a helper may take over and reuse the results so far (takeover.go).
+//
+// An oversized job fits no single device, so it cannot start until enough devices are free at once. Its group is
+// forming while the scheduler holds (reserves) those devices and lets their work drain (group_form.go).
 
 const (
 	// groupExclusionTime is how long a device that has failed in a group is excluded from groups. See
@@ -24,10 +33,6 @@ const (
 
 // groups is the policy that splits proofs. A failure in a group does not normally count against a job that one device
 // can prove.
-//
-// A group is open if all its workers support joins. Helpers can then be added and recalled while it runs. A long proof
-// that begins on one device can be an open group with one participant. It is treated as a whole (unsplit) proof until
-// its first helper joins.
 //
 // The policy owns jobGroupState, every group, a device's hold and excludedUntil, and a worker's link. These invariants
 // hold after each step:
@@ -61,8 +66,8 @@ type jobGroupState struct {
 	helpers []*lease
 	// latest is the group of the latest attempt that has had helpers, or nil.
 	latest *group
-	// coordinatorLost is a group whose coordinator has no lease, and whose helpers have all lost their connection to
-	// it. If that group is latest, the leader waits only briefly for the coordinator to reconnect.
+	// coordinatorLost is a group whose coordinator has lost both its lease and its connections to all helpers. If that
+	// group is latest, the leader waits only briefly for the coordinator to reconnect.
 	coordinatorLost *group
 	// takeoverCandidates are the helpers' devices that may have results of that attempt, and could take over from its
 	// coordinator. There are fewer than ParticipantsMax.
@@ -132,8 +137,8 @@ type role struct {
 	warmAt           time.Time     // for a helper that joined late: when it should own its shards
 	wastedTimeAtJoin time.Duration // for a helper that joined late: group.wastedTime when it joined
 	initialShards    int           // the number of shards with which it began; 0 if that is unknown
-	// timeFraction is the fraction of the whole proof's time that this participant's work should take. It is 0 if that
-	// is unknown, or if the group has changed.
+	// timeFraction is the time that this participant's work should take, divided by the time of the whole proof. It is 0
+	// if that is unknown, or if the group has changed.
 	timeFraction float64
 	peakBytes    uint64 // the predicted peak memory, as sent in the grant
 	dismissed    bool   // for a helper: its coordinator has reported, so it has one lease period to report too
@@ -144,8 +149,8 @@ type role struct {
 // isInOpenGroup reports whether the lease belongs to a group that can grow.
 func (r *role) isInOpenGroup() bool { return r.group != nil && r.group.open }
 
-// wholeProofTime converts the time of a part to the time that its device would have taken alone. It returns 0 if that
-// is unknown.
+// wholeProofTime converts the time that a lease took to the time that its device would have needed alone. For example,
+// 3 s at a timeFraction of 0.25 gives 12 s. It returns 0 if the fraction is unknown.
 func (r *role) wholeProofTime(took time.Duration) time.Duration {
 	switch {
 	case !r.isSplit():
@@ -191,8 +196,9 @@ func (p *groups) createSoloLease(j *job, d *device) *lease {
 	if d.maxBlocks(j) < j.SplitProfile.Blocks { // The device cannot store all blocks, so it uses frugal mode.
 		plan, _ := j.frugalPlan(d)
 		solo.frugal = true
-		// Record the division that the device will choose. A coordinator that takes over, and an audit that repeats the
-		// proof's steps, must use the same division.
+		// Record how the device will divide the quotient and the openings among the shards: over all of them (Even),
+		// or over the first ones (Accelerated). A coordinator that takes over, and an audit that repeats the proof's
+		// steps, must do the same.
 		solo.division.Accelerated = !plan.Even
 	}
 	return p.addParticipant(j, d, role{group: solo}, allShards)

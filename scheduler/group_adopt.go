@@ -6,35 +6,39 @@ import (
 	"time"
 )
 
-// A worker keeps computing when its lease expires or the leader changes. When it reconnects, it announces each part
-// (its work on a job) that it still has, called a resident part. The leader may adopt the part: give it a new lease.
+// A worker keeps computing when its lease expires or the leader changes, and that work should not be wasted. When the
+// worker reconnects, it announces each part (its work on a job) that it still has, called a resident part. The leader
+// may adopt the part: give it a new lease.
 //
 // This file adopts the parts of a group, whose devices share one proof. Such a part must also get back its rank, its
-// index in the group. Rank 0 is the coordinator, and the others are its helpers. The scheduler first asks whyNotNeeded,
-// and calls adopt only if there is no objection. There are two situations:
-//
-//   - The leader is the same. It still knows the group, and may have reserved the rank (keepRankAfterExpiry).
-//   - The leader is new. It rebuilds the group from the lists of participants that the workers announce, in whichever
-//     order they reconnect (learnParticipants). The group is confirmed once the coordinator's list is known.
-//
-// A group is identified by the fence (the lease ID) of its coordinator's first grant. An open group accepts helpers
-// while its proof is running.
-//
-// The record of a participant is in one of three states:
+// index in the group. Rank 0 is the coordinator, and the others are its helpers. For each announced part without a
+// lease, the scheduler asks whyNotNeeded, and calls adopt only if there is no objection. A rank is in one of three states:
 //
 //	present  missingSince is zero, and Left is false
 //	missing  missingSince is set: the rank is reserved until its worker reconnects
 //	left     Left is true: the rank is no longer in use
+//
+// If the leader is the same, it still knows the group, and may have reserved the rank (keepRankAfterExpiry). A new
+// leader rebuilds the group from the lists of participants that the workers announce (learnParticipants). A helper's
+// list may be out of date, so the group is confirmed only by the coordinator's. For example, A coordinates B and C, and
+// only A knows that C has left. After an election, they reconnect in this order:
+//
+//	announcement             A        B        C        result
+//	B lists A, B, C          missing  present  missing  B is adopted, and the job waits for A
+//	A lists A, B, C (left)   present  present  left     A is adopted, and the group is confirmed
+//	C lists A, B, C          present  present  left     C is refused
+//
+// The lists are matched by the fence (the lease ID) of the coordinator's first grant, which identifies the group.
 
 // keepRankAfterExpiry reserves the rank of a part whose lease has expired or was lost in a reconnection, because its
-// worker may still be proving. It does so only if the job may be long (mayBeLong).
+// worker may still be proving. It does so only if repeating the job may take longer than a lease period (mayBeLong).
 func (p *groups) keepRankAfterExpiry(l *lease) {
 	mayBeWorking := l.group != nil && l.mayBeRunning(p.s.now) && !l.dismissed
 	if mayBeWorking && p.s.mayBeLong(l.job, l.device) {
 		l.group.participants[l.rank].missingSince = p.s.now
 		l.group.participants[l.rank].leaseExpiredHere = true
-		// If l is a coordinator that its helpers have lost too, a takeover by one of them cannot wait long, because they
-		// keep their traces only briefly.
+		// If a coordinator's helpers have lost it too, the leader waits only briefly for it. One of them may take over,
+		// but they do not keep their traces for long.
 		lostByAllHelpers := l.unreachable && !l.job.hasHelpers(l.group)
 		if lostByAllHelpers {
 			l.job.groupState.coordinatorLost = l.group
@@ -99,8 +103,10 @@ func (g *group) expectsReturnOf(part Resident) bool {
 }
 
 // whyNotNeeded returns the reason for not adopting a resident part of a group, or "" if there is no such reason.
-// granted says that the worker's claim to the part is credible even without the group's records: this leader has leased
-// the job to the device and the part is not a helper, or an earlier leader may have granted the part.
+//
+// The leader does not take a worker's word that it was given the part. It needs either a rank that is reserved for the
+// device, or the caller's evidence, granted: this leader has leased the job to the device and the part is not a helper,
+// or an earlier leader may have granted the part.
 func (p *groups) whyNotNeeded(j *job, d *device, part Resident, granted bool) string {
 	known := j.groupOf(part)
 	awaited := known != nil && known.expectsReturnOf(part)
@@ -179,9 +185,11 @@ func (p *groups) adopt(j *job, d *device, part Resident) *lease {
 	return l
 }
 
-// resetTimeFraction discards timeFraction (the group's time relative to that of the coordinator alone), because the
-// adopted part has changed the members. predictedFraction keeps the fraction on which the coordinator's predicted end
-// is based, so that updatePredictedEnd can rescale that prediction.
+// resetTimeFraction discards the group's predicted speed, because the adopted part has changed its members.
+//
+// A timeFraction of 0.5 means that the group needs half the time of the coordinator alone. The coordinator's predicted
+// end still rests on that figure, so it is saved in predictedFraction. If the new members need 0.25, updatePredictedEnd
+// can then rescale the prediction by the ratio of the two.
 func (g *group) resetTimeFraction(adopted Resident) {
 	if adopted.IsHelper {
 		g.predictedFraction = cmp.Or(g.predictedFraction, g.timeFraction)
@@ -256,8 +264,8 @@ func (p *groups) learnParticipants(known *group, part Resident) {
 	}
 }
 
-// resyncAfterReconnect sends the current participants to a member of an open group if its list is out of date, because
-// a Regroup (the message with a new list) may have been lost with the worker's connection.
+// resyncAfterReconnect sends the current participants to a member of an open group (one that helpers may still join)
+// if its list is out of date. A Regroup, the message with a new list, may have been lost with the worker's connection.
 func (p *groups) resyncAfterReconnect(l *lease, part Resident) {
 	l.stall.heartbeatAt = p.s.now
 	sameLeftFlag := func(a, b Participant) bool { return a.Left == b.Left }

@@ -7,22 +7,86 @@ import (
 	"time"
 )
 
-// A job is oversized if no single device has the memory for it. It can run only on a group of devices (a coordinator
-// and its helpers), which must all be free at the same time. That might never happen by chance in a busy cluster, so
-// placeOversized holds (reserves) the devices that will be free first, and grants the job once they are all empty.
-// Only one job at a time (formingJob) holds devices in this way, so two jobs never wait for each other's devices.
+// A job is oversized if no single device has the memory for it. Its proof consists of blocks (ranges of rows), and can
+// run only on a group of devices, a coordinator and its helpers, that can store all blocks together. These devices must
+// be free at the same time, which might never happen by chance in a busy cluster. The scheduler therefore holds
+// (reserves) the devices that will be free first, and grants the job once they are all empty.
 //
-// These rules keep held devices useful, without letting new jobs delay the group for ever (hold.go):
+// For example, a job has 8 blocks, and each device can store 4. Device A is idle, B will be free in 10 s, and C in 60 s.
+// placeOversized holds A and B. In each later step of the scheduler, formGroups makes the choice again, so C replaces B
+// if it happens to become empty first. Otherwise the job starts on A and B after 10 s. Meanwhile A may still take a job
+// that is predicted to end before then; hold.go has the rules for such work.
 //
-//   - A held device finishes the work that it has. Meanwhile it accepts consensus jobs (the most urgent class), and
-//     jobs that fit the gap: they are predicted to end before the last held device is free.
-//   - Once the work from before the hold has ended, it accepts only consensus jobs. After Config.AgeStep, those must
-//     fit the gap too.
-//   - If it only helps a group that can finish without it, it is recalled when the other held devices are empty.
-//   - While it can still take work, it is replaced only by an empty device.
+// A waiting job is in one of these states:
 //
-// No device is held while the group would exceed the tenant's limit on devices. The tenant's later jobs, except
-// consensus jobs, must then leave enough of that limit unused.
+//   - Forming (formingJob): it holds devices. Only one job at a time does, so two jobs never wait for each other's
+//     devices. A forming job is also listed in pendingJobs.
+//   - Pending only: its tenant is at its limit on devices or on feeds, so holding devices would not help. (A feed is the
+//     transfer of a job's witness, also called its traces, from the submitting client to a worker.) The tenant's later
+//     jobs, except consensus jobs (the most urgent class), must leave enough of its limit on devices unused.
+//   - Merely queued: for example, another job is forming, or the cluster has no suitable group.
+
+// formGroups tries again to place each pending job, which also updates its holds. A job that no longer needs a new
+// group, for example because its earlier group has reconnected, loses its holds and is no longer pending.
+func (p *groups) formGroups() {
+	for _, j := range slices.Clone(p.pendingJobs) {
+		if p.needsGroup(j) && len(j.groupState.helpers) == 0 {
+			p.placeOversized(j)
+		} else {
+			p.stopFormingGroup(j)
+		}
+	}
+}
+
+// needsGroup reports whether the job is oversized, and has neither an attempt nor a proof. Only proofs of the
+// present round count: a job begins a new round if it must be proved again, for example because its proof was lost.
+func (p *groups) needsGroup(j *job) bool {
+	return len(j.leases)+len(j.checks.roundResults) == 0 && p.isOversized(j)
+}
+
+// placeOversized grants an oversized job to a group, and reports whether it did so. Otherwise it records why the job
+// waits, and holds devices for it if the job lacks only free devices and no other group is forming.
+func (p *groups) placeOversized(j *job) bool {
+	devices := p.earliestGroup(j)
+	switch {
+	case devices == nil:
+		p.stopFormingGroup(j)
+		j.decision = p.whyNoGroup(j)
+		return false
+	case p.s.now.Before(j.groupState.retryAt):
+		p.stopFormingGroup(j)
+		j.decision = waitingFor(WaitGroupRetry)
+		return false
+	case len(j.groupState.helpers) > 0:
+		j.decision = waitingFor(WaitOldHelpers)
+		p.cancelOldHelpers(j)
+		return false
+	}
+	hasLeases := func(d *device) bool { return d.leaseCount() > 0 }
+	// A long job that has lost its worker waits briefly, because that worker may reconnect with the proof under way.
+	awaitsEarlierWorker := p.s.deferForEarlierWorker(j, devices[0]) // This also sets j.decision.
+	switch {
+	case awaitsEarlierWorker:
+		p.stopFormingGroup(j)
+	case !j.tenant.mayUseAll(devices) || (j.isAttached() && !p.s.attachments.mayFeed(j)):
+		// Free devices would not help yet: the tenant is at its limit on devices, or on feeds (tenantFeedsMax).
+		p.releaseHolds(j)
+		p.addPending(j, len(devices))
+		p.recallOwnHelpers(j, len(devices))
+		j.decision = waitingForGroup(WaitGroupLimit, j, devices)
+	case !slices.ContainsFunc(devices, hasLeases):
+		p.grantOversized(j, devices)
+		return true
+	case p.formingJob == nil || p.formingJob == j:
+		p.holdDevices(j, devices)
+		p.addPending(j, len(devices))
+		p.vacateHeldDevices(devices)
+		j.decision = waitingForGroup(WaitGroup, j, devices)
+	default:
+		j.decision = p.explainBehindForming()
+	}
+	return false
+}
 
 // Devices are chosen for a group in the order of these tiers.
 const (
@@ -65,9 +129,13 @@ func (p *groups) chooseCoordinator(j *job, group []*device) {
 	if i := slices.IndexFunc(group, func(d *device) bool { return d.worker.id != j.checks.rejectedFrom }); i > 0 {
 		group[0], group[i] = group[i], group[0]
 	}
-	// A device is indispensable if the others cannot cover all blocks (ranges of rows) of the proof, even if each takes
-	// overloadFactor times as many as fit its memory. If it hung as a helper, the proof would stall. A coordinator of
-	// release 0.5.0 does not report which helper it waits for, so it would get the blame. The device therefore coordinates.
+	// A group starts with memory for all blocks. If it loses a helper, each remaining device may take up to
+	// overloadFactor (2) times the blocks that it can store, by recomputing the excess in every step. A device is
+	// indispensable if even that cannot replace it. With 8 blocks, and devices A and B that store 6 and 2, A is
+	// indispensable, because B can take only 4.
+	//
+	// Such a device should coordinate, because the proof would stall if it hung as a helper. A coordinator of release
+	// 0.5.0 would also be blamed for that stall, since it does not report which helper it waits for.
 	groupBlocks := totalMaxBlocks(j, group)
 	for i, d := range group {
 		othersBlocks := groupBlocks - d.maxBlocks(j)
@@ -136,8 +204,9 @@ func (p *groups) earliestGroupAmong(j *job, candidates []*device, emptyCount int
 		return group
 	}
 	group := p.firstGroupThatFits(&j.Job, candidates, limit)
-	// The group may exceed the tenant's limit on devices because an empty device has replaced a held device that the
-	// tenant already uses. In that case, prefer a group of held devices.
+	// If this group exceeds the tenant's limit on devices, the held devices may not. Suppose that the limit is 2, and
+	// the job holds A, which runs another job of the tenant, and the idle B. When C becomes empty, the choice is B and
+	// C, which makes 3 devices with A. Keeping A and B makes only 2. placeOversized checks the limit for either result.
 	if !j.tenant.mayUseAll(group) {
 		held := slices.DeleteFunc(slices.Clone(candidates), func(d *device) bool { return d.hold.job != j })
 		if heldGroup := p.firstGroupThatFits(&j.Job, held, limit); heldGroup != nil {
@@ -145,57 +214,6 @@ func (p *groups) earliestGroupAmong(j *job, candidates []*device, emptyCount int
 		}
 	}
 	return group
-}
-
-// needsGroup reports whether the job is oversized, and has neither an attempt nor a proof.
-func (p *groups) needsGroup(j *job) bool {
-	return len(j.leases)+len(j.checks.roundResults) == 0 && p.isOversized(j)
-}
-
-// placeOversized grants an oversized job to a group, and reports whether it did so. Otherwise it records why the job
-// waits, and holds devices for it if the job lacks only free devices and no other group is forming.
-//
-// The job becomes pending (addPending) if it holds devices or waits because of a limit. formGroups then tries it again,
-// and the tenant's later jobs must leave enough devices for its group under the tenant's limit on devices.
-func (p *groups) placeOversized(j *job) bool {
-	devices := p.earliestGroup(j)
-	switch {
-	case devices == nil:
-		p.stopFormingGroup(j)
-		j.decision = p.whyNoGroup(j)
-		return false
-	case p.s.now.Before(j.groupState.retryAt):
-		p.stopFormingGroup(j)
-		j.decision = waitingFor(WaitGroupRetry)
-		return false
-	case len(j.groupState.helpers) > 0:
-		j.decision = waitingFor(WaitOldHelpers)
-		p.cancelOldHelpers(j)
-		return false
-	}
-	hasLeases := func(d *device) bool { return d.leaseCount() > 0 }
-	awaitsEarlierWorker := p.s.deferForEarlierWorker(j, devices[0]) // This also sets j.decision.
-	switch {
-	case awaitsEarlierWorker:
-		p.stopFormingGroup(j)
-	case !j.tenant.mayUseAll(devices) || (j.isAttached() && !p.s.attachments.mayFeed(j)):
-		// Free devices would not help yet: the tenant is at its limit, or the client may not send the witness yet.
-		p.releaseHolds(j)
-		p.addPending(j, len(devices))
-		p.recallOwnHelpers(j, len(devices))
-		j.decision = waitingForGroup(WaitGroupLimit, j, devices)
-	case !slices.ContainsFunc(devices, hasLeases):
-		p.grantOversized(j, devices)
-		return true
-	case p.formingJob == nil || p.formingJob == j:
-		p.holdDevices(j, devices)
-		p.addPending(j, len(devices))
-		p.vacateHeldDevices(devices)
-		j.decision = waitingForGroup(WaitGroup, j, devices)
-	default:
-		j.decision = p.explainBehindForming()
-	}
-	return false
 }
 
 // cancelOldHelpers cancels the helpers that remain from the job's earlier group, unless they are dismissed.
@@ -221,11 +239,11 @@ func (p *groups) optionalHelper(d *device) *lease {
 	return nil
 }
 
-// vacateHeldDevices takes back the leases on the devices of a forming group, but only if it can take them all. Two kinds
-// of lease can be taken:
+// vacateHeldDevices lets a forming group start sooner, by taking back the leases on its devices. It does so only if it
+// can take them all, because the group would otherwise still have to wait. Two kinds of lease can be taken:
 //
 //   - An optional helper's lease.
-//   - A backfill (a lease granted during the hold) whose job's caller is late in sending the witness to the worker.
+//   - A backfill (a lease granted during the hold) whose feed is late: its witness has not arrived within feedTime.
 func (p *groups) vacateHeldDevices(devices []*device) {
 	overdue := func(l *lease) bool {
 		return l.isBackfill && l.isUnfed() && p.s.now.Sub(l.grantedAt) > l.job.feedTime()
@@ -274,23 +292,14 @@ func (p *groups) grantOversized(j *job, devices []*device) {
 	}
 	p.s.fairness.recordGrant(j)
 	p.s.fairness.recordClassServed(j.Class)
-	j.groupState.resetSplitting()  // Forget that an earlier group has failed, and its candidates for a takeover.
-	if j.checks.proofsWanted > 1 { // A rejected proof is repeated by one group, not by two.
+	// This group starts afresh. Forget that an earlier group has failed, and that its helpers might continue its work.
+	j.groupState.resetSplitting()
+	// After a rejected proof, a job may want two new proofs to compare, each from a single device. No single device can
+	// prove this job, so it settles for one proof by a group.
+	if j.checks.proofsWanted > 1 {
 		j.checks.repeatOnce()
 	}
 	p.startGroup(j, plan, fmt.Sprintf("%s, split over %d devices, because no single device has the %d MiB: predicted %s; %s",
 		jobKind(j.RateKey, j.Class), len(plan.devices), j.bytesOn(devices[0])>>20, roundDuration(p.latencyWithKey(j, plan)), p.describePrediction(j, plan)))
 	p.s.dequeue(j)
-}
-
-// formGroups tries again to place each pending job, which also updates its holds. A job that no longer needs a new
-// group, for example because its earlier group has reconnected, loses its holds and is no longer pending.
-func (p *groups) formGroups() {
-	for _, j := range slices.Clone(p.pendingJobs) {
-		if p.needsGroup(j) && len(j.groupState.helpers) == 0 {
-			p.placeOversized(j)
-		} else {
-			p.stopFormingGroup(j)
-		}
-	}
 }

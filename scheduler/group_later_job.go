@@ -2,9 +2,17 @@ package scheduler
 
 import "slices"
 
-// The queue is divided into flows, each of which holds a tenant's jobs with similar needs. If the first job of a flow
-// cannot start, Scheduler.placeLaterJob tries another of its jobs. This file is the next resort: it looks for a later
-// job that fits none of the idle devices alone, but that they can prove as a group.
+// This file keeps small devices from idling behind a job that they cannot prove (head-of-line blocking).
+//
+// The queue is divided into flows, each of which holds a tenant's jobs with similar needs. For example, let a flow have
+// jobs A and B, which need 24 GiB each, and let A forbid a split. The only large device is busy, and four devices of
+// 16 GiB are idle. A has to wait, but the small devices could prove B together, as a group.
+//
+// placeQueuedJobs finds B with the last of three tries:
+//
+//  1. Scheduler.placeJob tries the first job of the flow.
+//  2. Scheduler.placeLaterJob tries a later job that a single device could take.
+//  3. groups.placeLaterJob tries a later job that fits the idle devices only as a group.
 
 // placeLaterJob tries to place another job of a flow whose first job stays queued, and reports whether it placed a job.
 // It tries the two jobs of chooseLaterJobs in turn. available lists the devices that can take work.
@@ -38,12 +46,14 @@ func (p *groups) placeLaterJob(f *flow, available []*device) bool {
 	return p.s.placeJob(shortest)
 }
 
-// chooseLaterJobs chooses two of the flow's later jobs that fit the idle devices only as a group. Either may be nil.
+// chooseLaterJobs chooses the jobs that are worth a call of placeJob, among the flow's later jobs that fit the idle
+// devices only as a group. Either result may be nil.
 //
-//   - earliest is the earliest job whose requirements differ from those of the first job, which could not start.
-//   - shortest is the shortest job that some single device of the cluster could hold, although no idle device can.
-//
-// A job that no single device can hold, idle or busy, is oversized.
+//   - earliest is the next in queue order whose requirements (memory, limit on devices and so on) differ from those of
+//     the first job, and so may escape what blocks that job.
+//   - shortest is the job with the least work, even if it has the first job's requirements. A job that could wait for
+//     a larger device gets a group only if that beats waiting (placeOnSmallDevices), which also depends on its work.
+//     Oversized jobs, which fit no single device of the cluster, have no such choice and are left out.
 func (p *groups) chooseLaterJobs(f *flow, first *job, idle []*device) (earliest, shortest *job) {
 	// Jobs with equal requirements have the same feasibility, so it is computed once for all of them.
 	type feasibility struct{ onlyAsGroup, oversized bool }

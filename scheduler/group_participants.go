@@ -6,8 +6,12 @@ import (
 	"time"
 )
 
-// group lists the participants of one attempt to prove a job on several devices. All leases of that attempt share it. A
-// participant's rank is its index in participants. The groups policy (group.go) owns all fields.
+// group is the leader's record of one attempt to prove a job on several devices: who takes part, how long they are
+// predicted to need, and what has gone wrong so far. All leases of the attempt share it, and the groups policy
+// (group.go) owns its fields.
+//
+// A participant's rank is its index in participants. The members are the participants that have a live lease. For
+// example, if A coordinates B and C, and B leaves and later joins again, the list is A, B (left), C, B.
 //
 //   - Rank 0 is the coordinator, whose fence (lease ID) identifies the attempt. The other participants are helpers.
 //   - A rank is never reused, so a participant that has left stays in the list. There are at most RanksMax ranks.
@@ -20,29 +24,34 @@ type group struct {
 	participants []participantRecord
 	// predecessors are the workers of the groups whose work it continues.
 	predecessors []WorkerID
-	// confirmed is false while a new leader knows the participants only from the announcements of helpers.
+	// confirmed says that the list of participants is reliable. A new leader rebuilds the list from what reconnecting
+	// workers announce, and it stays unconfirmed until the coordinator has announced its own list.
 	confirmed bool
-	// timeFraction is the fraction of the coordinator's time for the whole proof that the present members are predicted
-	// to need. It is 0 if that is not known, and stuckTimeFraction if they cannot finish.
+
+	// timeFraction is the predicted time of the present members, relative to the coordinator proving alone: 0.25 means
+	// four times as fast. It is 0 if that is not known, and stuckTimeFraction if the members cannot finish.
 	timeFraction float64
 	// keyFraction is what the first members add to timeFraction, because some of them lacked the job's proving key.
 	keyFraction float64
-	// predictedFraction is the time fraction on which the coordinator's predicted end is based. It is saved when the
-	// adoption of a reconnected member clears timeFraction, so that updatePredictedEnd can rescale the prediction. It is
-	// normally 0.
+	// predictedFraction is normally 0. When a reconnected member is adopted, timeFraction is cleared, but the
+	// coordinator's predicted end still rests on the old fraction. This field keeps that fraction until
+	// updatePredictedEnd has rescaled the prediction. If the coordinator itself is adopted, it is set to 1.
 	predictedFraction float64
 
 	// No device joins before mayGrowAt. Both rebalance and backOffGrowth set it, the latter when a helper ends without
 	// being asked to. helperDropouts counts these back-offs.
 	helperDropouts int
 	mayGrowAt      time.Time
-	// A helper that is soon recalled (taken away for another job) costs more time than it saves. wastedTime is the net
-	// loss from such helpers, and joinerIdleMin follows it one recall behind (recordWastedTime). Unless the group lacks
-	// memory, a device must have been free for joinerIdleMin to join.
+	// A helper must catch up before it is useful, so one that is soon recalled (taken away for another job) costs more
+	// time than it saves. wastedTime is the net loss from such helpers. To avoid further losses, a device must have been
+	// free for joinerIdleMin before it joins, unless the group lacks memory. joinerIdleMin is the lower of wastedTime
+	// before and after the latest recalled helper, because one recall says little about the next (recordWastedTime).
 	wastedTime, joinerIdleMin time.Duration
 	// rebalancingUntil is the time until which the group waits for the helpers that were recalled from other groups for
 	// it.
-	rebalancingUntil   time.Time
+	rebalancingUntil time.Time
+
+	// If the attempt fails, these fields help to decide whether the job is to blame, and when it is tried again.
 	helperWasLost      bool // a helper was lost
 	connectionFailed   bool // a connection between the coordinator and a helper has failed
 	helperDeviceFailed bool // a helper's device has failed, perhaps because of the job
@@ -50,8 +59,14 @@ type group struct {
 	vanishedHelper workerProcess
 }
 
-// participantRecord is a Participant and what the leader knows about it. A participant is active (it has a lease),
-// missing (missingSince is set, and its rank is reserved), or has left (Left is set).
+// participantRecord is a Participant and what the leader knows about it. It is in one of three states:
+//
+//	state    fields               meaning
+//	present  neither is set       it has a lease
+//	missing  missingSince is set  it has no lease, but its worker may still be proving, so its rank is reserved
+//	left     Left is set          its rank is no longer in use
+//
+// A missing participant becomes present again if its worker reconnects with the work, and the leader adopts that work.
 type participantRecord struct {
 	Participant
 	// missingSince is the time since which the participant has had no lease although its worker may still be proving.
@@ -102,8 +117,8 @@ func (g *group) hasWorker(w WorkerID) bool {
 	return slices.ContainsFunc(g.participants, func(at participantRecord) bool { return at.Worker == w })
 }
 
-// hasResults estimates whether the device could continue the proof as its coordinator without starting again. That is
-// so if its latest lease in the group was a helper's, and was lost after it had finished a step and had time to catch up.
+// hasResults estimates whether the device could take over as the coordinator without starting the proof again. It can if
+// it was a helper in its latest rank, and had finished a step and had time to catch up before its lease was lost.
 func (g *group) hasResults(d *device) bool {
 	for _, at := range slices.Backward(g.participants) {
 		if at.Device == d.id {
@@ -183,13 +198,13 @@ func participantBytes(j *job, d *device, leaseRole role, shards int) uint64 {
 	if onGPU, ok := j.choosePlanByFootprint(d); ok {
 		return onGPU.bytes
 	}
-	// Convert the shards to blocks, rounding up.
+	// Convert the shards to blocks, rounding up. With 16 shards in 4 blocks, 5 shards count as 2 blocks.
 	blocks := j.SplitProfile.Blocks
 	if all := 1 << leaseRole.group.division.LogShards; shards > 0 {
 		blocks = (shards*blocks + all - 1) / all
 	}
 	blocks = max(min(blocks, d.maxBlocks(j)), 1)
-	bytes := min(j.memberSplitProfile(plan, d).Bytes(blocks, 1), j.allBlocksBytes(plan, d)) // 1 is the thread count
+	bytes := min(j.memberSplitProfile(plan, d).Bytes(blocks, 1 /* threads */), j.allBlocksBytes(plan, d))
 	// A GPU extends whole matrices.
 	if d.usesGPU() {
 		return max(bytes, j.bytesOn(d))

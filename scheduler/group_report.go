@@ -6,13 +6,27 @@ import (
 	"time"
 )
 
-// This file handles the reports with which the participants of a proving group end their work: the coordinator, which
-// leads the proof, and its helpers. After a failure it decides how the job continues:
+// A split proof is made by a group: a coordinator, which leads the proof, and its helpers. Each of them ends its work
+// with a Report. A group has more ways to fail than a single device, and many are not the job's fault, so this file
+// decides what a report means for the job's next attempt.
 //
-//   - If the coordinator has crashed or hung, a helper may take over and reuse the helpers' results (takeover.go).
-//   - If too many helpers were lost, the job is queued again, and the attempt does not count against it.
-//   - If the group as a whole has failed, the next attempt uses a single device. An oversized job, which fits no single
-//     device, gets a new group instead, and the attempt counts against Config.AttemptsMax.
+// A helper's report mainly leaves a note of what went wrong in the group (helperWasLost, helperDeviceFailed,
+// connectionFailed). The coordinator's report ends the attempt, and is interpreted with those notes:
+//
+//	the coordinator reports                      the job continues
+//	a crash                                      with a takeover, if one is possible
+//	an invalid proof, OutOfMemory or TimeLimit   on a single device
+//	Declined, after a lost helper or in a drain  in the queue, and may be split again
+//	Declined for another reason                  in one more group, and after that on a single device
+//	anything else                                as after the same report from a single device
+//
+// A lost helper does not excuse Declined if a helper's device has failed, because the job may have caused that.
+//
+// In a takeover, a former helper becomes the coordinator and reuses the helpers' results (takeover.go). The devices that
+// could do so are the takeover candidates. Clearing that list makes the next attempt start afresh.
+//
+// An oversized job fits no single device. Where another job would fall back on one, it gets a new group, and the failed
+// attempt counts against Config.AttemptsMax.
 
 // handleCoordinatorReport releases the helpers of a coordinator that has reported, and deals with the failures that
 // are special to groups. If handled is false, the caller must go on to treat the report like that of an unsplit proof.
@@ -126,23 +140,23 @@ func (p *groups) recordHelperVanished(l *lease) {
 	}
 }
 
-// requeueAfterHelperLoss queues the job of a group that had too few helpers left. A network fault or a shutdown is not
-// the job's fault, so it costs no attempt. A worker that has vanished without notice counts against the job, as it does
-// for an unsplit proof, because the job may have killed it.
-func (p *groups) requeueAfterHelperLoss(c *lease, reason string) {
-	j, lost := c.job, c.group.vanishedHelper
-	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: c.device.id, Fence: c.fence, Reason: reason})
+// requeueAfterHelperLoss queues the job of a group that had too few helpers left. That costs the job no attempt, because
+// a network fault or a shutdown is not its fault. However, the job may have killed a worker that has vanished without
+// notice, so it is blamed for that worker as an unsplit proof would be.
+func (p *groups) requeueAfterHelperLoss(coordinator *lease, reason string) {
+	j, vanished := coordinator.job, coordinator.group.vanishedHelper
+	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: coordinator.device.id, Fence: coordinator.fence, Reason: reason})
 	j.groupState.takeoverCandidates = nil
-	if c.group.connectionFailed {
+	if coordinator.group.connectionFailed {
 		j.groupState.connectionFailures++
 		// The wait is zero after the first failure, because other workers may be tried at once.
 		j.groupState.retryAt = p.s.now.Add(backoff(time.Second, j.groupState.connectionFailures, time.Minute) - time.Second)
 	}
 	p.s.requeueIfNeeded(j, reason)
-	w := p.s.workers[lost.worker]
-	processIsGone := w == nil || !w.connected || w.process != lost.number
-	if lost.worker != "" && processIsGone {
-		p.s.blame.countLostWorker(j, lost)
+	w := p.s.workers[vanished.worker]
+	processIsGone := w == nil || !w.connected || w.process != vanished.number
+	if vanished.worker != "" && processIsGone {
+		p.s.blame.countLostWorker(j, vanished)
 	}
 }
 
@@ -231,8 +245,8 @@ func (p *groups) backOffGrowth(g *group) {
 // handleOrphanedHelper handles a helper that has lost the connection to its coordinator, or never had one.
 func (p *groups) handleOrphanedHelper(l *lease) {
 	j := l.job
-	// Make the device the newest takeover candidate. A helper that was still in a step reports later, and so keeps its
-	// traces until later.
+	// Make the device the newest takeover candidate. Of all orphaned helpers, the one that reports last keeps its traces
+	// the longest.
 	if slices.Contains(j.groupState.takeoverCandidates, l.device.id) {
 		j.groupState.removeTakeoverCandidate(l.device.id)
 		j.groupState.takeoverCandidates = append(j.groupState.takeoverCandidates, l.device.id)

@@ -6,55 +6,19 @@ import (
 	"time"
 )
 
-// If all devices that have the memory for a job are busy, the job may finish earlier on a group of smaller devices,
-// none of which could prove it alone. A group is a coordinator and its helpers, which share one proof and its memory.
+// A job may be waiting for a large device while small devices, which lack the memory for it, have nothing to do. They
+// can prove it as a group: a coordinator and its helpers, each of which holds a share of the proof's data. The
+// scheduler chooses that if it saves at least the fraction SplitGain of the time until the job ends.
 //
-// There are two entry points. placeOnSmallDevices starts such a group on idle devices. recallSmallDevices frees devices
-// for a later call of it, by recalling helpers from groups that can finish without them.
-
-// mayUseSmallDevices reports whether a group of smaller devices may begin the job now: the job can be split, no device
-// works on it yet, and its next attempt as a group is due.
-func (p *groups) mayUseSmallDevices(j *job) bool {
-	hasNoDevice := len(j.leases)+len(j.groupState.helpers) == 0
-	attemptIsDue := !p.s.now.Before(j.groupState.retryAt)
-	return p.isSplittable(j) && hasNoDevice && attemptIsDue
-}
-
-// planOnSmallDevices plans a group from the first candidates that are too small alone, but together have the memory for
-// the job. sizeMax limits the group's size. It returns nil if no such group can start now.
+// For example, a job needs 40 GiB. The only device that has so much is busy for another 60 s, and would then need 40 s.
+// With a SplitGain of 0.3, a group of 16 GiB devices gets the job if it needs at most 70 of those 100 s.
 //
-// It modifies candidates. If the job must wait for its earlier worker to reconnect, it records that in j.decision.
-func (p *groups) planOnSmallDevices(j *job, candidates []*device, sizeMax int) *groupPlan {
-	candidates = slices.DeleteFunc(candidates, func(d *device) bool { return d.fits(j) || j.blame.avoids(d) })
-	spreadOverWorkers(nil, candidates)
-	devices := p.firstGroupThatFits(&j.Job, candidates, min(p.sizeLimit(&j.Job), sizeMax))
-	// Move the coordinator to devices[0].
-	p.chooseCoordinator(j, devices)
-	if devices == nil || !p.allReachCoordinator(devices) {
-		return nil
-	}
-	mustWait := p.s.deferForEarlierWorker(j, devices[0])
-	if mustWait {
-		return nil
-	}
-	return p.planGroup(j, devices)
-}
-
-// beatsWaiting reports whether a group with the given predicted run time would finish the job earlier than any single
-// device, by at least the fraction SplitGain.
-func (p *groups) beatsWaiting(j *job, groupTime time.Duration) bool {
-	capable := p.s.filter(j, forCapacity)
-	for _, d := range p.s.devices {
-		if !capable.allows(d) || !p.s.isResponsive(d) {
-			continue
-		}
-		timeAlone := p.s.predictFinish(d, j).Sub(p.s.now) // includes the wait for the device
-		if float64(groupTime) > (1-SplitGain)*float64(timeAlone) {
-			return false
-		}
-	}
-	return true
-}
+// There are two entry points:
+//
+//   - placeOnSmallDevices starts such a group on idle devices. placeJob calls it if no single device can take the job.
+//   - recallSmallDevices handles the case that small devices are helping with other proofs. It recalls helpers that
+//     those proofs can do without, so that a later placeOnSmallDevices finds their devices idle. displaceForGroups
+//     calls it.
 
 // placeOnSmallDevices grants the job to a group of smaller, idle devices if that is faster than waiting, and reports
 // whether it did so.
@@ -102,13 +66,60 @@ func (p *groups) recallSmallDevices(j *job, helpers []*lease) bool {
 	return true
 }
 
+// mayUseSmallDevices reports whether a group of smaller devices may begin the job now: the job can be split, no device
+// works on it yet, and its next attempt as a group is due.
+func (p *groups) mayUseSmallDevices(j *job) bool {
+	hasNoDevice := len(j.leases)+len(j.groupState.helpers) == 0
+	attemptIsDue := !p.s.now.Before(j.groupState.retryAt)
+	return p.isSplittable(j) && hasNoDevice && attemptIsDue
+}
+
+// planOnSmallDevices plans a group of at most sizeMax devices. It skips the candidates that could prove the job alone
+// or that the job avoids after a failure, and takes others until they have enough memory together. It returns nil if
+// no such group can start now.
+//
+// It modifies candidates. If a disconnected worker may still be proving the job, the job may have to wait for that
+// worker to return. The result is then nil, and j.decision has the reason.
+func (p *groups) planOnSmallDevices(j *job, candidates []*device, sizeMax int) *groupPlan {
+	candidates = slices.DeleteFunc(candidates, func(d *device) bool { return d.fits(j) || j.blame.avoids(d) })
+	spreadOverWorkers(nil, candidates)
+	devices := p.firstGroupThatFits(&j.Job, candidates, min(p.sizeLimit(&j.Job), sizeMax))
+	// Move the coordinator to devices[0].
+	p.chooseCoordinator(j, devices)
+	if devices == nil || !p.allReachCoordinator(devices) {
+		return nil
+	}
+	mustWait := p.s.deferForEarlierWorker(j, devices[0])
+	if mustWait {
+		return nil
+	}
+	return p.planGroup(j, devices)
+}
+
+// beatsWaiting reports whether a group with the given predicted run time would finish the job earlier than any single
+// device, by at least the fraction SplitGain.
+func (p *groups) beatsWaiting(j *job, groupTime time.Duration) bool {
+	capable := p.s.filter(j, forCapacity)
+	for _, d := range p.s.devices {
+		if !capable.allows(d) || !p.s.isResponsive(d) {
+			continue
+		}
+		timeAlone := p.s.predictFinish(d, j).Sub(p.s.now) // includes the wait for the device
+		if float64(groupTime) > (1-SplitGain)*float64(timeAlone) {
+			return false
+		}
+	}
+	return true
+}
+
 // emptyOrRecallableDevices returns the empty devices that the job may use, followed by the devices that are too small
 // for it and whose helpers can be recalled.
 func (p *groups) emptyOrRecallableDevices(j *job, helpers []*lease) []*device {
 	feasible := p.s.filter(j, forJoin)
 	candidates := slices.DeleteFunc(feasible.allowedDevices(p.s.devices), func(d *device) bool { return d.leaseCount() > 0 })
-	// A block is the unit in which a proof's extended rows are stored. spareBlocks has, for each of the helpers' groups,
-	// the capacity in blocks that it can still lose and yet hold its own proof.
+	// A group's memory is counted in blocks, which are equal ranges of the proof's extended rows. spareBlocks has the
+	// surplus of each group that may lose helpers. For example, a group that can hold 10 blocks and needs 8 can give up
+	// one helper that holds 2 blocks, but not a second.
 	spareBlocks := map[*group]int{}
 	for _, h := range helpers {
 		d, coordinator := h.device, h.job.coordinator(h.group)

@@ -5,9 +5,22 @@ import (
 	"time"
 )
 
-// handleHeartbeat reconciles the leader's leases with a worker's heartbeat, which lists the running and waiting parts
-// of each device. A part is one device's work on a job, and a fence identifies its lease. Listed leases are normally
-// renewed. A lease that should be listed but is missing is lost, and its job is queued again if necessary.
+// The scheduler's picture of a device can be wrong: a grant may not have arrived, or the worker may have dropped a part
+// (one device's work on a job) or started another part first. A heartbeat corrects the picture. For each device, it
+// lists the running and the waiting parts by their fences, which are the IDs of their leases. The scheduler compares
+// that list with the device's queue of leases:
+//
+//	the heartbeat lists the lease                  what happens to the lease
+//	as running                                     it moves to the front of the queue, and is renewed
+//	as waiting                                     it is renewed
+//	not at all, but the worker has listed it       it is lost, and its job is queued again if necessary
+//	not yet, within DeliveryGrace of its grant     nothing, because the grant may still be on its way
+//	not yet, after DeliveryGrace                   it is lost
+//
+// The answer, a Renew action, names the parts that the worker may keep. It leaves out a listed lease that is cancelled
+// or being revoked. Such a lease is not renewed, and neither is that of a dismissed helper (see renewListedLeases).
+
+// handleHeartbeat records the state that a worker reports, reconciles the leases of each of its devices, and answers.
 func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 	w := s.workers[e.Worker]
 	if w == nil || !w.connected {
@@ -45,8 +58,8 @@ func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fe
 	if l := s.leases[state.Running]; l != nil && l.device == d && !l.isCancelled() {
 		s.updateRunningPart(l, state)
 	}
-	// Two more checks concern parts that are not listed as running: a helper that hangs while it takes over as the
-	// coordinator of a split proof, and a delayed job of the most urgent class, consensus.
+	// A part that is not listed as running can be delayed too. A helper may hang while it takes over as the coordinator
+	// of a split proof, and a job of the most urgent class may be overdue as a preemptor, or wait behind a long part.
 	s.groups.detectSuccessorStall(d, state)
 	s.preemption.revokeDelayedConsensus(d)
 	return s.renewListedLeases(d, state, renewed)
@@ -84,17 +97,17 @@ func (s *Scheduler) updateRunningPart(l *lease, state DeviceState) {
 	s.groups.detectStall(l, state)
 }
 
-// renewListedLeases corrects the parts that were wrongly thought to be running, and renews the device's leases. It
-// appends the fences that the worker may keep to renewed, and returns the result.
+// renewListedLeases renews the device's listed leases, appends their fences to renewed, and returns the result. It also
+// corrects a part that was thought to be running, but is listed as waiting and is not the first in the queue.
 func (s *Scheduler) renewListedLeases(d *device, state DeviceState, renewed []Fence) []Fence {
 	for i, l := range d.queue {
 		if i > 0 && !l.isCancelled() && slices.Contains(state.Waiting, l.fence) {
 			l.markWaiting()
 		}
-		// A lease that is being revoked is not renewed, so it ends even if the worker never answers. A dismissed
-		// helper is one whose coordinator has already reported. Its fence is returned, so that the worker keeps the
-		// part and can deliver its journal for the audit, but the leader does not extend the lease.
+		// A lease that is being revoked is not renewed, so it ends even if the worker never answers.
 		if l.listed && !l.isCancelled() && !l.isBeingRevoked() {
+			// A helper is dismissed when its coordinator has reported. The worker may keep that part, so that the helper
+			// can report which results it computed, but the leader waits for that report only until the lease expires.
 			if !l.dismissed {
 				s.renewLease(l)
 			}

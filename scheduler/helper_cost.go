@@ -6,22 +6,25 @@ import (
 	"time"
 )
 
-// This file predicts what it costs to take a helper away from a proving group. The cost is the time by which the group
-// ends later without the helper. The scheduler uses it to choose between pausing a helper, recalling it (cancelling its
-// lease) and moving it to another group, and to update the group's predicted end. A group whose helpers were recalled
-// before they were useful becomes slower to admit devices (recordWastedTime).
+// Several devices can share one proof as a group: a coordinator and its helpers. When another job wants a helper's
+// device, the scheduler can pause the helper, recall it (cancel its lease), or leave it alone. To choose, it must know
+// how much later the group would end. This file predicts that delay.
 //
-// A proof's rows are divided into shards, which the participants own. To work on a shard, a participant must first
-// compute the low-degree extension of the whole block of rows that contains it. See SplitProfile.
+// A proof's rows are divided into blocks, and each block into shards, which the members of the group own. To work on a
+// shard, a member must first compute the low-degree extension of its whole block. A helper that joins late therefore
+// owns shards only after a warm-up, which ends at warmAt. The loss of a helper delays its group in two ways:
 //
-// A time fraction is a group's predicted time for the proof, relative to the time of its coordinator alone.
-// A helper that joins late owns shards only after a warm-up (warmAt).
+//   - Catch-up: the other members must rebuild the helper's shards before they can continue.
+//   - Slowdown: fewer members share the remaining work. If a group of four has 30 s left, and three members need 1.3
+//     times as long as four, the slowdown is 9 s.
+//
+// A group's time fraction is its predicted time for the proof, divided by the time of its coordinator alone.
 
 const (
 	// traceFraction is the part of a proof's extension that is assumed to be for the traces.
 	traceFraction = 0.6
-	// commitFraction is the part of the work on a shard that a large commitment takes. Most of a proof's time is spent
-	// in such steps.
+	// commitFraction is the part of the work on a shard that one step is assumed to take. It is the part of a large
+	// commitment, because a proof spends most of its time in such steps.
 	commitFraction = 0.4
 	// barrierCount is the approximate number of barriers in a proof, at which the members of a group wait for each
 	// other.
@@ -49,38 +52,42 @@ func (p *groups) costOfLosing(lost ...*lease) (cost helperLossCost) {
 		return helperLossCost{}
 	}
 	staying := slices.DeleteFunc(coordinator.groupLeases(), func(l *lease) bool { return slices.Contains(lost, l) })
-	var keptShards, lostShards int // the shards of the staying members, and of the lost helpers
-	var worked time.Duration
+	var keptShards, lostShards int // the shards of the staying members, and of the lost helpers that have warmed up
+	var worked time.Duration       // the total run time of those helpers
 	for _, l := range staying {
 		keptShards += g.participants[l.rank].Shards
 	}
 	left := coordinator.workLeft(p.s.now)
-	var shared time.Duration // the part of left in which the helpers would have owned shards
+	var helpedTime time.Duration // the part of left in which the helpers would have owned shards
 	for _, h := range lost {
-		shared = max(shared, left-max(h.warmAt.Sub(p.s.now), 0))
+		helpedTime = max(helpedTime, left-max(h.warmAt.Sub(p.s.now), 0))
 		if h.hasBegun() && !p.s.now.Before(h.warmAt) {
 			lostShards += g.participants[h.rank].Shards
 			worked += h.runTime(p.s.now)
 		}
 	}
 	if lostShards > 0 {
-		// each is the fraction of all shards that each staying member takes over. Catching up is assumed to take no
-		// longer than the lost helpers have worked.
-		each := float64(lostShards) / float64((keptShards+lostShards)*len(staying))
-		cost.catchUp = min(p.catchUpTime(coordinator, each, left), worked)
+		// The staying members divide the lost shards equally. If three members inherit 2 of 8 shards, each takes 1/12 of
+		// the proof's shards. Catching up is assumed to take no longer than the lost helpers have worked.
+		inheritedFraction := float64(lostShards) / float64((keptShards+lostShards)*len(staying))
+		cost.catchUp = min(p.catchUpTime(coordinator, inheritedFraction, left), worked)
 	}
 	// This estimate assumes equal devices. It is used only if no plan exists for the staying members.
 	slowdown := float64(len(lost)) / float64(len(staying))
 	if plan := p.planWithDivision(j, devicesOf(staying), g); plan != nil {
 		slowdown = max(plan.timeFraction/p.timeFractionOf(coordinator)-1, 0)
 	}
-	cost.slowdown = clampDuration(float64(shared) * slowdown)
+	cost.slowdown = clampDuration(float64(helpedTime) * slowdown)
 	return cost
 }
 
 // catchUpTime predicts how long a member needs to take over a further fraction of the proof's shards. The member
 // extends the whole blocks of those shards, and computes the shards in the current step. It does not hash their earlier
 // commitments again. left is the group's remaining time.
+//
+// For example, a member takes over 1/12 of a proof with 4 blocks and 8 shards, which rounds up to one block and one
+// shard. One device would need 50 s for the extension and 40 s for the work on the shards. If the group has computed 0.6
+// of the extension, the member needs 50 s · 0.6 / 4 + 40 s · commitFraction / 8 = 9.5 s.
 func (p *groups) catchUpTime(coordinator *lease, fraction float64, left time.Duration) time.Duration {
 	profile := coordinator.job.SplitProfile
 	// roundedUp returns fraction, rounded up to a multiple of 1/parts.
@@ -129,8 +136,11 @@ func (p *groups) costOfMove(helpers []*lease, receiver *job) (delay time.Duratio
 }
 
 // isPauseCheaperThanRecall reports whether a pause of the given length delays a helper's group no more than a recall
-// would. Pauses are expected to continue at their rate so far, so the cost of pausing includes the future pauses. To
-// end them, as many helpers would have to be recalled as are usually paused together.
+// would. Pre-emption asks this before it pauses a helper for another job.
+//
+// One pause may be cheap, but pauses are expected to continue at their rate so far, so the future pauses count too.
+// Recalling one helper does not end them if several are usually paused together, so the alternative is to recall that
+// many.
 func (p *groups) isPauseCheaperThanRecall(helper *lease, pause time.Duration) bool {
 	coordinator := helper.job.coordinator(helper.group)
 	if coordinator == nil {
@@ -161,8 +171,8 @@ func usuallyPausedTogether(helper *lease, others []*lease) int {
 	return min(max(average, 1), len(others)+1)
 }
 
-// futurePauseDelay predicts how much further pauses of the given length will delay a helper's group. It extrapolates
-// the delay so far to the group's remaining work.
+// futurePauseDelay predicts how much further pauses of the given length will delay a helper's group. It extrapolates:
+// if pauses have added 2 s to 20 s of work, they will add 3 s to the remaining 30 s.
 func (p *groups) futurePauseDelay(coordinator, helper *lease, pause time.Duration) time.Duration {
 	// This helper's pauses count in full. Pauses of other helpers count less if they are shorter than the interval
 	// between barriers: the rest of the group works on until the next barrier, so brief pauses do not add up.
@@ -176,8 +186,12 @@ func (p *groups) futurePauseDelay(coordinator, helper *lease, pause time.Duratio
 	return clampDuration(float64(workLeft) * float64(delaySoFar) / float64(workSoFar))
 }
 
-// recordWastedTime must be called for a helper that is being recalled. It makes the group slower to admit devices if the
-// helper wasted more time (on its warm-up, and on the catch-up that the recall causes) than it was useful.
+// recordWastedTime keeps a group from repeatedly admitting helpers that leave before they pay off. It is called for a
+// helper that is being recalled for a waiting job, and sets how long a device must have been free to join the group.
+//
+// For example, a helper stays for 10 s, of which 6 s are its warm-up, and its recall causes 1 s of catch-up. It was
+// useful for 3 s and wasted 7 s, so the group's balance grows from 0 to 4 s. If its successor does the same, the balance
+// is 8 s, and the next device must have been free for 4 s.
 func (p *groups) recordWastedTime(helper *lease) {
 	stay := p.s.now.Sub(helper.grantedAt)
 	useful := max(min(stay, p.s.now.Sub(helper.warmAt))-p.costOfLosing(helper).catchUp, 0)

@@ -8,7 +8,11 @@ import (
 // A job that fits no single device needs a group of devices, a coordinator and its helpers, that are all free at once.
 // In a busy cluster that might never happen, so the scheduler holds (reserves) the devices while they finish their
 // work. Only one group is collected at a time: the forming group, whose job is groups.formingJob. group_form.go chooses
-// its devices. This file records the holds, and decides what a held device may still run.
+// its devices, and this file records the holds.
+//
+// A held device need not stay idle. Suppose that the group needs A, which is free now, and B, which is busy for 60 s. A
+// may run a job of 30 s meanwhile (a backfill), but not an ordinary job of 90 s. If the backfill overruns and is still
+// running when B finishes, the group is "delayed": it now waits only for work that was admitted during the holds.
 
 // hold reserves a device for a job. The zero value is no hold. There are two kinds:
 //
@@ -32,12 +36,12 @@ func (p *groups) heldFor(d *device) *job {
 	return nil
 }
 
-// admitsDespiteHold reports whether the job may use the device, as far as holds are concerned.
+// admitsDespiteHold reports whether the job may use the device, as far as holds are concerned. The scheduler asks before
+// it places a job on a device.
 //
-// The forming group is delayed once it waits only for work that was admitted during the holds. So that such work cannot
-// delay it for ever, a device that is held for it admits fewer and fewer jobs:
+// New jobs must not delay the forming group for ever, so a device that is held for it admits fewer and fewer of them:
 //
-//	                            Consensus (most urgent) jobs   other jobs
+//	the group is                Consensus (most urgent) jobs   other jobs
 //	not delayed                 all                            if endsBeforeGroup
 //	delayed                     all                            none
 //	delayed for Config.AgeStep  if endsBeforeGroup             none
@@ -59,8 +63,9 @@ func (p *groups) admitsDespiteHold(d *device, j *job) bool {
 	return true
 }
 
-// endsBeforeGroup reports whether a held device would finish the job while another device of the forming group is still
-// busy. A device that only helps a proof which can finish without it (optionalHelper) does not count as busy.
+// endsBeforeGroup reports whether the job would fit into the time for which a held device has to wait anyway. That is so
+// if some device of the forming group stays busy until the job's predicted end. A device that only helps a proof which
+// can finish without it (optionalHelper) does not count as busy, because the group can take it at once.
 func (p *groups) endsBeforeGroup(d *device, j *job) bool {
 	end := p.s.predictFinish(d, j).Add(j.feedTime()) // feedTime is the time to receive the witness from the caller.
 	if end.After(p.formingReadyAt) {
@@ -108,8 +113,10 @@ func (d *device) hasLeaseFromBeforeHold() bool {
 	return slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.grantedAt.After(d.hold.since) })
 }
 
-// emptyAt predicts when the device could join a group. Unlike freeAt, it includes a lease that still waits for its
-// witness, and it treats a device with only an optional helper (see optionalHelper) as empty now.
+// emptyAt predicts when the device could join a group. It differs from freeAt in two cases:
+//
+//   - A device that only helps a proof which can finish without it (optionalHelper) could join now.
+//   - A lease whose caller has yet to send the witness (unfedLease) adds its run time, which freeAt leaves out.
 func (p *groups) emptyAt(d *device) time.Time {
 	if p.optionalHelper(d) != nil {
 		return p.s.now
@@ -155,8 +162,10 @@ func (p *groups) addPending(j *job, devices int) {
 	j.groupState.devicesNeeded = devices
 }
 
-// wouldStarveTenantGroup reports whether starting the job could leave its tenant too few devices, under the tenant's
-// limit, for the group of a pending job (see addPending).
+// wouldStarveTenantGroup reports whether the job must wait for the sake of a pending job (see addPending) of its tenant.
+// Holds reserve devices, but a group must also fit under the tenant's limit on devices, which small jobs could keep
+// exhausted. For example, if the limit is 4 and the group needs 3, the tenant's small jobs may use only one device.
+// Consensus jobs are exempt.
 func (p *groups) wouldStarveTenantGroup(j *job) bool {
 	hasLimit := j.tenant.limits.Devices > 0
 	isPending := j.groupState.devicesNeeded != 0

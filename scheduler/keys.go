@@ -2,13 +2,20 @@ package scheduler
 
 import "slices"
 
-// A device needs a circuit's proving key before it can prove a job of that circuit. For the first such job, it downloads
-// the circuit's preprocessed values and computes the key, which it then caches. This file tracks which keys each device
-// should have, so that predicted times can include the delay for a missing key. The delay does not affect the size of a
-// new group of devices, because it occurs only once.
+// The first proof of a user's circuit on a device takes longer than later proofs. The device must download the circuit's
+// preprocessed values and compute the proving key from them, which it then caches. This file keeps the scheduler's guess
+// of each cache (device.keys), so that predicted times can include that delay. The delay occurs only once, so it does
+// not affect how many devices a new group gets to share a proof.
 //
-// A plan (DevicePlan) is one way to prove a job on a device. Different plans may need different kinds of key for the
-// same circuit. Work is measured in cells, which are the entries of the trace tables.
+// A circuit has several kinds of key, which trade memory for time. A plan (DevicePlan) is one way to prove a job on a
+// device, and names the kind that it needs. What a device must do before it proves depends on its cache:
+//
+//	the cache has                       download (lacksValues)   compute the key (lacksKey)
+//	no key of the circuit               yes                      yes
+//	another kind of key of the circuit  no                       yes
+//	the plan's kind of key              no                       no
+//
+// Work is measured in cells, which are the entries of the trace tables.
 
 // cachedKeysMax is how many keys a device is assumed to keep.
 const cachedKeysMax = 4
@@ -34,7 +41,7 @@ func (j *Job) keyOf(n PlanName) cachedKey {
 }
 
 // hasKey reports whether the device has exactly the key that the plan needs. Another kind of key for the same circuit
-// saves no work.
+// saves none of the computing.
 func (d *device) hasKey(j *job, p *DevicePlan) bool { return slices.Contains(d.keys, j.keyOf(p.Name)) }
 
 // lacksKey reports whether the job needs a key that the device must first compute.
@@ -68,7 +75,8 @@ func (j *Job) keyCells() uint64 {
 }
 
 // keyTimeFraction returns the time that the device needs to compute the plan's whole key, as a fraction of its time for
-// a proof with a cached key. It returns 0 if the device does not lack the key.
+// a proof with a cached key. It returns 0 if the device does not lack the key. Job.Cells includes the key, so if 50 of
+// 150 cells are for the key, the result is 50/100.
 func (d *device) keyTimeFraction(j *job, p *DevicePlan) float64 {
 	if !d.lacksKey(j, p) || p.KeyCells >= j.Cells {
 		return 0
@@ -90,6 +98,9 @@ func (g *groupPlan) keyTimeFractionOf(j *job, member int) float64 {
 
 // timeFractionWithKey predicts the time of a new group's proof, including the time to get missing keys. The result is
 // a fraction of the time that the coordinator would need alone. g.timeFraction is the same without the keys.
+//
+// For example, two equal devices have a timeFraction of 0.6, and each needs a further 0.5 for the whole key. The group
+// takes 0.6 + 0.5, and the coordinator alone would take 1 + 0.5. The result is 1.1/1.5, plus the downloads.
 func (p *groups) timeFractionWithKey(j *job, g *groupPlan) float64 {
 	coordinator := g.devices[0]
 	// The members compute their keys in parallel, so the slowest counts. Their downloads share the leader's link, so

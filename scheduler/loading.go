@@ -6,8 +6,12 @@ import (
 )
 
 // Before a device can begin a part (its work on a job), it must receive the witness, and may have to compute the
-// proving key. Either stage can take longer than the proof, so workers report their progress in heartbeats. This file
-// tracks that progress, to detect stalls and to show users the remaining time.
+// proving key. These two stages are called loading. Either can take longer than the proof, during which the proof itself
+// shows no progress. Workers therefore report the progress of loading in their heartbeats, and updateLoading records it
+// in the lease. It has two uses:
+//
+//   - stall.go asks advancedWithin, so that it does not mistake a participant that is still loading for a stalled one.
+//   - progress.go calls addTo, to show users the stage and the remaining time.
 
 // StageReceive is the stage that is shown while the witness arrives, and StageKey while the device makes the key. At
 // other times, a proof that has not begun shows StageLoad.
@@ -29,12 +33,13 @@ type loadingState struct {
 
 // loadingOf returns the loading stage and progress that a heartbeat reports for the lease, or the zero value.
 func loadingOf(l *lease, state DeviceState) Work {
-	// state.Key does not name a lease, and normally belongs to the running part. But if the lease resumes a split proof
-	// whose coordinator was lost, the device may work on its key while it lists no part as running.
-	takesOver := state.Running == Fence{} && l.group != nil && l.group.resumed
-	ownsKeyWork := l.fence == state.Running || takesOver
+	// A heartbeat reports the progress of a key without saying which lease the key is for. Normally it is for the running
+	// part. The exception is a lease that resumes a split proof after its coordinator was lost: the device may make that
+	// lease's key while it lists no part as running.
+	resumesWhileIdle := state.Running == Fence{} && l.group != nil && l.group.resumed
+	keyIsForLease := l.fence == state.Running || resumesWhileIdle
 	keyInProgress := state.Key.Stage != "" && state.Key.Done < 1
-	if ownsKeyWork && keyInProgress {
+	if keyIsForLease && keyInProgress {
 		return state.Key
 	}
 	if at := slices.IndexFunc(state.Receiving, func(r Receiving) bool { return r.Fence == l.fence }); at >= 0 {
@@ -53,7 +58,8 @@ func (l *lease) updateLoading(state DeviceState, now time.Time) {
 	if work.Stage != loading.stage {
 		*loading = loadingState{stage: work.Stage, firstDone: work.Done, since: now, advancedAt: now}
 	}
-	// Work between Done and Begun is under way, and counts half. An unfinished stage never shows more than shownMax.
+	// Work that is under way counts half, so Done 0.4 and Begun 0.6 give 0.5. Begun is zero if it is not reported. The
+	// cap keeps an unfinished stage from showing 100%.
 	done := min((work.Done+max(work.Begun, work.Done))/2, shownMax)
 	if done > loading.done || work.Stage == StageKey && state.Steps != loading.steps {
 		loading.advancedAt = now
@@ -68,8 +74,8 @@ func (loading *loadingState) advancedWithin(d time.Duration, now time.Time) bool
 	return loading.stage != "" && now.Sub(loading.advancedAt) <= d
 }
 
-// timeLeft predicts the rest of the stage from its pace so far. Until that pace is known, it assumes that the stage is
-// half done.
+// timeLeft predicts the rest of the stage from its pace so far. For example, a stage that went from 0.1 to 0.3 in 10 s
+// needs another 10 s * 0.7/0.2 = 35 s. Until the pace is known, it predicts as much time as has already passed.
 func (loading *loadingState) timeLeft() time.Duration {
 	elapsed, gained := loading.lastSeen.Sub(loading.since), loading.done-loading.firstDone
 	if gained < loadingGainMin {

@@ -5,13 +5,22 @@ import (
 	"slices"
 )
 
-// This file decides whether the present workers could ever prove a job, regardless of their load, and if not, why.
+// A job that the cluster can never prove should not simply wait: its user needs to know what to change. This file
+// decides whether the present workers could prove a job if they were idle, and if not, why. Admission asks before it
+// accepts a job, and stranded.go asks about queued jobs. need_reason.go words the answer.
 //
-// A job runs on one device if that device has the memory for the whole proof. Otherwise it needs a group of devices, a
-// coordinator and its helpers. The proof's extended rows consist of blocks (SplitProfile.Blocks), a device's capacity
-// is the number of blocks that fit its memory, and the capacities of a group must add up to all blocks. If no such
-// group exists, the search is repeated with rules waived, to find the rules that are to blame. need_reason.go words the
-// result.
+// A job that fits no single device needs a group of devices, which share its low-degree extension. The extension is
+// divided into blocks of rows (SplitProfile.Blocks). A device's capacity is the number of blocks that fit its memory,
+// and the capacities of a group must add up to all blocks.
+//
+// If there is no such group, needOfGroup finds the rules to blame. It waives all rules for groups, and then reinstates
+// each rule that still permits a group. For example, take a job of 8 blocks that allows itself at most 3 devices, and 3
+// workers that each have one device of capacity 2. The job needs 4 such devices:
+//
+//	rule reinstated  is there still a group?         result
+//	TooFewWorkers    no, 3 workers hold 6 blocks     an obstacle, which stays waived
+//	MaxWorkers       no, 3 devices hold 6 blocks     an obstacle, which stays waived
+//	each other rule  yes, with an imaginary worker   not an obstacle
 //
 // A worker's release is its software version, and its build identifies the exact program. The devices of a group must
 // have the same build.
@@ -79,8 +88,8 @@ func (p *groups) need(j *Job) Need {
 	if len(present) == 0 {
 		return Need{MemoryBytes: j.MemoryBytes, Devices: 1, Workers: 1, MoreWorkers: 1, Obstacles: NoDevice, Reason: p.s.whyNoDevice()}
 	}
-	// Drop the devices that a rule of feasible.go rejects, but skip two rules: ruleInService, because a missing session is
-	// temporary, and ruleWholeProof, because needOfGroup examines memory and software versions itself.
+	// Drop the devices that the rules of feasible.go exclude for good. That leaves out ruleInService, because a missing
+	// session is temporary. It also leaves out ruleWholeProof, because needOfGroup checks memory and versions itself.
 	lasting := p.s.filter(candidate, forCapacity).withoutRule(ruleInService).withoutRule(ruleWholeProof)
 	allowed := lasting.allowedDevices(present)
 	n := Need{MemoryBytes: j.MemoryBytes, Obstacles: OtherRule}
@@ -205,7 +214,7 @@ func (p *groups) blockingPairs(j *Job, devices []*device) []Unreachable {
 	if !slices.ContainsFunc(devices, func(d *device) bool { return len(d.worker.link.backoffs) > 0 }) {
 		return nil
 	}
-	able := map[WorkerID]bool{}
+	able := map[WorkerID]bool{} // whether a worker has a device that could be in the job's group
 	for _, d := range devices {
 		able[d.worker.id] = able[d.worker.id] || p.maxBlocksOf(d, j) > 0
 	}
@@ -315,7 +324,7 @@ func (p *groups) firstGroupThatFits(j *Job, candidates []*device, limit int) []*
 
 // selectGroupIgnoring is firstGroupThatFits as if the waived rules did not exist.
 func (p *groups) selectGroupIgnoring(waived Obstacle, j *Job, candidates []*device, limit int) []*device {
-	var selections []selection
+	var selections []selection // one for each build, or one for all builds if OtherBuild is waived
 	for _, d := range candidates {
 		// No device counts for all blocks, so a group has at least two devices.
 		maxBlocks := min(d.capacity(j), j.SplitProfile.Blocks-1)

@@ -5,9 +5,17 @@ import (
 	"strings"
 )
 
-// This file words the obstacles of a Need (need.go) for users. A reason says what the job needs, what prevents that,
-// and what the user or the operator can do about it. A job that fits no single device needs a group of devices, which
-// share the proof's blocks (pieces of the extended rows).
+// When the present workers cannot prove a job, need.go finds the obstacles, and this file puts them into words. The
+// user sees the text, Need.Reason, when the job is refused or waits. It says what the job needs, what prevents that,
+// and what to do about it.
+//
+// A job that fits no single device needs a group of devices, which divide the proof's blocks (ranges of extended rows)
+// among them. The text depends on why there is no such group:
+//
+//	describeRules      a group would be possible without certain rules, or with more workers
+//	describeMemory     the devices are too small for any group
+//	describeLinks      a group exists, but its workers have failed to connect to each other
+//	describeRejected   the job may not use some of the devices at all
 
 // namedMax bounds the workers, or pairs of workers, that one list in a reason names.
 const namedMax = 4
@@ -28,8 +36,11 @@ var ruleTexts = []struct {
 	{OtherBuild, "the build of %s differs from the leader's", "run one build on the workers and the leader"},
 }
 
-// describeRules explains the obstacles in n, and names the workers that they exclude. group is the group that could
-// prove the job if those obstacles did not exist.
+// describeRules explains the obstacles in n. group is the group that could prove the job without those obstacles, and
+// may include imaginary workers that stand for those to be added. For example:
+//
+//	the job needs 900 MiB on one device, or a group of 4 devices, but its --max-workers is 3, and there are too few
+//	workers: raise --max-workers, and add 1 more worker of the present size
 func (p *groups) describeRules(j *Job, n Need, group []*device) string {
 	var clauses, remedies []string
 	for _, text := range ruleTexts {
@@ -44,7 +55,7 @@ func (p *groups) describeRules(j *Job, n Need, group []*device) string {
 		clauses = append(clauses, fmt.Sprintf(text.clause, subject))
 		remedies = append(remedies, text.remedy)
 	}
-	if more := len(p.hypotheticalWorkers(group)); more > 0 { // The group includes workers that do not exist yet.
+	if more := len(p.hypotheticalWorkers(group)); more > 0 {
 		clauses = append(clauses, "there are too few workers")
 		remedies = append(remedies, "add "+plural(more, "more worker")+" of the present size")
 	}
@@ -66,6 +77,7 @@ func (p *groups) excludedBy(rule Obstacle, j *Job, group []*device) string {
 	var names []string
 	named := map[WorkerID]bool{}
 	for _, d := range group {
+		// excludingRules tolerates another build on a worker of another software version, but it is named here too.
 		excluded := p.excludingRules(d, j)&rule != 0 || rule == OtherBuild && d.build != p.s.config.Build
 		if excluded && !named[d.worker.id] {
 			names = append(names, string(d.worker.id))
@@ -102,30 +114,30 @@ func (n Need) describeLinks(pairs []Unreachable) string {
 	return fmt.Sprintf("%s, but connections have failed from %s: let the workers connect to each other's API ports", n.describeGroup(n.Devices), joinAbridged(names))
 }
 
-// describeMemory explains that the devices are too small for the job, however many there are. It suggests a larger
-// device. It also suggests the largest group that the limits allow, if each device of that group needs less memory than
-// the whole proof.
+// describeMemory explains that the devices are too small for the job, however many there are. It suggests a device that
+// can hold the whole proof. If smaller devices would do in a group, it also suggests the group that needs the least
+// memory per device. For example, 8 blocks on at most 6 devices put 2 blocks on some device, so it suggests 4 workers
+// with the memory for 2 blocks each.
 func (p *groups) describeMemory(j *Job, n Need) string {
 	text := fmt.Sprintf("no device has the %d MiB that the job needs: add a worker with more memory", n.MemoryBytes>>20)
-	devices := min(p.sizeLimit(j), j.SplitProfile.Blocks)
-	if devices < 2 {
+	devicesMax := min(p.sizeLimit(j), j.SplitProfile.Blocks)
+	if devicesMax < 2 {
 		return text
 	}
-	blocksEach := (j.SplitProfile.Blocks + devices - 1) / devices
+	blocksEach := (j.SplitProfile.Blocks + devicesMax - 1) / devicesMax
 	var bytesEach uint64
 	for _, d := range p.s.devices {
 		bytesEach = max(bytesEach, j.leastMemberBytes(d, blocksEach))
 	}
 	if bytesEach < n.MemoryBytes {
-		// blocksEach was rounded up, so fewer workers than devices may suffice.
 		workers := (j.SplitProfile.Blocks + blocksEach - 1) / blocksEach
 		text += fmt.Sprintf(", or have %d workers with at least %d MiB each", workers, bytesEach>>20+1)
 	}
 	return text
 }
 
-// describeUpgrade names a worker whose release lacks a plan (a way to prove the job) that would fit its device. It
-// returns "" if there is none.
+// describeUpgrade returns a further remedy for describeMemory's text, or "" if there is none. It names a worker whose
+// device could hold the job if the worker's software were recent enough to know a smaller way to prove it.
 func describeUpgrade(j *Job, present []*device) string {
 	for _, d := range present {
 		if bytes := j.bytesAfterUpgrade(d); bytes > 0 {

@@ -5,13 +5,21 @@ import (
 	"time"
 )
 
-// This file limits the harm that a new device can do by overstating its speed. Until the voters (the Raft members) have
-// verified and released a proof from a device, the device is untrusted: the scheduler knows only the speed that its
-// worker claims. A device with an exaggerated speed would be chosen first for every job. Therefore:
+// The scheduler prefers fast devices, but at first it knows only the speed that a device's worker claims. A new device
+// with an exaggerated speed would be chosen first for every job, and would delay them all. A device is therefore
+// untrusted until the cluster has verified and released one of its proofs. Until then:
 //
-//   - An untrusted device normally holds one lease (a grant of work), and no job waits for the device while it is busy.
-//   - It normally loses a short part (its work for one job) when that is overdue and a trusted device could take it.
-//   - A long part is hedged with a second attempt like any late part, and is cancelled only after its time limit.
+//   - It normally gets one part (its work for one job) at a time, and no job waits for it while it is busy (queueDepthOf).
+//   - It normally loses an overdue part if a trusted device could take that part (cancelLateUntrusted).
+//   - If a part runs for longer than predicted and is then lost, the claimed speed is lowered (lowerUntrustedRate).
+//
+// A short part is cheap to repeat, so it is taken away soon. A long part, of more than longPartThreshold, gets its whole
+// time limit (timelimit.go). Meanwhile it can get a parallel second attempt, a hedge, like any late part (hedge.go).
+// For example, with the default Config and a built-in circuit:
+//
+//	predicted   late after   taken away after
+//	1 s         2.3 s        12.3 s: late, plus Config.Lease
+//	60 s        120.3 s      20 min 10 s: the time limit, unless progress extends it, plus Config.Lease
 
 // isTrusted reports whether the scheduler believes the device's speed, because a proof from the device has been
 // released or because Config.TrustClaims is set.
@@ -48,13 +56,12 @@ func (s *Scheduler) isUntrustedAndLate(l *lease) bool {
 	return !s.now.Before(s.untrustedDeadline(l)) && s.hasTrustedAlternative(l)
 }
 
-// untrustedDeadline returns the time at which an untrusted device loses its part. That is usually one lease period
-// after the part became late, because an honest new device may still have to download its key.
+// untrustedDeadline returns the time at which an untrusted device loses its part. It includes a grace period of
+// Config.Lease, because an honest new device may still have to download its key. Time in which the part waited for a
+// shared GPU (blockedFor) does not count.
 //
-// A tenant's own circuit may be far from its prediction on any device, and cancelling a long part wastes much work. The
-// parts of such circuits, and long parts, therefore get their whole time limit, measured by the leader's clock.
-//
-// In both cases, the time for which the part waited for a shared GPU (blockedFor) does not count.
+// A tenant's own (registered) circuit is treated like a long part, because it may be far from its prediction on any
+// device.
 func (s *Scheduler) untrustedDeadline(l *lease) time.Time {
 	if l.job.isRegistered() || l.isCostlyToRepeat() {
 		return l.unblockedAt().Add(l.timeLimitWithDownload() + s.config.Lease)
@@ -76,7 +83,7 @@ func (s *Scheduler) hasTrustedAlternative(l *lease) bool {
 		return false
 	}
 	shortAndHedged := len(l.job.leases) != 1 && !l.isCostlyToRepeat()
-	if shortAndHedged || l.job.checks.proofsWanted != 1 { // A job wants two proofs if they serve as a check.
+	if shortAndHedged || l.job.checks.proofsWanted != 1 { // A job may be proved twice, to compare the results.
 		return false
 	}
 	for _, d := range s.devices {

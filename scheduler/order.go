@@ -8,14 +8,16 @@ import (
 
 // This file decides which waiting job is tried next. Urgent work should go first, but no job or tenant may starve. Each
 // job has a class of urgency: Consensus (the most urgent), State, Pruning or Transaction. Each class has one queue for
-// each tenant. The choice has three steps:
+// each tenant. While the scheduler places jobs on devices, it repeatedly chooses in three steps:
 //
 //  1. In each class, take the queue of the tenant whose turn it is (fair_queueing.go).
-//  2. Choose one of those queues by urgency, waiting time and the tenants' shares of device time (shouldYield).
+//  2. Choose one of those queues (nextTenantQueue). A less urgent class wins if its jobs have waited much longer, or if
+//     the more urgent tenant has used far more than its share of device time (shouldYield).
 //  3. In that queue, take the job with the highest priority, and among equals the oldest (precedes).
 
-// So that no job starves, the oldest job of a tenant's queue is promoted above all priorities once overtakesMax jobs of
-// higher priority have been granted, over a period of at least overtakenTimeMin.
+// In step 3, a steady supply of jobs with a high priority would starve the tenant's other jobs. Giving a device to a
+// job above the queue's lowestPriority therefore counts as an overtake. After at least overtakesMax overtakes, over at
+// least overtakenTimeMin, the queue's oldest job is promoted above all priorities, and the count begins again.
 const (
 	overtakesMax     = 10
 	overtakenTimeMin = 10 * time.Minute
@@ -69,9 +71,10 @@ func (p *fairness) promoteOldestJob(q *tenantQueue, candidate *job) {
 	oldest.queuePosition.flow.jobs.update(oldest)
 }
 
-// classOrderKey returns the time, in Unix nanoseconds, with which a class competes. The earliest goes first. It is the
-// time since which the class's oldest job has waited, plus a handicap of Config.AgeStep for each more urgent class. For
-// example, with an AgeStep of 30 s, a State job that has waited for over 30 s goes before a new Consensus job.
+// classOrderKey returns the time, in Unix nanoseconds, by which step 2 orders a class. The earliest goes first. It is
+// the time since which the class's oldest job has waited, plus a handicap of Config.AgeStep for each more urgent class.
+// With an AgeStep of 30 s, a State job from 12:00:00 has the key 12:00:30. It goes after a Consensus job from 12:00:20,
+// but before one from 12:00:40.
 func (p *fairness) classOrderKey(c *classQueue) int64 {
 	oldest := c.jobs.first()
 	if !oldest.isRegistered() {
@@ -96,7 +99,8 @@ func (p *fairness) recordClassServed(served Class) {
 	}
 }
 
-// shouldYield reports whether class a lets the less urgent class b go first. Both classes must have a tenant queue.
+// shouldYield reports whether class a lets the less urgent class b go first. Both classes must have waiting jobs. It
+// compares first the tenants whose turn it is in the two classes, and then the classes' waiting times.
 func (p *fairness) shouldYield(a, b Class) bool {
 	classA, classB := p.s.classes[a], p.s.classes[b]
 	tenantA, tenantB := classA.tenantQueues.first().tenant, classB.tenantQueues.first().tenant
@@ -107,8 +111,9 @@ func (p *fairness) shouldYield(a, b Class) bool {
 			return true
 		}
 	} else {
-		// A tenant's virtual time measures the device time that it has been charged. If one tenant is too far ahead,
-		// the other goes first. The allowed lead is the head start of class a on every device.
+		// A tenant's virtual time grows by its device time in seconds, divided by its weight. If the two differ by more
+		// than leadMax, the tenant with the lower one goes first. leadMax is the difference of the classes' handicaps on
+		// every device: for adjacent classes, an AgeStep of 30 s and 4 devices, it is 120.
 		headStart := p.s.config.AgeStep.Seconds() * float64(b-a)
 		leadMax := headStart * float64(len(p.s.devices))
 		if math.Abs(tenantA.virtualTime-tenantB.virtualTime) > leadMax {
@@ -123,10 +128,10 @@ func (p *fairness) shouldYield(a, b Class) bool {
 	return classB.jobs.first().isOlderThan(classA.jobs.first())
 }
 
-// nextTenantQueue returns the tenant queue to serve next among the classes up to and including last, or nil.
-func (p *fairness) nextTenantQueue(last Class) *tenantQueue {
+// nextTenantQueue returns the tenant queue to serve next among the classes up to leastUrgent, or nil if none waits.
+func (p *fairness) nextTenantQueue(leastUrgent Class) *tenantQueue {
 	var next *tenantQueue
-	for c := range last + 1 {
+	for c := range leastUrgent + 1 {
 		queues := &p.s.classes[c].tenantQueues
 		if queues.len() == 0 {
 			continue

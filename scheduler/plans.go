@@ -2,15 +2,22 @@ package scheduler
 
 import "slices"
 
-// A job can be proved in several ways, which trade memory for time: with different kinds of proving key, in different
-// modes, on a CPU or a GPU, alone or in a group. Each way is a DevicePlan. This file defines a job's list of plans.
-// plans_whole.go, plans_gpu.go and plans_group.go choose from that list for a particular device.
+// A job does not need one fixed amount of memory: the prover can store less and recompute more. The scheduler therefore
+// gets a list of the ways to prove each job, called plans, with the memory and the speed of each. For example, a job
+// might need 8 GiB in normal mode, or 3 GiB and twice the time in frugal mode, which recomputes rows instead of storing
+// them. A device with 4 GiB can then still take the job, with a grant that names the second plan.
 //
-// In a group, the proof's extended rows are divided into blocks, which a device keeps in memory, and into shards, which
-// are the units of work. Frugal mode recomputes rows instead of storing them.
+// This file defines the list; plans_whole.go, plans_gpu.go and plans_group.go choose from it for a particular device.
+// The Raft log does not store the list, so a job may have to begin with a substitute:
+//
+//  1. The job is accepted with Job.PlansPending, and uses RecordedPlans, which come from the few numbers in the log.
+//  2. The leader computes the job's own plans, and supplies them in a PlansKnown event.
+//
+// Some plans are for a group of devices that share one proof: a coordinator and its helpers. They divide the proof's
+// extended rows into blocks, which a device keeps in memory, and into shards, which are the units of work.
 
-// DevicePlan is one way in which a device makes a job's proof, or its part of a split proof. The prover's planner lists a job's
-// plans, and the scheduler chooses among them without knowing what their keys and modes mean.
+// DevicePlan is one way in which a device makes a job's proof, or its part of a group's proof. The scheduler compares
+// the costs of plans, but does not interpret the kind of proving key and the mode in their names.
 type DevicePlan struct {
 	Name PlanName
 	Use  Use
@@ -26,13 +33,14 @@ type DevicePlan struct {
 	TakesWitness bool
 	// Slowdown is the time of a whole proof, divided by its time in normal mode. Zero means 1.
 	Slowdown float64
-	// KeyCells is the part of Job.Cells (the job's work, in table elements) that a device saves if it already has the
-	// key. The fractions in the job's SplitProfile refer to the remaining work. If SharesKey is set, the participants of
-	// a group divide the making of the key among them. KeyCells is 0 for a built-in circuit.
-	KeyCells  uint64
+	// KeyCells is the work of making the proving key, which a device saves if it already has the key. It is included in
+	// Job.Cells (the job's work, in table elements), and the fractions in the job's SplitProfile refer to the rest. It
+	// is 0 for a built-in circuit.
+	KeyCells uint64
+	// SharesKey says that the participants of a group divide the making of the key among them.
 	SharesKey bool
-	// Even is for AsFrugalCoordinator. It says that the work on the quotient and the openings is spread over all
-	// shards, as in other groups of CPUs. Otherwise the first shards have that work (Division.Accelerated).
+	// Even is for AsFrugalCoordinator. It says that all shards get a share of the work on the quotient and the openings,
+	// as in other groups of CPUs. Otherwise that work falls to the first shards (Division.Accelerated).
 	Even bool
 }
 
@@ -41,7 +49,8 @@ type PlanName struct {
 	// Key has exactly one bit set, for the kind of key. Mode has a bit for each way in which the plan differs from
 	// normal mode.
 	Key, Mode uint32
-	// Implied says that a worker which ignores the name uses the same plan.
+	// Implied says that this plan is a worker's default. Even a worker of an older release, which ignores the name, uses
+	// it, so it can be granted to any worker.
 	Implied bool
 }
 
@@ -51,6 +60,7 @@ type KnownPlans struct{ Keys, Modes uint32 }
 // AllPlans describes an imaginary worker that runs the scheduler's own release, and so supports every plan.
 var AllPlans = KnownPlans{Keys: ^uint32(0), Modes: ^uint32(0)}
 
+// includes reports whether the worker can follow the plan. That always holds for an implied plan and for the zero name.
 func (k KnownPlans) includes(n PlanName) bool {
 	known := n.Key&^k.Keys == 0 && n.Mode&^k.Modes == 0
 	return n.Implied || known
@@ -123,8 +133,9 @@ func RecordedPlans(memoryBytes uint64, h SplitProfile) Plans {
 	return Plans{{Use: OnCPU, TakesWitness: true, HostBytes: []uint64{memoryBytes}}, member}
 }
 
-// normalize discards an invalid SplitProfile, and sets effectivePlans to the job's plans plus the recorded plans that
-// are needed as a fallback. Afterwards, every worker supports a plan for OnCPU and a plan for AsMember.
+// normalize discards an invalid SplitProfile, and sets effectivePlans, the list from which the scheduler chooses. Every
+// worker must find a plan for OnCPU and a plan for AsMember in it, even a worker that knows no names. Where the job's own
+// plans have no such plan, the recorded plan, which has the zero name, is appended as the last choice.
 func (j *Job) normalize() {
 	j.SplitProfile = j.SplitProfile.validOrZero()
 	j.effectivePlans = j.Plans

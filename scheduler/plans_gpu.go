@@ -5,13 +5,14 @@ import (
 	"strings"
 )
 
-// A plan is one way to prove a job, with its own memory needs (plans.go). This file decides which plan fits a GPU
-// device, and how much memory it counts for.
+// A job can have several plans, which are ways to prove it with different memory needs (plans.go). When Job.choosePlan
+// picks one for a GPU device, it first asks this file which plan fits, and how much memory that plan counts for.
 //
-// The scheduler and the worker compare one number for the job with one number for the device, Device.MemoryBytes. But
-// on a GPU device a plan needs two memories, the GPU's and the host's. That pair of sizes is the plan's footprint.
-// To get one number, we take the fraction that the plan needs of each memory, and multiply Device.MemoryBytes by the
-// larger fraction. The result exceeds Device.MemoryBytes if either memory is too small. For example:
+// The difficulty is that the scheduler and the worker compare one number for the job with one number for the device,
+// Device.MemoryBytes, whereas a plan on a GPU device needs two memories: the GPU's and the host's. That pair of sizes
+// is the plan's footprint. To get one number, we take the fraction that the plan needs of each memory, and multiply
+// Device.MemoryBytes by the larger fraction. The result exceeds Device.MemoryBytes if either memory is too small. For
+// example:
 //
 //	          device   plan    fraction
 //	GPU        8 GiB   4 GiB   1/2
@@ -19,8 +20,8 @@ import (
 //
 // With a Device.MemoryBytes of 4 GiB, this plan counts as 2 GiB.
 //
-// Several devices may share one GPU. They are called its slots, and each has its own share of the memory. A job
-// that needs more than a slot's share takes the memory of the other slots, which are idle meanwhile.
+// Several devices may share one GPU. They are called its slots, and each has its own share of the memory. A job that
+// needs more than a slot's share takes the memory of the other slots, which are idle meanwhile.
 
 // GPUMemory is the memory that a GPU device has, or that a plan needs on such a device. It is zero if that is unknown.
 type GPUMemory struct {
@@ -34,8 +35,8 @@ func (j *Job) choosePlanByFootprint(d *device) (planChoice, bool) {
 	if !d.isGPU || d.gpuMemory.GPUBytes == 0 {
 		return planChoice{}, false
 	}
-	// A job never touches the GPU if the device lacks a feature that it needs, and it has no GPU plan. Its CPU plans are
-	// then measured instead, against the host's memory alone.
+	// Normally the GPU plans are tried. But a job that has none, and needs a feature that this device lacks, never
+	// touches the GPU. Its CPU plans are tried instead, against the host's memory alone.
 	lacksFeature := j.Needs&^d.features != 0
 	staysOnCPU := lacksFeature && !j.PlansPending && j.effectivePlans.first(OnGPU) == nil
 	use := OnGPU
@@ -58,8 +59,9 @@ func (j *Job) choosePlanByFootprint(d *device) (planChoice, bool) {
 // slotBytes returns the memory for which a plan counts on the device, and reports whether the plan fits at least one
 // slot of the device's GPU.
 //
-// The worker empties every slot whose memory is less than a job's size. So that it empties each slot for which the plan
-// is too large, bytes exceeds the memory of all such slots.
+// The worker sees only the resulting number, and keeps idle each slot whose memory is less than that. The number must
+// therefore exceed the memory of every slot for which the plan is too large. For example, a plan that counts as 3 GiB
+// on d, but does not fit another slot of 4 GiB, is raised to 4 GiB and one byte.
 func (j *Job) slotBytes(p *DevicePlan, d *device) (bytes uint64, fits bool) {
 	bytes = j.scaledFootprint(p, d)
 	for _, slot := range d.worker.devices {
@@ -87,8 +89,8 @@ func (j *Job) scaledFootprint(p *DevicePlan, d *device) uint64 {
 	return max(scaled, j.AttachedBytes)
 }
 
-// footprintOn returns what a plan needs of a GPU device's two memories. A job that may exceed the driver's largest
-// buffer reserves all of the device's GPU memory, and the CPU proves it if a commitment does not fit.
+// footprintOn returns what a plan needs of a GPU device's two memories. A job for which exceedsBuffer holds is still
+// given a try: it reserves all of the device's GPU memory, and the CPU proves it if a commitment does not fit.
 func (j *Job) footprintOn(p *DevicePlan, d *device) GPUMemory {
 	need := GPUMemory{GPUBytes: p.GPUBytes, HostBytes: j.hostBytesOn(p, d)}
 	if j.exceedsBuffer(d) {
@@ -97,11 +99,12 @@ func (j *Job) footprintOn(p *DevicePlan, d *device) GPUMemory {
 	return need
 }
 
-// exceedsBuffer reports whether the job's first GPU plan fits the GPU's real memory, but is larger than the largest
-// buffer that an OpenCL driver allows.
+// exceedsBuffer reports whether the job's first GPU plan looks too large for an OpenCL device, although it fits the
+// GPU's real memory.
 //
-// An OpenCL device reports the size of its largest buffer as its GPUBytes. Its real memory is not reported, but is at
-// least twice Device.MemoryBytes.
+// An OpenCL device reports as its GPUBytes only the size of the largest buffer that its driver allows. Its real memory
+// is at least twice Device.MemoryBytes. With buffers of up to 4 GiB and a Device.MemoryBytes of 3 GiB, the result is
+// true for a plan of more than 4 GiB and at most 6 GiB.
 func (j *Job) exceedsBuffer(d *device) bool {
 	bufferBytes := d.gpuMemory.GPUBytes
 	if bufferBytes == 0 || !strings.HasPrefix(d.kind, "opencl") {

@@ -1,21 +1,30 @@
 package scheduler
 
-// A plan is one way to prove a job, with its own kind of proving key and its own memory needs (plans.go). This file
-// chooses the plan of a participant (or member) of a group, whose devices share one proof. The proof's extended rows are
-// divided into blocks. A participant needs a base amount of memory, and a further amount for each block that it holds,
-// so its plan determines how many blocks fit. The participants of one group may have different plans.
+// When a group of devices shares one proof, each participant (or member) may keep only some of the proof's extended rows
+// in memory. The rows are divided into blocks for that purpose. This file answers two questions about a participant:
 //
-// A device that lacks the memory for all blocks can still begin a proof alone, as a frugal coordinator. It then
+//   - While the scheduler forms a group: how many blocks fit this device (maxBlocksOn)?
+//   - When it grants a lease: which plan should the device follow (planOf)?
+//
+// A plan is one way to prove the job, with its own kind of proving key and its own memory needs (plans.go). It needs a
+// base amount of memory, and a further amount for each block. That amount includes headroom for blocks that the device
+// may inherit from lost participants. A device with all blocks can inherit none, so it normally needs no headroom.
+//
+// For example, take 4 blocks, a base of 2 GB, and blocks of 1.5 GB each, or of 5 GB together without the headroom. A CPU
+// device with 5 GB holds 2 blocks. A device with 7 GB holds all 4, for which it would need 8 GB with the headroom.
+//
+// A device that lacks the memory for all blocks may still begin the proof alone, as a frugal coordinator. It then
 // recomputes rows instead of storing them, and helpers may join it later.
 
-// sharingCellsPerThread is an estimate of the overhead of the serial steps with which a group shares the making of a
-// proving key. Its unit is cells (table elements, the scheduler's measure of work) for each thread of the device.
-// Sharing pays only for a key that costs more than that.
+// A group can divide the making of a proving key among its participants, but that adds serial steps.
+// sharingCellsPerThread estimates their cost for each thread of the device, in cells (table elements, the scheduler's
+// measure of work). For example, sharing pays on 8 threads if the key costs more than 400,000 cells.
 const sharingCellsPerThread = 5e4
 
 // memberSplitProfile returns the job's SplitProfile with the base memory and the memory per block that the device needs
-// under the plan. The base includes the witness if the device's worker cannot free it. It also covers the
-// device's threads, which is why callers pass a thread count of 1 to the result's Bytes and MaxBlocks.
+// under the plan. The base includes the witness if the device's worker cannot free it.
+//
+// The base already covers the device's threads, so the result's Bytes and MaxBlocks ignore their thread count.
 func (j *Job) memberSplitProfile(p *DevicePlan, d *device) SplitProfile {
 	profile := p.MemberSplitProfile(j.SplitProfile, d.threads)
 	if !d.worker.keepsWitness || j.witnessBytes() == 0 {
@@ -45,13 +54,13 @@ func (p *DevicePlan) MemberSplitProfile(profile SplitProfile, threads int) Split
 	return profile
 }
 
-// allBlocksBytes returns the memory of a participant that holds all blocks. Such a participant cannot inherit blocks
-// from lost participants, so it normally saves the headroom that BlockBytes includes for that.
+// allBlocksBytes returns the memory of a participant that holds all blocks. It omits the headroom for inherited blocks,
+// unless the device reserves that in any case.
 func (j *Job) allBlocksBytes(p *DevicePlan, d *device) uint64 {
 	profile := j.memberSplitProfile(p, d)
 	alwaysReservesHeadroom := d.hasOlderMemoryRules() || d.isGPU
 	if alwaysReservesHeadroom {
-		return profile.Bytes(profile.Blocks, 1)
+		return profile.Bytes(profile.Blocks, 1 /* threads */)
 	}
 	return profile.BaseBytes + p.AllBlocksBytes
 }
@@ -65,7 +74,7 @@ func (j *Job) maxBlocksWith(p *DevicePlan, d *device) int {
 	if d.isGPU {
 		hostBytes = j.choosePlan(d).hostBytes
 	}
-	return j.memberSplitProfile(p, d).MaxBlocks(hostBytes, 1)
+	return j.memberSplitProfile(p, d).MaxBlocks(hostBytes, 1 /* threads */)
 }
 
 // canUseAsMember reports whether the device can follow the plan in a group. A GPU must keep the kind of key with which
@@ -96,8 +105,12 @@ func (j *Job) maxBlocksOn(d *device) (most int) {
 
 // memberPlan returns the plan for a participant's grant. alone says that the device begins without helpers.
 //
-// The group relies on the capacity that maxBlocksOn reports, so only plans with that capacity qualify. Among them, a
-// plan whose key the device already has is best. Next comes a plan in which the group shares the making of the key.
+// The scheduler has formed the group on the assumption that the device holds maxBlocksOn blocks, so only plans that fit
+// so many qualify. Among those, it prefers, in this order:
+//
+//  1. a plan whose key the device already has;
+//  2. a plan in which the group shares the making of the key, if that pays and the device is not alone;
+//  3. the earliest plan in the list.
 func (j *job) memberPlan(d *device, alone bool) *DevicePlan {
 	preference := func(p *DevicePlan) int { // A higher value is better.
 		sharingPays := p.SharesKey && float64(p.KeyCells) > sharingCellsPerThread*float64(min(d.threads, threadsMax))
@@ -130,10 +143,10 @@ func (j *job) memberPlan(d *device, alone bool) *DevicePlan {
 
 // leastMemberBytes returns the least memory in which the device could hold the given number of blocks.
 func (j *Job) leastMemberBytes(d *device, blocks int) uint64 {
-	least := j.memberSplitProfile(j.effectivePlans.first(AsMember), d).Bytes(blocks, 1)
+	least := j.memberSplitProfile(j.effectivePlans.first(AsMember), d).Bytes(blocks, 1 /* threads */)
 	for i := range j.effectivePlans {
 		if p := &j.effectivePlans[i]; j.canUseAsMember(p, d) {
-			least = min(least, j.memberSplitProfile(p, d).Bytes(blocks, 1))
+			least = min(least, j.memberSplitProfile(p, d).Bytes(blocks, 1 /* threads */))
 		}
 	}
 	return least
@@ -177,7 +190,8 @@ func (d *device) canCoordinateFrugally(j *job) bool {
 	return d.worker.link.supportsFrugalJoins && !d.isGPU && fits
 }
 
-// planOf returns the plan for a new lease in a role.
+// planOf returns the plan that a new lease tells the device to follow. The role says whether the device proves the job
+// without a group, as a frugal coordinator, or as an ordinary participant.
 func (j *job) planOf(d *device, leaseRole role) *DevicePlan {
 	if leaseRole.group == nil {
 		return j.wholePlan(d)

@@ -5,11 +5,16 @@ import (
 	"slices"
 )
 
-// A job can be proved in several ways, called plans, each with its own kind of proving key, memory and speed (plans.go).
-// Later plans need less memory, but may be slower, so a device gets the first plan that fits it. This file makes that
-// choice for a whole proof, which one device makes alone, and derives the job's memory and slowdown on the device.
+// The memory and the time that a job needs depend on the device, because a job can be proved in several ways, called
+// plans (plans.go). This file chooses the plan for a whole proof, which one device makes alone. The plans are in order of
+// preference, and a device gets the first that fits. For example, with two CPU plans:
 //
-// Host memory is the machine's main memory, as opposed to a GPU's.
+//	plan    HostBytes  Slowdown  chosen for a device with
+//	first   8 GiB      1         8 GiB or more
+//	second  3 GiB      1.5       less than 8 GiB; below 3 GiB the job does not fit
+//
+// The choice tells the scheduler whether the job fits (bytesOn), how much longer it takes (slowdown), and which plan the
+// grant names (wholePlan). Host memory is the machine's main memory, as opposed to a GPU's.
 
 // planChoice is the plan with which a device would make a whole proof.
 type planChoice struct {
@@ -49,8 +54,10 @@ func (j *Job) choosePlan(d *device) planChoice {
 	return smallest
 }
 
-// cpuPlanBytesOnGPU returns the memory that a CPU plan counts for on a GPU device. Such a device's memoryBytes is meant
-// for comparison with Job.MemoryBytes, which suffices for any number of threads, so the plan is measured likewise.
+// cpuPlanBytesOnGPU returns the memory that a CPU plan counts for on a GPU device. A plan needs more memory with more
+// threads. A GPU device's memoryBytes is meant for comparison with Job.MemoryBytes, which suffices for any number of
+// threads, so the plan counts with its largest need too. Job.MemoryBytes caps that, but never below what the plan needs
+// with the device's own threads.
 func (j *Job) cpuPlanBytesOnGPU(p *DevicePlan, d *device) uint64 {
 	const anyThreadCount = 0
 	withDeviceThreads := p.hostBytesWithThreads(d.threads)
@@ -64,8 +71,8 @@ func (d *device) knowsPlan(p *DevicePlan) bool { return d.worker.plans.includes(
 // bytesOn is the memory that the whole proof needs on the device.
 func (j *Job) bytesOn(d *device) uint64 { return j.choosePlan(d).bytes }
 
-// hostBytesOn is the plan's HostBytes on a device. A device that cannot free a witness while it copies it needs memory
-// for the copy, and would decline the work without that memory.
+// hostBytesOn is the main memory that a plan needs on a device. A plan with TakesWitness assumes that the device frees
+// the witness while it copies it. A device that cannot do so needs more memory, and would decline the work without it.
 func (j *Job) hostBytesOn(p *DevicePlan, d *device) uint64 {
 	bytes := p.hostBytesWithThreads(d.threads)
 	if p.TakesWitness && d.worker.keepsWitness {
@@ -74,16 +81,16 @@ func (j *Job) hostBytesOn(p *DevicePlan, d *device) uint64 {
 	return bytes
 }
 
-// keptWitnessBytes returns the extra memory of a device that cannot free a witness while it copies it. It counts the
-// job's witness, and an estimate for the witness of the device's previous job, which came from the cluster's store and
-// may not have been freed yet.
+// keptWitnessBytes returns that extra memory. It counts the job's witness, and an estimate for the witness of the
+// device's previous job, which came from the cluster's store and may not have been freed yet.
 func (j *Job) keptWitnessBytes() uint64 {
 	const storedWitnessBytesMax = 64 << 20
 	return j.witnessBytes() + min(j.witnessBytes(), storedWitnessBytesMax)
 }
 
-// mayFit reports whether the job fits the device, or could turn out to fit once this leader has the list of its plans.
-// An earlier leader may have known a plan that fits, and have granted the job to this device.
+// mayFit is a lenient form of fits, for work that a worker already has when it connects. A new leader may not know the
+// job's plans yet (PlansPending), whereas the leader that granted the job may have known a plan that fits. mayFit
+// therefore ignores the job's memory until the plans are known.
 func (d *device) mayFit(j *job) bool {
 	const noMemory = 0
 	return d.fits(j) || (j.PlansPending && d.hasMemoryAndLevel(noMemory, j.Level))
@@ -129,8 +136,8 @@ func (j *job) wholePlan(d *device) *DevicePlan {
 	return choice.plan
 }
 
-// bytesAfterUpgrade returns the memory of the plan that would fit the device if its worker supported all plans. It
-// returns 0 if no plan would fit.
+// bytesAfterUpgrade returns the memory of the plan that would fit the device if its worker supported all plans, or 0 if
+// no plan would fit. need_reason.go uses it to explain that an upgrade of the worker would help.
 func (j *Job) bytesAfterUpgrade(d *device) uint64 {
 	upgradedWorker, upgraded := *d.worker, *d // Copies, so that the real device does not change.
 	upgradedWorker.plans = AllPlans

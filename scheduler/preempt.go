@@ -7,20 +7,26 @@ import (
 	"time"
 )
 
-// Consensus jobs are the most urgent class, and must not wait behind long proofs. A consensus job that finds no device
-// may therefore pre-empt a long part (one device's work for a job) of another class, in one of two ways:
+// Consensus jobs are the most urgent class, and must not wait while every device is busy with a long proof. Before the
+// scheduler tries to place a queued consensus job, it therefore calls preempt, which may take a device from a long part
+// (one device's work for a job) of another class. There are two ways:
 //
-//   - The long part is paused if possible, which takes the memory for both. It remains the device's current
-//     lease. The consensus part is called its preemptor, and the worker lists the preemptor as waiting.
-//   - Otherwise the long part is killed, and its job is queued again.
+//   - Pause. If possible, the long part is suspended and loses no work. It remains the device's current lease. The
+//     consensus part is called its preemptor, and the worker lists it as waiting. The device needs the memory for both.
+//   - Kill. Otherwise the long part is cancelled, and its job is queued again. That loses work, so it is done only if
+//     the consensus job would wait for more than longPartThreshold.
 //
-// Both ways have a budget, so that long jobs do not starve (mayPause, isKillable).
+// Both ways have a budget, so that long jobs do not starve (mayPause, isKillable). For example, a 60 s part that is
+// killed after 40 s may be killed again. If that happens after 50 s, its job has lost 90 s. That exceeds the 60 s of
+// one attempt, so the third attempt is not killed.
 //
-// A split proof is made by a group of devices: a coordinator and its helpers. Helpers can be paused for jobs of any
-// class (recall.go, mayPauseHelperFor). A helper's preemptor may thus be long and not urgent, and a consensus job may
-// kill it in turn (preemptor.go).
+// Two kinds of part have rules of their own:
 //
-// A job is attached if its client, the caller, sends the witness straight to the worker.
+//   - A helper assists the coordinator of a proof that is split over a group of devices. It can be paused for a job of
+//     any class (recall.go, mayPauseHelperFor). Its preemptor may thus be long and not urgent, and a consensus job may
+//     kill that preemptor in turn (preemptor.go).
+//   - The witness of an attached job is not stored in the cluster. Its client, the caller, sends ("feeds") the witness
+//     straight to the worker, and must send it again after a kill.
 
 const (
 	// longPartThreshold is the time above which a part is long. No part is killed to save less waiting than this.
@@ -59,8 +65,8 @@ func (l *lease) canPauseFor(j *job) bool {
 		return false
 	}
 	if l.job.isAttached() && l.isSplit() {
-		// The device is taking over from a lost coordinator. Until the new part runs, a pause would make the worker
-		// kill the device's former part, which has the witness.
+		// A resumed group continues the work of a lost coordinator. Until this part runs, the device has the witness in
+		// its former part, which the worker would kill in order to pause.
 		pendingTakeover := l.group.resumed && !l.isRunning()
 		if pendingTakeover {
 			return false
@@ -143,7 +149,8 @@ func (p *preemption) mayPauseHelperFor(helper *lease, j *job) bool {
 	if endsSoon || !helper.canPauseFor(j) {
 		return false
 	}
-	// No helper can join a preemptor, so a long job may be better off with a recall, after which it can get helpers.
+	// A job that gets the device through a pause must prove alone, because no helper can join a preemptor. After a
+	// recall it could get helpers of its own, which matters if it is long.
 	forgoesHelpers := d.predictRunTime(j) > recruitTimeMin && p.s.groups.isJoinable(j, d) && p.s.groups.shouldDisplace(j, helper)
 	if j.Class == Consensus && !j.isAttached() { // The same budget applies as for a long part.
 		return !forgoesHelpers && p.mayPause(helper)

@@ -5,17 +5,22 @@ import (
 	"time"
 )
 
-// A device can pause its work on one job in order to prove another job first (preempt.go). The lease that runs during
-// the pause is the preemptor. The paused lease remains the device's current lease, and the preemptor is listed behind
-// it in the device's queue. A device has at most one preemptor.
+// A device can pause one job in order to prove another job first (preempt.go). The lease that runs during the pause is
+// the preemptor. The paused lease remains the device's current lease, with the preemptor behind it in the queue.
 //
-// This file finds a device's preemptor, and decides when it must in turn make way for an urgent job. For example:
+// Pauses do not nest, so a device with a preemptor cannot be paused for a further job. That is a problem if the
+// preemptor is long, and a job of the most urgent class, Consensus, arrives. preemption.preempt may then kill the
+// preemptor, and uses this file to decide that. For example:
 //
-//  1. A device works for job A as a helper: it assists in another device's proof.
-//  2. The helper is paused for job B, which takes minutes. B's lease is the preemptor.
-//  3. Job C arrives. It has the most urgent class, Consensus, and should not wait for B.
-//  4. B's lease is killed, and B is queued again.
-//  5. C gets the device: the helper is either paused again, or recalled (removed from A's proof).
+//	                                                              queue of the device
+//	1. The device is a helper in the split proof of job A.        A
+//	2. The helper is paused for job B, which takes minutes.       A (paused), B (preemptor)
+//	3. The consensus job C arrives, and should not wait for B.    A (paused), B (preemptor)
+//	4. B's lease is killed, and job B is queued again.            A, B (cancelled)
+//	5. Once B's lease is gone, the helper is paused for C.        A (paused), C (preemptor)
+//
+// In step 5, the helper may instead be recalled, which removes it from A's proof. The kill loses B's work, so it needs
+// both that B may be killed (killablePreemptor), and that step 5 can follow (yieldsAfterPreemptor).
 
 // preemptor returns the lease for which the device's current lease is paused, or nil.
 func (d *device) preemptor() *lease {
@@ -26,7 +31,7 @@ func (d *device) preemptor() *lease {
 	if current == nil {
 		return nil
 	}
-	// Skip the current lease: a former preemptor keeps its mark when the lease that it paused has ended.
+	// Skip the current lease: a preemptor that outlasts the paused lease becomes current, but isPreemptor stays true.
 	at := slices.IndexFunc(d.queue, func(l *lease) bool { return l.isPreemptor() && !l.isCancelled() && l != current })
 	if at < 0 {
 		return nil
@@ -45,7 +50,8 @@ func (s *Scheduler) PausedFor(preemptor Fence) (Fence, bool) {
 }
 
 // preemptorTimeLeft predicts how long the device's preemptor still takes, or returns 0 if there is no preemptor. An
-// overdue preemptor is assumed to need as long again as it is overdue.
+// overdue preemptor is assumed to need as long again as it is overdue. With a prediction of 60 s, the result is 15 s
+// after 45 s, and 20 s after 80 s.
 func (p *preemption) preemptorTimeLeft(d *device) time.Duration {
 	l := d.preemptor()
 	if l == nil {

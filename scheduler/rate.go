@@ -6,19 +6,23 @@ import (
 	"time"
 )
 
-// This file predicts how long jobs take. A job's work is counted in cells (field elements of its traces), and a rate is
-// a device's speed in cells a second. The speed depends on the circuit, so a device has one rate for each Job.RateKey.
-// A rate begins as the worker's calibration, and is corrected by the proofs that the device makes.
+// To place and admit jobs, the scheduler must predict how long they take. A job's work is counted in cells (field
+// elements of its traces), and a rate is a device's speed in cells a second. A device stores the inverse, the cell time,
+// in nanoseconds. For example, at a cell time of 10 ns, a job of 10^9 cells takes 10 s.
 //
-// A device stores each rate as its inverse, the cell time, in nanoseconds. Rate keys are numbered (rates.index), and
-// the tables of rates are indexed by that number.
+// The speed depends on the circuit, so a device has one rate for each kind of job, which Job.RateKey names. Rate keys
+// are numbered (rates.index), and the tables of rates are indexed by that number.
+//
+// A rate begins as the worker's own measurement of a small proof, its calibration (applyOfferedRates). The times of the
+// proofs that the device makes then correct it (updateRatesFromReport).
 
 // rates assigns an index to each rate key, and caches the total rate of the cluster for each key.
 type rates struct {
 	byName map[string]int
-	// parentKey has, for each key, the index of the more general key that is used while a device has no rate for the
-	// key itself. The parent of family/variant/profile/hash is family/variant, whose parent is family. A family is its
-	// own parent.
+	// A key names a family (a kind of circuit), and may narrow it down to a variant and further. parentKey has, for each
+	// key, the index of the next more general key, whose rate is used while a device has none for the key itself:
+	//
+	//	family/variant/profile/hash -> family/variant -> family -> family
 	parentKey []int
 	// capacity has, for each key, the cells a second of all devices in service. capacityStale says that it must be
 	// recomputed, because devices or keys have changed.
@@ -128,9 +132,10 @@ func (s *Scheduler) applyOfferedRates(d *device, offer Device) {
 	s.rates.capacityStale = true
 }
 
-// plausibleRunTime clamps wall, the time that a worker reports for its part (one device's work for a job), by the
-// leader's clock, so that a worker cannot claim an arbitrary speed. The upper bound is the time since the grant. The
-// lower bound is half of the time since the part began, less wallSlack, which allows for messages and earlier parts.
+// plausibleRunTime clamps wall, the time that a worker reports for its part (one device's work for a job), so that a
+// worker cannot claim an arbitrary speed. By the leader's clock, the part has taken at most the time since the grant. It
+// has taken at least half of the time since it began, less wallSlack, which allows for messages and earlier parts. For
+// example, a part that was granted 60 s ago and began 40 s ago counts as between 18 s and 60 s.
 //
 // It returns zero if the part began before this leader adopted it, because the leader has then observed only the end of
 // the work.
@@ -148,7 +153,8 @@ func (s *Scheduler) plausibleRunTime(l *lease, wall time.Duration) time.Duration
 }
 
 // updateRate corrects the device's rate by the time of a whole proof, and ignores a time of zero. The moving average is
-// over times rather than rates, so that predictions follow a slowdown quickly.
+// over times rather than rates, so that predictions follow a slowdown quickly. For example, with a RateWeight of 0.3, a
+// measurement of 20 ns moves a cell time of 10 ns to 13 ns.
 func (s *Scheduler) updateRate(d *device, j *job, wall time.Duration) {
 	if wall <= 0 || !d.supports(j) { // A GPU device proves such a job on its CPU, which says nothing about the GPU.
 		return
@@ -168,8 +174,11 @@ func (s *Scheduler) updateRate(d *device, j *job, wall time.Duration) {
 	}
 }
 
-// updateRatesFromReport corrects the rates of the devices that have made a proof. A rate describes one device, so the
-// time of a split proof is first converted to the time that the reporting device would have needed alone.
+// updateRatesFromReport corrects the rates of the devices that have made a proof.
+//
+// A rate describes one device, so the time of a split proof is first converted to the time that the reporting device
+// would have needed alone. For example, if its part was expected to need 0.4 of that time and has taken 8 s, the device
+// is credited with a whole proof in 20 s.
 func (s *Scheduler) updateRatesFromReport(l *lease, r Report) {
 	took := s.plausibleRunTime(l, r.Wall)
 	timeAlone := l.wholeProofTime(took)

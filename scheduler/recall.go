@@ -5,19 +5,24 @@ import (
 	"slices"
 )
 
-// A helper is a device that assists the coordinator of a split proof. It usually has that task because no other job
-// wanted the device, so it may give the device up when a job finds no other. There are two ways:
+// Idle devices speed up a long proof by joining its group as helpers of its coordinator. Jobs that arrive later may then
+// find no free device. This file, whose entry point is displaceHelpers, takes devices back for them in one of two ways:
 //
-//   - The helper is paused while the other job runs, and then continues. Its group is delayed meanwhile.
+//   - The helper is paused, and the waiting job gets the device at once. The group is delayed until that job ends.
 //   - The helper is recalled: its lease is cancelled, and the rest of its group repeats its work. It may join again.
 //
 // mayPauseHelperFor chooses between them, mainly by which delays the group less (helper_cost.go).
 //
-// displaceHelpers is the entry point. A recall does not grant the device: it is "being freed" until the helper has
-// stopped, and meanwhile one waiting job claims it, so that no second helper is recalled for the same job.
+// A recall takes time. The device is "being freed" until the helper has stopped, and the job stays queued meanwhile.
+// So that the next step does not recall a second helper for the same job, every step first matches the waiting jobs
+// with the devices that are being freed: a job "claims" such a device. Claims are not stored between steps.
+//
+// Jobs are considered by flow, which is a queue of one tenant's jobs with the same class and similar requirements
+// (queue.go). For example, if a flow has three jobs, one helper can be paused and one device is being freed, then the
+// first job gets the paused helper's device, the second claims the other device, and only the third causes a recall.
 
-// waitingJobs returns the first job of each flow of similar queued jobs (queue.go), ordered by class and then by the
-// tenants' turns. It returns at most flowsTriedMax jobs, and omits those in Scheduler.blockedQueues.
+// waitingJobs returns the first job of each flow, ordered by class and then by the tenants' turns. It returns at most
+// flowsTriedMax jobs, and omits those in Scheduler.blockedQueues.
 func (p *groups) waitingJobs() (jobs []*job) {
 	for _, c := range p.s.classes {
 		queues := slices.Clone(c.tenantQueues.items)
@@ -293,10 +298,13 @@ func (p *groups) isCheaperToRecall(a, b *lease) bool {
 	return cmp.Or(cmp.Compare(p.costOfLosing(a).catchUp, p.costOfLosing(b).catchUp), b.grantedAt.Compare(a.grantedAt)) < 0
 }
 
-// canFinishWithout reports whether the rest of a group has the memory to finish without a helper. The others may be
-// overloaded: they own up to overloadFactor times the blocks (pieces of the extended rows) that fit, and recompute the
-// excess in every step. A job that fits no single device is overloaded only if urgent is set, which means that a
-// consensus job wants the helper's device.
+// canFinishWithout reports whether the rest of a group has the memory to finish without a helper. Memory is counted in
+// blocks, which are pieces of the extended rows. A participant may be overloaded: it then owns up to overloadFactor
+// times the blocks that fit, and recomputes the excess in every step. For example, if a proof has 8 blocks, the others
+// need the memory for 8 without overload, and for 4 with it.
+//
+// A job that fits no single device is overloaded only if urgent is set, which means that a consensus job wants the
+// helper's device.
 func (p *groups) canFinishWithout(helper *lease, urgent bool) bool {
 	j, maxBlocks := helper.job, 0
 	for _, l := range slices.Concat(j.leases, j.groupState.helpers) {

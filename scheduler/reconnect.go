@@ -2,10 +2,21 @@ package scheduler
 
 import "slices"
 
-// A worker that is only cut off from the leader keeps proving, and its progress is worth keeping. After an election or
-// an expired lease, a long job therefore waits briefly for its earlier worker before it is granted again. If the worker
-// returns later than that, the work that it still has (a part, described by a Resident) may continue as a hedge, which
-// is a second, parallel attempt.
+// A worker that is only cut off from the leader keeps proving. After an election or an expired lease, the leader cannot
+// tell such a worker from a dead one, and starting the job again at once might waste minutes of progress. Two rules
+// protect that progress if the job is long, which means that it takes more than a lease period (Config.Lease):
+//
+//  1. The job waits briefly for its earlier worker before it is granted again (deferForEarlierWorker).
+//  2. If the worker returns after the job has been granted again, both attempts may run, and race (hasHeadStart).
+//
+// With the default Lease of 10 s and JoinGrace of 15 s, the wait is:
+//
+//	predicted run time  wait
+//	8 s                 none, because the job is not long
+//	60 s                6 s, a tenth of the run time
+//	10 min              15 s, the limit
+//
+// A part is one device's work for a job. A worker that reconnects describes each part that it still has in a Resident.
 
 // reconnectWaitFraction is the share of its predicted time for which a long job waits for its earlier worker, up to
 // Config.JoinGrace.
@@ -21,7 +32,7 @@ func (s *Scheduler) mayBeLong(j *job, d *device) bool {
 }
 
 // noteReachable is called before a worker joins. If no other worker has been in contact recently, the leader itself may
-// have been cut off, so the other workers' time to reconnect starts again.
+// have been cut off, and no worker could have reconnected. The waits of rule 1 then start again from now.
 func (s *Scheduler) noteReachable() {
 	inContact := func(d *device) bool { return s.now.Sub(d.worker.lastSeen) <= s.config.SilentAfter }
 	if slices.ContainsFunc(s.devices, inContact) {
@@ -59,20 +70,20 @@ func (s *Scheduler) deferForEarlierWorker(j *job, d *device) bool {
 	return true
 }
 
-// hasHeadStart reports whether a long part that a worker brings back may continue as a hedge of the attempt that has
-// replaced it. That attempt is not cancelled, because only the worker's own claim says how far the part has come.
+// hasHeadStart reports whether a long part that a worker brings back may continue beside the attempt that has replaced
+// it. The part is probably ahead, but the only evidence is the worker's own claim, so the newer attempt continues too.
 func (s *Scheduler) hasHeadStart(j *job, d *device, r Resident) bool {
 	// A job wants more than one proof if its result is being cross-checked.
 	singleAttempt := len(j.leases) == 1 && j.checks.proofsWanted == 1
 	if !singleAttempt || j.hasLeaseOnWorker(d.worker) || !s.mayBeLong(j, d) {
 		return false
 	}
-	// A coordinator needs its helpers, unless it can finish alone.
+	// If the part coordinates a proof that is split among devices, it may be useless without its helpers.
 	return r.hasProgress(j) && (r.canFinishAlone(j, d) || j.hasHelpers(j.groupOf(r)))
 }
 
 // hasProgress reports whether the part has begun to prove. If the job is attached (its submitter sends the witness to
-// the worker), the witness must have arrived.
+// the worker), the witness must have arrived (Fed).
 func (r Resident) hasProgress(j *job) bool {
 	hasWitness := !j.isAttached() || r.Fed
 	return r.Finished || (r.Started && hasWitness)

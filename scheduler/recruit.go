@@ -8,8 +8,15 @@ import (
 // A split proof is made by a group of devices: a coordinator and its helpers. Each of them begins by computing the
 // low-degree extension of all its rows, so a helper that joins even a moment late repeats work instead of sharing it.
 //
-// A long job therefore recruits its helpers before it begins. It recalls helpers from other groups, which cancels their
-// leases, and waits briefly until their devices are free.
+// A long job therefore recruits its helpers before it begins, even if they are busy in other groups:
+//
+//  1. Placement picks the job's coordinator, and calls recruitHelpers instead of granting the job at once.
+//  2. recallFairShare chooses helpers of other groups, and recalls them, which cancels their leases.
+//  3. The job stays queued until the workers have dropped those leases, or until the wait times out.
+//  4. Placement grants the job as usual. The devices are now idle, so planSplit can put them into its group.
+//
+// For example, a proof runs on all 8 devices, and a tenant of the same weight submits a long job. The job's quota (its
+// fair number of devices, see group_quota.go) is 4, so it may begin with a coordinator and up to 3 helpers.
 
 const (
 	// recruitTimeMin is the predicted time from which a job may wait for its helpers.
@@ -26,7 +33,7 @@ func (p *groups) recruitHelpers(j *job, coordinator *device) (wait bool) {
 	if coordinator.predictRunTime(j) < recruitTimeMin || !p.isJoinable(j, coordinator) || j.wasTriedBefore() {
 		return false
 	}
-	// Recall helpers at most once in this interval. A call within it only checks whether the wait is over.
+	// The first call recalls the helpers. Further calls within recruitIntervalMin only check whether the wait is over.
 	recruitIntervalMin := p.s.config.rebalanceGain()
 	recruitedRecently := p.s.now.Sub(j.groupState.recruitedAt) <= recruitIntervalMin
 	if !recruitedRecently {
@@ -78,12 +85,15 @@ func (p *groups) isBeingFreed(d *device) bool {
 
 // recallFairShare recalls helpers for a new job, up to the job's quota of devices. It reports whether the job will have
 // any helper, whether recalled or idle.
+//
+// It tries the cheapest candidate, then the cheapest two, and so on. The net gain of such a set is the time that the job
+// saves, less the delay of the groups that lose the helpers (costOfMove). If one, two and three helpers save 35, 50 and
+// 55 s at a cost of 10, 20 and 30 s, it recalls two. It recalls none if no set has a positive net gain.
 func (p *groups) recallFairShare(j *job, coordinator *device) (getsHelpers bool) {
 	available := p.appendIdleHelpers(j, []*device{coordinator})
 	alone := &groupPlan{devices: available[:1], timeFraction: 1} // The coordinator alone takes the whole time.
 	planWithoutRecall := p.bestEnlargement(j, available, alone)
 	candidates, quota := p.recallCandidates(j, available)
-	// Take one candidate after another, the cheapest first, and remember the set with the best net gain.
 	var taken, best []*lease
 	var bestGain time.Duration
 	for len(candidates) > 0 && len(available)+len(taken) < quota {
@@ -106,8 +116,8 @@ func (p *groups) recallFairShare(j *job, coordinator *device) (getsHelpers bool)
 	return len(best) > 0 || len(planWithoutRecall.devices) > 1
 }
 
-// recallCandidates returns the helpers that a new job may take, and its quota, which is its fair number of devices
-// (group_quota.go). It may take the helpers of its own tenant, and those that other tenants have beyond their quotas.
+// recallCandidates returns the helpers that a new job may take, and the job's quota. It may take the helpers of its own
+// tenant, and those that other tenants have beyond their quotas.
 // available has the devices that the job gets anyway, beginning with its coordinator.
 func (p *groups) recallCandidates(j *job, available []*device) (helpers []*lease, quota int) {
 	running, _ := p.growableAndIdle()
@@ -121,8 +131,8 @@ func (p *groups) recallCandidates(j *job, available []*device) (helpers []*lease
 	quotas := p.computeQuotas(append(running, hypothetical), len(idleHelpers))
 	own := slices.IndexFunc(quotas, func(c *groupQuota) bool { return c.lease == hypothetical })
 	quota = quotas[own].quota
-	// A helper is surplus if its group exceeds its quota. A quota of 1 covers just the coordinator, so all helpers of the
-	// job's own tenant become surplus.
+	// allSurplusHelpers lists the helpers beyond each group's quota. To make it list all helpers of the job's own tenant,
+	// lower the quotas of that tenant's groups to 1, which covers just the coordinator.
 	for _, c := range quotas {
 		if c.job.tenant == j.tenant {
 			c.quota = 1

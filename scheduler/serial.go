@@ -1,11 +1,18 @@
 package scheduler
 
 // Splitting a proof among a group of devices adds work that runs on only one thread, such as the coordinator's work
-// between two steps, for which the other participants wait. This file estimates that serial overhead, which a job's
-// SplitProfile omits, so that the scheduler can judge whether a split pays.
+// between two steps, for which the other participants wait. A job's SplitProfile omits this serial work. This file
+// estimates it, so that the scheduler can judge whether a split pays.
 //
-// Serial work keeps all threads of a device waiting, so it weighs more on a larger device. For example, serialCells
-// alone adds 1.25 % to a proof of 24 million cells on one thread, but 10 % on eight threads.
+// Work is measured in trace cells. While one thread does serial work, the device's other threads wait, so a serial cell
+// costs as much as one ordinary cell for each thread. For example, take a proof of 24 million cells, without the work on
+// its key, whose quotient has 13 million bytes. On eight threads, these fractions are added to its time:
+//
+//	Fixed      (300,000 + 13,000,000/130) · 8 / 24,000,000 = 13.3 %
+//	PerShard   35,000 · 8 / 24,000,000                     = 1.17 % for each shard that the participant owns
+//	PerMember  40,000 / 24,000,000                         = 0.17 % for each participant of the group
+//
+// PerMember lacks the factor 8, because all threads share that work.
 //
 // The float64 conversions around products prevent fused multiply-adds, whose rounding would vary with the platform.
 
@@ -15,7 +22,7 @@ const (
 	serialCells            = 3e5       // once for each proof
 	serialCellsPerShard    = 3.5e4     // for each shard (a range of the proof's rows) that the participant owns
 	serialCellsPerWireByte = 1.0 / 130 // for each byte of the encoded quotient; this equals 1 ns
-	// cellsPerMember is the coordinator's work for the messages to one participant. Its threads share that work.
+	// cellsPerMember is the coordinator's work for the messages to one participant.
 	cellsPerMember = 4e4
 )
 
@@ -40,8 +47,8 @@ func (j *Job) SerialOn(threads int) Serial {
 	blockedThreads := min(max(threads, 1), threadsMax)
 	messageCells := cellsPerMember
 	if j.Cells < defaultSplitCells {
-		// An operator who lowers Config.SplitCells to split so small a job accepts some overhead. The messages and one
-		// thread are therefore not counted.
+		// So small a job is split only if an operator has lowered Config.SplitCells, and has thus accepted some overhead.
+		// Leave out the messages and one thread, so that a device with a single thread has no overhead at all.
 		blockedThreads--
 		messageCells = 0
 	}

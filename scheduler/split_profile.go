@@ -2,21 +2,30 @@ package scheduler
 
 import "math/bits"
 
-// This file predicts how best to divide one proof among a group of devices: a coordinator and its helpers. The proof's
-// low-degree extension consists of blocks (usually cosets), which a device computes and stores as a whole. Blocks are
-// cut into shards, which are the units of work. Memory therefore limits a device's blocks, and speed decides its
-// shards.
+// Before the scheduler splits a proof among a group of devices (a coordinator and its helpers), it must know whether
+// the proof fits their memory, how much of it each should get, and how long it will then take. This file answers these
+// questions with a simple model, which measures the rows of the proof's low-degree extension in two units:
+//
+//   - A block (usually a coset) is the unit of memory. A device computes and stores a whole block, even if it needs only
+//     some of its rows.
+//   - A shard, which is a block or an equal part of one, is the unit of work. Each device gets consecutive shards.
+//
+// A faster device should get more shards, as long as the blocks that they touch fit its memory. cutInto has an example.
+// The scheduler calls SplitProfile.Cut for a new group, and cutWithShardCount when devices join or leave a proof.
 
 // SplitProfile says how the work and the memory of a job divide among the devices of a group. A job with the zero
 // SplitProfile is never split.
 type SplitProfile struct {
-	// Blocks is the number of independent parts of the proof's extension. A shard is a block or a part of a block.
+	// Blocks is the number of blocks of the whole proof, a power of two.
 	Blocks int
 	// A device with n blocks needs BaseBytes + n·BlockBytes, and ThreadBytes for each thread after the first.
 	BaseBytes, BlockBytes, ThreadBytes uint64
-	// These are fractions of the whole proof's time. Repeated is work that every device does in full. Extension is the
-	// work of extending all blocks; a device extends each block of which it has a shard. The remaining work divides by
-	// shards.
+	// Repeated and Extension are fractions of the time that one device needs for the whole proof. A member of a group
+	// does:
+	//
+	//	Repeated                   in full
+	//	Extension                  in proportion to the blocks that its shards touch
+	//	1 - Repeated - Extension   in proportion to its shards
 	Repeated, Extension float64
 	// WireBytes is the size of the quotient polynomial's values. They cross the network, because the coordinator
 	// collects them and every helper needs them.
@@ -37,8 +46,8 @@ const (
 	// threadsMax is the most threads with which a device proves a tenant's circuit. A recorded SplitProfile is not
 	// valid for more threads.
 	threadsMax = 32
-	// After other devices are lost, a device may own up to overloadFactor times as many blocks as fit its memory. The
-	// device recomputes the blocks that do not fit in every step.
+	// overloadFactor bounds how far a device may exceed its memory after other devices are lost: it may own this many
+	// times the blocks that fit. It then recomputes the excess blocks in every step of the proof.
 	overloadFactor = 2
 	// finerCutGainMin is the fraction of the time that a cut with smaller shards must save to be preferred.
 	finerCutGainMin = 0.03
@@ -75,8 +84,9 @@ type Cut struct {
 	Time      float64 // as a fraction of the coordinator's time for the whole proof, without the network
 }
 
-// Cut returns a division with which the members finish early. members[0] is the coordinator. ok is false if it finds
-// no division that fits their memory.
+// Cut chooses the number of shards and divides them among the members, of which members[0] is the coordinator. Smaller
+// shards can balance the load better, so it tries each power of two, and takes a finer cut if that saves more than
+// finerCutGainMin. ok is false if it finds no division that fits the members' memory.
 func (h SplitProfile) Cut(members []Member) (best Cut, ok bool) {
 	// Begin with the smallest power of two that has a shard for each block and for each member.
 	for log := bits.Len(uint(max(h.Blocks, len(members)) - 1)); log <= logShardsMax; log++ {
@@ -87,8 +97,9 @@ func (h SplitProfile) Cut(members []Member) (best Cut, ok bool) {
 	return best, ok
 }
 
-// cutWithShardCount is like Cut, but for exactly 2^logShards shards. If a member's range of shards would touch more
-// blocks than fit its memory, it tries coarser cuts, and subdivides the first cut that fits.
+// cutWithShardCount is like Cut, but for a running proof, whose 2^logShards shards are already fixed. With small shards,
+// a member's range may straddle a block boundary and so exceed its memory. The function then tries coarser cuts, and
+// expresses the first that fits in the required shards.
 func (h SplitProfile) cutWithShardCount(logShards int, members []Member) (c Cut, fits bool) {
 	for log := logShards; log >= 0 && 1<<log >= max(h.Blocks, len(members)); log-- {
 		c, fits = h.cutInto(log, members)
@@ -99,7 +110,7 @@ func (h SplitProfile) cutWithShardCount(logShards int, members []Member) (c Cut,
 	return c, false
 }
 
-// refined returns the same division with smaller shards.
+// refined returns the same division with smaller shards. For example, the shares 1 and 3 of 4 shards become 2 and 6 of 8.
 func (c Cut) refined(logShards int) Cut {
 	shares := make([]int, len(c.Shares))
 	for i, n := range c.Shares {
@@ -122,6 +133,7 @@ func (c Cut) refined(logShards int) Cut {
 func (h SplitProfile) cutInto(logShards int, members []Member) (c Cut, fits bool) {
 	shards := 1 << logShards
 	perBlock := shards / h.Blocks
+	// timeOf is the time of a member whose n shards touch that many blocks, in the unit of Cut.Time.
 	timeOf := func(m Member, blocks, n int) float64 {
 		extension := float64(h.Extension * (float64(blocks) / float64(h.Blocks)))
 		rest := float64((1 - h.Repeated - h.Extension) * (float64(n) / float64(shards)))
@@ -129,8 +141,8 @@ func (h SplitProfile) cutInto(logShards int, members []Member) (c Cut, fits bool
 	}
 	c = Cut{LogShards: logShards, Shares: make([]int, len(members))}
 	for given := range shards {
-		next, least := given, 0.0 // next is the member that gets this shard. The first shards go to one member each.
-		if given >= len(members) {
+		next, least := given, 0.0  // the member that gets this shard, and its time with it
+		if given >= len(members) { // Every member already has its first shard.
 			next = -1
 			for i, m := range members {
 				n := c.Shares[i] + 1

@@ -9,18 +9,30 @@ import (
 
 // This file detects devices that hang in a split proof. Such a proof is made by a group of devices, a coordinator and
 // its helpers, and one hung device holds up all of them. Its lease does not expire, because its worker still sends
-// heartbeats. The heartbeats therefore carry two counters for each part (one device's work for the job):
+// heartbeats. The heartbeats therefore carry two counters for each part (one device's work for the job). Pulses grow
+// while the device's process runs at all, and steps grow as the proof advances. On each heartbeat, detectStall checks
+// how long they have stood still:
 //
-//   - Pulses grow while the device's process runs at all. An unpaused part is cancelled if they stop for one lease period.
-//   - Steps count the phases of the proof. Only the coordinator's steps are timed. After stepLimit, the part that
-//     holds up the group is cancelled. A solo step, which the coordinator makes without helpers, has soloStepLimit
-//     instead. After that limit, the helpers that have joined meanwhile are freed for other work.
+//	Missing                          Limit          Action
+//	the coordinator's first pulse    startLimit     cancel the coordinator
+//	an unpaused part's next pulse    Config.Lease   cancel that part
+//	the coordinator's next step      stepLimit      cancel the part that holds up the group
+//	the end of a solo step           soloStepLimit  free the helpers for other work
 //
-// Only open groups, which devices may join during the proof, report the counters. The entry point is detectStall.
+// A solo step is one that the coordinator makes without helpers. Helpers that join meanwhile only wait for its end.
 //
-// The limits follow from the group's time fraction: its predicted time, divided by that of the coordinator alone.
-// The fraction is stuckTimeFraction if the members lack the memory to finish.
+// Steps differ in length, and one may be most of the proof. A limit is therefore a generous expected time, extended by
+// lateAfter (by default, t becomes 2t + 0.3 s), plus some lease periods (10 s each). Suppose that the coordinator alone
+// would need 100 s and the group needs 30 s, which is a time fraction of 0.3:
 //
+//	Situation                                  Expected time               Lease periods  Limit
+//	an ordinary step                           30 s (stepFraction)         3              90.3 s
+//	more helpers join during that step         still 30 s (keepStepLimit)  3              90.3 s
+//	an earlier step took 50 s                  50 s (longestStep)          3              130.3 s
+//	solo: all helpers have left                75 s (markSoloStep)         1              160.3 s
+//	solo: the first helpers join a lone proof  100 s (keepStepLimit)       1              210.3 s
+//
+// Only open groups, which devices may join during the proof, are checked like this. Others get cancelHelpersIfLate.
 // Throughout, c is the lease of the coordinator, or of a lone device that becomes the coordinator if helpers join.
 
 // stepLeasePeriods is the number of lease periods for which a coordinator may wait for a helper that is lost.
@@ -36,21 +48,21 @@ const stepFractionMax = 0.75
 // groups changes it.
 type stallTracker struct {
 	pulses, steps uint64    // the latest counters; pulses is zero until the device has begun the proof
-	residentBytes uint64    // of the device's process
+	residentBytes uint64    // of the device's process; preemption uses it to estimate a paused part's memory
 	heartbeatAt   time.Time // of the latest heartbeat
 	steppedAt     time.Time // of the latest heartbeat with a new step
 	// sinceLastPulse and sinceLastStep are the times for which the counters have not changed. They exclude the part's
 	// own pauses, and a gap between heartbeats adds at most Config.SilentAfter.
 	sinceLastPulse, sinceLastStep time.Duration
-	// helperWait is, for a helper, how much of the coordinator's sinceLastStep this helper has spent paused, or loading
-	// its witness, preprocessed values or key. For the coordinator it is the maximum over its helpers, including those
-	// that have left. That time does not count towards the step's limit.
+	// helperWait is the part of the present step that is excused, because a helper was paused or was loading its inputs.
+	// Each helper counts its own time. The helpers load in parallel, so the coordinator has the maximum and not the sum:
+	// if a step has lasted 50 s and two helpers have loaded for 20 s and 15 s, then 30 s count towards the limit.
 	helperWait time.Duration
-	// groupPausedFor is how long any helper of the group has been paused, since this helper joined.
+	// groupPausedFor is how long any helper of the group has been paused, since this helper joined (see helper_cost.go).
 	groupPausedFor time.Duration
-	// expectedStepTime is the longest time that was predicted for the present step, with any of the group's memberships
-	// during that step. longestStep is the longest time that a step is known to have taken, which reveals a proof that
-	// is slower than predicted.
+	// expectedStepTime and longestStep are lower bounds on the result of the method groups.expectedStepTime. The first
+	// preserves an earlier expectation until the present step ends. The second is the longest time that a step is known
+	// to have taken, and raises the limit for a proof that is slower than predicted.
 	expectedStepTime, longestStep time.Duration
 	// soloStepTime is zero unless the coordinator makes the present step without helpers, because none had joined or
 	// all have left. It is then the step's expected time. The time that the step has already taken does not raise it,
@@ -181,15 +193,17 @@ func (p *groups) markSoloStep(c *lease) {
 	tracker.soloStepTime = max(predicted, tracker.expectedStepTime, tracker.longestStep)
 }
 
-// lacksMemoryToStep reports whether the present members of the coordinator's group lack the memory to continue.
+// lacksMemoryToStep reports whether the present members of the coordinator's group lack the memory to continue. Such a
+// group has no pace, so its time fraction is the marker stuckTimeFraction.
 func (p *groups) lacksMemoryToStep(c *lease) bool { return p.timeFractionOf(c) >= stuckTimeFraction }
 
 // handleSoloStepOverdue recalls the helpers of a coordinator whose solo step has exceeded its limit, which frees their
-// devices. If the job's caller, which supplies the witness, is absent, one helper that has the witness is kept to take
-// over.
+// devices. The coordinator may be merely slow, so it normally continues, and the job may get a hedge. In two cases it
+// is cancelled instead, once the step has lasted overdueFactor times stepLimit:
 //
-// A job that can be hedged keeps its coordinator. Otherwise, if the job could continue elsewhere, the coordinator is
-// cancelled once the step has lasted overdueFactor times stepLimit.
+//   - The job's caller, the program that supplies the witness, is absent, but a helper has the witness. That helper is
+//     not recalled, so that it can take over.
+//   - The job gets no hedge, but could begin again on other devices (needsRestart).
 func (p *groups) handleSoloStepOverdue(c *lease) {
 	tracker := &c.stall
 	tracker.overdue = true
@@ -213,8 +227,8 @@ func (p *groups) handleSoloStepOverdue(c *lease) {
 //
 //   - If the caller is absent, it cannot, because nobody supplies the witness.
 //   - If another worker has a device that could run the job, a hedge is used, unless the job is never hedged.
-//   - Otherwise it needs a new group: either no single device can run it, or the devices of the other workers can
-//     together hold all its blocks of rows.
+//   - Otherwise only a new group could run it. The result is true if the job is too large for any single device, or if
+//     the devices of the other workers can together hold all its blocks of rows.
 func (p *groups) needsRestart(c *lease) bool {
 	j := c.job
 	if j.caller.absent {
@@ -241,8 +255,14 @@ func (l *lease) recordStep(steps uint64, now time.Time) {
 }
 
 // initAdoptedStep initialises the stall tracker of an adopted part: one that was already running when this leader gave
-// it a lease. This leader does not know which group began the present step, so it allows the time of the smallest
-// group that could have: the device alone, or a pair.
+// it a lease, for example after an election. The present step may have begun when the group was smaller and slower,
+// and this leader has no record of that. It therefore allows the time of the smallest group that could have begun the
+// step: the device alone, or a pair.
+//
+// The worker reports the age of the part (RunningFor), the age of the step (SteplessFor), and whether the step began
+// without helpers (StepUnaided). Suppose that the device alone needs 100 s, and is 90 s into such a step after running
+// for 130 s. The finished steps took 40 s, so soloStepTime is max(100, 40) = 100 s, and expectedStepTime is
+// max(100, 130) = 130 s. The 40 s and the 130 s are capped at the attempt's time limit.
 func (p *groups) initAdoptedStep(l *lease, state DeviceState) {
 	tracker := &l.stall
 	alone := l.device.predictRunTime(l.job)
@@ -252,6 +272,7 @@ func (p *groups) initAdoptedStep(l *lease, state DeviceState) {
 	beganAlone := state.StepUnaided || !l.isSplit()
 	hasLeft := func(at participantRecord) bool { return at.Left }
 	smallestGroupTime := alone
+	// pairTime considers only the present helpers, so it says nothing about a pair with one that has left.
 	if !beganAlone && l.isCoordinator() && !slices.ContainsFunc(l.group.participants, hasLeft) {
 		smallestGroupTime = p.pairTime(l)
 	}
@@ -259,7 +280,8 @@ func (p *groups) initAdoptedStep(l *lease, state DeviceState) {
 	finishedStepsTime := min(state.RunningFor-stepAge, l.timeLimit)
 	tracker.expectedStepTime = max(smallestGroupTime, finishedStepsTime)
 	if beganAlone {
-		// soloStepTime leaves out the age of the present step, which may be a hang. expectedStepTime includes it.
+		// The solo limit takes the value above, which leaves out the present step's age, because that may be a hang.
+		// The field is then set again for stepLimit, this time including that age.
 		tracker.soloStepTime = tracker.expectedStepTime
 		tracker.expectedStepTime = max(alone, min(state.RunningFor, l.timeLimit))
 	} else if l.isCoordinator() {
@@ -275,7 +297,9 @@ func (p *groups) keepStepLimit(c *lease) {
 	tracker := &c.stall
 	p.markSoloStep(c)
 	tracker.expectedStepTime = p.expectedStepTime(c)
-	if !c.isCoordinator() { // The first helpers are joining. The present step began without them, and is timed from now.
+	// c is still a lone device if its first helpers are joining. The present step is then solo, and is timed from now.
+	// It began as a step of a whole proof, so stepFractionMax, which is for the steps of a split, does not apply.
+	if !c.isCoordinator() {
 		tracker.soloStepTime = max(c.device.predictRunTime(c.job), tracker.longestStep, tracker.soloStepTime)
 		tracker.longestStep = max(tracker.longestStep, tracker.sinceLastStep)
 		c.capStallTime(0)
@@ -288,14 +312,14 @@ func (p *groups) expectedStepTime(c *lease) time.Duration {
 	return max(predicted, c.stall.expectedStepTime, c.stall.longestStep)
 }
 
-// stepFraction is the largest fraction of the whole proof's time that one step should take. A step may take as long as
-// the group's whole work. The cap is 1 for a lone device that can finish, and otherwise stepFractionMax.
+// stepFraction is the longest that one step should take, as a fraction of the whole proof on the coordinator alone. It
+// is the group's time fraction, capped at 1 for a lone device that can finish, and otherwise at stepFractionMax.
 func (p *groups) stepFraction(c *lease) float64 {
 	if len(c.groupLeases()) == 1 && p.timeFractionOf(c) < stuckTimeFraction {
 		return min(p.timeFractionOf(c), 1)
 	}
-	// keyFraction is the time for making missing keys. The cap holds even for a group that is slower than one device
-	// for lack of memory, because such a group spreads its recomputation over all steps.
+	// keyFraction is the time for making missing keys. A group that is short of memory recomputes rows instead of storing
+	// them, and may be slower than one device. The cap still holds, because that work is spread over all steps.
 	return min(p.timeFractionOf(c)+c.group.keyFraction, stepFractionMax)
 }
 
@@ -304,6 +328,8 @@ func (p *groups) stepFraction(c *lease) float64 {
 //
 //   - halfway between stepFraction and 1, as if one helper saved half of what the whole group saves;
 //   - s/(1+s), which is the result of dividing the work perfectly with a helper that is s times slower.
+//
+// With a stepFraction of 0.3, the first is 0.65. A helper that is 4 times slower raises the result to 0.8.
 func (p *groups) pairTime(c *lease) time.Duration {
 	share := (1 + p.stepFraction(c)) / 2
 	for _, h := range c.groupLeases()[1:] {
@@ -313,9 +339,10 @@ func (p *groups) pairTime(c *lease) time.Duration {
 	return clampDuration(float64(c.device.predictRunTime(c.job)) * share)
 }
 
-// detectSuccessorStall detects a hang of a successor: a helper that has taken over as coordinator, but whose device is
-// still finishing the last step of its former part, or making its key. A successor with the only copy of the traces
-// cannot be replaced, so only the attempt's time limit applies to it.
+// detectSuccessorStall detects a hang during a takeover. When a coordinator is lost, a helper may get a new lease as
+// its successor. That part does not run until the device has finished the helper's last step and has the key, so it has
+// no counters yet, and startLimit applies. A successor with the only copy of the witness cannot be replaced, so only
+// the attempt's time limit applies to it.
 func (p *groups) detectSuccessorStall(d *device, state DeviceState) {
 	l := d.currentLease()
 	isSuccessor := l != nil && l.isCoordinator() && l.group.resumed
@@ -349,7 +376,7 @@ func (p *groups) accountStepWait(l *lease, elapsed time.Duration) {
 		}
 		// A helper that has not begun is assumed to be downloading the preprocessed values, for the predicted time.
 		downloads := h.stall.pulses == 0 && h.stall.helperWait < l.job.valuesDownloadTime()
-		// A coordinator that is still making its own key waits for no helper.
+		// A coordinator waits for no helper while it is still making its own key, which a non-empty stage shows.
 		loads := l.loading.stage == "" && h.loading.advancedWithin(p.s.config.Lease, p.s.now)
 		if h.device.preemptor() != nil || downloads || loads {
 			h.stall.helperWait += elapsed
@@ -408,7 +435,7 @@ func (p *groups) cancelHung(l *lease, reason string) {
 	}
 }
 
-// cancelHelpersIfLate replaces stall detection for a group that reports no counters, because its workers run an older
+// cancelHelpersIfLate replaces stall detection for a group that is not open, such as one whose workers run an older
 // release. If the coordinator is late even by the prediction for a whole proof, and no device is free for a hedge, the
 // helpers are cancelled to free their devices. The coordinator gets one more lease period, because a first prediction
 // can be far off.

@@ -7,19 +7,23 @@ import (
 	"time"
 )
 
-// A queued job is stranded if no device or group can prove it, for example because its worker has gone, or because it
-// was accepted before any worker joined. Its decision text says why. It normally fails after Config.DeviceWait, unless
-// that is zero (see strandedLimit).
+// A job can be accepted and then have nowhere to run, for example because the only worker with enough memory has gone.
+// Such a job is stranded: no device can prove it, and no group of devices can share it. It should not wait for ever,
+// and it should not hold up the jobs that can run. checkStranded therefore sorts the queued jobs into three cases:
 //
-// If there are devices, but they cannot prove the job (see Need), the job is normally also parked. A parked job keeps
-// the state JobQueued, but is neither in the queue nor in the predicted wait, so it delays no job that those devices
-// can prove.
+//	devices                         stranded  in the queue and in the predicted wait
+//	some can prove the job          no        yes
+//	there are none                  yes       yes
+//	there are only unsuitable ones  yes       normally not: the job is parked
+//
+// A parked job keeps the state JobQueued, and returns to the queue when a suitable device appears. A job that stays
+// stranded for too long fails (see strandedLimit). Until then, its status says what it lacks.
 
 // strandedCheckInterval is the usual time between two checks for stranded jobs.
 const strandedCheckInterval = 5 * time.Second
 
-// checkStranded marks, parks, requeues and fails jobs according to whether they are stranded. That visits all jobs, so
-// it runs only when it is due.
+// checkStranded marks, parks, requeues and fails jobs according to whether they are stranded. Step calls it for every
+// event, but a check visits all jobs, so it returns at once unless a check is due.
 func (s *Scheduler) checkStranded(e Event) {
 	if !s.isStrandedCheckDue(e) {
 		return
@@ -35,8 +39,8 @@ func (s *Scheduler) checkStranded(e Event) {
 	for _, j := range affected {
 		reason := reasons[s.requirementsOf(j)]
 		devicesInadequate := reason != "" && anyDevice
-		// A job is not parked while it has a proof that awaits comparison, helpers from an earlier group, or devices
-		// that are held to take over from its coordinator.
+		// Partial work is a proof that awaits comparison with a second proof, or the helpers of an earlier attempt at a
+		// split proof. Nor is a job parked while devices are held for it to replace a lost coordinator.
 		hasPartialWork := len(j.checks.roundResults) > 0 || len(j.groupState.helpers) > 0
 		shouldPark := devicesInadequate && !hasPartialWork && !s.groups.awaitsTakeOver(j)
 		s.setParked(j, shouldPark)
@@ -68,8 +72,10 @@ func (s *Scheduler) isStrandedCheckDue(e Event) bool {
 	return due
 }
 
-// strandedLimit returns how long a job may be stranded, or 0 for no limit, and the code with which it then fails. A job
-// has a separate limit if it could be proved by its suspects, the workers that it avoids after a failed check.
+// strandedLimit returns how long a job may be stranded, or 0 for no limit, and the code with which it then fails.
+//
+// The limit is normally Config.DeviceWait. A job that could run only on its suspects has a separate limit. Suspects are
+// workers that are barred from a zero-knowledge job, because they may have caused a failed check of its proof.
 func (s *Scheduler) strandedLimit(j *job) (wait time.Duration, code string) {
 	if s.suspicion.isBlockedBySuspects(&j.Job) {
 		return suspectsWait, CodeSuspectWorkers
@@ -77,11 +83,11 @@ func (s *Scheduler) strandedLimit(j *job) (wait time.Duration, code string) {
 	return s.config.DeviceWait, CodeNoDevice
 }
 
-// requirements holds the properties of a job that decide whether a device or a group can prove it. It is a map key, so
-// that the answer is computed only once for equal jobs.
+// requirements holds the properties of a job that decide whether a device or a group can prove it. strandedJobs uses it
+// as a cache key, so that a thousand jobs with equal requirements are compared with the devices only once.
 type requirements struct {
 	memory       uint64
-	plans        *DevicePlan // identifies the list of plans, which jobs share, by its first element
+	plans        *DevicePlan // &Job.Plans[0]; it stands for the slice, which jobs share but a map key cannot contain
 	witness      uint64
 	level        uint32
 	needs        uint64

@@ -6,13 +6,20 @@ import (
 	"time"
 )
 
-// A hiding (zero-knowledge) proof conceals its witness with random masks, and a faulty worker could reveal the witness
-// in a proof that is still valid: if it proves alone on a CPU, nothing checks the masks. A split proof, which a
-// coordinator computes with helpers, is checked, and a failed check shows that one of those workers is faulty. They all
-// become suspects, and may not work on that job again unless an audit clears them.
+// A hiding (zero-knowledge) proof conceals its witness with random masks. A faulty worker that omits a mask can make a
+// proof that is valid but reveals the witness, and nothing checks the masks if it proves alone on a CPU. In a split
+// proof, which a coordinator computes with helpers, the masks are checked. If a split proof fails a check, one of its
+// workers is faulty, and retrying the job on that worker alone could leak the witness unnoticed.
 //
-// The scheduler learns of a failed check in three ways, each with a failedCheckIn method. It passes the result to
-// addSuspects.
+// The scheduler usually does not know which worker is faulty, so it bars all of them from the job, as suspects. An
+// audit, which repeats the proof's steps to find the wrong result, can clear the others later. For example:
+//
+//	event                                             suspects   may prove the job
+//	A, B and C share the proof; A reports it invalid  A, B, C    other workers only
+//	the audit finds that B was faulty                 B          A, C and other workers
+//
+// The scheduler learns of a failed check from the coordinator's report, from the rejection of the finished proof, or
+// from a worker that reconnects. Each source has a failedCheckIn method, whose result goes to addSuspects.
 
 // suspectsWait is how long a job waits if only its suspects could prove it. An audit may clear some of them meanwhile,
 // and other workers may reconnect.
@@ -87,8 +94,8 @@ func (p *suspicion) failedCheckInRejection(e ProofRejected) failedCheck {
 	return failedCheck{job: j, workers: []WorkerID{j.checks.assembled.worker}}
 }
 
-// failedCheckInResident returns the failed check that a resident part shows, if any. A resident part is work that a
-// reconnecting worker still has. The worker has been ordered to drop this part, so its report will never arrive.
+// failedCheckInResident returns the failed check that a reconnecting coordinator announces, if any. r describes work
+// that the worker still has. The worker has been ordered to drop that work, so no report of the failure will arrive.
 func (p *suspicion) failedCheckInResident(w *worker, r Resident) failedCheck {
 	j, d := p.s.jobs[r.Job], p.s.deviceByID[r.Device]
 	coordinatorFailedCheck := r.InvalidProof && !r.IsHelper && r.hasValidRank()
@@ -141,8 +148,8 @@ func (p *suspicion) addSuspects(c failedCheck) {
 	}
 }
 
-// handleAudited clears the other participants of a failed check once an audit, which repeats the proof's steps, has
-// found the faulty participant.
+// handleAudited clears the suspects that an audit has shown to be innocent. If the audit blames one of a job's latest
+// suspects, the others among them are cleared, provided that they took part in the audited proof.
 func (p *suspicion) handleAudited(e Audited) {
 	hasDeviceOf := func(devices []DeviceID, w WorkerID) bool {
 		return slices.ContainsFunc(devices, func(id DeviceID) bool { return id.worker() == w })

@@ -5,24 +5,69 @@ import (
 	"time"
 )
 
-// A split proof is made by a group of devices: a coordinator and its helpers. If the coordinator is lost, the helpers
-// still have the witness and most of the results, so they can take over instead of starting again:
+// A split proof is made by a group of devices: a coordinator and its helpers. Starting again after the loss of the
+// coordinator would waste the work of the whole group, although the helpers still have the witness and most of the
+// results. In a takeover, the former helpers (the takeover candidates) form a new group and continue from those results.
 //
-//  1. The job waits a while, because a coordinator whose lease has only expired may still be proving
-//     (deferForCoordinator).
-//  2. The helpers' leases are cancelled (cancelHelpersIfAbandoned). Their devices, the takeover candidates, may be held
-//     (reserved) for the job.
-//  3. When those leases are released, some candidates are chosen as successors (chooseSuccessors). They form a new
-//     group, in which one of them coordinates (resumeGroup).
+// placeJob calls takeOver before it considers any other placement. Each call goes as far down this table as it can:
 //
-// takeOver is called when the job is to be placed, and goes through as many of these stages as it can.
+//	situation                                       action
+//	the coordinator may still be proving            wait for it to reconnect (deferForCoordinator)
+//	that wait is over                               cancel the helpers' leases (cancelHelpersIfAbandoned)
+//	no candidates, or two proofs are wanted         no takeover: the job is placed like any other
+//	other jobs wait, and the results are not        no takeover either
+//	  worth the devices (isWorthHolding)
+//	a usable helper still has its old lease         wait for its release
+//	the candidates have enough memory               grant the job to them (chooseSuccessors, resumeGroup)
+//	otherwise                                       no takeover; forget the candidates
 //
-// A job's caller is the client that sends the witness directly to a worker. While caller.absenceAllowed is set, that
-// client is away, and the helpers have the only available copy.
+// Between its old lease and its new one, a candidate would look free to other jobs. A hold may reserve it meanwhile.
+//
+// For some jobs, the client (the caller) sends the witness directly to a worker, and the cluster stores no copy. While
+// caller.absenceAllowed is set, that client is away, so the job depends on the helpers' copy of the witness.
 
 // crashesMax is the number of crashed coordinators after which a job is split only if it must be, because the split may
 // be the cause. A hang is more often a wrong prediction or a faulty machine, so its limit is Config.AttemptsMax.
 const crashesMax = 2
+
+// takeOver tries to grant a job whose coordinator is lost to its helpers. placed is true if it did. wait is true if the
+// job must wait, either for the coordinator to reconnect or for the helpers to release their former leases. If both are
+// false, there is no takeover.
+func (p *groups) takeOver(j *job) (placed, wait bool) {
+	p.cancelHelpersIfAbandoned(j)
+	stillWaiting := p.deferForCoordinator(j)
+	if stillWaiting {
+		j.decision = waitingFor(WaitCoordinator)
+		return false, true
+	}
+	if !p.mayTakeOver(j) {
+		return false, false
+	}
+	worthIt := func(id DeviceID) bool { return p.s.deviceByID[id] != nil && p.isWorthHolding(j, p.s.deviceByID[id]) }
+	othersWait := p.otherJobsWait(j)
+	if othersWait && !slices.ContainsFunc(j.groupState.takeoverCandidates, worthIt) {
+		return false, false
+	}
+	awaitsFormerLeases := slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return p.s.isUsable(l.device) })
+	if awaitsFormerLeases {
+		return false, true
+	}
+	successors := p.chooseSuccessors(j, forParticipant)
+	// The caller is absent, so only the former helpers have the witness. Accept busy devices too.
+	if successors == nil && j.caller.absenceAllowed {
+		successors = p.chooseSuccessors(j, forBusyTakeover)
+	}
+	if successors == nil {
+		j.groupState.takeoverCandidates = nil // The helpers would drop their results before the next chance.
+		if p.formingJob != j {
+			p.releaseHolds(j)
+		}
+		return false, false
+	}
+	p.resumeGroup(j, successors, allSupportJoins(successors), "the coordinator is lost: the helpers continue with the results that they have")
+	p.s.dequeue(j)
+	return true, false
+}
 
 // mayTakeOver reports whether the job's helpers may still replace a lost coordinator. They may not if the job must be
 // proved twice, as a check.
@@ -80,8 +125,9 @@ func (j *job) hasMissingCoordinator() bool {
 	return latest != nil && !latest.participants[0].missingSince.IsZero()
 }
 
-// deferForCoordinator reports whether the job should still wait for the coordinator of its latest group to reconnect. It
-// may update the job's decision and the time of the next wake-up; see deferForEarlierWorker.
+// deferForCoordinator reports whether the job should still wait for the coordinator of its latest group to reconnect. A
+// coordinator that has lost only its connection to the leader goes on proving, and a takeover would discard its work.
+// The call may update the job's decision and the time of the next wake-up; see deferForEarlierWorker.
 func (p *groups) deferForCoordinator(j *job) bool {
 	latest := j.groupState.latest
 	if !j.hasMissingCoordinator() || len(p.s.devices) == 0 {
@@ -132,45 +178,6 @@ func (p *groups) cancelHelpersIfAbandoned(j *job) {
 		p.holdTakeoverCandidates(j, 2*p.s.config.Lease)
 	}
 	p.cancelHelpers(j, "the coordinator did not reconnect")
-}
-
-// takeOver tries to grant a job whose coordinator is lost to its helpers. placed is true if it did. wait is true if the
-// job must wait, either for the coordinator to reconnect or for the helpers to release their former leases. If both are
-// false, there is no takeover.
-func (p *groups) takeOver(j *job) (placed, wait bool) {
-	p.cancelHelpersIfAbandoned(j)
-	stillWaiting := p.deferForCoordinator(j)
-	if stillWaiting {
-		j.decision = waitingFor(WaitCoordinator)
-		return false, true
-	}
-	if !p.mayTakeOver(j) {
-		return false, false
-	}
-	worthIt := func(id DeviceID) bool { return p.s.deviceByID[id] != nil && p.isWorthHolding(j, p.s.deviceByID[id]) }
-	othersWait := p.otherJobsWait(j)
-	if othersWait && !slices.ContainsFunc(j.groupState.takeoverCandidates, worthIt) {
-		return false, false
-	}
-	awaitsFormerLeases := slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return p.s.isUsable(l.device) })
-	if awaitsFormerLeases {
-		return false, true
-	}
-	successors := p.chooseSuccessors(j, forParticipant)
-	// The caller is absent, so only the former helpers have the witness. Accept busy devices too.
-	if successors == nil && j.caller.absenceAllowed {
-		successors = p.chooseSuccessors(j, forBusyTakeover)
-	}
-	if successors == nil {
-		j.groupState.takeoverCandidates = nil // The helpers would drop their results before the next chance.
-		if p.formingJob != j {
-			p.releaseHolds(j)
-		}
-		return false, false
-	}
-	p.resumeGroup(j, successors, allSupportJoins(successors), "the coordinator is lost: the helpers continue with the results that they have")
-	p.s.dequeue(j)
-	return true, false
 }
 
 // takeOverOnBusyDevices tries the takeover of each job whose only copy of the witness is on a busy device. It is needed
@@ -248,12 +255,12 @@ func (p *groups) resumeGroup(j *job, devices []*device, open bool, reason string
 	p.sendGrants(leases, resumes, reason)
 }
 
-// needsTieBreakRun reports whether the device must repeat all steps of an invalid proof that two workers made. If so,
-// the job is resumed on that device alone.
+// needsTieBreakRun reports whether the device must repeat all steps of an invalid proof that two workers made. This is
+// no takeover, but that run also begins with resumeGroup, on the device alone, so that the steps stay the same.
 //
-// The faulty worker is found by a majority of journals (records of the steps' results), so a third journal is needed.
-// A voter (Raft member) normally supplies it. The device does so if the job is too large for a voter, or is attached
-// (the cluster does not store its witness).
+// The faulty worker is found by comparing journals (records of the steps' results). Two journals that disagree do not
+// show which is wrong, so a third is needed. A voter (Raft member) normally supplies it. The device does so if the job
+// is too large for a voter, or is attached (the cluster does not store its witness).
 func (p *groups) needsTieBreakRun(j *job, d *device) bool {
 	pairFailed := j.groupState.hadInvalidProof && j.groupState.splitDisabled && len(j.groupState.latest.workers()) == 2
 	if !pairFailed || j.blame.avoids(d) {

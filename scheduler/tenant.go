@@ -31,7 +31,7 @@ type fairness struct {
 	settings    TenantsChanged
 	tenants     map[string]*tenant
 	totalWeight int
-	baseline    fairShare // the virtual times at which a newly active tenant starts
+	baseline    fairShare // the virtual times (for all work, and for consensus jobs) at which a newly active tenant starts
 	// debts keeps the fairShare of tenants that had used more than their share when their last job ended.
 	debts      map[string]fairShare
 	deviceTime map[string]time.Duration // used by each tenant since the last call of TakeDeviceTime
@@ -47,7 +47,7 @@ type tenant struct {
 	limits                     TenantLimits
 	jobCount, reservationCount int
 	consensusJobs              int // how many of its jobs have the most urgent class, Consensus
-	parkedAggregationJobs      int // how many of its jobs belong to aggregations (trees of proofs) and are parked (stranded.go)
+	parkedAggregationJobs      int // how many of its jobs in aggregations (trees of proofs) are parked: no device can take them
 	queues                     [classCount]*tenantQueue
 	reservedCells              map[workKey]uint64 // the trace cells (a measure of work) of its reservations
 	devices                    map[*device]int    // the number of its live leases by device, without zero entries

@@ -6,14 +6,19 @@ import (
 	"time"
 )
 
-// This file limits the running time of an attempt, so that a hung proof does not keep a device for ever. The limit is
-// derived from the predicted time, and is extended while the proof advances. The worker enforces it, and the leader
-// steps in only if the worker fails to.
+// A hung proof must not keep a device for ever, but a slow proof that still advances should be allowed to finish. Each
+// attempt therefore has two limits: one on its time without progress, and one on its total time.
 //
-// A part is one device's work for a job, and a lease is the scheduler's record of it. A split proof has a coordinator
-// and helpers, each with its own part. A registered job proves a tenant's own circuit; other jobs prove built-in
-// circuits. The operator limits the former with Config.CircuitTimeLimit, unless Config.LongCircuits is set, and the
-// latter with Config.TimeLimitMax.
+// For example, with the default Config, a built-in circuit that is predicted to take 30 seconds may run for 20 times as
+// long, 10 minutes, without progress. If it completes a tenth of its work after 7 minutes, it may run until minute 17.
+// No progress takes it beyond the operator's total limit of one hour. That limit depends on the circuit:
+//
+//	a built-in circuit                          Config.TimeLimitMax
+//	a tenant's own circuit (job.isRegistered)   Config.CircuitTimeLimit, or none with Config.LongCircuits
+//
+// The worker enforces the limits, and its report of a timeout leads to handleTimeLimit. In case the worker fails to,
+// the leader tracks the same limits in each lease, its record of one device's work for a job (a part). Heartbeats
+// extend the lease's limit (extendIfAdvanced), and a part that runs well beyond it is cancelled (cancelOverdue).
 
 // milestones is the number of equal fractions into which the work on a proof, or on its proving key, is divided. Each
 // completed fraction restarts the time limit. A worker reports its own progress, so this bounds how often a dishonest
@@ -23,10 +28,7 @@ const milestones = 10
 // milestoneOf returns the number of milestones that the work has reached.
 func milestoneOf(w Work) int { return int(min(w.Done, 1) * milestones) }
 
-// attemptLimit is the time limit of a lease. Progress moves timeLimit from stallLimit towards totalLimit.
-//
-// For example, with a stallLimit of 10 minutes, a milestone after 7 minutes of running moves timeLimit from 10 to 17
-// minutes, unless totalLimit is less.
+// attemptLimit is the time limit of a lease. timeLimit begins at stallLimit, and progress moves it towards totalLimit.
 type attemptLimit struct {
 	timeLimit    time.Duration // the running time at which the attempt ends, unless it advances first
 	stallLimit   time.Duration // the longest time without progress
@@ -83,8 +85,8 @@ func (l *lease) extendIfAdvanced(state DeviceState, now time.Time) {
 	}
 }
 
-// timeLimit returns how long an attempt at the job may run on the device without progress.
-// A job that has timed out before gets the longest limit, because its device may only have been slow.
+// timeLimit returns the stallLimit of a new attempt: how long the job may run on the device without progress. A job that
+// has timed out before gets the operator's whole limit, because its device may only have been slow.
 func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
 	predicted := float64(d.predictRunTime(j))
 	if !j.isRegistered() {
@@ -129,7 +131,8 @@ func (c *Config) timeLimitFor(predicted float64) time.Duration {
 // circuitTimeLimit returns the operator's time limit for a tenant's own circuit.
 func (c Config) circuitTimeLimit() time.Duration { return cmp.Or(c.CircuitTimeLimit, c.TimeLimitMax) }
 
-// exceedsLongestLimit reports whether the job is predicted to need more than the longest time limit on the device.
+// exceedsLongestLimit reports whether the job is predicted to need more than the longest time limit on the device. Such
+// a device does not get the whole job if a trusted device is fast enough (hasMoreCapableDevice).
 func (s *Scheduler) exceedsLongestLimit(d *device, j *job) bool {
 	run := d.predictRunTime(j)
 	lowerOperatorLimit := min(s.config.TimeLimitMax, s.config.circuitTimeLimit())
@@ -151,10 +154,13 @@ func (p *blame) cancelOverdue(l *lease) {
 	p.handleTimeLimit(l, "the worker did not stop the job")
 }
 
-// handleTimeLimit handles an attempt that has ended at its time limit. A job of a built-in family is then suspected of
-// hanging. A tenant's circuit is more likely too much work for the device, and each attempt is expensive. It gets one
-// more attempt if more time or another worker could help, and then fails. It is not quarantined, so that it can be
-// submitted again with a higher limit.
+// handleTimeLimit decides what happens to a job whose attempt has ended at its time limit.
+//
+// A job of a built-in circuit is suspected of hanging, and is handled like one that has crashed.
+//
+// A tenant's circuit is more likely just too much work for the device. Each attempt is expensive, so the job is retried
+// only if more time or another worker could help. Otherwise it fails, unless another attempt is still under way. It is
+// not quarantined, so that it can be submitted again with a higher limit.
 func (p *blame) handleTimeLimit(l *lease, reportedReason string) {
 	j, d := l.job, l.device
 	if !j.isRegistered() {

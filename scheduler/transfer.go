@@ -2,12 +2,24 @@ package scheduler
 
 import "cmp"
 
-// This file predicts the network time of a split proof. Attached traces (those that the submitting program sends) and
-// the quotient reach the helpers through a pipeline, in which each worker relays the data to the next.
+// Splitting a proof saves computing time, but adds network time. This file predicts that time, so that the scheduler can
+// decide whether a group is worthwhile (split_decision.go). There are four transfers:
 //
-// A worker decrypts, copies and encrypts each byte that it receives or sends. On a fast link, that CPU work determines
-// the time of a transfer. It is measured in cells, so that a device's proving speed also predicts its transfers. One cell
-// of work is the cost of proving one field element of a trace.
+//	uploadSeconds    the witness goes to the device that begins the proof
+//	relaySeconds     attached traces, which the submitting program sends, go on from there to the helpers
+//	downloadSeconds  a witness that the cluster stores goes from the leader to each helper
+//	quotientSeconds  the quotient goes from the helpers to the coordinator, and then back to all helpers
+//
+// Attached traces and the quotient reach the helpers through a pipeline, in which each worker relays them to the next.
+//
+// On a fast link the CPU limits a transfer, because a worker decrypts, copies and encrypts each byte. That work is
+// measured in cells (the cost of proving one field element of a trace), so that a device's proving speed also predicts
+// its transfers. For example, a reference core needs 0.03 cells · 100 ns = 3 ns for a byte. On an unlimited link:
+//
+//	cores      Rate      RelayRate
+//	1          333 MB/s  167 MB/s
+//	2          667 MB/s  333 MB/s
+//	4 or more  667 MB/s  667 MB/s
 
 // coresPerTransfer is how many cores can share one direction of a transfer. One goroutine serves the connection, and another
 // copies and hashes the pieces. Their work is assumed to be equal, because only workers with one core have been timed.
@@ -20,7 +32,7 @@ const transferCellsPerByte = 0.03
 // referenceCellTime is the nanoseconds for one cell on the reference core, which defines the unit.
 const referenceCellTime = 100
 
-// Host is the CPU of a device's worker.
+// Host describes the CPU that does the transfers of a device.
 type Host struct {
 	Threads int // of the device
 	// CellTime is the nanoseconds in which these threads together do one cell of work. Zero means that each core has
@@ -29,10 +41,10 @@ type Host struct {
 }
 
 // Rate returns the bytes per second that the worker can receive, or send. link is the link's bytes per second.
-func (h Host) Rate(link float64) float64 { return h.rateOfEach(1, link) }
+func (h Host) Rate(link float64) float64 { return h.rateOfEach(1 /* directions */, link) }
 
 // RelayRate is Rate for a worker that passes on what it receives.
-func (h Host) RelayRate(link float64) float64 { return h.rateOfEach(2, link) }
+func (h Host) RelayRate(link float64) float64 { return h.rateOfEach(2 /* directions */, link) }
 
 // rateOfEach returns the bytes per second in each direction, if the cores are shared among 1 or 2 directions.
 func (h Host) rateOfEach(directions int, link float64) float64 {
@@ -65,8 +77,8 @@ func (p *groups) pipelineRate(j *job, devices []*device) float64 {
 	slowest := p.transferRate(coordinator, j)
 	for _, d := range devices {
 		host := d.host(j)
-		// Measured speeds are noisy, so their minimum would be too pessimistic. Replace d's own cell time with the
-		// coordinator's, multiplied by how many times slower d is. rateRatio returns 1 for a small difference.
+		// Measured speeds are noisy, so their minimum would be too pessimistic. d therefore counts as having the
+		// coordinator's speed, unless it is clearly slower or faster (rateRatio).
 		if !d.isGPU && !coordinator.isGPU {
 			host.CellTime = coordinator.cellTime(j.rateIndex) * rateRatio(d, coordinator, j)
 		}
@@ -96,7 +108,8 @@ func (p *groups) downloadSeconds(j *job, helpers int) float64 {
 	return float64(j.InputBytes) * float64(helpers) / p.s.config.SplitBandwidth
 }
 
-// quotientSeconds is the time in which the coordinator collects the quotient, which then goes down the pipeline.
+// quotientSeconds is the time in which the coordinator collects the quotient, which then goes down the pipeline. For
+// example, with 3 helpers, 100 MB and 100 MB/s everywhere, it collects 75 MB in 0.75 s, and the pipeline takes 1 s.
 func (p *groups) quotientSeconds(j *job, devices []*device) float64 {
 	if len(devices) == 1 {
 		return 0

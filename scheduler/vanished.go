@@ -6,23 +6,33 @@ import (
 )
 
 // A worker that stops answering has either died or lost its connection, and the leader cannot tell which. If it has
-// died, its job may be the cause, for example by exhausting its memory. This file therefore counts vanished workers
-// against their jobs. A job with isolateAfter such workers runs alone on its device, and a job with too many fails.
-// Counts are taken back if the worker's process reconnects, or if the proof advances.
+// died, its job may be the cause, for example by exhausting its memory. Retried without a limit, such a job would kill
+// one worker after another. Each job therefore counts the workers that vanished while they computed it (lostWorkers):
+//
+//	count                                     consequence
+//	1                                         The job is retried.
+//	isolateAfter                              The job is suspected of killing workers, and runs alone on its device.
+//	max(Config.AttemptsMax, isolateAfter+1)   The job fails, unless it still has another lease.
+//
+// Workers also vanish for unrelated reasons, so the count falls again when there is evidence for the job: a vanished
+// process reconnects (handleWorkerReappeared), or the proof gets further than before (recordProgress).
 
 // isolateAfter is the number of workers that must vanish during a job before the job runs alone.
 const isolateAfter = 2
 
 // handleWorkerVanished ends a lease whose worker has disappeared. It may blame the job if the device was computing the
-// job's proof at the time, alone or as its coordinator. It is called once for each of the worker's leases.
+// job's proof at the time, alone or as its coordinator.
+//
+// It is called once for each of the worker's leases, and each call changes the device's queue. A later call must
+// therefore work out what the device was doing before the first call.
 func (p *blame) handleWorkerVanished(l *lease, reason string) {
 	j := l.job
 	d := l.device
-	// A device runs its leases in order. A lease has begun once it is first in that queue, and is running once the
-	// worker confirms that. One that has begun only now, because an earlier call ended the lease before it, never ran.
+	// A lease counts as begun once it is first in its device's queue. If the queue was [A, B], the call for A has made B
+	// begin at this very moment, although B never ran.
 	ran := l.isRunning() || (l.hasBegun() && l.start.Before(p.s.now))
-	// If the device had paused one lease to run another, the preemptor, only the preemptor was computing. Ending either
-	// lease erases that fact from the device, so the first call records it on both leases, for the calls that follow.
+	// If the device had paused A to run a more urgent lease, the preemptor, only the preemptor was computing. Ending
+	// either lease erases that fact from the device, so the first call records it on both leases.
 	if preemptor := d.preemptor(); preemptor != nil {
 		d.currentLease().wasPaused, preemptor.wasPreemptor = true, true
 	}
@@ -48,9 +58,9 @@ func (p *blame) blameJobForVanishing(l *lease) {
 	if len(j.blame.lostWorkers) >= isolateAfter && j.state != JobEnded {
 		j.blame.avoid(d)
 		p.isolate(j)
-		// A proof that helpers can join (an open group) needs more memory, even while it has no helpers. That may be
-		// the cause, so the next attempts use an ordinary, unsplit proof, unless one bad worker could explain all the
-		// failures. l is not a helper's lease here, and it becomes a coordinator's only when its group gets helpers.
+		// An open group is a proof that helpers can join. It needs more memory than an unsplit proof even before any helper
+		// has joined, and until then its lease does not count as a coordinator's. That memory may have killed the worker,
+		// so the next attempts are unsplit, unless one bad worker could explain all the failures.
 		wasAloneInOpenGroup := l.isInOpenGroup() && !l.isCoordinator()
 		if wasAloneInOpenGroup && !p.onlyWorkerAtFault(j, w) {
 			j.blame.vanishedInOpenGroup = true

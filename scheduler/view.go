@@ -23,18 +23,21 @@ type View struct {
 	CallerAbsent, Unfed int
 	// OldestUnproven is the age of the oldest job without a proof. Jobs that wait for their caller do not count.
 	OldestUnproven time.Duration
-	// OldestUnserved is like OldestUnproven, but omits the jobs of a tenant's own circuits while a device works for
-	// that tenant, because such jobs are meant to queue. Parked jobs, which no present device can hold (stranded.go),
-	// are not omitted.
+	// OldestUnserved is like OldestUnproven, but omits the jobs that are meant to queue. Such a job is for a tenant's own
+	// circuit, a device already works for that tenant, and the job is not parked (see Stranded).
 	OldestUnserved time.Duration
 	// WaitingWork predicts how long one average worker would need for the jobs that wait only for a device.
 	WaitingWork time.Duration
-	// BusyWorkers counts the workers that have work and have not reported that they are draining. A helper that its group
-	// does not need is not counted as work. NeededWorkers adds the workers that the largest waiting job or incomplete
-	// group needs, and is at least the number that a recently refused job needs.
+	// BusyWorkers counts the workers that have work and have not reported that they are draining. A large proof may be
+	// split among a group of devices, and helping a group that does not need the help is not counted as work.
+	//
+	// NeededWorkers is BusyWorkers plus the largest number of workers that any one queued job or running group lacks.
+	// For example, 3 busy workers and queued jobs that need 1, 4 and 4 workers give 3 + 4 = 7. If a job was recently
+	// refused for lack of workers, NeededWorkers is at least the number that it needed. A queued job does not count if
+	// its caller is absent, or if it would exceed its tenant's limit on devices.
 	BusyWorkers, NeededWorkers int
-	// Stranded counts the queued jobs that the existing devices cannot prove. StrandedReason gives the reason for the
-	// oldest of them.
+	// Stranded counts the parked jobs. They are set aside because there are devices, but no device or group can prove
+	// them (stranded.go). StrandedReason gives the reason for the oldest of them.
 	Stranded       int
 	StrandedReason string
 	// Unreachable lists the pairs of connected workers that have recently failed to connect to each other.
@@ -82,7 +85,7 @@ type DeviceView struct {
 // These values of DeviceView.Standing are temporary, and end without an operator's action.
 const (
 	standingBackoff  = "rests after a failure"
-	standingReserved = "empties for a suspected job"
+	standingReserved = "empties for a suspected job" // It finishes its work, so that such a job can run alone on it.
 	// StandingHeld is that of a device that is held for a proving group.
 	StandingHeld = "held for a proving group"
 )
@@ -216,6 +219,15 @@ func (s *Scheduler) viewClasses(v *View) {
 	}
 }
 
+// viewDevice returns a snapshot of one device. Each lease in the device's queue is for a part: a whole proof, or a
+// share of a split proof. The device may pause one part to run another, the preemptor. Ignoring cancelled leases:
+//
+//	queue                                               Running  Paused  Waiting
+//	A (begun), B                                        A                B
+//	A (begun), P (preemptor)                            P        A
+//	P (preemptor, begun), A (resumed split, not begun)  P        A
+//
+// In the last row, A's group continues an earlier group's proof, and A has taken over a paused helper's work.
 func (s *Scheduler) viewDevice(d *device) DeviceView {
 	v := DeviceView{
 		ID: d.id, Worker: d.worker.id, Kind: d.kind, Build: d.build, Threads: d.threads,
@@ -228,13 +240,13 @@ func (s *Scheduler) viewDevice(d *device) DeviceView {
 	for _, l := range d.queue {
 		switch {
 		case l.isCancelled():
-		case l == d.preemptor(): // An earlier iteration has taken the paused part, if any, for the running part.
+		case l == d.preemptor(): // The paused lease is earlier in the queue, so v.Running holds its job so far.
 			v.Paused = v.Running
 			v.Running = l.job.ID
 			v.Left = max(l.predictRunTime()-s.now.Sub(l.grantedAt), 0)
 		case l.hasBegun():
 			v.Running, v.Left = l.job.ID, l.shownLeft(s.now)
-		case l.isSplit() && l.group.resumed && d.runsPreemptorFirst(): // It has taken over a paused helper's work.
+		case l.isSplit() && l.group.resumed && d.runsPreemptorFirst(): // This is the last row of the table.
 			v.Paused = l.job.ID
 		default:
 			v.Waiting = append(v.Waiting, l.job.ID)

@@ -6,13 +6,18 @@ import (
 	"time"
 )
 
-// This file predicts the wait by which admission control decides whether to refuse a new job. It is the time until a
-// suitable device is free for the job, counting only the delay that the job's own tenant has caused. Other tenants
-// count only by the fair share that they get while the tenant's own queue is served, so a tenant with no queued,
-// reserved, announced or running work is never refused because of the wait.
-
-// Work is measured in cells (entries of the trace tables). A flow is a set of similar jobs in a tenant's queue. A lower
-// Class is more urgent, so queues[:c+1] are the queues of class c and of the more urgent classes.
+// A tenant that submits jobs faster than the cluster proves them should be told to retry later. Admission control
+// therefore refuses a job of a built-in circuit if it would wait longer than Config.WaitMax for a device. This file
+// predicts that wait. It counts only the delay that the job's own tenant has caused, so that a busy tenant cannot get
+// an idle tenant's jobs refused. There are three stages:
+//
+//  1. tenantBacklog sums the tenant's work that no device has yet. Suppose that the devices together need 10 s for it.
+//  2. addOtherTenantsTurns adds the fair share that other tenants get meanwhile. Two tenants of the same weight as this
+//     one, with 60 s and 3 s of queued work, get 10 s and 3 s. The total is 23 s.
+//  3. timeUntilDeviceFree spreads that total over the devices, after the tenant's jobs that they already have.
+//
+// Work is measured in cells (entries of the trace tables). A tenant has one queue for each priority Class, and a queue
+// groups similar jobs into flows. A lower Class is more urgent, so queues[:c+1] are those that a job of class c waits for.
 
 // workKey groups work by priority class and by the index of its Job.RateKey.
 type workKey struct {
@@ -22,34 +27,34 @@ type workKey struct {
 
 // predictWait returns the predicted wait of the requested job. Less urgent classes do not count.
 //
-// The wait is zero if the suitable devices that are free outnumber the tenant's reservations (jobs that are admitted
-// but not yet accepted). A device is free if the tenant may use it now, and it is idle or is only a helper that its
-// group does not need. This shortcut does not apply before a new leader begins to grant, because devices then stay idle
-// however many jobs wait.
+// If a suitable device is free and the tenant may use it now, the job starts at once and nothing is summed. A helper
+// that its group does not need counts as free. Each of the tenant's reservations (jobs that are admitted but not yet
+// accepted) will take one free device first. This shortcut does not apply until a new leader begins to grant
+// (holdOffUntil), because devices then stay idle however many jobs wait.
 func (s *Scheduler) predictWait(a AdmissionRequest) time.Duration {
 	j := s.candidateJob(a.job())
 	t := j.tenant
 	capable := s.filter(j, forCapacity)
 	var suitable []*device
-	idle := 0
+	freeCount := 0
 	for _, d := range s.devices {
 		if capable.allows(d) {
 			suitable = append(suitable, d)
 			free := d.isUnused() || s.groups.optionalHelper(d) != nil
 			usable := free && s.isUsable(d)
 			if usable && t.mayUse(d) && s.groups.heldFor(d) == nil {
-				idle++
+				freeCount++
 			}
 		}
 	}
-	startsAtOnce := idle > t.reservationCount && !s.now.Before(s.holdOffUntil)
+	startsAtOnce := freeCount > t.reservationCount && !s.now.Before(s.holdOffUntil)
 	if startsAtOnce || len(suitable) == 0 {
 		return 0
 	}
 	smallest := slices.MinFunc(suitable, func(d, e *device) int { return cmp.Compare(d.memoryBytes, e.memoryBytes) })
 	own := s.tenantBacklog(t, a.Class, smallest)
 	work := s.addOtherTenantsTurns(t, a.Class, own)
-	// A tenant with a limit on devices works off its backlog on only that many devices.
+	// A tenant that may use only 2 of 8 devices needs at least 4 times as long for its backlog.
 	if limit := t.limits.Devices; limit > 0 && limit < len(suitable) {
 		work = max(work, clampDuration(float64(own)*float64(len(suitable))/float64(limit)))
 	}
@@ -62,8 +67,9 @@ func (d *device) isUnused() bool {
 }
 
 // tenantBacklog returns how long the devices together need for the tenant's work, of class c or more urgent, that no
-// device has yet. That work consists of queued jobs, reservations and the future jobs of aggregations. Queued jobs that
-// do not fit the smallest suitable device are omitted, because they do not delay the new job on that device.
+// device has yet. That work consists of queued jobs, reservations and announced work: the jobs that an aggregation (a
+// tree of recursive proofs) will submit later. Queued jobs that do not fit the smallest suitable device are omitted,
+// because they do not delay the new job on that device.
 func (s *Scheduler) tenantBacklog(t *tenant, c Class, smallest *device) (total time.Duration) {
 	add := func(d time.Duration) { total = min(total+d, durationMax) } // Map order does not affect a sum.
 	for _, q := range t.queues[:c+1] {
@@ -82,8 +88,8 @@ func (s *Scheduler) tenantBacklog(t *tenant, c Class, smallest *device) (total t
 		}
 	}
 	for _, e := range s.announcedWork {
-		// A parked job (stranded.go) blocks the rest of its aggregation. While the tenant has one, none of its future
-		// jobs count.
+		// A parked job is one that no device can take (stranded.go). It blocks the rest of its aggregation, so the
+		// tenant's announced work does not count while it has one.
 		if e.Tenant == t.name && e.Class <= c && t.parkedAggregationJobs == 0 {
 			add(s.clusterTime(e.Cells, s.rates.index(e.RateKey)))
 		}

@@ -6,10 +6,21 @@ import (
 	"time"
 )
 
-// This file produces the explanation that a user sees for a job: why it is still queued, or why it runs on only one
-// device. The explanations are computed on request. An oversized job fits no single device, so it needs a group of
-// devices, which the scheduler collects by holding them idle. In a group, one device coordinates and the others are
-// its helpers. Helpers can also join a proof that has begun on one device.
+// This file tells a user why a job is still queued, or why it runs on only one device.
+//
+// The scheduler stores its latest decision about a job in job.decision. That alone would often mislead, because a
+// placement pass does not look at every queued job. A job behind busy devices might say "queued as ..." for an hour.
+// Scheduler.Job therefore calls explain, which compares the job with the present devices, and falls back on the stored
+// decision if it finds nothing better:
+//
+//	the job                              explained by  example
+//	is queued, and fits one device       whyNoGrant    all 3 suitable devices are busy
+//	is queued, and needs a group         whyWaiting    devices are being held for another job's group
+//	runs on one device, without helpers  whyNotJoined  the device lacks the memory to be joined
+//
+// A group is several devices that share a proof: a coordinator and its helpers. An oversized job, which fits no single
+// device, needs a group from the start, and the scheduler collects one by holding devices idle. Other proofs may begin on
+// one device, and be joined by helpers later.
 
 // Wait says what a queued job waits for. Code compares this value, and never the text of a reason.
 type Wait uint8
@@ -26,19 +37,19 @@ const (
 	WaitBlocked
 	WaitDevice
 	WaitFasterDevice
-	WaitAllottedDevice
-	WaitEmptyDevice
+	WaitAllottedDevice // The planned division of jobs among unequal devices (allot.go) keeps the job off a device.
+	WaitEmptyDevice    // The job is suspected of causing a failure, so it needs a device to itself.
 	WaitEarlierWorker
 	WaitCoordinator
 	WaitTenantLimit
 	WaitOwnGroup
 	WaitOtherGroup
-	WaitGroup
+	WaitGroup // Devices are held for the job's group, and some still have work.
 	WaitGroupDevices
 	WaitGroupLimit
 	WaitGroupRetry
 	WaitOldHelpers
-	WaitRecruits
+	WaitRecruits // A long job waits for devices that are being freed to help it from the start (recruit.go).
 )
 
 // waitTexts has the beginning of each reason's text. explanation.detail continues it.
@@ -145,6 +156,8 @@ func (p *groups) whyNotJoined(l *lease) string {
 	case !d.worker.link.supportsJoins:
 		return fmt.Sprintf("%s runs a release whose proofs cannot be joined", d.id)
 	}
+	// The device must already accept helpers (an open group), or have the memory to coordinate, either by storing
+	// all blocks or in frugal mode, which recomputes rows.
 	canBeJoined := l.isInOpenGroup() || d.maxBlocks(j) == j.SplitProfile.Blocks || d.canCoordinateFrugally(j)
 	if !canBeJoined {
 		return whyTooSmallToCoordinate(d, j)
@@ -176,8 +189,9 @@ func (s *Scheduler) whyWaiting(j *job) explanation {
 	if j.caller.absent || !j.strandedSince.IsZero() {
 		return j.decision
 	}
+	// n says how many devices the job needs, and what would stop it even if all devices were idle (need.go). forming is
+	// the job, if any, for whose group devices are being held.
 	n, t := s.groups.need(&j.Job), j.tenant
-	// n has the number of devices that the job needs, and the obstacles to getting them.
 	switch forming := s.groups.formingJob; {
 	case n.Obstacles == NoDevice && j.decision.wait == WaitNew:
 		return explanation{wait: WaitWorker, detail: n.Reason}
@@ -210,8 +224,10 @@ func (s *Scheduler) whyNotInGroup(j *job) string {
 	return ""
 }
 
-// whyNoGrant does the work of whyWaiting for a job that fits a single device. If the latest decision is generic, it
-// finds what the job waits for: devices that are held for a group, busy devices, or a rule that excludes a device.
+// whyNoGrant does the work of whyWaiting for a job that fits a single device. It keeps a stored decision that names a
+// specific cause. Otherwise it sorts the devices that fit the job into held, busy and excluded devices, and reports the
+// first of these kinds that it finds, unless a device could take the job now. A job that is being retried keeps its
+// reason, and at most gains a clause.
 func (s *Scheduler) whyNoGrant(j *job) explanation {
 	wait := j.decision.wait
 	isGeneric := wait == WaitNew || wait == WaitTurn || wait == WaitRetry

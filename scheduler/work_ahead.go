@@ -1,33 +1,49 @@
 package scheduler
 
-// LevelAggregates is the top bit of a level. A level says what a worker's software can prove, or what a job requires
-// (Job.Level). Its lower 31 bits are a version of the Raft log, which here stands for the age of the software: a
-// worker's version must be at least the job's. A job with the top bit goes only to workers with that bit, which are
-// those that have the leader's set of aggregation programs.
-const LevelAggregates uint32 = 1 << 31
+// An aggregation combines many proofs through a tree of recursive proofs. A node of the tree becomes a job only once its
+// children are proved, so the queue shows only a part of the work that the cluster has accepted. Admission control would
+// therefore underestimate the backlog. To prevent that, the leader announces the rest of the work in WorkAhead events.
+//
+// For example, if 7 nodes of a million trace cells each have yet to become jobs, the leader announces 7 million cells.
+// After 4 of them have become jobs, which count by themselves, it announces 3 million.
+//
+// The end of the file decides which workers have the software for a job, such as a node of an aggregation.
 
-// levelSupports reports whether a worker's level meets a job's. The flag and the version are compared separately.
-func levelSupports(workerLevel, jobLevel uint32) bool {
-	hasFlag := jobLevel&LevelAggregates <= workerLevel&LevelAggregates
-	return hasFlag && jobLevel&^LevelAggregates <= workerLevel&^LevelAggregates
-}
-
-// handleWorkAhead records how much work of an aggregation (a tree of recursive proofs) has not become jobs yet, so that
-// admission control counts it as backlog. It replaces the earlier amount with the same ID. The work is measured in trace
-// cells, and an amount of zero removes the entry.
+// handleWorkAhead replaces an aggregation's announced work with the amount in e. An amount of zero removes the entry.
 func (s *Scheduler) handleWorkAhead(e WorkAhead) {
 	if old, ok := s.announcedWork[e.ID]; ok {
-		s.accountAhead(old, false)
+		s.accountAhead(old, false /* add */)
 		delete(s.announcedWork, e.ID)
 	}
 	if e.Cells > 0 {
 		e.Class, e.Cells = min(e.Class, classCount-1), min(e.Cells, cellsMax)
-		s.accountAhead(e, true)
+		s.accountAhead(e, true /* add */)
 		s.announcedWork[e.ID] = e
 	}
 }
 
-// accountAhead adds the announced work to the total of unproved work, or subtracts it if add is false.
+// accountAhead adds the announced work to the totals from which the backlog is predicted, or subtracts it if add is
+// false.
 func (s *Scheduler) accountAhead(e WorkAhead, add bool) {
 	s.accountWork(e.Class, s.rates.index(e.RateKey), e.Cells, add)
+}
+
+// LevelAggregates is the flag in a level that stands for the leader's aggregation programs, which are the circuits of
+// the recursive proofs.
+//
+// Workers may run different releases, so not every worker can prove every job. A level describes the software that a
+// worker has, or that a job requires (Job.Level). Its top bit is this flag. Its lower 31 bits are a version of the Raft
+// log's format, which serves as a measure of how recent the software is.
+const LevelAggregates uint32 = 1 << 31
+
+// levelSupports reports whether a worker's software can prove a job. The worker needs at least the job's version, and
+// needs the flag LevelAggregates if the job has it. For example:
+//
+//	worker      job         result
+//	9           8           true
+//	9           8 and flag  false, because the worker lacks the programs
+//	8 and flag  9           false, because the worker is too old
+func levelSupports(workerLevel, jobLevel uint32) bool {
+	meetsFlag := jobLevel&LevelAggregates <= workerLevel&LevelAggregates
+	return meetsFlag && jobLevel&^LevelAggregates <= workerLevel&^LevelAggregates
 }

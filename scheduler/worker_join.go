@@ -7,21 +7,29 @@ import (
 	"time"
 )
 
-// A worker keeps computing while it has no session, so when it connects, its work may differ from what the leader
-// expects. This file reconciles the two, and saves as much of the work as it can.
+// A worker keeps computing while it is disconnected. Meanwhile its leases may expire, or a new leader may be elected,
+// which has no record of them. Starting again would waste that work, so a worker that connects lists what it still has,
+// and the leader saves as much as it can.
 //
-// A part is one device's work on a job, and a lease is the leader's record of a part. The worker lists its resident
-// parts: those that it still has from an earlier session, perhaps with an earlier leader. There are four cases:
+// A part is one device's work on a job, and the parts in the worker's list are called resident. A lease is the leader's
+// record of a part, and a fence (fencing token) is the ID of a lease. The leader matches the two by fence:
 //
 //	resident part  valid lease  result
-//	yes            yes          kept: the lease gets a new fence (fencing token)
-//	yes            no           adopted under a new lease, if that is allowed and the job needs the part
+//	yes            yes          kept: the lease gets a new fence
+//	yes            no           adopted under a new lease, unless whyNotAdoptable or whyNotNeeded objects
 //	yes            no           otherwise cancelled
-//	no             yes          the lease is lost
+//	no             yes          the lease is lost, and the job is queued again if necessary
 //
-// A split proof has a group of parts: a coordinator and its helpers, each with a rank (its index in the group). The
-// witness of an attached job is not stored. The submitting program feeds (sends) it to the worker, and the lease is
-// unfed until then.
+// For example, a worker is proving job A when the leader changes. The new leader has A in its queue. When the worker
+// connects, the leader adopts the part, takes A out of the queue, and sends the Directive KeepComputing. Had A been
+// cancelled in the meantime, the Directive would be CancelStale.
+//
+// Two kinds of job need extra care:
+//
+//   - A split proof has a group of parts: a coordinator and its helpers, each with a rank (its index in the group).
+//     Only the coordinator's part counts as an attempt at the job.
+//   - The witness of an attached job is not stored in the cluster. The submitting program feeds (sends) it to the
+//     worker, and the lease is unfed until then.
 
 // handleWorkerJoined opens a worker's session, updates its devices, and reconciles its resident parts with its leases.
 func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
@@ -287,9 +295,11 @@ func (r Resident) adoptionOrder() int {
 	return 1
 }
 
-// isPreemptorOn reports whether the part is a preemptor, which runs while another part of the device is paused. A job
-// of the class Consensus may pause any part, and other jobs may pause only a helper. A preemptor that has outlasted the
-// paused part stays a preemptor, because its worker cannot pause it.
+// isPreemptorOn reports whether to record the part as a preemptor: an urgent part for which the device pauses another.
+// The worker must say so, the part must be unfinished, and one of these must hold:
+//   - The job has the most urgent class, Consensus, which may pause any part.
+//   - The device has a helper, which other jobs may pause too.
+//   - The part has started and has outlasted the paused part. It stays a preemptor, because its worker cannot pause it.
 func (r Resident) isPreemptorOn(d *device, j *job) bool {
 	isPausedPart := func(l *lease) bool { return l.job != j && l.isRunning() && !l.isCancelled() }
 	outlasted := r.Started && !slices.ContainsFunc(d.queue, isPausedPart)
@@ -342,9 +352,11 @@ func (s *Scheduler) isQueueFullFor(j *job, d *device, r Resident) bool {
 	return j.blame.mustRunAlone && d.leaseCount() > 0 && !r.Started
 }
 
-// exceedsUntrustedDepth reports whether a resident part would exceed queueDepthOf, which is 1 for a device that is not
-// trusted yet. Finished parts and the device's first preemptor are exempt. So is a job with an attached witness, because
-// only the submitting program could send that witness again.
+// exceedsUntrustedDepth reports whether adopting the part would give the device more unfinished parts than queueDepthOf
+// allows. A device that is not trusted yet, because none of its proofs has been released, may have only one.
+//
+// Finished parts and the device's first preemptor are exempt. So is an attached job, because only the submitting
+// program could send its witness again.
 func (s *Scheduler) exceedsUntrustedDepth(j *job, d *device, r Resident) bool {
 	if r.Finished || j.isAttached() {
 		return false
@@ -355,13 +367,13 @@ func (s *Scheduler) exceedsUntrustedDepth(j *job, d *device, r Resident) bool {
 
 // whyNotNeeded says why the job does not need a resident part that has no lease, or returns "".
 func (s *Scheduler) whyNotNeeded(j *job, d *device, r Resident) string {
-	// granted says that the worker's claim to have been given the part is credible.
-	granted := (j.wasLeasedTo(d) && !r.IsHelper) || s.mayBeFromEarlierTerm(j, d, r)
+	// A worker could list any job, so there must be a reason to believe that a leader has granted it the part.
+	claimIsCredible := (j.wasLeasedTo(d) && !r.IsHelper) || s.mayBeFromEarlierTerm(j, d, r)
 	if r.isInGroup() {
-		if why := s.groups.whyNotNeeded(j, d, r, granted); why != "" {
+		if why := s.groups.whyNotNeeded(j, d, r, claimIsCredible); why != "" {
 			return why
 		}
-	} else if !granted {
+	} else if !claimIsCredible {
 		return "the job was not granted to this device"
 	}
 	switch {

@@ -5,23 +5,20 @@ import (
 	"time"
 )
 
-// This file simulates how a group of devices, the members, works through the steps of one proof (as prover/split does
-// in reality). members[0] is the coordinator, and the others are its helpers. The host is the simulation that drives
-// the model.
+// A simulation of the cluster needs to know how long a split proof takes when devices are slow, fail or join late, without
+// computing the proof. This file models the loop in which prover/split distributes the work. The devices are the members:
+// members[0] is the coordinator, and the others are its helpers. The simulation that calls Advance is the host.
 //
-// The steps (proofSteps) commit to the traces, the key and the lookups, evaluate the constraints, commit to the
-// quotient, compute the openings (SettledStep), fold, and answer the queries.
+// A proof is a sequence of steps (proofSteps), and its rows are cut into shards. Each step is a barrier: the next one
+// begins only when every shard has a result. Before a member can compute a shard, it needs the low-degree extension of
+// the shard's block, which is a run of neighbouring shards. A bitSet has one bit for each shard or block.
 //
-// The committed rows are cut into shards, each of which has an owner. Each step is a barrier: it ends when every shard
-// has a result. Before a member computes a shard, it must extend (by the low-degree extension) the shard's block, which
-// is a run of neighbouring shards. A bitSet has one bit for each shard or block.
+// Advance calls collectResults for the tasks that are due, beginStep if the step is over, and dispatch for each member.
+// An idle member gets one of three kinds of task:
 //
-// After beginStep, dispatch gives each idle member a task, and collectResults completes the tasks that are due. There
-// are three kinds of task:
-//
-//   - requested: the member computes its own shards.
-//   - warming: a helper with too few shards extends the blocks of some more, and then steals them (handOver).
-//   - hedged: the member computes a late helper's shard too, and the first result counts.
+//   - requested: it computes the shards that the step expects from it (pendingShards), normally those that it owns.
+//   - warming: it has too few shards, so it extends the blocks of some more, and then steals them (handOver).
+//   - hedged: it computes a late helper's shard too, and the first result counts.
 //
 // Shards are stolen only in an Open proof, which members may join late, and only before SettledStep. A member "answers"
 // if its device is computing and its results reach the coordinator. Otherwise it is silent.
@@ -106,8 +103,15 @@ func (p *Proof) collectResults() {
 	}
 }
 
-// handOver makes a member the owner of the shards for which it has warmed up. An earlier owner that has their rows, or
-// is extending them, remains responsible for them until the step ends. Member.stillComputes records these shards.
+// handOver makes a member the owner of the shards for which it has warmed up. If an earlier owner has their rows, or is
+// extending them, the current step still expects the results from that member (Member.stillComputes). For example, B
+// steals the shards 4-7 from A, which has all the rows and is computing shard 0:
+//
+//	                          A.owned  A.stillComputes  B.owned
+//	B warms up, computing 7   0-7      none             none
+//	handOver                  0-3      4 5 6 7          4-7
+//	takeUnstartedShard(B)     0-3      4 5 7            4-7      (7 is done, so B takes 6)
+//	beginStep                 0-3      none             4-7
 func (p *Proof) handOver(shards bitSet, to *Member) {
 	for _, m := range p.members {
 		if m != to {
@@ -118,8 +122,8 @@ func (p *Proof) handOver(shards bitSet, to *Member) {
 	p.setOwner(shards, to)
 }
 
-// takeUnstartedShard moves one shard that an idle member has stolen, and that the earlier owner has not begun, from
-// that owner's pending shards to the member's own.
+// takeUnstartedShard gives an idle member one of its stolen shards to compute in this step already. It picks a shard that
+// the earlier owner has not begun. See the example at handOver.
 func (p *Proof) takeUnstartedShard(to *Member) {
 	for _, m := range p.members {
 		handedOver := m.stillComputes & to.owned
@@ -229,7 +233,7 @@ func (p *Proof) startNextTask(m *Member) {
 	}
 	if shards := p.inheritedShards(m); shards != 0 {
 		// The member owns these shards but lacks their rows. It only extends them now, so that no later step waits.
-		m.startTask(0, shards, requested)
+		m.startTask(0 /* no shard to compute */, shards, requested)
 		return
 	}
 	if shards := p.shardsToSteal(m); shards != 0 {
@@ -258,9 +262,11 @@ func (p *Proof) request(m *Member, pending bitSet) {
 	m.startTask(shards, p.shardsToExtend(m, pending), requested)
 }
 
-// shardsToExtend returns the pending shards whose blocks a member extends together. It omits the shards that joiners
-// are about to steal. In the first step, a coordinator that has begun alone expects joiners, so it extends in stages:
-// the first eighth of the shards, then up to a half, and then the rest.
+// shardsToExtend returns the pending shards whose blocks a member extends together. It omits the shards that other
+// members are warming up for, because those are about to be stolen.
+//
+// A coordinator that has begun alone expects helpers to join, so in the first step it extends in stages. Of 16 shards,
+// it extends 0-1, then 2-7, and then 8-15.
 func (p *Proof) shardsToExtend(m *Member, pending bitSet) bitSet {
 	kept := pending &^ p.allWarmingShards()
 	expectsJoiners := p.step == traceStep && p.Open && p.beganAlone
@@ -304,7 +310,7 @@ func (p *Proof) hedge(m *Member) {
 		for i := range unhedged.all() {
 			if p.fits(m, 1<<i, overloadFactor) {
 				p.host.Observe(ShardHedged, m)
-				m.startTask(1<<i, 0, hedged)
+				m.startTask(1<<i, 0 /* toExtend */, hedged)
 				return
 			}
 		}

@@ -5,9 +5,16 @@ import (
 	"time"
 )
 
-// This file has the simulated coordinator of a split proof. A proof is a sequence of steps, each of which needs a result
-// for every shard (a range of rows). Shards are extended in blocks. An idle member may steal shards from a busy member,
-// or hedge, which is to compute the shard of a late member as well.
+// The cluster's simulator and the capacity planner need to know when a group of devices would finish a proof, without
+// proving anything. Proof therefore imitates the coordinator of prover/split, with a duration in place of each
+// computation. The simulation that uses it is called the host, and supplies the clock.
+//
+// A proof is a fixed sequence of steps (proofSteps), and a step ends when every shard (a range of rows) has a result.
+// Each shard has an owner, which must first extend the block of consecutive shards that contains it. The slowest member
+// would thus set the pace of every step, so an idle member can help in two ways:
+//
+//   - It steals shards from a busy member: it extends their blocks, and becomes their owner.
+//   - It hedges: it computes the shard of a late member as well, and the first result is used.
 
 // Host is the simulation in which a proof runs. Its methods must not call the proof.
 type Host interface {
@@ -45,7 +52,7 @@ type Member struct {
 	*Results
 	Device    Device
 	Rank      int           // its index in the group; 0 for the coordinator
-	Whole     time.Duration // the time that its device needs for the whole proof, without Slowdown
+	Whole     time.Duration // the time that its device would need to make the whole proof alone, without Slowdown
 	MaxBlocks int           // the number of blocks that fit its memory
 	Share     int           // the number of shards that it should own, at least 1
 	Serial    Serial        // its overhead for work that runs on one thread
@@ -155,11 +162,15 @@ const (
 	Finished
 )
 
-// An open group with too little memory waits for a joiner for half as long as it has run, within these bounds.
+// An open group (see Proof.Open) whose members lack the memory for all shards waits for another member to join. It waits
+// for half as long as its coordinator has worked, within these bounds: after 30 s of work, for example, for 15 s.
 const shortageMin, shortageMax = 5 * time.Second, 20 * time.Second
 
-// Advance runs one iteration of the coordinator's loop at the time now. While the coordinator's device works, the host
-// must call it when a time that was passed to Wake has elapsed, and whenever a member's state has changed.
+// Advance runs one iteration of the coordinator's loop at the time now. It collects the results that are due, moves past
+// the finished steps, finds owners for the shards that have none, and gives the members their next tasks.
+//
+// While the coordinator's device works, the host must call Advance when a time that was passed to Wake has elapsed, and
+// whenever a member's state has changed.
 func (p *Proof) Advance(now time.Duration) State {
 	p.now = now
 	p.collectResults()

@@ -6,17 +6,25 @@ import (
 	"time"
 )
 
-// A group of members computes one proof. The first member is its coordinator, and the others are helpers. A shard is a
-// range of the proof's rows. A block is a run of shards whose low-degree extension is computed and stored as a whole.
+// How long a split proof takes depends on which member of the group computes which shards (ranges of the proof's rows).
+// This file models how the real coordinator in prover/split decides that. Proof.Advance reaches it on three occasions:
 //
-// This file models how a coordinator assigns shards to the members, and moves them when its group changes. Memory
-// limits the blocks in which a member's shards may lie. A member that steals shards first warms up, which means that it
-// extends their blocks and repeats the earlier steps' common work. A member's Share is the number of shards that it
-// should own.
+//	the proof begins or resumes           assignInitialShards
+//	a shard has no owner                  assignOwnerless, for example after a member has left
+//	a helper is idle and below its Share  shardsToSteal, for example after it has joined late
+//
+// A member's Share is the number of shards that it should own, but memory may allow fewer. To work on a shard, a member
+// must extend (compute the low-degree extension of) the whole block of consecutive shards around it, and only MaxBlocks
+// blocks fit in its memory. With 16 shards in 4 blocks, Shares of 10 and 6 give one member shards 0 to 9, which lie in
+// three blocks, and the other shards 10 to 15, which lie in two. If MaxBlocks is 2, the first member is overloaded: it
+// must recompute blocks that it cannot keep.
+//
+// Stealing has a cost too. The thief first warms up: it extends the blocks of its new shards, and repeats the earlier
+// steps' common work.
 
 const (
-	// A member's memory holds MaxBlocks blocks, and a load is a multiple of that number. If necessary, a member may own
-	// overloadFactor times as many blocks, and recomputes those that do not fit.
+	// A load limits the blocks of a member to a multiple of its MaxBlocks. At inMemoryLoad they all fit in memory. At
+	// overloadFactor, the highest load, it recomputes those that do not.
 	inMemoryLoad   = 1
 	overloadFactor = 2
 	// stealBackoffMin is the least time until a member that was late may take shards again.
@@ -50,8 +58,8 @@ func (p *Proof) assignInitialShards() {
 	}
 }
 
-// assignByEarlierResults gives each shard to the member that computed it last. A shard that no member has computed
-// stays with its owner only if it is part of that owner's present task.
+// assignByEarlierResults gives each shard to the member that has computed it in the latest step, under the earlier
+// coordinator. A shard without any result keeps its owner only if that owner is working on it now.
 func (p *Proof) assignByEarlierResults() {
 	for _, m := range p.members {
 		m.owned &= m.task.shards | m.task.toExtend
@@ -129,8 +137,9 @@ func (p *Proof) chooseOwner(shard, load int, catchingUp bool) (best *Member) {
 	return best
 }
 
-// inheritedShards returns the shards that a member owns, but whose blocks it has not extended. It returns none in the
-// last step, or if the member's blocks do not fit its memory.
+// inheritedShards returns the shards that a member owns but whose blocks it has not extended, such as those of a member
+// that has left. An idle member extends them in advance. The result is empty in the last step, and for an overloaded
+// member.
 func (p *Proof) inheritedShards(m *Member) bitSet {
 	lacking := m.owned &^ p.Fractions.shardsOf(m.extended[traceStep])
 	if lacking == 0 || p.step == QueryStep || !p.fits(m, 0, inMemoryLoad) {
@@ -162,8 +171,9 @@ func (p *Proof) shardsToSteal(m *Member) (taking bitSet) {
 // nextShardToSteal returns a set with one more shard for m to steal, or the empty set. It skips the shards that m is
 // already taking, and those promised to a member that is warming up.
 //
-// The shard comes from a member with a surplus over its Share. Shards in blocks that m already has or needs come first,
-// then the largest surplus. A shard in another block qualifies only if m has the memory for that block.
+// Only a member that owns more than its Share gives up a shard. The best shard lies in a block that m has or needs
+// anyway, because it costs no further extension. A shard in another block qualifies only if m has the memory for that
+// block. Within either kind, the owner with the largest surplus gives up its last such shard.
 func (p *Proof) nextShardToSteal(m *Member, taking, promised bitSet) bitSet {
 	blocks := m.extended[traceStep] | p.Fractions.blocksOf(m.owned|taking)
 	best, bestScore := bitSet(0), 0

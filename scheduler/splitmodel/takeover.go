@@ -5,10 +5,17 @@ import (
 	"time"
 )
 
-// This file models how a new coordinator, which has taken over from a lost one, finds the members' results of the
-// earlier attempt. Each helper first finishes its last request from the old coordinator, and then reports its results.
-// The members are the coordinator, which is members[0], and its helpers. A task is a member's work on one request.
-// The host runs the model, and times are durations on its clock.
+// When the coordinator of a proof is lost, a helper takes over. The members (the new coordinator, members[0], and its
+// helpers) may still hold results, so each shard should stay with the member that has computed it. But a helper reports
+// its results only after it has finished its last task for the old coordinator. This file models how long the new
+// coordinator waits for those reports, as in prover/split/takeover.go. Advance calls it before it assigns the shards.
+//
+//	reports so far          what the coordinator does
+//	none with results       it assigns the shards and begins the first step, without waiting for reports
+//	the first with results  it waits until all members have reported, or until answersDue, and then assigns anew
+//
+// The coordinator's own results count as a report. For example, if a member whose longest task took 4 s reports results
+// at 20 s, the others have until 20 + 2·4 + 10 = 38 s. All times are on the clock of the Host, which runs the model.
 
 // resumeSlack is how long a new coordinator waits for its helpers, beyond twice the longest task of the first member
 // that reports results.
@@ -21,15 +28,14 @@ type takeover struct {
 	answersDue     time.Duration // the deadline for the other members' reports, once foundResults is set
 }
 
-// detectEarlierResults makes Advance assign the shards again when the first member reports results. A coordinator
-// without results of its own does not wait for reports, but begins the first step, traceStep. Reports that come after
-// that step are ignored.
+// detectEarlierResults looks for the first member that reports results. It then sets the deadline for the others, and
+// makes Advance assign the shards again. Reports that come after the first step, traceStep, are ignored.
 func (p *Proof) detectEarlierResults() {
 	if !p.mayHaveResults || p.foundResults || p.step > traceStep {
 		return
 	}
 	for _, m := range p.members {
-		// A member counts as reporting as soon as its device runs its part of the new attempt.
+		// The model has no message for a report. A member reports as soon as its device begins the new attempt.
 		if m.joinedLate || m.reportedResults || !m.Device.Running() {
 			continue
 		}
@@ -46,11 +52,11 @@ func (p *Proof) detectEarlierResults() {
 // waitForEarlierResults reports whether the coordinator must still wait before it assigns the shards, either for its own
 // task or for its helpers' reports. If so, it asks the host for a wake-up.
 func (p *Proof) waitForEarlierResults() bool {
-	silent := func(m *Member) bool { return !m.joinedLate && !m.Device.Running() }
-	switch own := p.members[0]; {
-	case own.task.busy:
-		p.host.Wake(own.TaskLeft())
-	case p.now < p.answersDue && slices.ContainsFunc(p.members, silent):
+	hasYetToReport := func(m *Member) bool { return !m.joinedLate && !m.Device.Running() }
+	switch coordinator := p.members[0]; {
+	case coordinator.task.busy:
+		p.host.Wake(coordinator.TaskLeft())
+	case p.now < p.answersDue && slices.ContainsFunc(p.members, hasYetToReport):
 		p.host.Wake(p.answersDue - p.now)
 	default:
 		return false
