@@ -8,6 +8,31 @@ import (
 	"rpp-node/cluster/internal/share"
 )
 
+// admission keeps a flood of calls from exhausting the node's memory, and keeps one tenant from locking out the others.
+// The Server acquires a permit for each call. The permit holds one slot, and is charged for the bytes of the request
+// body. A call that does not fit never waits: it fails with fault.CodeOverload, which tells the caller to retry later.
+//
+// Slots and bytes come from a pool, of which there is one for each class of call and each role of caller. Within a pool,
+// usage is counted per party, which is usually a tenant (see partyOf). As a rule, a party may use half of the pool, and
+// the last portion (share.Pool.Spare) is kept for parties that hold little. For example, in a pool of 32 slots, 8 are
+// spare, and only a party that holds no slot can take one of those:
+//
+//	tenant   gets       and is then refused because
+//	A        16 slots   it holds half of the pool
+//	B        8 slots    only the spare slots are left
+//	C        1 slot     it already holds a slot
+//
+// Bytes are counted twice. A declared Content-Length counts against the party's own half at once (declaredBytes), but
+// the bytes that all parties share are taken only as the body arrives (receivedBytes). A caller therefore cannot block
+// other tenants by declaring a body that it never sends.
+type admission struct {
+	limits [classCount]classLimits
+
+	mu             sync.Mutex // guards the fields below, every pool and every permit
+	pools          map[poolKey]*pool
+	largeBodyBytes share.Pool // the bytes of classLarge, which Config.BodyBytes bounds for all roles together
+}
+
 // classLimits bounds the concurrent calls of one callClass. Each role has a separate pool with these limits, so no
 // number of tenants can take a slot from an operator or a node. The roles share only the bytes of classLarge.
 type classLimits struct {
@@ -16,18 +41,19 @@ type classLimits struct {
 	bytes     int64 // request bodies in memory
 }
 
-// limitsByClass returns the limits of every class. largeBytes bounds the large request bodies of clients. The leader
-// sends their contents on to the other voters, so classPeer gets at least as many bytes. Otherwise one tenant, which may
-// use half of largeBytes (see admission), could fill the pool of classPeer.
+// limitsByClass returns the limits of every class. largeBytes bounds the large request bodies of clients.
+//
+// The leader sends the contents of those bodies on to the other voters, in calls of classPeer. That class therefore gets
+// at least largeBytes too. With less, one tenant's half of largeBytes could fill it.
 func limitsByClass(largeBytes int64) [classCount]classLimits {
 	return [classCount]classLimits{
 		classSmall:  {smallSlots, smallSlotsPerCaller, smallBodyBytes},
-		classJoin:   {joinSlots, 0, joinSlots * smallBodyMax},
+		classJoin:   {joinSlots, 0 /* no limit per caller */, joinSlots * smallBodyMax},
 		classLarge:  {largeSlots, largeSlotsPerCaller, largeBytes},
 		classPeer:   {peerSlots, peerSlotsPerCaller, max(peerBodyBytes, largeBytes)},
 		classStream: {streamSlots, streamSlotsPerCaller, smallBodyBytes},
 		classReport: {reportSlots, reportSlotsPerCaller, smallBodyBytes},
-		classPage:   {pageSlots, pageSlotsPerCaller, 0},
+		classPage:   {pageSlots, pageSlotsPerCaller, 0 /* bytes */},
 	}
 }
 
@@ -42,21 +68,6 @@ type pool struct {
 type poolKey struct {
 	class callClass
 	role  identity.Role
-}
-
-// admission limits the calls in progress and the memory of their request bodies. It never blocks. A call that does not
-// fit fails with fault.CodeOverload, which tells the caller to retry later.
-//
-// Usage is counted per party, which is usually a tenant (see partyOf). As a rule, a party may use half of the slots and
-// bytes of its pool, and the last portion of each (share.Pool.Spare) is kept for parties that hold little. A declared
-// Content-Length counts against the party's half at once, but uses the pool's shared bytes only as the body arrives. A
-// caller therefore cannot block other tenants by declaring a body that it never sends.
-type admission struct {
-	limits [classCount]classLimits
-
-	mu             sync.Mutex // guards the fields below, every pool and every permit
-	pools          map[poolKey]*pool
-	largeBodyBytes share.Pool // the bytes of classLarge, which Config.BodyBytes bounds for all roles together
 }
 
 // newAdmission returns an admission that allows largeBytes of large request bodies. All roles share those bytes, so a
@@ -87,10 +98,11 @@ func (a *admission) poolFor(c callClass, role identity.Role) *pool {
 	return p
 }
 
-// partyOf returns the party to which a call is charged. That is the tenant for a validator (the role of a user who
-// submits jobs), and the caller itself for a worker or an auditor. The other callers are share.Privileged and may
-// together use their whole pool, because operators and voters are trusted, and anonymous callers cannot be
-// distinguished.
+// partyOf returns the party to which a call is charged:
+//   - A validator (the role of a user who submits jobs) is charged to its tenant.
+//   - A worker or an auditor is a party of its own.
+//   - All other callers form the party share.Privileged, which may use its whole pool. Operators and voters are trusted,
+//     and anonymous callers cannot be distinguished.
 func partyOf(who identity.Identity) string {
 	switch who.Role {
 	case identity.Validator:

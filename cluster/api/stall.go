@@ -37,7 +37,7 @@ func (l StallLimit) String() string {
 	return fmt.Sprintf("the limit of %s (%s)", l.After, l.Name)
 }
 
-// AtLeast returns the limit, or a fixed limit of d if After, even if it is zero, is less than d.
+// AtLeast returns l if l.After is at least d, and otherwise a fixed limit of d. A zero After (no limit) thus becomes d.
 func (l StallLimit) AtLeast(d time.Duration) StallLimit {
 	if l.After < d {
 		return StallLimit{After: d}
@@ -247,7 +247,8 @@ func (u *watchedUpload) Read(p []byte) (int, error) {
 	if u.began.IsZero() {
 		u.began = time.Now()
 	}
-	arrived := float64(u.sent - bufferedBytesMax) // The latest bytes may still be in buffers.
+	// The latest bytes may still be in buffers, so this is a lower bound. While it is negative, the link counts as slow.
+	arrived := float64(u.sent - bufferedBytesMax)
 	if arrived <= time.Since(u.began).Seconds()*fastLinkRate {
 		p = p[:min(len(p), frameBytes)]
 	}

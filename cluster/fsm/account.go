@@ -5,9 +5,13 @@ import (
 	"time"
 )
 
-// This file computes, from the replicated state, the disk space that counts against a tenant's limit on a voter (see
-// Space). It also reports whether that space includes a given stored file. A voter can then charge the tenant for the
-// files that the state does not account for, without counting a file twice.
+// A tenant may use only a limited amount of each voter's disk. A voter adds up that use from two sources:
+//
+//   - The tenant's Account, which this file computes from the replicated state. It covers jobs and registered circuits.
+//   - The voter's own ledger of the files that it has stored for the tenant (ledger.go in package replica). It also has
+//     files of which the state knows nothing, such as the witness of a failed submission.
+//
+// Most files are in both. To count them once, the voter asks the Account whether it includes a file of the ledger.
 
 // File is an artifact (a witness, a proof or a blob of a circuit) that a voter stores for a tenant.
 type File struct {
@@ -45,6 +49,11 @@ func (s *State) SpaceOf(tenant string, nowMS int64, keepWitnesses time.Duration)
 }
 
 // AccountOf is like SpaceOf, but returns an Account, which also reports which files the space includes.
+//
+// A witness still counts after its job has ended: for keepWitnesses, and then for the 3 minutes (discardDelayMS) that a
+// voter may take to delete it. The end of the job is rounded down to the minute. For example, at 12:30:00 and with
+// keepWitnesses of 10 minutes, the cut-off is 12:17:00. A job that ended at 12:18:00 counts, and one that ended at
+// 12:17:40 does not.
 func (s *State) AccountOf(tenant string, nowMS int64, keepWitnesses time.Duration) *Account {
 	keptAfterMS := nowMS - keepWitnesses.Milliseconds() - discardDelayMS
 	a := &Account{state: s, tenant: tenant, nowMS: nowMS, keptAfterMS: keptAfterMS, blobs: map[Digest]bool{}}
@@ -57,7 +66,8 @@ func (s *State) AccountOf(tenant string, nowMS int64, keepWitnesses time.Duratio
 			}
 		}
 	}
-	// The nodes of an aggregation's tree that are not jobs yet also need space for their proofs.
+	// An aggregation is a tree of jobs that combine proofs, and its nodes become jobs gradually. Reserve space for the
+	// proofs of those that are still to come.
 	a.Reserved += uint64(s.unsubmittedNodes[tenant]) * NodeProofBytes
 	for d := range a.discarded() {
 		a.Proofs += d.proofBytes
@@ -81,9 +91,9 @@ func (a *Account) addCircuit(c *Circuit) {
 	}
 }
 
-// discarded yields the tenant's jobs that were removed from the state before their retention period ended (see
-// Discarded), and whose files the voter may not have deleted yet. It clears the witness fields of a job that ended too
-// long ago for its witness to count.
+// discarded yields the tenant's jobs that were deleted early (see Discarded) within the last discardDelayMS. They are
+// gone from the state, but the voter may still have their files. If a job's witness had already stopped counting, the
+// yielded record has no witness.
 func (a *Account) discarded() iter.Seq[Discarded] {
 	return func(yield func(Discarded) bool) {
 		for _, d := range a.state.discarded {

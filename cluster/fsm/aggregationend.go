@@ -136,9 +136,9 @@ func (t *transition) releaseIfComplete(a *Aggregation) {
 	}
 }
 
-// endAggregation ends a live aggregation in the given state, and returns its new record. If the aggregation was
-// appending to a history (a chain of aggregates), that history becomes free for the next append. The tenant is
-// withdrawn from the nodes that are still live, which means in the state Accepted.
+// endAggregation ends a live aggregation in the given state, and returns its new record. The tenant is withdrawn from
+// the unfinished nodes; a.Jobs lists only nodes, not inputs. If the aggregation was appending to a history (a chain of
+// aggregates), that history becomes free for the next append.
 func (t *transition) endAggregation(a Aggregation, state JobState) *Aggregation {
 	a.State, a.FinishedMS, a.FinishIndex = state, max(t.nowMS, a.AcceptedMS), t.applied
 	t.setAggregation(&a)
@@ -152,9 +152,13 @@ func (t *transition) endAggregation(a Aggregation, state JobState) *Aggregation 
 	return &a
 }
 
-// withdrawFromNode ends a tenant's subscriptions (its requests for the proof) to j, the job of a live node, unless
-// another live aggregation of that tenant has the node. If no live aggregation has the node, all subscriptions end and
-// the job is cancelled, because nothing keeps the proofs of the node's children from expiring.
+// withdrawFromNode ends subscriptions (requests for the proof) to j, the job of an unfinished node. Which ones end
+// depends on the other live aggregations that have the node:
+//
+//   - If one of them is the tenant's, none ends.
+//   - If they all belong to other tenants, the tenant's subscriptions end.
+//   - If there are none, all subscriptions end, which cancels the job. Without an aggregation, the proofs of the node's
+//     children, which the job needs, could expire.
 func (t *transition) withdrawFromNode(j *Job, tenant string) {
 	others := t.aggregationsWhere(func(a *Aggregation) bool { return a.IsLive() && slices.Contains(a.Jobs, j.ID) })
 	if !slices.ContainsFunc(others, func(a *Aggregation) bool { return a.Tenant == tenant }) {

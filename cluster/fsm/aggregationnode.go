@@ -8,10 +8,19 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// An Aggregation combines proofs in a tree, and each node of the tree is proved by a job of its own. An import is a job
-// that brings in an aggregate from a file. The leaves of an aggregate are the ordinary proofs that it covers. Nodes and
-// imports record the circuit families of their leaves, because an operator can freeze a family, which stops its jobs.
-// The freeze must also stop the aggregates that may contain the family's proofs.
+// An Aggregation combines many proofs into one proof, called an aggregate, by a tree of recursive proofs. Each node of
+// the tree is a job that proves that its children's proofs are valid. The leader proposes it (SubmitNode) once those
+// proofs are final. An aggregate can also come from a file, and the job that brings it in is called an import.
+//
+// An operator can freeze a family (a kind of circuit), which stops its jobs. The freeze must also stop the aggregates
+// that may contain the family's proofs. Nodes and imports all have the family AggregateFamily, so they also record in
+// Job.Families the families of their leaves, the ordinary proofs that they cover:
+//
+//	job                                   Job.Families        stopped by a freeze of AggregateFamily, or of
+//	node over proofs of families a, b     a, b                a or b
+//	import, whose leaves are unknown      AggregateFamily     any family except RegisteredFamily
+//
+// RegisteredFamily, the family of the circuits that tenants upload, is exempt because its proofs cannot be aggregated.
 
 // AggregateFamily is the family of the jobs that are nodes of aggregations, and of imported aggregates. Unlike a
 // built-in family, it has no Key records and no key epochs.
@@ -29,8 +38,8 @@ func (t *transition) isAggregate(v VariantID) bool {
 	return v.IsAggregate() && t.logVersion() >= AggregatesVersion
 }
 
-// IsNode reports whether the statement is that of a node, which is proved from its children's proofs.
-// An import is not a node: its witness is the imported file.
+// IsNode reports whether the statement is that of a node. A node has no witness of its own, because it is proved from
+// its children's proofs. An import does have a witness, which is the imported file.
 func (p *Statement) IsNode() bool { return p.IsAggregate() && p.WitnessBytes == 0 }
 
 // HasWitness reports whether the voters store a witness for the job. They do not for a node, or for an attached job,
@@ -46,8 +55,7 @@ func (j *Job) ContainsFamily(family string) bool {
 }
 
 // mayContain reports whether an aggregate whose leaves have those families may contain a proof of family. In the list,
-// AggregateFamily stands for unknown leaves, which may be of any family except RegisteredFamily: the proofs of circuits
-// that tenants upload cannot be aggregated.
+// AggregateFamily stands for unknown leaves.
 func mayContain(families []string, family string) bool {
 	return slices.Contains(families, family) || family != RegisteredFamily && slices.Contains(families, AggregateFamily)
 }
@@ -120,7 +128,7 @@ func (c *SubmitNode) apply(t *transition) *fault.Error {
 	}
 	id, node := JobIDOf(c.Spec), int(c.Node)
 	nodeExists := uint64(c.Node) < uint64(len(a.Nodes))
-	isWrongRoot := node == len(a.Nodes)-1 && id != a.Root
+	isWrongRoot := node == len(a.Nodes)-1 && id != a.Root // The last node is the root, whose job ID is known in advance.
 	switch {
 	case !nodeExists || !c.IsNode() || isWrongRoot:
 		return fault.New(fault.CodeField, "job %s is not node %d of aggregation %s", id, uint64(c.Node)+1, a.ID)
@@ -129,24 +137,24 @@ func (c *SubmitNode) apply(t *transition) *fault.Error {
 	case !t.IsNodeReady(a, node):
 		return fault.New(fault.CodeNotReleased, "node %d of aggregation %s has another job, or a child that is not released", node+1, a.ID)
 	}
-	// The aggregation's tenant subscribes to the node's job. The job may already exist, for example from an earlier
-	// aggregation of the same inputs.
+	// Submit the job as if the aggregation's tenant had asked for it. A job's ID is a digest of what it proves, so the
+	// job may already exist, for example from an earlier aggregation of the same inputs. The tenant then shares it.
 	submit := SubmitJob{Tenant: a.Tenant, IdempotencyKey: AggregateFamily + ":" + id.String(), Statement: c.Statement, Demand: c.Demand}
-	old, err := submit.findJob(t, id)
+	existing, err := submit.findJob(t, id)
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(t.CheckAggregationRunnable(a), submit.checkSpecNotQuarantined(t, id), submit.checkSubscriptions(old)); err != nil {
+	if err := cmp.Or(t.CheckAggregationRunnable(a), submit.checkSpecNotQuarantined(t, id), submit.checkSubscriptions(existing)); err != nil {
 		return err
 	}
-	if !submit.isRepeat(old) {
+	if !submit.isRepeat(existing) {
 		var children []*Job
 		for _, position := range a.Nodes[node].Children {
 			children = append(children, t.jobs[a.JobAt(int(position))])
 		}
-		submit.subscribeToJob(t, id, old, familiesOf(children))
+		submit.subscribeToJob(t, id, existing, familiesOf(children))
 	}
-	next := *a
+	next := *a // Readers share the record, so it is replaced by a copy.
 	next.Jobs = slices.Clone(a.Jobs)
 	next.Jobs[node] = id
 	t.setAggregation(&next)

@@ -8,21 +8,35 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// Validator is a validator of the built-in blockchain, with the keys that it has registered. It is not a Raft voter.
-// Epochs in this file are those of the chain. The log version is the version of the rules by which commands are applied;
-// the rules of earlier versions remain, so that an old log replays to the same state.
+// The built-in circuits serve a blockchain. Each validator of that chain has a signing key, and a key for a verifiable
+// random function (VRF), which is identified by its root. This file is the replicated register of those keys. A validator
+// replaces its keys with RegisterValidator, and RevokeVRFRoot invalidates a registration at once. Validators are
+// unrelated to Raft's voters, and the epochs in this file are the chain's.
+//
+// The rules for a registration depend on the log version, which is the version of the commands' rules that the cluster
+// has enabled. Earlier rules remain in the code, so that an old log replays to the same state:
+//
+//	log version                key of another validator  own key or root, if still recorded
+//	1                          accepted                  accepted
+//	from signingLeavesVersion  refused                   accepted, but the key's spent leaves stay spent
+//	from unusedKeysVersion     refused                   refused
+//
+// Reuse matters because a signing key is a Merkle tree of one-time keys, its leaves, and no leaf may sign twice
+// (signingleaf.go).
+
+// Validator is a validator of the blockchain, with the keys that it has registered.
 type Validator struct {
 	ID            ValidatorID
 	Registrations []Registration // in order of epoch; never empty, and only the latest maxRegistrations
 }
 
-// Registration is a signing key and the root of an index-based VRF (verifiable random function) that a validator
-// registered in an epoch. It becomes active ActivationDelayEpochs later, so the root is fixed before the randomness of
-// any epoch in which it is used is known. It stays active until a later registration becomes active. For example, of
-// registrations in epochs 3 and 7, the first is active in epochs 5 to 8, and the second from epoch 9 on.
+// Registration is a signing key and a VRF root that a validator registered in an epoch. It becomes active
+// ActivationDelayEpochs later, so that the root is fixed before the randomness of the epochs that use it is known. It
+// stays active until a later registration becomes active. For example, of registrations in epochs 3 and 7, the first is
+// active in epochs 5 to 8, and the second from epoch 9 on.
 type Registration struct {
 	Epoch     uint64
-	PublicKey []byte // in the chain's signature scheme, in which each leaf of a key signs once (signingleaf.go)
+	PublicKey []byte // of the signing key
 	VRFRoot   Digest
 	Revoked   bool
 	Reason    string // why it was revoked
@@ -112,10 +126,10 @@ func (c *RegisterValidator) apply(t *transition) *fault.Error {
 			return fault.New(fault.CodeField, "public key: validator %s has registered this key and may have used its leaves: move the folder 'validator' away and rotate again", other.ID)
 		}
 		r.AtMS = t.nowMS
-		// This loop matters only from signingLeavesVersion until unusedKeysVersion. From then on, checkUnused has already
-		// refused a repeated key.
+		// A key that is registered again inherits its spent leaves. From unusedKeysVersion on, checkUnused has already
+		// refused such a key.
 		for _, old := range next.Registrations {
-			if bytes.Equal(old.PublicKey, c.PublicKey) { // Registering a key again must not make its spent leaves usable.
+			if bytes.Equal(old.PublicKey, c.PublicKey) {
 				r.NextLeaf = max(r.NextLeaf, old.NextLeaf)
 			}
 		}

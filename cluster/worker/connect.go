@@ -16,17 +16,23 @@ const grantWait = workerstate.GrantSkew
 // errUnreachable is wrapped in the error of connect if the other worker has not answered.
 var errUnreachable = errors.New("the worker cannot be reached")
 
-// connect opens a link to the worker of another participant (a Seat on the wire) of a split proof, sends a request, and
-// returns the first answer. p is this worker's part of that proof. The link is closed when ctx ends.
+// connect opens a link to another worker that takes part in the same split proof, sends a request, and returns the first
+// answer. A coordinator calls it to reach a helper, and a participant to download the proof's inputs from another. p is
+// this worker's part of the proof, and to is the other participant. The link is closed when ctx ends.
 //
-// A busy worker may miss the timeouts of a handshake, or get its grant late, so connect tries again until p.peerTimeout
-// has passed. Such tries are slow, because the other worker waits grantWait for its grant, so a try that fails sooner is
-// final. onNoGrant is called whenever the other worker answers that it lacks the grant. That refusal is returned in
-// preference to the error of a later try.
+// The leader sends each participant its grant separately, so the request may arrive first. The other worker then waits
+// grantWait for its grant, and refuses with CodeNoLease if none comes. A busy worker may also miss the timeouts of the
+// handshake. Both failures are temporary, and both are slow, so the duration of a failed try decides what follows:
+//
+//	at least grantWait   try again, until p.peerTimeout has passed
+//	less                 give up, for example after a refused connection
+//
+// A refusal with CodeNoLease shows that the worker can be reached. connect calls onNoGrant for each such refusal, and
+// returns the last one instead of errUnreachable if it gives up.
 func (w *Worker) connect(ctx context.Context, p *part, to *internalv1.Seat, request *internalv1.Piece, onNoGrant func()) (Link, *internalv1.Piece, error) {
 	retryCtx, cancel := context.WithTimeout(ctx, p.peerTimeout)
 	defer cancel()
-	var refusal error
+	var noGrantErr error
 	for {
 		began := w.cfg.Now()
 		l, answer, err := w.connectOnce(retryCtx, to, request)
@@ -35,15 +41,15 @@ func (w *Worker) connect(ctx context.Context, p *part, to *internalv1.Seat, requ
 			return l, answer, nil
 		}
 		if fault.Is(err, fault.CodeNoLease) {
-			refusal = err
+			noGrantErr = err
 			onNoGrant()
 		}
 		switch {
 		case retryCtx.Err() == nil && w.cfg.Now().Sub(began) >= grantWait: // Try again.
 		case ctx.Err() != nil:
 			return nil, nil, ctx.Err()
-		case refusal != nil:
-			return nil, nil, refusal
+		case noGrantErr != nil:
+			return nil, nil, noGrantErr
 		default:
 			return nil, nil, fmt.Errorf("%w: %w", errUnreachable, err)
 		}

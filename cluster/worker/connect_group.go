@@ -13,13 +13,19 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// The devices that compute a split proof form a group, whose participants are numbered by rank. Rank 0 is the
-// coordinator, and the others are helpers. Each has a part (its work on the job) on its own worker. On the wire, a
-// participant is a Seat.
+// The devices that compute a split proof form a group, and are numbered by rank. Rank 0 is the coordinator, which needs
+// a link to each of the others, the helpers. This file makes those links. A part is one device's work on the job, and a
+// Seat is the leader's description of one participant.
 //
-// The coordinator dials all helpers at once, and waits only briefly for their answers. It then begins the proof, and
-// treats a helper that has not answered like any slow helper: the other participants take its shards, until it answers
-// or the dial fails.
+// One unreachable helper must not hold up the proof. The coordinator therefore dials all helpers at once, and waits for
+// at most AnswerTimeout. The proof then begins with these links (see currentLink):
+//
+//	the dial       the link                    the effect
+//	has succeeded  the connection              the helper takes part
+//	has failed     nil                         the proof runs without the helper
+//	is pending     the helperDial, blocking    the helper seems slow, so the others take its shards meanwhile
+//
+// The leader may add or remove helpers during the proof, which regroup handles.
 
 // helperDial is a coordinator's attempt to connect to one helper. It is also a Link, whose Send and Receive block until
 // the attempt has ended.
@@ -70,12 +76,9 @@ func (closedLink) Close()                              {}
 // coordinator. A coordinator gets an entry for each initial helper, in the order of their ranks.
 type awaitLinksFunc func() ([]Link, error)
 
-// connectGroup starts to connect a part to its group, in the background. The caller must hold w.mu.
-//
-// A coordinator dials its helpers, and the returned function waits for them until AnswerTimeout has passed. A helper
-// whose dial has failed gets a nil entry, and a helper that is still being dialled gets a link that blocks until it
-// answers, so the proof can start without either. A helper does not dial: its function waits for the coordinator's
-// connection. A part without a group gets no links.
+// connectGroup starts to connect a part to its group in the background, and returns the function that waits for the
+// links. A coordinator dials its helpers, whereas a helper only waits to be dialled. A part without a group gets no
+// links. The caller must hold w.mu.
 func (w *Worker) connectGroup(p *part) awaitLinksFunc {
 	if p.IsHelper() {
 		timeout := time.After(p.peerTimeout + stretch.Timeout(workerstate.GrantSkew))
@@ -95,7 +98,7 @@ func (w *Worker) connectGroup(p *part) awaitLinksFunc {
 			case <-answerCtx.Done():
 			}
 		}
-		// Skip rank 0, the coordinator itself.
+		// Skip rank 0, the coordinator itself. The list is empty if the part has no group.
 		for _, dial := range initial[min(len(initial), 1):] {
 			links = append(links, dial.currentLink())
 		}

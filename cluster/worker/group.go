@@ -11,12 +11,16 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// A proof can be split among a group of devices on several workers. The participants are numbered by rank: rank 0 is the
-// coordinator, and the others are helpers. The leader may add helpers to an open group while the proof runs. If the
-// coordinator is lost, its helpers may form a new group that resumes the proof from the results that they have.
+// A large proof can be split among a group of devices on several workers. The participants are numbered by rank: rank 0
+// is the coordinator, and the others are helpers. The coordinator has a link (a stream of messages) to each helper. A
+// group can have two further properties:
 //
-// This file turns the leader's description of a group into instructions for the local device, and accepts connections
-// from other participants (connect_group.go dials them). The wire messages use these names:
+//   - It is open if the leader may add helpers while the proof runs.
+//   - It resumes a proof if it replaces a group whose coordinator was lost, and continues from that group's results.
+//
+// The leader describes the group in each participant's grant. The first half of this file turns that description into
+// the task of the local device (roleOf and CutOf, for assignRole). The second half, from ServePeer on, accepts the
+// streams that other participants dial (connect_group.go). The wire messages use these names:
 //
 //	Crew        the group
 //	Crew.Seats  its participants, by rank
@@ -25,9 +29,9 @@ import (
 //	Piece.Seat  the fence (the lease's identifier) of the part that the stream is for
 //	Cargo       a payload to download: the witness or the quotient
 
-// initialParticipants returns the participants with which a group starts. It omits the last entries if they are marked
-// as Left. A group that resumes a proof lists the earlier group's workers in that way, so that a new leader learns
-// which workers have seen the witness.
+// initialParticipants returns the participants with which a group starts. A group that resumes a proof also lists the
+// earlier group's workers, so that a new leader learns which workers have seen the witness. Those entries come last,
+// are marked as Left, and are omitted here.
 func initialParticipants(group *internalv1.Crew) []*internalv1.Seat {
 	participants := group.GetSeats()
 	for len(participants) > 1 && participants[len(participants)-1].Left {
@@ -44,8 +48,9 @@ func sharesOf(participants []*internalv1.Seat) (shares []uint8) {
 	return shares
 }
 
-// CutOf returns how a group's devices divide the proof into shards (ranges of rows). group may be nil. Only the
-// coordinator is given the participants' shares.
+// CutOf returns how a group's devices divide the proof into shards (ranges of rows). For example, LogShards 3 and Shares
+// [2 3 3] give two of eight shards to the coordinator, and three to each helper. Only the coordinator is given Shares.
+// group may be nil.
 func CutOf(group *internalv1.Crew) device.Cut {
 	cut := device.Cut{LogShards: uint8(group.GetLogShards()), Accelerated: group.GetAccelerated()}
 	isCoordinator := group.GetSeat() == 0
@@ -58,8 +63,14 @@ func CutOf(group *internalv1.Crew) device.Cut {
 	return cut
 }
 
-// roleOf returns a device's role in its group, and the links to other participants that the device is to use. It
-// replaces the nil entries of links with closedLink, in place.
+// roleOf returns a device's role in its group, and the links that the device is to use:
+//
+//	rank 0 of an open group    Coordinates|AcceptsHelpers
+//	rank 0 of any other group  Coordinates, or Whole (an unsplit proof) if it has no link
+//	any other rank             Helps, or Whole if it has no link
+//
+// In a group that resumes a proof, the role also has the flag Resumes, and is never Whole. A nil entry of links stands
+// for a participant without a connection, and is replaced with closedLink in place.
 func roleOf(group *internalv1.Crew, links []Link) (device.Role, []Link) {
 	hasLink := false
 	for i, l := range links {

@@ -12,15 +12,24 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// The participants of a split proof download (pull) the witness from each other. A worker normally serves pulls from
-// the memory file that holds its witness. To save memory, however, the device of a split or frugal (low-memory) proof
-// takes the witness over, and the worker closes the file (handOverWitness).
+// The workers that share a split proof download (pull) the witness from each other. A worker normally serves pulls from
+// the memory file that holds its witness. That file costs memory, and is redundant once the worker's device has extended
+// the traces, because the extension determines them. A device that is to save memory therefore takes the witness over,
+// and the worker closes the file (handOverWitness).
 //
-// Later pulls are served by the device (sendFromDevice), which recovers the witness one panel at a time. A panel is a
-// few whole columns of a table, so the bytes come in panel order instead of file order (see package handover).
+// A helper that joins later still needs the witness, so the worker then has the device recompute it (sendFromDevice).
+// The inverse transform yields whole columns, while the file stores rows. The device therefore recovers one panel, a
+// few adjacent columns, at a time, and the bytes are sent in panel order (see package handover). For example, with rows
+// a and b, four columns of 4-byte words, and panels of two columns:
+//
+//	file order   a0 a1 a2 a3 b0 b1 b2 b3
+//	panel order  a0 a1 b0 b1 a2 a3 b2 b3
+//
+// One row of a panel, such as a2 a3, is called a run. Each message has an Extent, which tells the receiver where its
+// runs belong in the file. If the table begins the file, the second panel has Offset 8, Run 8 and Stride 16, in bytes.
 
-// handoverTimeout is how long a device waits for the pulls that are under way, in addition to the time that its own
-// witness took to arrive (not counting idle gaps). A pull that takes longer starts again in panel order.
+// A device lets the pulls that are under way finish before it takes the witness over. It waits for as long as its own
+// witness took to arrive (not counting idle gaps), plus handoverTimeout. A slower pull starts again in panel order.
 const handoverTimeout = 2 * time.Second
 
 // handOverWitness closes the memory file of a part (a device's work on one job), and records that the device owns the
@@ -112,7 +121,7 @@ func (s *witnessSender) recoverPiece(ctx context.Context, owned OwnedWitness, si
 	if sendErr != nil {
 		return handover.Piece{}, sendErr
 	}
-	// sendPanels needs whole runs (rows of the panel) within the witness, each of which fits one message.
+	// sendPanels needs whole runs within the witness, each of which fits one message.
 	misplaced := err == nil && !piece.Fits(len(piece.Data), size)
 	if misplaced || piece.Run > device.MaxPieceBytes {
 		return piece, errors.New("its answer lies outside the witness")
@@ -144,8 +153,8 @@ func (s *witnessSender) withKeepAlive(ctx context.Context, wait func(context.Con
 	}
 }
 
-// sendPanels sends the next bytes in panel order, in pieces of whole runs. A run is one row of a panel: p.Run
-// bytes, which must be between 1 and device.MaxPieceBytes. In the file, successive runs begin p.Stride bytes apart.
+// sendPanels sends bytes that are in panel order, in messages of whole runs, and advances s.panelOffset. p.Run must be
+// between 1 and device.MaxPieceBytes.
 func (s *witnessSender) sendPanels(p handover.Piece) error {
 	runsPerMessage := device.MaxPieceBytes / p.Run
 	for data := range slices.Chunk(p.Data, int(runsPerMessage*p.Run)) {

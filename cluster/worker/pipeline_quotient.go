@@ -8,10 +8,19 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// In a split proof, every helper needs the quotient from the coordinator. Instead of sending it to each helper, the
-// coordinator's device writes it once to a buffer (a spool), and each helper's worker downloads it from the previous
-// participant (see pipeline.go). The device sees this as one more link, the relay. A part is one device's work on the
-// job, and Group.Seats lists the group's participants. Group.Seat is the part's rank among them, 0 for the coordinator.
+// In a split proof, every helper needs the quotient from the coordinator. Sending a copy to each helper would make the
+// coordinator's network link a bottleneck, so the workers pass one copy along a chain (pipeline.go):
+//
+//	coordinator's device     helper 1's device       helper 2's device
+//	        | Send                 ^ Receive               ^ Receive
+//	        v                      |                       |
+//	      spool ---- pull ---->  spool ---- pull ---->   spool
+//
+// A spool is a buffer that can be read while it is written, so all transfers overlap. A device knows nothing of the
+// chain. It gets one more Link, the relay, which writes or reads the spool of its own worker. The worker creates the
+// relay when it fetches the inputs of a part, which is one device's work on the job.
+//
+// On the wire, Group.Seats lists the participants, and Group.Seat is this part's rank among them (0 for the coordinator).
 
 // relayParticipantsMin is the size of the smallest group that needs a relay. A single helper gets the quotient on its
 // own link. An open group, which helpers can still join, has a relay at any size, and its coordinator decides whether
@@ -42,7 +51,7 @@ func (w *Worker) startQuotientRelay(p *part, size int64) Link {
 	r.ctx, r.cancel = context.WithCancel(p.ctx)
 	if r.isHelper {
 		w.goroutines.Go(func() {
-			err := w.pull(p, int(p.Group.Seat)-1, internalv1.Cargo_CARGO_QUOTIENT, maxBytes, s)
+			err := w.pull(p, int(p.Group.Seat)-1 /* the previous rank */, internalv1.Cargo_CARGO_QUOTIENT, maxBytes, s)
 			if err == nil {
 				s.finish()
 			} else {

@@ -15,21 +15,28 @@ import (
 	"rpp-node/prover/registered"
 )
 
-// A stored witness is a witness that the cluster's voters hold. A worker normally downloads it for its part (its
-// device's work on the job). A helper that joins a running split proof pulls it from the other participants instead
-// (see pipeline.go), so that a growing group costs the voters nothing. A spool (spool.go) is a buffer, in a memory file
-// or in the Go heap, that others can read while it is being filled. A witness is secret, so copies are overwritten.
+// Before a device can begin its part (its work on a job), the worker must fetch the job's witness. This file does so
+// for a stored witness, which the cluster's voters (Raft members) hold, unlike a witness that the client sends itself.
+//
+// A worker normally gets the witness from the voters. A helper that joins a running split proof pulls it from the other
+// participants instead (see pipeline.go), so that a growing group costs the voters nothing. The participants serve it
+// from a spool (spool.go), a buffer that can be read while it is still being filled.
+//
+// A witness is secret, so a copy in the Go heap is overwritten when it is no longer needed.
 
-// forceGCBytes is the size above which a witness that has moved from the Go heap to a memory file is collected at once.
-// The collector's next target grows with the live heap, so the witness would otherwise let as much other garbage pile up.
+// forceGCBytes is the size above which a garbage collection follows a witness's move from the Go heap to a memory file.
+// The collector sets its next target by the live heap, which may have included the witness. Without a new collection,
+// as much other garbage could pile up.
 const forceGCBytes = 16 << 20
 
-// fetchStoredWitness gets a stored witness. Where it comes from and where it goes are independent:
+// fetchStoredWitness gets a stored witness. A large witness of a registered (user-defined) circuit goes into a memory
+// file, whose memory the device's process can take over. Any other witness goes into in.task, in the Go heap:
 //
-//   - It comes from the group if the part joins a running proof (Group.Joins), and otherwise from the grant (the
-//     leader's message that assigns the part) or the voters.
-//   - It goes into a memory file, which the device can take over, if it is large and its circuit is registered
-//     (user-defined). Otherwise it goes into in.task, in the Go heap.
+//	source                                        to a memory file           to the Go heap
+//	the group, if the part joins a running proof  pullToFile                 pullToHeap
+//	otherwise the voters, or g if it includes it  fetchWitness, storeInFile  fetchWitness
+//
+// g is the grant, the leader's message that assigns the part.
 func (w *Worker) fetchStoredWitness(p *part, g *internalv1.Grant, in *inputs) (err error) {
 	needsFile := func(size int64) bool {
 		return jobspec.KindOf(p.Spec).Key == jobspec.RegisteredKey && size > registered.MaxInlineBytes && size <= circuit.MaxWitnessBytes
@@ -71,8 +78,8 @@ func (w *Worker) setStoredWitness(p *part, s *spool) {
 	})
 }
 
-// storeInFile moves a witness to a memory file, and frees each piece that it has written. It overwrites the witness
-// even after an error.
+// storeInFile moves a witness to a memory file. It frees each piece as soon as it is written, so that the witness is not
+// in memory twice. It overwrites the witness even after an error.
 func (w *Worker) storeInFile(p *part, witness []byte) (*spool, error) {
 	s, err := w.spoolWitness(p, int64(len(witness)), newFileSpool, func(s *spool) error {
 		for piece := range slices.Chunk(witness, registered.MaxInlineBytes) {
@@ -94,19 +101,21 @@ func wipePages(b []byte) {
 	clear(b)
 	page := os.Getpagesize()
 	// Only whole pages can be given back, so skip to the first page boundary, which is -address mod page bytes away.
+	// With pages of 4096 bytes and an address of 4000, that is 96 bytes.
 	b = b[min(len(b), int(-uintptr(unsafe.Pointer(unsafe.SliceData(b)))%uintptr(page))):]
 	_ = unix.Madvise(b[:len(b)/page*page], unix.MADV_DONTNEED) // A failure only costs memory.
 }
 
-// storedWitness lets a spool read and write a witness in the Go heap. It uses the mutex of the part's inputs, so that a
-// reader never gets bytes that have been wiped.
-type storedWitness struct {
+// heapSpoolStore is the storage of a spool whose witness is in the Go heap. The witness is wiped when its part ends,
+// perhaps while another participant still pulls it. Sharing the mutex of the part's inputs ensures that such a reader
+// gets an error instead of zeros.
+type heapSpoolStore struct {
 	in     *inputs
 	bytes  []byte // guarded by in.mu
 	filled int    // guarded by in.mu
 }
 
-func (s *storedWitness) Write(b []byte) (int, error) {
+func (s *heapSpoolStore) Write(b []byte) (int, error) {
 	s.in.mu.Lock()
 	defer s.in.mu.Unlock()
 	n := copy(s.bytes[s.filled:], b)
@@ -114,7 +123,7 @@ func (s *storedWitness) Write(b []byte) (int, error) {
 	return n, nil
 }
 
-func (s *storedWitness) ReadAt(b []byte, offset int64) (int, error) {
+func (s *heapSpoolStore) ReadAt(b []byte, offset int64) (int, error) {
 	s.in.mu.Lock()
 	defer s.in.mu.Unlock()
 	if s.in.wiped || s.bytes == nil {
@@ -124,9 +133,9 @@ func (s *storedWitness) ReadAt(b []byte, offset int64) (int, error) {
 }
 
 // Close does nothing, because the inputs are wiped when their part ends.
-func (*storedWitness) Close() error { return nil }
+func (*heapSpoolStore) Close() error { return nil }
 
-func (s *storedWitness) discard() {
+func (s *heapSpoolStore) discard() {
 	s.in.mu.Lock()
 	defer s.in.mu.Unlock()
 	clear(s.bytes)
@@ -135,7 +144,7 @@ func (s *storedWitness) discard() {
 
 // shareStoredWitness lets the other participants of the part's group read its stored witness.
 func (w *Worker) shareStoredWitness(p *part, in *inputs) {
-	s := &spool{store: &storedWitness{in: in, bytes: in.task.Witness}, size: int64(len(in.task.Witness)), finished: true, changed: make(chan struct{})}
+	s := &spool{store: &heapSpoolStore{in: in, bytes: in.task.Witness}, size: int64(len(in.task.Witness)), finished: true, changed: make(chan struct{})}
 	w.update(func() { p.witness.spool = s })
 }
 
@@ -144,10 +153,10 @@ func (w *Worker) pullToHeap(p *part, in *inputs, size int64) ([]byte, error) {
 	if size < 0 || size > circuit.MaxWitnessBytes {
 		return nil, fault.New(fault.CodeTooBig, "witness: has %d bytes, but the limit is %d", size, circuit.MaxWitnessBytes)
 	}
-	store := &storedWitness{in: in}
+	store := &heapSpoolStore{in: in}
 	_, err := w.pullToSpool(p, size, func(size int64) (*spool, error) {
 		store.discard() // what an earlier try has left
-		store = &storedWitness{in: in, bytes: make([]byte, size)}
+		store = &heapSpoolStore{in: in, bytes: make([]byte, size)}
 		return &spool{store: store, changed: make(chan struct{})}, nil
 	})
 	if err != nil {

@@ -14,17 +14,29 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// Every participant of a split proof needs the whole witness (the traces), so they pass it along a chain (see
-// pipeline.go). The coordinator has rank 0. Each helper downloads (pulls) the witness from a lower rank into a spool, a
-// buffer from which it can serve the next rank while it is still receiving. A part is one participant's work.
+// Every participant of a split proof needs the whole witness (the traces). So that each link carries it only once, they
+// pass it along a chain (pipeline.go), which begins at the coordinator:
 //
-// The bytes normally travel in file order. But a worker may hand its witness over to its device, which can give it back
-// only in panel order, a few columns at a time (see package handover). A spool can receive and pass on either order.
+//	rank 0 --> rank 1 --> rank 2
+//
+// Each helper downloads (pulls) the witness into a spool, a buffer from which it can serve the next rank while it is
+// still receiving. pullToSpool is the receiving side, and serveWitnessPull is the sending side. Both work for a part,
+// which is one participant's work on the proof.
+//
+// The bytes travel in one of two orders:
+//
+//   - File order is the normal one, from the first byte of the witness file to the last.
+//   - Panel order is a few columns (a panel) at a time. To save memory, a worker may hand its only copy of the witness
+//     over to its device. The device can then recover it for a later helper only in this order (package handover).
+//
+// A spool can receive and pass on either order. Progress is counted separately in each, so a transfer that changes to
+// panel order halfway through the file must still send all panels.
 
 var errWrongWitness = fault.New(fault.CodeCorrupt, "witness: the traces from the proving group have the wrong digest")
 
-// pullWitness gets the witness of an attached job from the helper's group. The cluster does not store such a witness:
-// the submitting program sends it to a worker, in a transfer called the feed. The pull is recorded as the helper's feed.
+// pullWitness gets the witness of an attached job from the helper's group. The cluster does not store such a witness,
+// so the submitting program sends it to a worker directly, in a transfer called the feed. For a helper, this pull takes
+// the place of the feed, and the worker's state records it as one.
 func (w *Worker) pullWitness(p *part) {
 	w.update(func() { w.state.FeedBegan(p.Part) })
 	s, err := w.pullToFile(p, p.Attached.Bytes)
@@ -80,9 +92,8 @@ type panelWriter struct {
 	panels    *spool // takes the pieces in panel order, which is possible only if it is in a memory file
 }
 
-// witnessSender sends a part's witness to another participant. It counts the bytes that the receiver has in file order
-// (offset) and in panel order (panelOffset), and sends whichever order is available. The witness is complete when
-// either count has reached its size.
+// witnessSender sends a part's witness to one other participant. offset and panelOffset count the bytes that the
+// receiver has in file order and in panel order. The witness is complete when either count has reached its size.
 type witnessSender struct {
 	part                *part
 	to                  PieceStream
@@ -120,7 +131,8 @@ func (w *Worker) serveWitnessPull(ctx context.Context, p *part, request *interna
 		case ctx.Err() != nil:
 			return fmt.Errorf("this worker's part has ended: %w", ctx.Err())
 		case errors.Is(err, os.ErrClosed) && held.spool.isClosed():
-			// Look again: the next feed may succeed, or the device has taken the witness over.
+			// The spool is gone, because its transfer has broken or the device has taken the witness over. The next
+			// iteration looks for the witness again.
 		case errors.Is(err, context.DeadlineExceeded): // No data has come yet, so keep the link alive.
 			if err := to.Send(&internalv1.Piece{}); err != nil {
 				return err
@@ -142,6 +154,9 @@ func (w *Worker) awaitHeldWitness(ctx context.Context, p *part) (held heldWitnes
 }
 
 // sendNext waits for the next piece from a spool, which may be nil, and sends it. It returns io.EOF at the end.
+//
+// If the spool has unsent bytes in both orders, sendNext continues the order in which the receiver is further ahead. On
+// a tie it uses file order.
 func (s *witnessSender) sendNext(ctx context.Context, from *spool) error {
 	for {
 		fileOrderBytes, changed, err := from.status()

@@ -12,23 +12,30 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// A spool is a buffer for a witness that can be read while it is written. It is normally filled in file order.
+// The workers of a split proof pass the witness on to each other. A worker receives it into a spool, which is a buffer
+// that can be read while it is written, so it can forward the first bytes before the last have arrived.
 //
-// A witness can also arrive in panel order: all rows of a table's first few columns, then all rows of the next few
-// columns, and so on (see package handover). A position counts bytes in that order. Each piece consists of equal runs,
-// one for each row, and its extent says where they belong in the file. The spool records the extents, so that it can
-// pass the pieces on before the witness is complete. For example, with 2 rows, 4 columns and panels of 2 columns:
+// The bytes normally arrive in file order, row by row. However, a sender whose prover has taken over the witness's
+// memory must recover the values with a transform, which yields whole columns (see package handover). It therefore
+// sends a few columns, called a panel, at a time. For example, with 2 rows, 4 columns and panels of 2 columns:
 //
 //	file order:   a0 a1 a2 a3  b0 b1 b2 b3
-//	panel order:  a0 a1 b0 b1  a2 a3 b2 b3   (the runs are a0 a1, b0 b1, a2 a3 and b2 b3)
+//	panel order:  a0 a1 b0 b1  a2 a3 b2 b3
+//
+// Each piece comes with an extent, which says where it belongs in the file. With 4-byte values, the piece a2 a3 b2 b3
+// has Offset 8, Run 8 and Stride 16: it consists of two runs of 8 bytes, which belong at the offsets 8 and 24. A
+// position counts bytes in panel order, so this piece lies between the positions 16 and 32.
+//
+// The file has gaps until the last panel arrives, so it cannot be forwarded in file order. Instead, scatter remembers
+// the extents, and gather uses them to read the same pieces back for the next worker.
 
-// placedPiece is a piece in panel order that a spool has received.
+// placedPiece records where scatter has put a piece.
 type placedPiece struct {
 	handover.Extent
-	end int64 // the position after it
+	end int64 // the position after the piece, which is where the next piece begins
 }
 
-// scatter writes the next piece in panel order to a spool in a memory file.
+// scatter copies the runs of the next piece to their places in the spool, which must be backed by a memory file.
 func (s *spool) scatter(e handover.Extent, data []byte) error {
 	end := s.scatteredBytes() + int64(len(data))
 	if !e.Fits(len(data), s.file.size) || end > s.file.size || len(data) > device.MaxPieceBytes {
@@ -40,7 +47,8 @@ func (s *spool) scatter(e handover.Extent, data []byte) error {
 	s.mu.Lock()
 	s.placed = append(s.placed, placedPiece{e, end})
 	s.mu.Unlock()
-	s.update(0, false) // Wake the readers. The spool's size stays, because it counts the bytes in file order.
+	// Wake the readers. The spool's size stays, because it counts only the bytes in file order.
+	s.update(0 /* written */, false /* finished */)
 	return nil
 }
 
@@ -60,8 +68,9 @@ func (s *spool) receivedBytes() int64 {
 	return max(size, s.scatteredBytes())
 }
 
-// gather copies the rest of the piece that contains a position into buffer, and returns it. The position must be less
-// than scatteredBytes, and the buffer must have device.MaxPieceBytes.
+// gather reads back the bytes from a position to the end of its piece, using buffer. In the example above, position 24
+// gives b2 b3 with Offset 24. The position must begin a run and be less than scatteredBytes, and the buffer must have
+// device.MaxPieceBytes.
 func (s *spool) gather(buffer []byte, position int64) (handover.Piece, error) {
 	s.mu.Lock()
 	i := sort.Search(len(s.placed), func(i int) bool { return s.placed[i].end > position })
@@ -83,7 +92,7 @@ func (s *spool) gather(buffer []byte, position int64) (handover.Piece, error) {
 	return p, nil
 }
 
-// digest hashes the whole file of a spool.
+// digest hashes the spool's whole file. It is needed after pieces in panel order, which are not hashed on arrival.
 func (s *spool) digest() ([32]byte, error) {
 	hash, buffer := blake3.New(), make([]byte, device.MaxPieceBytes)
 	defer clear(buffer)

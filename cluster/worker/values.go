@@ -12,12 +12,17 @@ import (
 	"rpp-node/cluster/fsm"
 )
 
-// A registered (user-defined) circuit can have large preprocessed values, which the cluster stores in pieces. This file
-// downloads them for a part (a device's work on one job), in one of two ways:
+// A user's circuit can have gigabytes of preprocessed values (the contents of its fixed columns), which a device needs
+// to make the proving key. The cluster stores them in pieces of 16 MiB. When the worker is granted a part (a device's
+// work on one job), fetchInputs calls fetchValues to get them, in one of two ways:
 //
-//   - Into a memory file, while the part waits. The file is cached for later parts while memory allows.
-//   - Streamed straight into the proving key, for the kinds of key that are made in that way. No memory is planned for
-//     a file then, so nothing is cached.
+//   - Normally they are downloaded into a file in memory, while the part's other inputs are fetched. The file stays in
+//     the cache Worker.values, so that the next job of that circuit needs no download.
+//   - If the kind of key is Streamed, the device reads them straight into the key, so that no other copy exists. No
+//     memory is planned for a file then, and nothing is cached.
+//
+// The cache has no memory budget of its own. A file that no part uses may occupy only the memory that the present parts
+// do not need (see trimValues).
 
 // maxIdleValues bounds the memory files of preprocessed values that no part uses.
 const maxIdleValues = 4
@@ -32,9 +37,10 @@ type largeValues struct {
 	receivedCount int           // the pieces in file; if a downloading part ends, a later part continues from here
 }
 
-// fetchValues begins to download the large values of a part's circuit, if it has any. The returned function waits for
-// them and adds them to the task, or gives the task a function that streams them. Even for a part without such values,
-// fetchValues evicts the cached values that no longer fit.
+// fetchValues begins to get the large values of a part's circuit, and returns a function that adds them to the device's
+// task. That function waits for the memory file or, for streamed values, only sets Task.DownloadValues.
+//
+// A part without large values needs memory too, so fetchValues trims the cache for every part.
 func (w *Worker) fetchValues(p *part, g *internalv1.Grant) (await func(*Task) error) {
 	pieces, size := fsm.Pieces(g.CircuitPieces), g.CircuitValuesBytes
 	v, err := w.acquireValues(p, pieces, size)
@@ -94,8 +100,8 @@ func checkPieceSize(piece []byte, valuesBytes uint64, index int) error {
 	return nil
 }
 
-// abortFeed is called when a part's values cannot be had. If the part is still waiting for the submitting program to send
-// its witness (a feed), it fails at once, because it could not be proved anyway.
+// abortFeed fails a part whose values cannot be had, if it is still waiting for a feed: a witness that the submitting
+// program sends directly to this worker. Waiting would be pointless, because the part cannot be proved anyway.
 func (w *Worker) abortFeed(p *part, cause error) {
 	w.update(func() {
 		witnessPending := !p.witness.complete && p.witness.err == nil
@@ -147,8 +153,9 @@ func (w *Worker) acquireValues(p *part, pieces fsm.Pieces, size uint64) (*largeV
 	return p.values, nil
 }
 
-// trimValues frees the unused values that do not fit the devices' memory beside the present parts, or that exceed
-// maxIdleValues. The caller must hold w.mu.
+// trimValues evicts cached files that no part uses. It goes from the most to the least recently used, and keeps a file
+// if it fits in what is left of unreservedBytes, up to maxIdleValues files. For example, with 5 GiB unreserved and idle
+// files of 3, 4 and 1 GiB, it keeps the first and the last. The caller must hold w.mu.
 func (w *Worker) trimValues() {
 	if len(w.values) == 0 {
 		return

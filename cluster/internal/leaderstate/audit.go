@@ -12,24 +12,29 @@ import (
 	"rpp-node/scheduler"
 )
 
-// An audit finds the faulty device after a split proof, which a group of devices computed together, turns out invalid
-// although its witness is valid. Each participant reports a journal with digests of the inputs and the result of each
-// step. The participants of an invalid proof repeat each other's steps before they report, so the journals overlap.
-// There are two checks:
+// In a split proof, a coordinator divides most of the prover's work into shards (ranges of rows), and shares them with
+// its helpers. One faulty device makes the whole proof invalid, and the proof does not show which device it was. An
+// audit tries to find that device, so that the scheduler can keep work away from it.
 //
-//   - compareJournals blames a participant if at least two other workers agree on a different result and outvote it.
-//   - AuditDone compares the journals with that of the reference prover, which runs on the leader. This also finds a
-//     fault in the crown, the work that is too small to divide among the devices. It requires that the Raft voters
-//     store the witness and that the job is small.
+// The evidence is the journal in each participant's report, which has digests of the inputs and the result of each step
+// and shard. The prover is deterministic, so equal inputs must give equal results. The leader checks that in two ways:
+//
+//   - By vote (compareJournals). The participants of an invalid proof repeat each other's steps before they report, so
+//     their journals overlap, and a wrong result can be outvoted.
+//   - Against a reference. The leader proves the job itself (RunAudit), and compares the journals with its own
+//     (AuditDone). This also finds a fault in the work that is too small to divide among the devices. It requires a
+//     small job whose witness the cluster stores.
 //
 // A participant is blamed only for entries of its own journal, so a coordinator cannot get an honest helper blamed. A
-// participant that falsifies its journal is not found; its group then gets only unsplit jobs for a while.
+// participant that falsifies its journal is not found; its group then gets only unsplit jobs for a while. Only results
+// from the same build of the software are compared, because the steps of two correct builds may differ.
 //
-// The steps of two builds may differ although both are correct. Only results of the same build are therefore compared,
-// and the reference prover checks only workers of the leader's build.
+// The wire messages use other words:
 //
-// In the wire messages, a Crew is a group, and Seat is a rank in the group (0 is the coordinator). Spoiled marks an
-// invalid proof, and Conducted marks a step that the journal's writer coordinated.
+//	Crew        the group of participants; its Seat is the recipient's rank, and rank 0 is the coordinator
+//	Spoiled     the proof is invalid
+//	Conducted   the journal's writer coordinated the step of this entry
+//	Seat        in an entry, the rank of the helper that sent the result, or 0 if the writer computed it
 
 // audit holds the latest journal of each device that has worked on a split proof of one job.
 type audit struct {
@@ -39,6 +44,7 @@ type audit struct {
 	referenceStarted bool             // a RunAudit effect was emitted; there is at most one for each audit
 }
 
+// participantJournal is a journal, with what the leader knows about its writer.
 type participantJournal struct {
 	*internalv1.Journal
 	worker  scheduler.WorkerID
@@ -73,8 +79,8 @@ func (t *Term) recordJournal(p *part, journal *internalv1.Journal) {
 		a.group = p.group
 		t.cfg.Log.Error("a split proof is invalid: its steps are compared to find the faulty participant", append(t.proofLogAttrs(p.job), "conductor", p.device)...)
 		leaderHasWitness := jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromCaller
-		repeatable := build == t.cfg.Scheduler.Build && leaderHasWitness && j.Cells <= scheduler.AuditCellsMax
-		if repeatable && !a.referenceStarted && t.runningAudits < auditsMax {
+		canRunReference := build == t.cfg.Scheduler.Build && leaderHasWitness && j.Cells <= scheduler.AuditCellsMax
+		if canRunReference && !a.referenceStarted && t.runningAudits < auditsMax {
 			a.referenceStarted = true
 			t.runningAudits++
 			t.emit(RunAudit{Job: j, Group: p.group, audit: a})
@@ -204,10 +210,14 @@ type shardStep struct {
 
 // causedFirstMismatch reports whether the writer of a journal caused the journal's first deviation from the expected
 // results. Later entries prove nothing, because a correct device gets wrong results from wrong inputs.
+//
+// For example, suppose that helper 1 miscomputes step 3. Its own journal shows a wrong result from the right inputs, so
+// it is blamed. The coordinator's journal shows the same result, but as received from rank 1. Helper 2 first deviates
+// in step 4, whose wrong inputs it was given. Neither of these two is blamed.
 func causedFirstMismatch(expected map[shardStep]string, j *internalv1.Journal) bool {
 	for _, e := range j.Entries {
 		switch result, known := expected[shardStep{string(e.Step), e.Shard}]; {
-		case !known: // The step has wrong inputs, for which the step's coordinator is responsible.
+		case !known: // The reference has no step with these inputs, and the step's coordinator chose them.
 			return e.Conducted
 		case result != string(e.Result): // The inputs are right, so the device that computed the result is at fault.
 			return e.Seat == 0

@@ -12,7 +12,13 @@ import (
 	"rpp-node/scheduler"
 )
 
-// This file converts the jobs of the replicated state to the scheduler's types.
+// The scheduler knows nothing of circuits or of the Raft log. When the leader hands it a job (addJob), this file
+// therefore reduces the replicated record to what placement needs: the job's size, the data that a worker must obtain,
+// how the proof can be split, and who can prove it. The last has two parts:
+//
+//   - Needs is a set of bits for the circuit's features, all of which the device must support.
+//   - Level says how recent the worker's software must be, because releases are mixed during an upgrade. It is
+//     expressed as a version of the Raft log that the software must know.
 
 // schedulerJob converts a job of the replicated state to the scheduler's description of it.
 func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
@@ -51,9 +57,9 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	return job
 }
 
-// splitProfileOf returns how a job can be divided among devices, and the capability bits that those devices need. The
-// zero profile means that the job is not split. If the log records no profile for a splittable job with a stored
-// witness, a profile is estimated from the job's size.
+// splitProfileOf returns how a job can be divided among devices, and the job's Needs. It prefers the split profile that
+// the log records. Without one, it estimates a profile from the job's size, or returns the zero profile, which means
+// that the job is not split.
 func (t *Term) splitProfileOf(j *fsm.Job) (_ scheduler.SplitProfile, needs uint64) {
 	kind, circuit := jobspec.KindOfJob(&j.Statement), t.circuitOf(j)
 	switch {
@@ -64,14 +70,15 @@ func (t *Term) splitProfileOf(j *fsm.Job) (_ scheduler.SplitProfile, needs uint6
 	case !kind.Splittable || kind.Witness == jobspec.FromCaller:
 		return scheduler.SplitProfile{}, circuit.Needs
 	}
-	profile, _ := soundness.ProfileByName(j.Profile) // the job's security parameters; zero if unknown, which gives one block
+	security, _ := soundness.ProfileByName(j.Profile) // zero if unknown, which gives one block
 	// Devices divide the low-degree extension by blocks. Unless the circuit records their number, each coset is a block.
-	blocks := cmp.Or(int(circuit.Shards), 1<<profile.LogBlowup)
+	blocks := cmp.Or(int(circuit.Shards), 1<<security.LogBlowup)
 	return scheduler.AssumedSplitProfile(blocks, uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)), j.Cells), circuit.Needs
 }
 
-// variantLevel returns the level that a worker needs for a variant of a built-in circuit. A level is the log version
-// that the worker's software supports, plus the bit LevelAggregates for the recursion programs of aggregations.
+// variantLevel returns the level that a worker needs for one variant of a built-in circuit. A recursive circuit, which
+// combines the proofs of an aggregation, also sets the flag LevelAggregates: the worker must then have the same
+// aggregation programs as the leader.
 func (t *Term) variantLevel(k fsm.VariantID) (level uint32) {
 	if t.cfg.VariantVersion != nil {
 		level = t.cfg.VariantVersion(k)
@@ -82,8 +89,12 @@ func (t *Term) variantLevel(k fsm.VariantID) (level uint32) {
 	return level
 }
 
-// jobLevel returns the level (see variantLevel) that a worker needs for a job. An older worker could not read a circuit
-// with later features or download a large circuit, and it would report the witness of a very large job as invalid.
+// jobLevel returns the level that a worker needs for a job. It is the highest of four requirements. The worker must:
+//
+//   - know the variant, if the circuit is built in;
+//   - be able to read the features of a registered circuit;
+//   - be able to download the circuit, if that is large;
+//   - accept a job of this size. An older worker would report the witness of a very large job as invalid.
 func (t *Term) jobLevel(j *fsm.Job) uint32 {
 	circuit := t.circuitOf(j)
 	// LevelAggregates is the top bit, so the maximum keeps it.

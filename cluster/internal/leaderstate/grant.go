@@ -12,10 +12,17 @@ import (
 	"rpp-node/scheduler"
 )
 
-// This file tracks leases, and sends the scheduler's decisions about them to the workers. A part is a device's work on
-// one job under one lease: a whole proof, or a share of a split proof. A fence (the Raft term and a sequence number)
-// identifies the lease. In the wire messages, a Crew is the group of devices of a split proof, and Seat is a rank in
-// the group, where 0 is the coordinator.
+// The scheduler decides which device works on which job, but it does not talk to workers. This file turns its decisions
+// about leases into messages, and adds what a worker needs from the replicated state. A typical lease goes like this:
+//
+//	leader -> worker  Grant    prove this job on this device (sendGrant)
+//	leader -> worker  Renewal  the answer to each heartbeat, which extends the lease (sendRenewal)
+//	worker -> leader  Report   the outcome (handleReport)
+//	leader -> worker  Taken    the worker may discard its report (ackReport)
+//
+// A part is a device's work on one job under one lease: a whole proof, or a share of a split proof. A fence (the Raft
+// term and a sequence number) identifies the lease. In the wire messages, a Crew is the group of devices of a split
+// proof, and Seat is a rank in the group, where 0 is the coordinator.
 
 // part is the leader's record of a lease that a worker may hold. It enters Term.parts when the leader grants the lease
 // (sendGrant), adopts it from a worker's earlier session (addDirective), or gets a report with an unknown fence
@@ -42,8 +49,8 @@ type part struct {
 // sendGrant records a lease that the scheduler has granted, and sends the grant to the worker if the job can start.
 func (t *Term) sendGrant(a scheduler.Grant) {
 	j := t.replicatedJob(fsm.JobID(a.Job))
-	// A job that is on hold (its family is frozen or its witness is quarantined) may finish a running attempt, but must
-	// not start another. It leaves the scheduler until the hold ends.
+	// An operator can put a job on hold, by freezing its family of circuits or by quarantining its witness. The job may
+	// then finish a running attempt, but must not start another. It leaves the scheduler until the hold ends.
 	if j != nil && t.isHeld(j) && !t.isRunning(j.ID) {
 		t.removeJob(j.ID, nil)
 		t.step(scheduler.Dropped{Worker: a.Worker, Fence: a.Fence}) // on behalf of the worker, which never gets the grant
@@ -105,8 +112,8 @@ func (t *Term) addJobDetails(g *internalv1.Grant, j *fsm.Job, a scheduler.Grant)
 	case userDefined:
 		g.PeakBytes = j.MemoryBytes
 	}
-	// The cluster does not store the witness of an attached job. The grant lists the clients that may send it to the
-	// worker.
+	// The cluster does not store the witness of an attached job. A client sends (feeds) it directly to the worker, so the
+	// grant lists the clients that may do so.
 	if kind.Witness == jobspec.FromCaller {
 		g.Attached, g.WitnessBytes = true, j.WitnessBytes
 		for _, id := range t.callers[j.ID] {
@@ -178,11 +185,12 @@ func (t *Term) sendRenewal(a scheduler.Renew) {
 	}}}})
 }
 
-// addDirective handles a part that a worker still holds when it opens a session. The worker announces such parts in its
-// Hello message, the scheduler decides about each, and addDirective adds that decision to the answering Welcome message.
-// If the part may keep computing, it is tracked under the fence decision.Renewed.
+// addDirective tells a reconnected worker what to do with a part that it still holds. The worker has announced the part
+// in its Hello message, the scheduler has decided about it, and addDirective adds that decision to the answering Welcome.
 //
-// Announcing a part never gives access to a witness: the part keeps only the access that this term has granted it.
+// A part that may keep computing gets a new fence, so its record moves from decision.Fence to decision.Renewed. Access
+// to the witness moves with it, but only if this term had granted that access. Otherwise a worker could read a witness
+// just by announcing a part.
 func (t *Term) addDirective(decision scheduler.Directive) {
 	s := t.sessions[decision.Worker]
 	if s == nil {

@@ -11,12 +11,19 @@ import (
 	"rpp-node/scheduler"
 )
 
-// A group is the set of devices that compute one split proof together. The participant of rank 0 is the coordinator,
-// and the others are helpers. Each participant owns some shards (ranges of rows) and has its own lease, which a fence
-// identifies. Devices may join an open group while its proof runs.
+// The devices that compute one split proof, called a group, exchange data with each other. The scheduler chooses them,
+// but does not know their node IDs or addresses. This file adds those to the list of participants, which a worker gets
+// with its grant and again when the list changes. It also labels each participant's work in the job's timeline.
 //
-// In the wire messages, a Crew is a group, a Seat message is a participant, and the field Crew.Seat is the rank of the
-// device that the message is for.
+// A participant's rank is its index in the list. Rank 0 is the coordinator, and the others are helpers. Each owns some
+// shards (ranges of rows), and has its own lease, whose ID is a fence. A group is open if devices may join it while the
+// proof runs, so an open group may begin with the coordinator alone.
+//
+// The wire messages use other names:
+//
+//	Crew         a group
+//	Crew.Seats   its participants, each of which is a Seat message
+//	Crew.Seat    the rank of the device that the grant is for
 
 // protoGroup returns the group to include in a grant, so that the worker can connect to the other participants. It
 // returns nil if the grant has no group.
@@ -34,22 +41,23 @@ func (t *Term) protoGroup(a scheduler.Grant) *internalv1.Crew {
 // protoParticipants converts participants to the wire format, and adds their node IDs and addresses. A participant that
 // has left keeps its entry, so that the ranks do not change.
 func (t *Term) protoParticipants(list []scheduler.Participant) (participants []*internalv1.Seat) {
-	for _, at := range list {
-		participant := &internalv1.Seat{Device: string(at.Device), Left: at.Left}
+	for _, from := range list {
+		participant := &internalv1.Seat{Device: string(from.Device), Left: from.Left}
 		participants = append(participants, participant)
-		if at.Left {
+		if from.Left {
 			continue
 		}
-		node := t.nodeOf(at.Worker)
-		participant.Node, participant.Fence, participant.Shards = node[:], protoFence(at.Fence), uint32(at.Shards)
+		node := t.nodeOf(from.Worker)
+		participant.Node, participant.Fence, participant.Shards = node[:], protoFence(from.Fence), uint32(from.Shards)
 		t.cfg.State.View(func(s *fsm.State) { participant.Address = s.APIAddress(node) })
 	}
 	return participants
 }
 
-// participantsOf converts the participants of a group that a worker has announced. c may be nil.
-func participantsOf(c *internalv1.Crew) (participants []scheduler.Participant) {
-	for _, participant := range c.GetSeats() {
+// participantsOf is the reverse of protoParticipants. It reads the group of a part that a worker still holds when it
+// connects, for example to a new leader. group may be nil.
+func participantsOf(group *internalv1.Crew) (participants []scheduler.Participant) {
+	for _, participant := range group.GetSeats() {
 		// A device's name has the form "worker/index". Its length is bounded because the worker is not trusted.
 		device := participant.Device[:min(len(participant.Device), maxReasonBytes)]
 		worker, _, _ := strings.Cut(device, "/")
@@ -74,11 +82,12 @@ func (t *Term) sendRegroup(a scheduler.Regroup) {
 	t.send(a.Worker, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Regroup{Regroup: &internalv1.Regroup{Fence: protoFence(a.Fence), Seats: participants}}})
 }
 
-// updateSpan updates the role and the number of shards that the job's timeline shows for the part (one participant's
-// work). Once a proof has helpers, the scheduler's reason for not splitting it is obsolete, and is replaced.
+// updateSpan brings the part's span up to date after its group has changed. A part is one participant's work, and its
+// span is the interval that shows this work in the job's timeline. Once the proof has helpers, the reason
+// "X; not split: Y" is obsolete, and becomes "X; began alone, and other devices joined later".
 func (p *part) updateSpan() {
 	p.span.Name, p.span.PlannedShards = p.role(), p.plannedShards()
-	if placement, _, alone := strings.Cut(p.span.Reason, "; not split: "); alone && hasHadHelpers(p.group) {
+	if placement, _, beganAlone := strings.Cut(p.span.Reason, "; not split: "); beganAlone && hasHadHelpers(p.group) {
 		p.span.Reason = placement + "; began alone, and other devices joined later"
 	}
 }
@@ -103,12 +112,16 @@ func (p *part) plannedShards() uint32 {
 	return 0
 }
 
-// hasHadHelpers reports whether a group's proof is or was really split. It is false for nil, and for a proof that one
-// device began alone in an open group and that no other device has joined. Resumes means that the group
-// continues a split proof whose coordinator was lost.
-func hasHadHelpers(c *internalv1.Crew) bool {
-	if c == nil {
+// hasHadHelpers reports whether a proof is or was really split. Having a group does not imply that:
+//
+//	no group (nil)                        false
+//	not open                              true: such a group is formed in order to split the proof
+//	open, several participants            true, even if the helpers have left, because they keep their entries
+//	open, one participant, Resumes        true: it continues a split proof whose coordinator was lost
+//	open, one participant, not Resumes    false: the device began alone, and no helper has joined
+func hasHadHelpers(group *internalv1.Crew) bool {
+	if group == nil {
 		return false
 	}
-	return !c.Open || len(c.Seats) > 1 || c.Resumes
+	return !group.Open || len(group.Seats) > 1 || group.Resumes
 }

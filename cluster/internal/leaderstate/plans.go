@@ -14,13 +14,20 @@ import (
 	"rpp-node/scheduler"
 )
 
-// A plan is one way to prove a job, such as normal mode or the slower frugal mode, with the memory that it needs. The
-// Raft log records only one number for a job's memory, which every software version understands. The plans can be
-// derived from the job's circuit and its record in the log, and only the leader keeps them.
+// A job can often be proved in several ways, for example quickly with all rows in memory, or slowly with less memory by
+// recomputing rows. Each way, with the memory that it needs, is a plan, and the scheduler chooses one that suits the
+// device. The Raft log has no plans. It records a single number for the job's memory, which every software version
+// understands. The leader derives the plans from the job's circuit and record, and this file caches them.
 //
-// A new submission or aggregation comes with its plans. For any other job, such as a job that an earlier leader
-// accepted, the leader emits a ListPlans effect unless the plans are cached, and schedules the job by its recorded
-// memory until the plans arrive.
+// A newly submitted job arrives with its plans. A job that an earlier leader accepted may miss the cache. A Term does
+// not compute plans itself, but asks its owner, the code that performs its effects:
+//
+//  1. plansOf finds no plans, so the scheduler gets the job with PlansPending, and uses the recorded memory for now.
+//  2. requestPlans emits the effect ListPlans.
+//  3. The owner computes the plans and calls PlansListed, which caches them and passes them to the scheduler.
+//
+// Similar jobs share this work (plansKey). For example, 1,000 inherited jobs of one variant of a built-in circuit need
+// only one ListPlans.
 
 // jobPlans caches plans. The keys of both maps come from plansKey; they are not job IDs, despite their type.
 type jobPlans struct {
@@ -28,13 +35,14 @@ type jobPlans struct {
 	waitingJobs map[fsm.JobID][]fsm.JobID // the jobs that wait for each unanswered ListPlans effect
 }
 
-// plansKey returns a digest of everything that a job's plans depend on, so that similar jobs share a cache entry. The
-// result is false if no plans can be derived for the job.
+// plansKey returns a job's cache key, a digest of everything that its plans depend on. The second result is false if no
+// plans can be derived for the job.
 func plansKey(j *fsm.Job) (fsm.JobID, bool) {
-	switch jobspec.KindOfJob(&j.Statement).Key {
+	switch jobspec.KindOfJob(&j.Statement).Key { // the source of the proving key
 	case jobspec.NoKey: // The job only verifies its input.
 		return fsm.JobID{}, false
 	case jobspec.DerivedKey, jobspec.CompiledKey: // a built-in circuit or an aggregation program
+		// The variant alone determines the plans.
 		return blake3.Sum256(fmt.Append(nil, j.VariantID)), true
 	}
 	// The circuit is one that a tenant has registered. Its jobs share plans if they have the same sizes.

@@ -12,23 +12,18 @@ import (
 	"rpp-node/scheduler"
 )
 
-// A worker sends a report when a part (a device's work on a job under one lease) ends, with a proof or with a failure.
-// The worker keeps the report, and repeats it in each new session, until the leader acknowledges it. A fence is the ID
-// of a lease. In the wire messages, Seats are the participants of a split proof, and Seat is a rank among them. Rank 0
-// is the coordinator, or the only device of an unsplit proof; only that rank delivers a proof.
-
-// verifyProofDigest checks the size and the digest of the proof file in a report, and returns the digest. It does not
-// verify the proof.
-func verifyProofDigest(r *internalv1.PartReport) (d fsm.Digest, err *fault.Error) {
-	if len(r.ProofFile) > container.MaxRegisteredBytes {
-		return d, fault.New(fault.CodeTooBig, "the proof file has %d bytes, but the limit is %d", len(r.ProofFile), container.MaxRegisteredBytes)
-	}
-	d = blake3.Sum256(r.ProofFile)
-	if want, ok := digestOf(r.ProofDigest); !ok || want != d {
-		return fsm.Digest{}, fault.New(fault.CodeCorrupt, "checksum mismatch in the proof file")
-	}
-	return d, nil
-}
+// A worker sends a report when a part (a device's work on a job) ends, with a proof or with a failure. The leader holds
+// the report only in memory, and would lose it in a crash. The worker therefore keeps its copy, and repeats it in each
+// new session, until the leader acknowledges it. The leader delays that for as long as the next leader would need it:
+//
+//	the report                           is acknowledged
+//	has a usable proof                   when the job leaves the scheduler, or the proof is discarded or rejected
+//	bars workers from a job as suspects  when the command that records them in the Raft log is answered (suspects.go)
+//	is any other report                  at once
+//
+// A report names its part by a fence, the ID of the part's lease. In a split proof, each participant reports on its own
+// part. The wire messages call the participants Seats, and the rank among them Seat. Only rank 0 delivers a proof: it is
+// the coordinator, or the only device of an unsplit proof.
 
 // receivedProof is a proof file from a worker's report. The voters have not verified it yet.
 type receivedProof struct {
@@ -37,9 +32,8 @@ type receivedProof struct {
 	digest fsm.Digest
 }
 
-// handleReport checks a worker's report, records it, and passes it to the scheduler. Most failures are acknowledged at
-// once. A usable proof is acknowledged only when its job leaves the scheduler or the proof is discarded or rejected, so
-// that the job need not be proved again if this leader fails before the release.
+// handleReport checks a worker's report, records it, passes it to the scheduler, and acknowledges it unless that must
+// wait. report is the message m in the scheduler's form.
 func (t *Term) handleReport(s *Session, report scheduler.Report, m Message) {
 	id, wire := fsm.JobID(report.Job), m.raw.GetReport()
 	if m.proofErr != nil {
@@ -85,12 +79,24 @@ func (t *Term) handleReport(s *Session, report scheduler.Report, m Message) {
 	if wire.Journal != nil {
 		t.compareJournals(id)
 	}
-	// The worker must keep its report while the leader has an unreleased proof from it, or while the suspects that it has
-	// caused are not yet in the Raft log. In the latter case, t.step has set awaitsCommit (see suspects.go).
+	// If the scheduler has found new suspects in the report, t.step has set awaitsCommit.
 	ackLater := keepsProof || p.awaitsCommit
 	if !ackLater {
 		t.ackReport(report.Fence)
 	}
+}
+
+// verifyProofDigest checks the size and the digest of the proof file in a report, and returns the digest. It does not
+// verify the proof.
+func verifyProofDigest(r *internalv1.PartReport) (d fsm.Digest, err *fault.Error) {
+	if len(r.ProofFile) > container.MaxRegisteredBytes {
+		return d, fault.New(fault.CodeTooBig, "the proof file has %d bytes, but the limit is %d", len(r.ProofFile), container.MaxRegisteredBytes)
+	}
+	d = blake3.Sum256(r.ProofFile)
+	if want, ok := digestOf(r.ProofDigest); !ok || want != d {
+		return fsm.Digest{}, fault.New(fault.CodeCorrupt, "checksum mismatch in the proof file")
+	}
+	return d, nil
 }
 
 // refuseCorruptProof turns a report with a corrupt proof file into a failure. That ends the attempt but not the
@@ -101,8 +107,8 @@ func (t *Term) refuseCorruptProof(s *Session, report *scheduler.Report, epoch ui
 	report.Outcome, report.Code, report.Reason = scheduler.Unavailable, string(err.Code), err.Error()
 }
 
-// reportedEpoch returns the generation of the circuit's keys that a worker has used. An older worker omits it, and uses
-// the epoch of its lease. p is nil if the lease is unknown.
+// reportedEpoch returns the key epoch that a worker has used. The epoch counts the generations of a built-in circuit's
+// keys. An older worker omits it from the report, and uses the epoch of its lease. p is nil if the lease is unknown.
 func reportedEpoch(wire *internalv1.PartReport, p *part) uint64 {
 	if wire.Epoch == 0 && p != nil {
 		return p.epoch
@@ -139,8 +145,8 @@ func (p *part) devicesAtRanks(ranks []uint32) (devices []scheduler.DeviceID) {
 	return devices
 }
 
-// observeAttempt counts an attempt's proof or failure in the metrics (Observer), at most once for each part. Like the
-// worker's own metrics, it counts a failure only if it is this device's own.
+// observeAttempt counts an attempt's proof or failure in the metrics (Observer), at most once for each part. A failure
+// that another participant of a split proof may have caused is not counted, as in the worker's own metrics.
 func (t *Term) observeAttempt(p *part, job *fsm.Job, report scheduler.Report, wire *internalv1.PartReport) {
 	if job == nil || p.resultObserved {
 		return

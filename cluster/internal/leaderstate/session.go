@@ -13,7 +13,9 @@ import (
 	"rpp-node/scheduler"
 )
 
-// A session is one connection of a worker to the leader:
+// A worker keeps proving when it loses its connection or when the leader changes, so a worker that connects may already
+// hold work. This file is the leader's side of a session, which is one such connection. The worker first announces what
+// it holds, and the leader answers with what it may keep:
 //
 //	worker                leader
 //	Hello             ->  NewSession, Term.Join
@@ -21,9 +23,9 @@ import (
 //	Heartbeat, Report ->  Session.Parse, Term.Receive
 //	(disconnects)         Term.Leave
 //
-// A part is a device's work on a job under one lease, and a fence is the ID of that lease. A resident part is a part
-// that the worker still holds from an earlier session, possibly with an earlier leader. A directive says whether the
-// worker may continue that part.
+// A part is a device's work on a job under one lease, and a fence is the ID of that lease. The parts that Hello announces
+// are called resident. For example, a worker announces a part that it got in Raft term 4 to the leader of term 5. If the
+// scheduler adopts the part, the directive tells the worker to keep computing, under a new fence.
 
 // Session is the leader's state for one connection of a worker. A worker has at most one current session, in
 // Term.sessions, and messages from its other sessions are ignored. Parse reads only the immutable field worker, so it
@@ -68,13 +70,89 @@ func NewSession(node fsm.NodeID, name string, first *internalv1.WorkerMessage) (
 	}
 	s := &Session{worker: e.Worker, node: node, version: h.Version, aggregateSet: h.AggregateSet, hello: e, resident: map[scheduler.Fence]*part{}}
 	s.slowRates = slowRatesOf(h.Devices)
-	// Hello lists the parts in which the worker is a helper separately. parseHello builds e.Resident in this same order.
-	// Crew is the protocol's name for the group of a split proof.
+	// announced[i] is the wire form of e.Resident[i], because parseHello concatenates the two lists in the same way.
+	// Helping has the parts in which the worker helps with a split proof, and Crew is the group of such a proof.
 	announced := slices.Concat(h.Resident, h.Helping)
 	for i, r := range e.Resident {
 		s.resident[r.Fence] = &part{job: fsm.JobID(r.Job), worker: s.worker, device: r.Device, epoch: announced[i].Epoch, group: announced[i].Crew}
 	}
 	return s, nil
+}
+
+// Join makes s the worker's current session, registers the worker with the scheduler, and sends the Welcome message. It
+// closes the session instead if the worker was removed, or if this leader seems to have been replaced.
+func (t *Term) Join(s *Session) {
+	t.detectSuspension()               // If this process was suspended, that may close sessions, so it comes first.
+	if t.members[s.worker] != s.node { // A new worker can connect before StateChanged reports its membership.
+		t.syncMembers()
+	}
+	if t.isRemoved(s) {
+		t.emit(CloseSession{s, errRemoved})
+		return
+	}
+	superseded := t.detectSuperseded(s) // may start the timer
+	if superseded {
+		t.emit(CloseSession{s, errSuperseded})
+		return
+	}
+	if old := t.sessions[s.worker]; old != nil {
+		t.emit(CloseSession{old, errReplaced})
+	}
+	t.sessions[s.worker] = s
+	e := s.hello
+	s.lastHeartbeatAt = t.cfg.Now()
+	e.OutboundOnly = t.isOutboundOnly(s)
+	// A newcomer was not a member when this term began, so it has no lease from an earlier leader.
+	e.Identity, e.Newcomer = s.node, t.initialMembers[s.worker] != s.node
+	// During an upgrade, workers of a release other than the leader's may split proofs among themselves, if that release
+	// is recent enough. e.Level measures its age, as the version of the Raft log that it supports.
+	e.OtherRelease = s.version != t.cfg.Version && e.Level >= fsm.TenantsVersion
+	// Aggregation jobs need a worker with the leader's aggregation programs. The flag for that is the level's top bit, so
+	// it must be set after the comparison above.
+	if bytes.Equal(s.aggregateSet, t.cfg.AggregateSet[:]) {
+		e.Level |= scheduler.LevelAggregates
+	}
+	// Work with circuit keys that have expired is useless, so the scheduler must not adopt it.
+	e.Resident = slices.DeleteFunc(e.Resident, func(r scheduler.Resident) bool {
+		return t.isEpochOver(t.replicatedJob(fsm.JobID(r.Job)), s.resident[r.Fence].epoch)
+	})
+	// A worker that an operator has drained must get no new work, which takes two steps. e.Draining prevents grants
+	// during the join, but the next heartbeat overwrites it. The event Drain lasts, but must follow the join, because the
+	// scheduler ignores it for an unknown worker.
+	drained := t.drained[s.worker]
+	e.Draining = e.Draining || drained
+	t.step(e) // The scheduler's actions fill s.directives and s.beforeWelcome.
+	if drained {
+		t.step(scheduler.Drain{Worker: s.worker, On: true})
+	}
+	s.welcomed = true
+	t.send(s.worker, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Welcome{Welcome: &internalv1.Welcome{
+		Term: t.number, Leader: t.cfg.Name, Directives: s.directives,
+		HeartbeatMs: t.cfg.Heartbeat.Milliseconds(), LeaseMs: t.cfg.Scheduler.Lease.Milliseconds(),
+	}}})
+	for _, m := range s.beforeWelcome {
+		t.sendAfterWelcome(m)
+	}
+	s.directives, s.resident, s.beforeWelcome = nil, nil, nil
+	t.cfg.Log.Info("worker joined", "worker", s.worker, "devices", len(e.Devices), "resident", len(e.Resident), "version", s.version)
+}
+
+var errSuperseded = errors.New("the worker has a part from a later leader")
+
+// detectSuperseded reports whether this leader should refuse the worker because it has probably been replaced.
+//
+// A lease from a later Raft term suggests that there is a newer leader, whose leases this leader would cancel if it
+// accepted the worker. However, a cluster that was restored from a backup may really have an earlier term, and must not
+// refuse its workers for ever. The first such worker therefore starts a timer. If this node still leads after
+// supersededTimeout, it accepts them.
+func (t *Term) detectSuperseded(s *Session) bool {
+	if !slices.ContainsFunc(s.hello.Resident, func(r scheduler.Resident) bool { return r.Fence.Term > t.number }) {
+		return false
+	}
+	if t.laterTermSeenAt.IsZero() {
+		t.laterTermSeenAt = t.cfg.Now()
+	}
+	return t.cfg.Now().Sub(t.laterTermSeenAt) < supersededTimeout
 }
 
 // Message is a worker's message that Session.Parse has validated.
@@ -132,81 +210,6 @@ func (t *Term) Receive(s *Session, m Message) {
 		}
 		t.step(e)
 	}
-}
-
-var errSuperseded = errors.New("the worker has a part from a later leader")
-
-// detectSuperseded reports whether the worker holds a lease of a later Raft term, which suggests that this leader has been
-// replaced. If this leader accepted the worker, it would cancel leases that its successor has granted. The first such
-// worker starts a timer. After supersededTimeout the result is always false, because a cluster that was restored from a
-// backup may really have an earlier term.
-func (t *Term) detectSuperseded(s *Session) bool {
-	if !slices.ContainsFunc(s.hello.Resident, func(r scheduler.Resident) bool { return r.Fence.Term > t.number }) {
-		return false
-	}
-	if t.laterTermSeenAt.IsZero() {
-		t.laterTermSeenAt = t.cfg.Now()
-	}
-	return t.cfg.Now().Sub(t.laterTermSeenAt) < supersededTimeout
-}
-
-// Join makes s the worker's current session, registers the worker with the scheduler, and sends the Welcome message. It
-// closes the session instead if the worker was removed, or if this leader seems to have been replaced.
-func (t *Term) Join(s *Session) {
-	t.detectSuspension()               // If this process was suspended, that may close sessions, so it comes first.
-	if t.members[s.worker] != s.node { // A new worker can connect before StateChanged reports its membership.
-		t.syncMembers()
-	}
-	if t.isRemoved(s) {
-		t.emit(CloseSession{s, errRemoved})
-		return
-	}
-	superseded := t.detectSuperseded(s) // may start the timer
-	if superseded {
-		t.emit(CloseSession{s, errSuperseded})
-		return
-	}
-	if old := t.sessions[s.worker]; old != nil {
-		t.emit(CloseSession{old, errReplaced})
-	}
-	t.sessions[s.worker] = s
-	e := s.hello
-	s.lastHeartbeatAt = t.cfg.Now()
-	e.OutboundOnly = t.isOutboundOnly(s)
-	// A newcomer was not a member when this term began, so it has no lease from an earlier leader.
-	e.Identity, e.Newcomer = s.node, t.initialMembers[s.worker] != s.node
-	// e.Level is the version of the Raft log that the worker's software supports, and stands for the software's age: a
-	// job requires the level at which its circuit is known. OtherRelease lets workers of another release, from
-	// TenantsVersion on, share proofs among themselves during an upgrade.
-	e.OtherRelease = s.version != t.cfg.Version && e.Level >= fsm.TenantsVersion
-	// The level's top bit is a separate flag, for a worker with the leader's aggregation programs. Setting it earlier
-	// would upset the comparison above.
-	if bytes.Equal(s.aggregateSet, t.cfg.AggregateSet[:]) {
-		e.Level |= scheduler.LevelAggregates
-	}
-	// Work with circuit keys that have expired is useless, so the scheduler must not adopt it.
-	e.Resident = slices.DeleteFunc(e.Resident, func(r scheduler.Resident) bool {
-		return t.isEpochOver(t.replicatedJob(fsm.JobID(r.Job)), s.resident[r.Fence].epoch)
-	})
-	// A worker that an operator has drained gets no new work. The event Drain records that, but the scheduler ignores it
-	// for an unknown worker, so it must follow the join. e.Draining, the worker's own flag, prevents grants during the
-	// join, but lasts only until a heartbeat overwrites it.
-	drained := t.drained[s.worker]
-	e.Draining = e.Draining || drained
-	t.step(e)
-	if drained {
-		t.step(scheduler.Drain{Worker: s.worker, On: true})
-	}
-	s.welcomed = true
-	t.send(s.worker, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Welcome{Welcome: &internalv1.Welcome{
-		Term: t.number, Leader: t.cfg.Name, Directives: s.directives,
-		HeartbeatMs: t.cfg.Heartbeat.Milliseconds(), LeaseMs: t.cfg.Scheduler.Lease.Milliseconds(),
-	}}})
-	for _, m := range s.beforeWelcome {
-		t.sendAfterWelcome(m)
-	}
-	s.directives, s.resident, s.beforeWelcome = nil, nil, nil
-	t.cfg.Log.Info("worker joined", "worker", s.worker, "devices", len(e.Devices), "resident", len(e.Resident), "version", s.version)
 }
 
 // isOutboundOnly reports whether other nodes cannot connect to the worker, which then gets whole jobs only.

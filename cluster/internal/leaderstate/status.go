@@ -33,7 +33,8 @@ func (t *Term) View() View {
 	for w, s := range t.sessions {
 		v.Workers[string(w)] = Worker{Version: s.version, Build: s.hello.Build, Silent: t.cfg.Now().Sub(s.lastHeartbeatAt) > t.cfg.Scheduler.SilentAfter}
 	}
-	// The scheduler knows very slow proving rates only as claimedRateMin. Show the measured values instead.
+	// The scheduler gets each claimed proving rate clamped to at least claimedRateMin. Show the measured values instead.
+	// d is a copy, but it shares the map Rates that applyTo edits.
 	for _, d := range v.Devices {
 		if s := t.sessions[d.Worker]; s != nil {
 			s.slowRates.applyTo(d)

@@ -6,9 +6,17 @@ import (
 	"rpp-node/scheduler"
 )
 
-// A hiding job asks for a zero-knowledge proof. When a check of such a job's proof fails, the scheduler marks workers
-// that took part as suspects, which must not be given the job again unless an audit clears them. This file stores the
-// suspects in the Raft log, so that the restriction survives a change of leader.
+// A hiding job asks for a zero-knowledge proof, and a faulty worker could leak its witness in a proof that is still
+// valid. When a check of the job's split proof fails, the scheduler therefore keeps the job away from the workers that
+// may be at fault, its suspects (scheduler/suspicion.go). The scheduler's memory is lost with its leader, so this file
+// stores the suspects in the Raft log:
+//
+//  1. A worker reports a failed check, and the scheduler answers with the action RecordSuspects.
+//  2. recordSuspects proposes the suspects to the log, and holds back the acknowledgement of the worker's report.
+//  3. Once the state machine has answered, ProposeDone calls ackCommittedReport, and the worker can forget its report.
+//
+// If the leader fails before the commit, the worker still has the report, and repeats it to the next leader. If it
+// fails afterwards, the next leader reads the suspects from the replicated job with suspectsOf.
 
 // suspectsOf converts a job's replicated suspects to the scheduler's type. It returns nil if no suspects were ever
 // recorded.
@@ -23,8 +31,8 @@ func suspectsOf(j *fsm.Job) *scheduler.Suspects {
 	return s
 }
 
-// recordSuspects proposes the suspects of a hiding job. If the log cannot hold them, the job fails, because the next
-// leader could give it to a suspect.
+// recordSuspects proposes a job's new list of suspects. If the log cannot hold that list, it proposes the job's failure
+// instead, because the next leader could give the job to a suspect.
 func (t *Term) recordSuspects(a scheduler.RecordSuspects) {
 	id := fsm.JobID(a.Job)
 	t.cfg.Log.Warn("the suspects of a hiding job have changed", append(t.proofLogAttrs(id), "suspects", a.Suspects.Workers, "reason", a.Reason)...)
@@ -37,7 +45,7 @@ func (t *Term) recordSuspects(a scheduler.RecordSuspects) {
 		reason := fsm.TruncateReason(a.Reason + ", but the cluster cannot record that: " + err.Message)
 		command = &fsm.FailJob{Job: id, AcceptIndex: t.acceptIndexes[id], Code: fault.CodeSuspectWorkers, Reason: reason}
 	}
-	// Delay the acknowledgement of the report that caused the change; see ackCommittedReport.
+	// a.Report is the fence (the lease's ID) of the report that has caused the change, if there is such a report.
 	if p := t.parts[a.Report]; p != nil {
 		p.awaitsCommit = true
 		t.reportsAwaitingCommit[command] = a.Report
@@ -54,8 +62,7 @@ func (t *Term) checkRecordable(c fsm.Command) (refusal *fault.Error) {
 	return refusal
 }
 
-// ackCommittedReport acknowledges the report of a failed check, if one is waiting for the answer to command c. Until
-// then the worker keeps the report, and would repeat it to the next leader if the command were lost.
+// ackCommittedReport acknowledges the report, if any, that has waited for the state machine's answer to command c.
 func (t *Term) ackCommittedReport(c fsm.Command) {
 	if fence, ok := t.reportsAwaitingCommit[c]; ok {
 		delete(t.reportsAwaitingCommit, c)

@@ -13,10 +13,17 @@ import (
 	"rpp-node/scheduler"
 )
 
-// A grant is the leader's message that leases a part (work on one job) to a device. It is handled in two steps. Parse
-// does the slow checks, which need no mutable state. handleGrant then queues the part or declines it. The grant's fence
-// is the ID of the lease. Its plan, if any, names the kind of proving key and the mode to use. Grant.Crew is the
-// protocol's name for the group of devices that make a split proof.
+// The leader gives a worker work by sending a grant: "run this job on that device, under this lease". The worker's
+// record of that work is a Part. The lease's ID is the fence, and a later lease has a larger fence.
+//
+// A grant is handled in two steps, so that the slow checks do not hold the worker's lock:
+//
+//  1. Parse asks whether this worker could ever run the grant: whether it understands it, and has the memory.
+//  2. handleGrant asks whether the device can take it now, and queues the part or tells the leader that it declines.
+//
+// If either of two fields is set, Parse leaves the check of the proof's memory to the device. Grant.Plan chooses the
+// kind of proving key and the mode of proving, and so changes how much the proof needs. Grant.Crew is the group of
+// devices that split the proof, each of which holds only some of its shards (ranges of rows).
 
 // Message is a message from the leader, together with the results of Parse.
 type Message struct {
@@ -123,7 +130,7 @@ func (s *State) predictCost(g *internalv1.Grant, sp *spec.Spec, d *Device) (cost
 		return proving.Cost{}, fault.CodeField, "this worker cannot take that position in a proving group"
 	case group.Open: // Helpers can still join, so only the leader knows this participant's share.
 		cost.PeakBytes = 0
-	default: // Assume that this participant holds all shards.
+	default: // The group is fixed. Assume that this participant holds all shards.
 		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells)
 	}
 	return cost, "", ""
@@ -144,8 +151,12 @@ func (s *State) checkAggregateNode(sp *spec.Spec, g *internalv1.Grant) (fault.Co
 	return "", ""
 }
 
-// handleGrant queues the part of a grant and starts to fetch its inputs, or declines the grant. If the device already
-// has the job under an older fence, that part moves to the new fence, which saves its work, or else is abandoned.
+// handleGrant queues the part of a grant and starts to fetch its inputs, or declines the grant. The device may already
+// have a part for the job. If that part has fence 7, the grant's fence decides:
+//
+//	6   the grant is stale, and is declined
+//	7   the grant is a repetition, so the part's report is sent again if there is one
+//	8   the part moves to fence 8 and keeps its work if it can (canReuseWork), or else is abandoned for the new part
 func (s *State) handleGrant(m Message) {
 	g, p := m.raw.GetGrant(), m.part
 	lease := leaseOr(g.LeaseMs, s.session.Lease)

@@ -10,17 +10,25 @@ import (
 	"rpp-node/scheduler"
 )
 
-// A group is the set of devices that compute one split proof. Each device's work is a Part. The participants are
-// numbered by rank: rank 0 is the coordinator, and the others are helpers. The leader may add helpers to an open group
-// while the proof runs. On the wire, Crew is the group, Crew.Seats lists the participants, and Crew.Seat is the rank of
-// this part. Workers identify a participant by the fence (lease ID) of its original grant, even after the lease has got
-// a new fence. Crew.Seats records that original fence.
+// The devices that compute one split proof form a group, and their workers connect directly to each other. A worker must
+// therefore decide which of its parts (one device's work on one job) an incoming connection is for, and whether the
+// peer may use that part. It decides from the list of participants that the leader sends with the part's grant.
+//
+// A participant's index in that list is its rank. Rank 0 is the coordinator, and the others are helpers. A group is
+// open if the leader may add helpers while the proof runs (handleRegroup). The protocol has its own names:
+//
+//	Crew         the group (Part.Group)
+//	Crew.Seats   the participants, by rank
+//	Crew.Seat    the rank of this part
+//
+// A peer names a part by the fence (lease ID) of its original grant. The lease may have got a new fence since then, so
+// the lookups below compare with the fence in Crew.Seats instead of using State.parts.
 
 // IsHelper reports whether the part is a helper in a group.
 func (p *Part) IsHelper() bool { return p.Group.GetSeat() > 0 }
 
-// HelperPart returns the helper part that was granted under fence f, if the given node is its coordinator. Otherwise it
-// returns nil.
+// HelperPart returns the helper part that a coordinator connects to: the part that was granted under fence f. It returns
+// nil if there is none, or if the calling node is not that part's coordinator.
 func (s *State) HelperPart(coordinator [32]byte, f Fence) *Part {
 	for _, p := range s.Parts() {
 		if p.IsHelper() && FenceOf(p.Group.Seats[p.Group.Seat].Fence) == f && bytes.Equal(p.Group.Seats[0].Node, coordinator[:]) {
@@ -106,8 +114,8 @@ func (s *State) MarkUnreached(p *Part, rank uint32) {
 	}
 }
 
-// provesWhole reports whether the part does all the work of its proof: it has no group, or it has never had a helper
-// and does not resume the work of an earlier group.
+// provesWhole reports whether the part does all the work of its proof, so that its time shows the device's speed. That
+// holds if it has no group, or if it has never had a helper and does not resume the work of an earlier group.
 func (p *Part) provesWhole() bool {
 	return p.Group == nil || len(p.Participants()) == 1 && !p.Group.Resumes
 }

@@ -21,10 +21,13 @@ const (
 	finished                  // its report waits for the leader's acknowledgement
 )
 
-// Part is one device's work on one job under a lease: a whole proof, or one participant's share of a split proof.
+// Part is one device's work on one job: a whole proof, or one participant's share of a split proof, which a group of
+// devices makes together. The leader grants a part under a lease. The worker queues it on the device, fetches its
+// inputs, runs it, and keeps its report until the leader has acknowledged it.
 //
-// The atomic fields carry progress to the heartbeats, and need no lock. The other fields that change belong to the
-// State, and need its owner's lock, unless their comment says otherwise.
+// State makes those transitions, and its owner, the worker, performs the I/O and holds a lock around each call. That
+// lock guards the fields that change, unless their comment says otherwise. The atomic fields need no lock: they carry
+// progress from the running proof to the heartbeats.
 type Part struct {
 	// These fields never change.
 	Job    [32]byte
@@ -35,7 +38,7 @@ type Part struct {
 	TimeLimit, TotalTimeLimit time.Duration
 	Alone                     bool             // the device must have no other part at the same time
 	Group                     *internalv1.Crew // the devices that share the proof, as granted; nil if it is not split
-	Attached                  *Attachment      // nil unless the submitting program sends the witness (see feed.go)
+	Attached                  *Attachment      // nil unless the client sends the witness directly (see feed.go)
 
 	// LinkRate is the rate at which the part has sent to other workers, in bytes per second, or 0 if it is unknown. The
 	// owner sets it before State.RunDone.
@@ -47,23 +50,25 @@ type Part struct {
 	// the part sets it.
 	AwaitedRank atomic.Uint32
 
+	// These fields record how far the part has come, and who else works on its proof.
 	proofProgress atomic.Pointer[progress]           // nil until the device reports its work
 	keyProgress   atomic.Pointer[progress]           // nil unless the device has reported its work on the key
 	incoming      atomic.Pointer[incomingWitness]    // nil unless the witness is being received
 	step          atomic.Pointer[currentStep]        // nil until the first step has ended
 	timeline      atomic.Pointer[partTimeline]       // nil while the part waits for its inputs
-	participants  atomic.Pointer[[]*internalv1.Seat] // nil until a Regroup message replaces those of Group
+	participants  atomic.Pointer[[]*internalv1.Seat] // nil until the leader changes the participants in Group
 
-	// These fields never change.
+	// These fields are set when the part is granted, and never change.
 	cells         uint64           // predicted trace cells, the unit of proving cost; 0 if unknown
 	predictedTime time.Duration    // by the leader; 0 if unknown
 	peakBytes     int64            // predicted
 	plan          *internalv1.Plan // how to make the proof (see plan.go); nil if the leader names no plan
 	preempts      bool             // the device may pause its running part for this part
 
-	feed            feedState // how far the submitting program is with sending the witness (see feed.go)
-	inheritsWitness bool      // it relies on the witness of its device's previous part (see takeover.go)
-	epoch           uint64    // the number of the rotation of the job's keys, or 0 if unknown; it never changes
+	// These fields follow the part through its phases.
+	feed            feedState // how far the client is with sending the witness (see feed.go)
+	inheritsWitness bool      // it reuses the witness of its device's previous part (see takeover.go)
+	epoch           uint64    // the generation of the job's circuit keys, or 0 if unknown; it never changes
 	fence           Fence     // the ID of the current lease
 	phase           partPhase
 	deadline        time.Time // the end of the lease
@@ -97,19 +102,20 @@ type Info struct {
 	GPUMemoryBytes, HostBytes int64
 	// UUID identifies the device's GPU. It is empty for a CPU, or if the driver reports no UUID.
 	UUID string
-	// Several devices with the same Kind, called slots, can share one GPU. ShareBytes is then the memory of each slot,
-	// and is otherwise 0. A task that takes more runs alone on the GPU, and only the first slot accepts such a task.
+	// Several devices, called slots, can share one GPU, so that it proves several small tasks at once. They have the
+	// same Kind. ShareBytes is the GPU memory of each slot, or 0 if the device is not a slot. A task that needs more
+	// runs alone on the GPU, and only the first slot accepts such a task.
 	ShareBytes  int64
 	IsExtraSlot bool // the device is not the first slot of its GPU
 	// CanPause says that the device can pause its running task for another task.
 	CanPause bool
 }
 
-// Device is a device with its queue.
+// Device is a set of CPU cores, a GPU or a slot of a GPU. It runs one part at a time, and queues the others.
 type Device struct {
 	Info
 	Index int                // in State.Devices
-	Rates map[string]float64 // trace cells per second, by family or by "family/variant"
+	Rates map[string]float64 // its speed in trace cells per second, by circuit ("family" or "family/variant")
 	// CPUFallbackRates replace Rates while the device's GPU is set aside after a failure, and the CPU proves instead.
 	CPUFallbackRates map[string]float64
 	// Siblings are the other slots of its GPU.
@@ -139,19 +145,26 @@ func (d *Device) Next() *Part {
 	return nil
 }
 
-// nextReady returns the oldest queued part that is ready to run, or nil. A part that pre-empts goes before the others.
+// nextReady returns the queued part whose turn it is, or nil. That is normally the oldest part whose inputs have
+// arrived, so that a slow download does not leave the device idle. There are three exceptions:
+//
+//   - A part that pre-empts goes before the others.
+//   - A part that must run Alone waits until it is the only part in the queue.
+//   - A long part (over longPartTime) does not overtake a short part that is downloading its inputs. For example, a
+//     60 s proof would otherwise delay a 1 s proof by a minute, to save a moment of idleness. A short part whose witness
+//     comes from the client does not hold it back.
 func (d *Device) nextReady() (next *Part) {
 	shortPartDownloading := false // among the parts before p
 	for _, p := range d.queue {
 		isLong := p.predictedTime > longPartTime
 		switch {
 		case !p.fetched:
-			isDownload := p.Attached == nil // Otherwise the submitting program sends the witness.
+			isDownload := p.Attached == nil
 			if isDownload && !isLong {
 				shortPartDownloading = true
 			}
-		case p.Alone && len(d.queue) > 1: // It waits until the other parts have left the queue.
-		case isLong && shortPartDownloading: // It waits, because it would delay the earlier short part.
+		case p.Alone && len(d.queue) > 1: // It waits.
+		case isLong && shortPartDownloading: // It waits.
 		case next == nil || (p.preempts && !next.preempts):
 			next = p
 		}

@@ -6,18 +6,24 @@ import (
 	"rpp-node/prover/driver"
 )
 
-// A grant is the leader's message that assigns a job to a device, and a Part is the device's work on that job. A grant
-// may carry a plan.
+// A device can make the same proof in several ways, which differ in time and memory. A plan names one of them: a kind
+// of proving key, and a mode (for example on a GPU, or split among devices). The scheduler chooses a plan, and the
+// leader names it in the grant, the message that assigns a job to a device. The device's work on that job is a Part.
 //
-// A plan says how a device makes a proof: with which kind of proving key, and in which mode (for example on a GPU, or
-// split). No plan changes the bytes of the proof. A plan is implied if the device would choose it anyway.
+// A worker of an older release may not know a plan. Each worker therefore lists the plans that it knows in its Hello,
+// the message that opens its session with the leader. A plan that a worker would use even if it ignored the name is
+// marked as implied, and is safe to send to any worker:
+//
+//	the grant's plan   is the plan supported?                kind of key for a user's circuit
+//	none, or implied   yes                                   the device's default
+//	explicit           only if its key and mode are known    the plan's
 
 // knownPlans returns the bit masks of the key kinds and modes that this release supports, for the worker's Hello.
 func knownPlans() *internalv1.Plan {
 	return &internalv1.Plan{Key: uint32(driver.AnyKey), Mode: uint32(driver.AnyMode)}
 }
 
-// isExplicitPlan reports whether a grant's plan differs from what a device would do without it.
+// isExplicitPlan reports whether a grant has a plan that is not implied.
 func isExplicitPlan(plan *internalv1.Plan) bool { return plan != nil && !plan.Implied }
 
 // supportsPlan reports whether this release can follow a grant's plan.
@@ -30,9 +36,9 @@ func supportsPlan(plan *internalv1.Plan) bool {
 	return knownKey && plan.Mode&^uint32(driver.AnyMode) == 0
 }
 
-// KeyKind returns the kind of key that the plan demands, or 0 if the device chooses the kind. It is 0 for an implied
-// plan, so that such a grant shares a cached key with grants that have no plan. It is also 0 unless a user has
-// registered the circuit, because a built-in circuit has only one kind of key.
+// KeyKind returns the kind of key that the plan demands, or 0 for the device's default. An implied plan gives 0, so
+// that its grant shares a cached key with grants that have no plan. Only a circuit that a user has registered has a
+// choice of keys, so any other circuit gives 0 too.
 func (p *Part) KeyKind() driver.KeyKind {
 	if !isExplicitPlan(p.plan) || jobspec.KindOf(p.Spec).Key != jobspec.RegisteredKey {
 		return 0

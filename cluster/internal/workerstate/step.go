@@ -6,19 +6,24 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
-// In a split proof, a step ends whenever the device computes or receives a result. Heartbeats report the number of
-// steps and the time since the last step, from which the leader detects a participant that has stalled. A part is
-// one participant's work. Its steps here are only counted; the named steps in timeline.go are a separate list.
+// The leader must tell a stalled participant of a split proof from one that is merely slow (scheduler/stall.go). The
+// device therefore counts its stages, results and pieces of keys. While it runs a part (its work on a job), the worker
+// reports that count in each heartbeat. A step lasts until the count changes. It is unrelated to the named steps in
+// timeline.go.
+//
+// A new leader has not seen the current step begin. So the heartbeat also says how old the step is, and whether it
+// began before any helper had joined, in which case the leader allows it the time of one device working alone.
+//
+// Only open groups, which helpers can join while the proof runs, report steps.
 
-// currentStep is the step of a group's part that is under way.
+// currentStep describes the step that is under way. SetSteps replaces it as a whole.
 type currentStep struct {
 	finishedCount uint64 // the number of steps that have ended
 	startedAt     time.Time
 	unaided       bool // no helper had joined when it began
 }
 
-// Steps is the number of results that the part's device has computed or received. It is 0 unless the group is open,
-// which means that helpers can join it while it runs.
+// Steps returns the latest count from the part's device, or 0 if the group is not open.
 func (p *Part) Steps() uint64 {
 	if s := p.step.Load(); s != nil {
 		return s.finishedCount
@@ -26,22 +31,25 @@ func (p *Part) Steps() uint64 {
 	return 0
 }
 
-// SetSteps records the number that Steps returns. The goroutine that runs the part calls it without a lock.
+// SetSteps records the count from a progress message of the device. If the count has changed, a new step begins now.
+// The goroutine that runs the part calls it without a lock.
 func (p *Part) SetSteps(steps uint64, now time.Time) {
 	if steps != p.Steps() {
 		p.step.Store(&currentStep{finishedCount: steps, startedAt: now, unaided: len(p.Participants()) == 1})
 	}
 }
 
-// describeStep adds the present step to a heartbeat. SteplessMs is the time since the last step ended, minus all pauses
-// of the part, which are assumed to lie in the present step. StepUnaided says that the group had no helper when the step
-// began.
+// describeStep adds the current step to a heartbeat.
+//
+// SteplessMs is the age of the step without pauses. The clock keeps only the sum of the part's pauses, so all of them
+// are subtracted, even those of earlier steps. If the part began 25 s ago, the step began 15 s ago, and the pauses add
+// up to 4 s, the age is 11 s.
 func (p *Part) describeStep(m *internalv1.DeviceState, clock runClock, now time.Time) {
 	if s := p.step.Load(); s != nil {
 		m.Steps = s.finishedCount
 		m.SteplessMs = max(clock.elapsed(now)-s.startedAt.Sub(clock.startedAt), 0).Milliseconds()
 		m.StepUnaided = s.unaided
-	} else if p.Group.GetOpen() { // Only an open group reports steps. Its first step is under way.
+	} else if p.Group.GetOpen() { // There is no count yet, so the first step is as old as the part.
 		m.SteplessMs = clock.elapsed(now).Milliseconds()
 		m.StepUnaided = len(p.Group.Seats) == 1 // Seats lists the participants, including the coordinator.
 	}

@@ -7,18 +7,22 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// A split proof has one coordinator and several helpers, and each one's work on its device is a part. If the
-// coordinator is lost, the leader revokes the helpers' parts, and grants new parts that resume the proof from the
-// helpers' results. That is a takeover.
+// A split proof has one coordinator and several helpers, and each one's work on its device is a part. If the coordinator
+// is lost, the proof need not start again, because the helpers still have the traces and their results. The leader
+// revokes their parts, and grants new parts that resume the proof. That is a takeover.
 //
-// Killing a revoked helper's process would lose the traces and results that the new part needs. The helper is therefore
-// only stopped: its part is cancelled and marked as abandoned, but remains the device's running part. Within the limits
-// of MayFinishStep, it may finish its current step, which can take many minutes, while the new part waits in the queue.
+// The worker must therefore not kill a revoked helper's process at once. It only stops the helper: the old part is marked
+// as abandoned, but remains the device's running part, and may finish its current step of the proof. That can take many
+// minutes, during which the new part waits in the device's queue. The worker uses three predicates to limit the wait:
 //
-// If the submitting program sends ("feeds") the witness, which is the job's traces, the new part inherits that too:
+//	MayFinishStep    asked after each TakeoverWait; if it is false, the helper gets no more time
+//	OtherJobIsReady  if it is true, the helper must give up its step
+//	BlocksOtherPart  if it is true, the device waits only briefly for a task that it has told to end
 //
-//  1. While the new part is queued, it is unfed, but hasWitness is true, so the worker reports it to the leader as fed.
-//  2. When the helper leaves the device, markWitnessInherited records that the new part relies on its witness.
+// The new part also inherits the witness (the traces) if the submitting program has sent ("fed") that to the old part:
+//
+//  1. The new part is queued. Its own state is unfed, but hasWitness is true, so the leader is told that it is fed.
+//  2. The old part leaves the device. markWitnessInherited records that the new part relies on its witness.
 //  3. The new part adopts the copy that the device has kept, and becomes fed. If it cannot, see NeedsKeptWitness.
 
 // TakeoverWait is how long a helper keeps its traces and results for a takeover that has not been granted.
@@ -93,9 +97,12 @@ func (d *Device) BlocksOtherPart() bool {
 	return false
 }
 
-// MayFinishStep reports whether a stopped helper gets more time for its step. It does if a takeover is queued, and the
-// helper is alive or paused. The worker asks after each TakeoverWait. pulsesBefore is the value that Part.Pulses, a
-// count of signs of life, had at the start of that wait.
+// MayFinishStep reports whether a stopped helper gets another TakeoverWait for its step. The wait is worthwhile only if a
+// part is queued to take over the results, and the helper does not hang.
+//
+// Part.Pulses counts the helper's signs of life, and pulsesBefore is its value at the start of the wait that has just
+// ended. For example, in an open group with a queued takeover, the counts 40, 55 and 55 at 0 s, 15 s and 30 s give true
+// at 15 s, and false at 30 s unless the helper is paused.
 func (p *Part) MayFinishStep(pulsesBefore uint64) bool {
 	d := p.Device
 	// Signs of life count only in an open group, which is one that helpers can join. In a closed group, a helper

@@ -10,13 +10,18 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// A device proves in a child process. Cancelling work normally keeps that process, because a new process would have to
-// start and load its keys again. The worker sends Cancel, discards replies until Cancelled arrives, and terminates the
-// process only if that takes too long:
+// A device proves in a child process. Killing that process would be the simplest way to cancel a task, but a new
+// process would have to start and load its proving keys again. The worker therefore sends Cancel, and discards replies
+// until the process answers Cancelled.
 //
-//	Cancel is sent         another task needs the device,          the process
-//	|                      or idleStopTimeout has passed           is terminated
-//	|----------------------|------------ restartCost --------------|
+// A process may be slow to answer, or may hang. Waiting delays no other task while none needs the device. Once a task
+// does, the worker waits only as long as a restart would take (restartCost), and then terminates the process. With a
+// restartCost of 3 s, a process that never answers is terminated at these times after Cancel:
+//
+//	another task needs the device   terminated after
+//	already                         3 s
+//	5 s after Cancel                8 s
+//	never                           18 s, which is idleStopTimeout (15 s) plus restartCost
 
 // errCancelled is returned for a request to a process that is being cancelled.
 var errCancelled = errors.New("child: the process is being cancelled")
@@ -24,18 +29,19 @@ var errCancelled = errors.New("child: the process is being cancelled")
 // neededImmediately is the needed argument of runExchange for a caller that itself waits for the device.
 func neededImmediately() <-chan struct{} { return nil }
 
-// runExchange calls exchange, which sends requests to p and reads the replies, and returns its error. The caller must
-// hold the device lock.
+// runExchange makes a conversation with p cancellable, such as a task, a calibration or the loading of a key. It calls
+// exchange, which sends the requests and reads the replies, and returns its error. The caller must hold the device
+// lock.
 //
-// If ctx ends meanwhile, or if exchange returns errStaleTask (the process is busy with a withdrawn task), runExchange
-// cancels the requests of the process, waits until they have stopped, and reports cancelled. When the cancellation
-// begins, it calls needed for a channel that is closed once another task waits for the device; a nil channel counts as
-// closed.
+// Two events make runExchange cancel the process's work and return cancelled: the end of ctx, and errStaleTask from
+// exchange. That error means that the process is busy with a task that was sent ahead of time and then withdrawn.
+// When the cancellation begins, runExchange calls needed for a channel that is closed once another task waits for the
+// device. needed returns nil to say that the device is needed already.
 //
-// The process is ended if it does not stop in time, if exchange fails with an error other than errStaleTask or
-// errCancelled, or if the device is closed.
+// The process is kept for the next request, unless it does not stop in time, the device is closed, or exchange fails
+// with an error other than errStaleTask or errCancelled.
 func (d *Device) runExchange(ctx context.Context, p *process, needed func() <-chan struct{}, exchange func() error) (cancelled bool, err error) {
-	stopClose := context.AfterFunc(d.ctx, p.terminate)
+	disarmClose := context.AfterFunc(d.ctx, p.terminate)
 	// stopWait lasts while we wait for the process to stop. Ending it disarms killAfterStopTimeout.
 	stopWait, endStopWait := context.WithCancel(context.Background())
 	defer endStopWait()
@@ -45,20 +51,20 @@ func (d *Device) runExchange(ctx context.Context, p *process, needed func() <-ch
 		go func() { killed <- p.killAfterStopTimeout(stopWait, needed()) }()
 		p.sendCancel()
 	})
-	stopCancel := context.AfterFunc(ctx, cancel)
+	disarmCancel := context.AfterFunc(ctx, cancel)
 	err = exchange()
 	stale := errors.Is(err, errStaleTask)
-	usable := err == nil || stale || errors.Is(err, errCancelled)
-	cancelled = !stopCancel() || stale // stopCancel returns false if the end of ctx has already triggered cancel.
-	if cancelled && usable {
+	keepProcess := err == nil || stale || errors.Is(err, errCancelled)
+	cancelled = !disarmCancel() || stale // disarmCancel returns false if the end of ctx has triggered cancel.
+	if cancelled && keepProcess {
 		cancel() // If the end of ctx has already triggered it, this only waits until Cancel is sent.
 		stopErr := p.awaitCancelled()
 		endStopWait()
 		wasKilled := <-killed
-		usable = !wasKilled && stopErr == nil
+		keepProcess = !wasKilled && stopErr == nil
 	}
-	closed := !stopClose() // The device was closed meanwhile, which has terminated the process.
-	if closed || !usable {
+	closed := !disarmClose() // The device was closed meanwhile, which has terminated the process.
+	if closed || !keepProcess {
 		p.killAndReap()
 		d.clearCurrent(p)
 	}
@@ -86,7 +92,7 @@ func (p *process) awaitCancelled() error {
 	}
 	p.sendMu.Lock()
 	defer p.sendMu.Unlock()
-	p.queuedTask = nil // The queued task was cancelled too. It is sent again when Run is called for it.
+	p.queuedTask = nil // A task that was sent ahead of time is cancelled too. Run sends it again.
 	p.dropOwnedWitness()
 	p.writeMu.Lock()
 	defer p.writeMu.Unlock()
@@ -120,17 +126,18 @@ func (p *process) killAfterStopTimeout(stopWait context.Context, needed <-chan s
 }
 
 // restartCost estimates the time that a new process would need to start and to load its keys again, from the times
-// that p has needed. Both the time for the keys and the total are clamped.
+// that p has needed. The keys count for at most stopTimeoutForKeys (2 s), because the next task may need none of them.
+// For example, a start of 1 s and 30 s of loading keys give 3 s.
 func (p *process) restartCost() time.Duration {
 	keys := min(time.Duration(p.keyLoadNanos.Load()), stopTimeoutForKeys)
 	return min(max(p.startDuration+keys, stopTimeoutMin), stopTimeoutMax)
 }
 
-// cancelAndFreeBuffers makes the device's process stop all work and free its buffers. The caller must hold the device
-// lock.
+// cancelAndFreeBuffers makes the device's process stop all work and free its buffers, so that another device on the
+// same GPU can use the memory. The caller must hold the device lock.
 func (d *Device) cancelAndFreeBuffers() {
 	if p := d.current; p != nil {
-		// Returning errStaleTask makes runExchange send Cancel, on which the process also frees its buffers.
+		// No task is stale here. errStaleTask only makes runExchange send Cancel, on which the process frees its buffers.
 		_, _ = d.runExchange(d.ctx, p, neededImmediately, func() error { return errStaleTask })
 	}
 }

@@ -7,21 +7,22 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// effectiveRole returns the role that the process has really had in t, its most recent task. A coordinator that
-// accepted helpers but never had any has made the whole proof alone.
-func (p *process) effectiveRole(t *worker.Task) device.Role {
-	if t.Role == device.Coordinates|device.AcceptsHelpers && t.Helpers() == 0 && !p.helperJoined.Load() {
-		return device.Whole
-	}
-	return t.Role
-}
-
-// handleGPUFault decides, after a task or a calibration of a circuit family, whether the GPU is at fault. f is the
-// error of that work, or nil. A GPU that has failed is set aside, which means that its devices prove on the CPU until
-// it passes a test (shared_gpu.go).
+// handleGPUFault decides whether the outcome of a task or a calibration shows that the GPU is broken. A broken GPU would
+// fail job after job, so it is set aside: its devices prove on the CPU until it passes a test (shared_gpu.go). But a
+// crash or a timeout may also be the job's fault, and should not then cost the use of a good GPU. The first matching
+// row applies:
 //
-// After a GPU failure or a wrong result, the process is shut down, because the errors of a GPU driver persist within a
-// process, and a new process begins with known-answer tests. The caller must hold the device lock.
+//	outcome                                             GPU                         process
+//	the process reports a failure of the GPU            set aside                   shut down
+//	a wrong result                                      quarantined by the leader   shut down
+//	an error on the CPU, or in a tenant's own circuit   no action                   no action
+//	a timeout of a proof that is not split              set aside                   shut down
+//	a crash, at gpuCrashesMax failures in a row         set aside                   shut down
+//
+// The process is shut down because the errors of a GPU driver persist within a process, and a new process begins with
+// known-answer tests.
+//
+// family names the kind of circuit, and f is the error of the work, or nil. The caller must hold the device lock.
 func (d *Device) handleGPUFault(p *process, family string, role device.Role, usage device.Usage, f *device.Error) {
 	switch {
 	case usage.GPU.Failure != "":
@@ -36,7 +37,16 @@ func (d *Device) handleGPUFault(p *process, family string, role device.Role, usa
 	case f.Outcome == device.TimeLimit && role == device.Whole,
 		f.Outcome == device.Crashed && d.failureCount >= gpuCrashesMax:
 		// A timeout counts only for a whole proof, because a split proof may have waited for another device.
-		d.setGPUAside(f.Reason, "")
+		d.setGPUAside(f.Reason, "" /* sample */)
 		d.closeProcess()
 	}
+}
+
+// effectiveRole returns the role to pass to handleGPUFault for t, the most recent task of the process. A coordinator
+// that was open to helpers but never had any has waited for no other device, so its proof counts as not split (Whole).
+func (p *process) effectiveRole(t *worker.Task) device.Role {
+	if t.Role == device.Coordinates|device.AcceptsHelpers && t.Helpers() == 0 && !p.helperJoined.Load() {
+		return device.Whole
+	}
+	return t.Role
 }

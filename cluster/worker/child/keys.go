@@ -17,14 +17,22 @@ import (
 	"rpp-node/prover/driver"
 )
 
-// Each device proves in a child process of the worker. A key is either that of a built-in circuit or that of a circuit
-// which a tenant has registered; the latter is built from preprocessed values, which the worker downloads.
+// Each device proves in a child process of the worker. Loading a proving key is slow, so the process caches its keys, and
+// evicts them when it needs memory. The worker mirrors that cache in process.loadedKeys, so that it sends a key only if
+// the process lacks it. It sends a key either for a task, or ahead of any task as a preload (see Keep).
 //
-// A device's process caches proving keys, and evicts them when it needs memory. This file sends keys to the process,
-// either for a task or in advance (a preload, see Keep), and mirrors the contents of the cache from the process's
-// replies, so that a key is sent only when it is missing.
+// The mirror follows the replies of the process, and may therefore lag behind:
+//
+//	reply                          effect on the mirror
+//	the list of keys after a load  it is replaced by that list (recordLoad)
+//	a notice of evictions          those keys are removed (recordEviction)
+//	a task's key is missing        that key is removed, and so is sent again (recordIfKeyMissing)
+//
+// The key of a built-in circuit is sent in encoded form. For a circuit that a tenant has registered, the process builds
+// the key from the circuit's definition and its preprocessed values, which the worker downloads.
 
-// keyTracker records which keys the processes of a device have loaded and evicted. It outlives each process.
+// keyTracker keeps the statistics about a device's keys. It belongs to the device, so it survives a restart of the
+// process, which loses all keys.
 type keyTracker struct {
 	activePreloads atomic.Int32 // the calls of Keep that are under way
 
@@ -61,7 +69,7 @@ func (p *process) recordLoad(t *worker.Task, isPreload bool, held []device.KeyID
 func (p *process) recordEviction(keys ...device.KeyID) {
 	p.keyTracker.mu.Lock()
 	defer p.keyTracker.mu.Unlock()
-	p.setLoadedKeys(slices.DeleteFunc(slices.Clone(p.loadedKeys), func(k device.KeyID) bool { return slices.Contains(keys, k) }), false)
+	p.setLoadedKeys(slices.DeleteFunc(slices.Clone(p.loadedKeys), func(k device.KeyID) bool { return slices.Contains(keys, k) }), false /* isPreload */)
 }
 
 // setLoadedKeys replaces the list of a process's keys, and counts the keys that have left it as evictions. The caller
@@ -123,7 +131,8 @@ func (d *Device) Evicted() map[string]int {
 	return count
 }
 
-// Keys implements worker.KeyHolder. A key counts as lost if it is in everLoaded but the current process lacks it.
+// Keys implements worker.KeyHolder. It reports a built-in circuit's key as lost if the device once had it, and has since
+// evicted it for a task or lost it in a restart.
 func (d *Device) Keys() worker.KeyStats {
 	d.keyTracker.mu.Lock()
 	defer d.keyTracker.mu.Unlock()
@@ -148,8 +157,9 @@ const preloadRetryInterval = 20 * time.Millisecond
 
 var errBusy = errors.New("child: the process has begun its next task, or keeps a witness for it")
 
-// Keep implements worker.Device: it preloads the key of a task. Until it returns, Next sends no further task in
-// advance, so that the preload also succeeds on a device that always has tasks waiting.
+// Keep implements worker.Device: it preloads the key of a task. The process must have no task for that, so Keep retries
+// until it finds a gap. A device with a backlog might never have one, because Next sends each task while the previous
+// one still runs. Next therefore stops doing so while activePreloads is positive.
 func (d *Device) Keep(ctx context.Context, t *worker.Task) error {
 	d.keyTracker.activePreloads.Add(1)
 	defer d.keyTracker.activePreloads.Add(-1)
@@ -189,7 +199,7 @@ func (d *Device) tryPreload(ctx context.Context, t *worker.Task) error {
 		if busy {
 			return nil
 		}
-		refusal, err = p.loadKey(t, true)
+		refusal, err = p.loadKey(t, true /* isPreload */)
 		return err
 	})
 	// A reply that refuses the key takes precedence. Without such a reply, busy and err decide.
@@ -223,8 +233,8 @@ func (p *process) loadKey(t *worker.Task, isPreload bool) (refusal device.Messag
 	began := time.Now()
 	m, err := p.requestKey(t, isPreload)
 	if errors.Is(err, errStaleTask) {
-		// The reply will be discarded, so it is unknown which preprocessed values the process has for this key.
-		// Treating the key as evicted makes its next task load it again.
+		// The process is still proving a withdrawn task, and the reply to this load will be discarded. It is then unknown
+		// which preprocessed values the process has for the key, so treat it as evicted, and let its next task load it.
 		p.recordEviction(key)
 	}
 	if err != nil {
@@ -299,8 +309,10 @@ func (p *process) hasKey(t *worker.Task) bool {
 }
 
 // recordIfKeyMissing reports whether answer says that the process lacks t's key. If so, it records the key as evicted,
-// so that the next submission loads it again. This happens if the preceding task has evicted the key, and the worker
-// could not know that yet because one of the two tasks was sent in advance (see pipeline).
+// so that the next submission loads it again.
+//
+// This happens because tasks are sent in advance (see pipeline). For example, task B is sent without its key while task
+// A runs, because the mirror lists that key. A then evicts the key before B begins.
 func (p *process) recordIfKeyMissing(t *worker.Task, answer device.Message) bool {
 	if f, ok := answer.(*device.Failed); !ok || f.ID == 0 || f.Code != string(fault.CodeKeyMissing) {
 		return false

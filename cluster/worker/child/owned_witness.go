@@ -12,18 +12,19 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// The worker runs each device's prover in a child process, and sends it tasks.
+// The worker runs each device's prover in a child process, and passes it a large witness as a shared memory file. So
+// that the witness is not in memory twice, the process can take the file over, and free it while copying from it.
 //
-// A large witness reaches the process as a memory file. So that the witness is not in memory twice, the process can
-// take the file over and free it while copying from it. The process then has the only copy on this worker:
+// The worker may still need the witness, for instance to send it to a helper that joins a split proof. It must then ask
+// the process, which has the only copy on this worker. This file is the worker's side of that arrangement:
 //
 //	process -> worker: Claim    the process wants to take the file over
 //	worker -> process: Yield    the worker no longer reads the file
 //	worker -> process: Recover  asks for a piece of the witness while a task runs; the reply is Recovered
 //	worker -> process: Leave    the process may free a witness that it has kept
 //
-// The witness normally ends with its task. A helper in a split proof that loses its coordinator is orphaned, and keeps
-// the witness so that its next task can use it.
+// The process normally frees the witness when the task ends. The exception is a helper that has lost its coordinator
+// (is orphaned): it keeps the witness, so that its next task can resume the proof under a new coordinator.
 
 // recoverRetryInterval is the time between two attempts to get a witness from a process that cannot recover it yet.
 const recoverRetryInterval = 20 * time.Millisecond
@@ -34,8 +35,14 @@ var (
 )
 
 // ownedWitness is the worker's handle for a witness that a process has taken over. It implements worker.OwnedWitness.
-// The handle is valid while p.ownedWitness points to it. While running is set, Recover can send requests. While
-// orphaned is set, a new task can use the witness.
+// A Claim creates it in the state running:
+//
+//	state     meaning                               leads to
+//	running   Recover can send requests             orphaned if the task loses its coordinator, or else gone
+//	orphaned  a new task can use the witness        running if the next task does, or gone if it brings its own
+//	gone      p.ownedWitness no longer points here
+//
+// Release also leads to gone.
 type ownedWitness struct {
 	p        *process
 	replies  chan *device.Recovered // has capacity 1, and holds the latest reply to a Recover request
@@ -65,9 +72,11 @@ func (owned *ownedWitness) beginTask(taskID uint64) {
 	owned.orphaned.Store(false)
 }
 
-// reuseOrDropWitness updates the handle before t and its proving key are sent. If t does not use a kept witness, the
-// process will discard any that it has. If t needs a kept witness, but the process lacks that witness or t's key, the
-// result is the failure to report for t. The caller must hold p.sendMu.
+// reuseOrDropWitness updates the handle before t and its proving key are sent. The caller must hold p.sendMu.
+//
+// A task that brings its own witness makes the process discard any that it has kept. A task that relies on a kept
+// witness can run only if the process still has both that witness and the task's key. If it cannot run, the result is
+// the failure to report for it.
 func (p *process) reuseOrDropWitness(t *worker.Task) (refusal device.Message) {
 	owned := p.ownedWitness.Load()
 	wantsThisWitness := owned != nil && t.KeptWitness == owned

@@ -10,14 +10,19 @@ import (
 	"rpp-node/prover/registered"
 )
 
+// A device proves in a child process, to which the worker sends tasks through a pipe. If a task were sent only after the
+// previous result had been read, the process would idle in between. Device.Next therefore sends one task in advance,
+// and the process starts this queued task as soon as the running task ends. While task A runs and B is queued, the
+// worker's next choice has one of three outcomes:
+//
+//	the worker runs   the process           what happens
+//	B                 has B or has run it   Device.Run sends nothing, and only reads B's replies
+//	C                 has not begun B       a Drop message withdraws B, and C is sent
+//	C                 has begun B           the Drop is too late, so B is cancelled and C is sent again (errStaleTask)
+//
+// Task IDs count up from 1. readReply can therefore recognise the replies to B, whose ID is lower than that of C.
+
 // pipeline records the keys and tasks that have been sent to a process.
-//
-// So that the process does not idle between two tasks, Device.Next can send one task in advance. The process starts
-// this queued task as soon as the running task ends, and a later Device.Run for the same *worker.Task only reads the
-// replies. If the worker chooses another task, a Drop message withdraws the queued task. The Drop can come too late: the
-// process then proves a stale task, which must be cancelled (see errStaleTask).
-//
-// Task IDs count up from 1, so the replies to a withdrawn task have a lower ID than any later task.
 type pipeline struct {
 	// sendMu is held while a request is sent, and for the whole time that a key is being loaded.
 	sendMu     sync.Mutex
@@ -115,7 +120,7 @@ func (p *process) submitTask(t *worker.Task) (id uint64, refusal device.Message,
 	}
 	if p.hasKey(t) {
 		p.keyTracker.recordHit(t)
-	} else if refusal, err := p.loadKey(t, false); refusal != nil || err != nil {
+	} else if refusal, err := p.loadKey(t, false /* isPreload */); refusal != nil || err != nil {
 		return 0, refusal, err
 	}
 	err = p.writeTask(t)
@@ -137,9 +142,9 @@ var errStaleTask = errors.New("child: the process is proving a task that was can
 // readReply returns the next message that the caller must handle. It handles evictions, recovered witnesses and
 // progress reports itself.
 //
-// Tasks with an ID below id have been withdrawn, but may have run nevertheless. readReply skips their results, and
-// returns errStaleTask if one of them reports a stage. To wait for the reply to a request that is not a task, pass
-// lastTaskID + 1. With an id of 0, no task counts as withdrawn.
+// id is the ID of the awaited task. Tasks with a lower ID have been withdrawn, but may have run nevertheless. readReply
+// skips their results, and returns errStaleTask if one of them reports a stage. To wait for the reply to a request that
+// is not a task, pass lastTaskID + 1. With an id of 0, no task counts as withdrawn.
 func (p *process) readReply(id uint64) (device.Message, error) {
 	for {
 		m, err := device.Read(p.stdout)
@@ -193,7 +198,7 @@ func (p *process) calibrate(family string) (device.Message, error) {
 		return nil, err
 	}
 	p.dropOwnedWitness()
-	if err := p.writeRequest(&device.Calibrate{Family: family}, nil, 0); err != nil {
+	if err := p.writeRequest(&device.Calibrate{Family: family}, nil /* file */, 0 /* padding */); err != nil {
 		return nil, err
 	}
 	m, err := p.readReply(p.lastTaskID + 1)

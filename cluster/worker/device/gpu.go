@@ -11,7 +11,11 @@ import (
 	"rpp-node/prover/system"
 )
 
-// GPU computes the steps of a device's proofs. The main program supplies the implementation, because a binary that
+// A device's process can hand the steps of its proofs, such as commitments, to a GPU. The prover calls the GPU's Take at
+// the start of a proof, and gets a shard.Accelerated, on which it runs the steps. The worker wants to know how busy the
+// GPU is, so Serve puts a timedGPU in between. After each task, the process reports the measured time in a GPUWork.
+
+// GPU is what a device's process needs from a GPU. The main program supplies the implementation, because a binary that
 // links the GPU drivers needs glibc, and a cluster's clients must not depend on glibc.
 type GPU interface {
 	shard.Accelerator
@@ -28,8 +32,11 @@ type GPU interface {
 	Trim()
 }
 
-// timedGPU wraps a GPU, and adds up the time that its steps take. It serves one proof at a time, so it also acts as
-// that proof's shard.Accelerated.
+// timedGPU wraps a GPU, and adds up the time that the prover spends in Terminal, Do and Start. A process runs one proof
+// at a time, so one value can wrap both the GPU and its current proof.
+//
+// The prover detects optional abilities by type assertions, which the wrapper would defeat. It therefore declares Start,
+// FillsPermutations and TakesEvenPlans itself.
 type timedGPU struct {
 	GPU
 	shard.Accelerated // the current proof, from the last call of Take
@@ -43,27 +50,29 @@ func (g *timedGPU) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated 
 	return g
 }
 
-// Terminal implements shard.Accelerated, and adds its duration to the busy time.
+// Terminal returns the total of a table's lookup fractions, and adds the call's duration to the busy time.
 func (g *timedGPU) Terminal(c *shard.Challenges, table int) (field.E, error) {
 	defer g.addBusyTime(g.now())
 	return g.Accelerated.Terminal(c, table)
 }
 
-// Do implements shard.Accelerated, and adds its duration to the busy time.
-func (g *timedGPU) Do(s *shard.Step, at int) (shard.Result, error) {
+// Do returns one shard's result for a step, and adds the call's duration to the busy time.
+func (g *timedGPU) Do(s *shard.Step, shardIndex int) (shard.Result, error) {
 	defer g.addBusyTime(g.now())
-	return g.Accelerated.Do(s, at)
+	return g.Accelerated.Do(s, shardIndex)
 }
 
-// Start implements shard.Starter. It does nothing unless the wrapped proof implements that optional interface too.
+// Start begins a step without waiting for its results, which Do collects later. It does nothing unless the wrapped proof
+// is a shard.Starter.
 func (g *timedGPU) Start(s *shard.Step, shards []int, host device.Device) {
-	if job, ok := g.Accelerated.(shard.Starter); ok {
+	if starter, ok := g.Accelerated.(shard.Starter); ok {
 		defer g.addBusyTime(g.now())
-		job.Start(s, shards, host)
+		starter.Start(s, shards, host)
 	}
 }
 
-// FillsPermutations implements shard.PermutingAccelerator.
+// FillsPermutations reports whether the GPU can compute the trace columns of Poseidon2 permutations over f, so that the
+// CPU need not write them (see shard.PermutingAccelerator).
 func (g *timedGPU) FillsPermutations(f *field.Field) bool {
 	return shard.FillsPermutations(g.GPU, f)
 }
@@ -75,9 +84,9 @@ func (g *timedGPU) TakesEvenPlans() bool { return true }
 func (g *timedGPU) addBusyTime(began time.Time) { g.busy += max(g.now().Sub(began), 0) }
 
 // takeWorkReport returns the GPU's work since the last report, labelled with a task's ID, and resets the counters.
-func (g *timedGPU) takeWorkReport(id uint64) *GPUWork {
+func (g *timedGPU) takeWorkReport(taskID uint64) *GPUWork {
 	tasks, failure := g.Tally()
-	w := &GPUWork{ID: id, Tasks: uint32(tasks), Busy: g.busy, Failure: failure}
+	w := &GPUWork{ID: taskID, Tasks: uint32(tasks), Busy: g.busy, Failure: failure}
 	g.busy = 0
 	return w
 }

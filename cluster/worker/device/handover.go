@@ -9,10 +9,13 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// A large witness arrives in a memory file that the worker and the device share. To avoid holding the witness twice, a
-// proof that is split among devices or runs in frugal (low-memory) mode takes the file over: it frees the file's pages
-// as it copies the traces. The worker may still be sending the file to other participants, so the device asks first.
-// Afterwards, the worker can get the witness only from the device, which recomputes it (see package handover).
+// A large witness arrives in a memory file that the worker and the device, its child process, share. The prover copies
+// the traces out of it, so the witness would be in memory twice. A proof that is split among devices, or runs in frugal
+// (low-memory) mode, avoids that by taking the file over: it frees the file's pages as it copies them.
+//
+// The worker may still be sending the file to other participants of the proof, so the device asks first. If a
+// participant joins later, the worker gets the witness back from the device, which recomputes it from the extended
+// traces (see package handover). This file has the messages, and the device's side of the exchange:
 //
 //	device                  worker
 //	  Claim      ------->
@@ -27,8 +30,10 @@ type Claim struct{ ID uint64 }
 type Yield struct{ ID uint64 }
 
 // Recover asks for a piece of the witness that a task has taken over. The device answers with Recovered while the task
-// continues. Position is a byte offset in panel order, in which each table is listed as all rows of its first few
-// columns, then all rows of the next few columns, and so on.
+// continues.
+//
+// The device recomputes a few whole columns (a panel) at a time, so Position is a byte offset in panel order, not in the
+// file. That order lists all rows of a table's first panel, then all rows of its second panel, and so on.
 type Recover struct {
 	ID       uint64
 	Position int64
@@ -40,8 +45,9 @@ type Recovered struct {
 	handover.Piece
 }
 
-// Leave lets the device release the participant state and the witness of the task with this ID, which were kept because
-// the task had lost its coordinator. It has no answer.
+// Leave tells the device that a split proof will not continue on it. When a task loses its coordinator, the device
+// keeps the task's participant state (the rows and trees that it has computed) and its witness, so that a later task
+// can continue the proof. Leave releases both for the task with this ID. It has no answer.
 type Leave struct{ ID uint64 }
 
 func (*Claim) kind() Kind     { return KindClaim }
@@ -64,14 +70,15 @@ type witnessOwner struct {
 	// current is the witness of the running task or of the kept participant state, or nil if that witness did not come
 	// in a memory file.
 	current atomic.Pointer[fileWitness]
-	// yielded has capacity 1. It holds the ID of the latest task with an unread Yield, or 0 to wake claimWitness after
-	// a Cancel. It is closed when the input has ended.
+	// yielded connects the goroutine that reads the worker's messages to a task that waits in claimWitness. It has
+	// capacity 1. A value is the ID from a Yield, or 0, which only makes the task check whether it has been cancelled.
+	// The channel is closed when the input has ended.
 	yielded chan uint64
 
 	recoverMu sync.Mutex // held while a Recover is answered
 }
 
-// claimedWitness returns the witness that the device has taken over, or nil.
+// claimedWitness returns the witness that the device has taken over, or nil. Only such a witness has a Holder.
 func (c *witnessOwner) claimedWitness() *fileWitness {
 	if w := c.current.Load(); w != nil && w.Holder() != nil {
 		return w
@@ -104,9 +111,10 @@ func (s *server) claimWitness(taskID uint64) error {
 	return errCancelled
 }
 
-// wakeClaim sends a task's ID to claimWitness without blocking. If an ID is still unread, the larger ID stays, because
-// the late Yield of a cancelled task must not replace the Yield of the next task. Only the goroutine that reads the
-// input may call it.
+// wakeClaim sends a task's ID to claimWitness without blocking. Only the goroutine that reads the input may call it.
+//
+// If an ID is still unread, the larger one stays. For example, task 7 is cancelled while it waits, and task 8 claims its
+// own file. If the late Yield for 7 replaced the unread Yield for 8, task 8 would never get its answer.
 func (c *witnessOwner) wakeClaim(taskID uint64) {
 	select {
 	case unread := <-c.yielded:
@@ -124,7 +132,7 @@ func (s *server) handleUrgent(m Message) bool {
 		s.witnessOwner.wakeClaim(m.ID)
 	case *Cancel:
 		s.pendingCancels.Add(1)
-		s.witnessOwner.wakeClaim(0)
+		s.witnessOwner.wakeClaim(0 /* no task */)
 		return false // finishCancel answers it after the earlier requests.
 	case *Recover:
 		go s.recoverPiece(m)

@@ -19,14 +19,19 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// This file manages server.keys, the device's cache of proving keys, which is ordered from least to most recently used.
-// Two limits cause evictions: the budget for keys that are not in use (fitsKeyBudget), and the memory limit of the
-// process, which the keys share with the running proof (fitsMemoryLimit, freeMemory). Held and Evicted messages keep
-// the worker informed of the cache's contents.
+// A proving key is expensive to build, so the device process caches keys between tasks, in server.keys, from least to
+// most recently used. The worker sends a key before a task that needs it. Held and Evicted messages tell the worker
+// what the cache contains. There are three sources of keys:
 //
-// A key belongs to a built-in circuit family, to a program that verifies other proofs (aggregate.go), or to a
-// registered circuit, which a user has defined. The device computes a registered circuit's key from its definition and
-// its preprocessed values.
+//	built-in circuit (a family)            decodeKey decodes the key from the request
+//	program that verifies other proofs     loadProgram builds it (aggregate.go)
+//	registered circuit (a user's circuit)  loadCircuit computes it from the definition and the preprocessed values
+//
+// Cached keys take memory that a proof could use, so two limits cause evictions:
+//
+//   - The key budget bounds the keys that are not in use. addKey enforces it (fitsKeyBudget).
+//   - The memory limit of the process bounds the keys and the running proof together. addKey enforces it for the proofs
+//     whose size it knows in advance (fitsMemoryLimit), and freeMemory for the proof or key that is about to be made.
 
 // loadedKey is an entry of the key cache.
 type loadedKey struct {
@@ -48,8 +53,8 @@ func (k loadedKey) sizeBytes() int64 {
 	return k.bytes
 }
 
-// isLarge reports whether the key got its values in a memory file or through a pipe. It may take minutes to
-// build such a key again.
+// isLarge reports whether the key's preprocessed values came in a memory file or through a pipe, rather than in the
+// request. It may take minutes to build such a key again, so budgetedKeys exempts the latest large keys.
 func (k loadedKey) isLarge() bool {
 	circuit, ok := k.prover.(circuitKey)
 	return ok && (circuit.values != nil || circuit.streamed)
@@ -100,7 +105,7 @@ func (s *server) loadKey(l *Load) error {
 // loadCircuit computes the key of a registered circuit, and answers with Held or Failed. If the circuit is invalid, the
 // worker fails the job that waits for the key.
 func (s *server) loadCircuit(l *LoadCircuit) error {
-	if l.ValuesInFile && l.KeyKind.Traits().Streamed {
+	if l.ValuesInFile && l.KeyKind.Traits().Streamed { // The file is a pipe, which is read while the key is built.
 		return s.loadStreamed(l)
 	}
 	// The preprocessed values are in a memory file (shared memory) or in the request. A failure to map the file ends
@@ -157,8 +162,8 @@ func (s *server) buildCircuitKey(l *LoadCircuit, values driver.KeyValues) (custo
 	return decode.JobKey(l.Body, values, l.KeyKind, s.circuitCPU(), s.reserveKeyMemory, s.recordKeyProgress)
 }
 
-// recordKeyProgress records the fractions of the key being built that are done, and that are done or under way. The
-// next heartbeat reports them, in millionths.
+// recordKeyProgress records the progress of building a key, which the next heartbeat reports in millionths. done is the
+// finished fraction of the work, and begun also includes the work that is under way.
 func (s *server) recordKeyProgress(done, begun float64) {
 	s.stepCount.Add(1)
 	s.keyProgress.Store(&KeyProgress{Done: uint32(done * 1e6), Begun: uint32(begun * 1e6)})
@@ -169,7 +174,7 @@ func (s *server) recordKeyProgress(done, begun float64) {
 func (s *server) reserveKeyMemory(needBytes int64) error {
 	err := cmp.Or(s.checkCancelled(), proving.CheckMemory(needBytes, s.o.MemoryLimit))
 	if err == nil && s.o.MemoryLimit > 0 {
-		s.freeMemory(needBytes, 0)
+		s.freeMemory(needBytes, 0 /* inUse */)
 		debug.FreeOSMemory() // An evicted key may lie in the Go heap.
 		// Buffers that earlier proofs have left for reuse count towards the limit too.
 		if mapped, _ := memory.Mapped(); mapped > s.o.MemoryLimit-needBytes {
@@ -200,20 +205,19 @@ func (s *server) freeMemory(needBytes int64, inUse int) {
 	}
 }
 
-// freeMemoryForMode frees memory for an unsplit proof that exceeds the memory limit in normal mode. The engine calls it
-// (engine.Options.FreeMemory) with the mode that it has chosen instead, and that mode's predicted peak:
+// freeMemoryForMode frees memory for an unsplit proof that would exceed the memory limit in normal mode. The engine
+// chooses another mode, without regard to the cached keys, and then calls this function (engine.Options.FreeMemory)
+// with that mode and its predicted peak.
 //
-//	frugal (slower, low-memory) mode, peak below the limit   the other keys may keep 3/4 of the headroom
-//	any other case                                           the other keys are evicted
-//
-// The choice of the mode ignores the other keys, so they never make a proof frugal.
+// If the mode is frugal (slower, but smaller) and its peak is below the limit, the other keys may keep 3/4 of the
+// difference. With a limit of 1000 MiB and a peak of 600 MiB, they keep up to 300 MiB. Otherwise they are evicted.
 func (s *server) freeMemoryForMode(m driver.Mode, peakBytes int64) {
 	needBytes := s.o.MemoryLimit
 	if headroom := needBytes - peakBytes; m.Frugal && headroom > 0 {
 		// A quarter stays free, because the keys that remain let the Go heap accumulate more garbage.
 		needBytes = peakBytes + headroom/4
 	}
-	s.freeMemory(needBytes, 1)
+	s.freeMemory(needBytes, 1 /* inUse */)
 }
 
 func (s *server) evict(index int) {
@@ -253,9 +257,11 @@ func (s *server) addKey(k loadedKey, request *Load) error {
 	return s.write(h)
 }
 
-// insertPreloaded adds a key that no task is waiting for, if it fits beside the keys that are not evictable. Otherwise
-// it releases the new key and leaves the cache unchanged. The new order is: the evictable keys, k, the other keys.
-// addKey then evicts from the front as far as necessary.
+// insertPreloaded adds a key that no task is waiting for yet. Such a key may displace only the keys that the worker has
+// listed as evictable. If it does not fit beside the others, it is released, and the cache stays unchanged.
+//
+// addKey evicts from the front, so the evictable keys go first, followed by k. For example, if B is evictable, the
+// cache A, B, C becomes B, k, A, C.
 func (s *server) insertPreloaded(k loadedKey, evictable []KeyID) {
 	var oldest []loadedKey
 	staying := []loadedKey{k}
@@ -293,9 +299,9 @@ func (s *server) budgetedKeys(keys []loadedKey) []loadedKey {
 	return counted
 }
 
-// fitsKeyBudget reports whether there are at most MaxKeys keys, and the keys that are not in use stay within their
-// budget, whichever key is in use. A single key always fits, or no proof could be made. With a budget of 64 MiB, keys
-// of 50 and 40 MiB fit, but a third key of 30 MiB does not: while it is in use, the others take 90 MiB.
+// fitsKeyBudget reports whether there are at most MaxKeys keys, and the idle keys stay within the budget, whichever key
+// is in use. The key in use does not count, so a single key always fits. With a budget of 64 MiB, keys of 50 and 40 MiB
+// fit, but a third key of 30 MiB does not: while it is in use, the others take 90 MiB.
 func (s *server) fitsKeyBudget(keys []loadedKey) bool {
 	counted := s.budgetedKeys(keys)
 	total := totalKeyBytes(counted)

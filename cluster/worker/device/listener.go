@@ -7,13 +7,23 @@ import (
 	"rpp-node/prover/driver"
 )
 
-// This file has two goroutines that run in a device's process while it handles a request of its worker. In a split
-// proof, a coordinator (rank 0) hands out shards of the work to helpers on other devices.
+// A device's process handles one request of its worker at a time, and a proof can keep it busy for minutes. Two things
+// cannot wait for that long, so each has a goroutine that runs beside the request:
+//
+//   - The leader may add a helper to a running split proof, in which a coordinator hands out shards (ranges of rows)
+//     to helpers on other devices. openListener passes the new helper on to the coordinator's prover.
+//   - If a split proof accepts new helpers, the leader ends the work of a device that falls silent for a lease period.
+//     startHeartbeat sends the worker regular signs of life.
 
-// openListener returns the listener through which the coordinator of a split proof admits helpers while the proof runs.
-// A goroutine forwards each Join of the task to the listener, or closes the helper's stream if the proof admits no more
-// helpers. The listener also updates the counters that the heartbeat reports. The caller must call closeListener when
-// the task has ended.
+// openListener returns the listener through which a coordinator's prover learns of new helpers. Each helper takes this
+// path, whose middle step is the forwarder goroutine:
+//
+//	Join message from the worker -> l.joins -> driver.Joiner with a stream to the helper -> listener.Joins
+//
+// If the proof admits no more helpers, the forwarder closes the helper's stream instead. In the other direction, the
+// prover's callbacks count the results and record for which helper it waits, and the heartbeat reports both.
+//
+// proveInGroup calls openListener for a task that accepts helpers, and must call closeListener when the task has ended.
 func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeListener func()) {
 	joiners := make(chan driver.Joiner)
 	joinsClosed := make(chan struct{}) // closed when the proof admits no more helpers
@@ -50,9 +60,11 @@ func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeLis
 	}
 }
 
-// startHeartbeat writes a Progress at every Options.HeartbeatInterval while the request m is handled, until stop is
-// called. It writes nothing for a Leave, because that request has no answer, or for an unsplit proof, because the worker
-// may not be reading the device's output yet.
+// startHeartbeat writes a Progress message at every Options.HeartbeatInterval, until stop is called at the end of the
+// request m. If the device is making a proving key and has advanced, a KeyProgress may follow.
+//
+// Two requests get no heartbeat. A Leave has no answer at all. During a whole (unsplit) proof, the worker may not be
+// reading the device's output yet.
 func (s *server) startHeartbeat(m Message) (stop func()) {
 	_, isLeave := m.(*Leave)
 	t, isTask := m.(*Task)

@@ -11,9 +11,15 @@ import (
 	"rpp-node/prover/registered"
 )
 
-// A large witness does not pass through the pipes. The worker puts it in a memory file (anonymous shared memory), and
-// passes the file's descriptor over a Unix socket. The device maps the file read-only. "Attached traces" in the error
-// messages means such a witness. Large preprocessed values of a circuit arrive in the same way.
+// A device is a child process of the worker, and gets its requests as frames on a pipe. Sending a large witness that way
+// would copy it, so the worker puts it in a memory file (anonymous shared memory) instead:
+//
+//  1. The worker passes the file's descriptor over a Unix socket (SendFile).
+//  2. The worker writes the task's frame, with WitnessInFile set, to the pipe.
+//  3. The device reads the frame, takes the descriptor from the socket (ReceiveFile), and maps the file read-only.
+//
+// Files have no IDs: a frame that needs a file gets the next one on the socket. Large preprocessed values of a circuit
+// arrive in the same way. The error messages call a file's contents "attached traces".
 
 // fileSocketFD is the descriptor of the Unix socket on which a device's process receives memory files.
 const fileSocketFD = 3
@@ -35,13 +41,14 @@ func SendFile(socket, file *os.File, padding int64) error {
 // block, because the worker sends a file before the frame that needs it. It implements Options.ReceiveFile.
 func ReceiveFile() (file *os.File, padding uint64, err error) {
 	const descriptorBytes = 4
+	// The message's data is the padding, and its control part has the descriptor.
 	data, control := make([]byte, binary.MaxVarintLen64), make([]byte, syscall.CmsgSpace(descriptorBytes))
-	_, n, _, _, err := syscall.Recvmsg(fileSocketFD, data, control, syscall.MSG_DONTWAIT)
+	_, controlBytes, _, _, err := syscall.Recvmsg(fileSocketFD, data, control, syscall.MSG_DONTWAIT)
 	if err != nil {
 		return nil, 0, os.NewSyscallError("recvmsg", err)
 	}
 	padding, _ = binary.Uvarint(data)
-	if messages, _ := syscall.ParseSocketControlMessage(control[:n]); len(messages) == 1 {
+	if messages, _ := syscall.ParseSocketControlMessage(control[:controlBytes]); len(messages) == 1 {
 		if fds, _ := syscall.ParseUnixRights(&messages[0]); len(fds) == 1 {
 			syscall.CloseOnExec(fds[0])
 			return os.NewFile(uintptr(fds[0]), "witness"), padding, nil
@@ -50,13 +57,16 @@ func ReceiveFile() (file *os.File, padding uint64, err error) {
 	return nil, 0, errors.New("the worker's message has no file")
 }
 
-// openWitness makes t.Witness refer to the task's witness, which is in one of three places:
+// openWitness makes t.Witness refer to the task's witness, and returns the function that removes the witness from this
+// process. The task's flags say where the witness is:
 //
-//	t.UsesKeptWitness   an earlier task has left it in this process; if it is gone, t.Witness stays nil
-//	t.WitnessInFile     it is in the next memory file
-//	neither             it came in the frame (the task's message on the pipe), so t.Witness is already set
+//	t.UsesKeptWitness   in this process, where an earlier task has left it so that this task can continue its split
+//	                    proof; if it is gone, t.Witness stays nil
+//	t.WitnessInFile     in the next memory file
+//	neither             in the frame, so t.Witness is already set
 //
-// It returns the function that removes the witness from this process.
+// A witness from a memory file is recorded in s.witnessOwner under this task's ID, by which the worker can ask for it
+// back (see Recover).
 func (s *server) openWitness(t *Task) (release func(), err error) {
 	if t.UsesKeptWitness {
 		if kept := s.witnessOwner.claimedWitness(); kept != nil {
@@ -83,15 +93,18 @@ func (s *server) openWitness(t *Task) (release func(), err error) {
 	}, nil
 }
 
-// mappedFile is a mapped memory file. It implements handover.Memory, through which a proof can take a witness over and
-// free the file while it copies the traces (see handover.go).
+// mappedFile is a mapped memory file. A proof that copies the traces out of it would hold the witness twice. To avoid
+// that, mappedFile implements handover.Memory: the proof can claim the file from the worker, and then free its pages as
+// it copies them (see handover.go).
 type mappedFile struct {
 	file  *os.File
 	bytes []byte
 	claim func() error // waits until the worker no longer reads the file; set only for a witness
 
-	freesLate bool        // the system cannot free a part of the file, so Settle frees it as a whole
-	freed     freedRanges // only if freesLate is set
+	// freesLate is set if the system cannot free a part of a file. freed then records the ranges that the proof has
+	// given up, and the method Settle frees the file as a whole.
+	freesLate bool
+	freed     freedRanges
 }
 
 // mapFile maps the next memory file that the worker has passed.

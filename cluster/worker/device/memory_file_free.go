@@ -10,10 +10,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A witness can reach this process in a memory file, which the process maps. To avoid holding the traces twice, the
-// prover frees that file while it copies them out: it calls Free for each range that it has copied, and Settle at the
-// end. Where the system can punch holes into a file, Free releases the pages at once. Elsewhere (mappedFile.freesLate),
-// Free only records the range, and Settle releases the whole file.
+// A witness can reach this process in a memory file, which the process maps. The prover copies the traces out of
+// it, and would then hold them twice. It therefore calls Free for each range that it has copied, and Settle at the end
+// (see handover.Witness.Take). The bytes outside the traces are still needed, and must stay at their addresses.
+//
+// What the two calls do depends on whether the system can punch holes, which means freeing a part of a file:
+//
+//	                         Free                     Settle
+//	with holes               frees the pages at once  does nothing
+//	no holes (freesLate)     records the range        frees the whole file, and keeps a copy of the other bytes
 
 // freedRanges records the unneeded ranges of a memory file that can be freed only as a whole.
 type freedRanges struct {
@@ -37,8 +42,12 @@ func (m *mappedFile) Free(offset, size int64) {
 	m.freed.ranges = append(m.freed.ranges, byteRange{offset, offset + size})
 }
 
-// Settle implements handover.Memory. If Free could not punch holes, Settle replaces the file's mapping with anonymous
-// memory at the same address, and copies back the bytes that were not freed. Only those bytes then occupy pages.
+// Settle implements handover.Memory. Without holes, the file can be freed only as a whole. Settle therefore saves the
+// bytes that were not freed, maps anonymous memory over the file's mapping, and writes those bytes back. Anonymous
+// pages occupy no memory until they are written.
+//
+// For example, if Free has recorded [100, 500) and [400, 900) in a file of 1000 bytes, Settle keeps [0, 100) and
+// [900, 1000).
 func (m *mappedFile) Settle() {
 	if !m.freesLate {
 		return
@@ -47,15 +56,16 @@ func (m *mappedFile) Settle() {
 	// Save the gaps between the freed ranges, by offset. The empty range at the end makes the file's tail such a gap.
 	freed := append(m.freed.ranges, byteRange{size, size})
 	slices.SortFunc(freed, func(a, b byteRange) int { return cmp.Compare(a.from, b.from) })
-	kept, end := map[int64][]byte{}, int64(0)
+	kept, freedUpTo := map[int64][]byte{}, int64(0)
 	for _, r := range freed {
-		if end < r.from {
-			kept[end] = bytes.Clone(m.bytes[end:r.from])
+		if freedUpTo < r.from {
+			kept[freedUpTo] = bytes.Clone(m.bytes[freedUpTo:r.from])
 		}
-		end = max(end, r.to)
+		freedUpTo = max(freedUpTo, r.to)
 	}
-	// Only the kept pages become writable, so that the others do not count towards RLIMIT_DATA.
-	if _, err := unix.MmapPtr(-1, 0, unsafe.Pointer(&m.bytes[0]), uintptr(size), unix.PROT_READ, unix.MAP_ANON|unix.MAP_PRIVATE|unix.MAP_FIXED); err != nil {
+	// MAP_FIXED replaces the mapping in place. The new mapping is read-only, and only the kept pages become writable,
+	// so that the others do not count towards RLIMIT_DATA.
+	if _, err := unix.MmapPtr(-1 /* no file */, 0 /* offset */, unsafe.Pointer(&m.bytes[0]), uintptr(size), unix.PROT_READ, unix.MAP_ANON|unix.MAP_PRIVATE|unix.MAP_FIXED); err != nil {
 		panic("device: cannot replace the mapping of a witness: " + err.Error())
 	}
 	for offset, b := range kept {

@@ -7,8 +7,17 @@ import (
 	"rpp-node/prover/driver"
 )
 
-// This file defines the messages between a worker and the process of one of its devices (docs/formats/device.md). The
-// worker sends requests, and the device answers them in order. Other messages report on the running request.
+// Each device proves in a process of its own. This file defines the messages that the worker exchanges with that process
+// over a pair of pipes (docs/formats/device.md). The worker sends requests, and the device answers them in order. Other
+// messages report on the running request, and are not answers. A simple session is:
+//
+//	worker                device
+//	                 <-   Ready
+//	Load             ->                        a request: load this proving key
+//	                 <-   Held                 its answer
+//	Task             ->                        a request: make this proof
+//	                 <-   Stage, Advance ...   reports
+//	                 <-   Proved or Failed     its answer
 //
 // A task is either a whole proof, or a group task: one participant's work on a proof that is split into shards among a
 // group of devices. The participant of rank 0 is the coordinator, and the others are helpers. Participants exchange
@@ -17,8 +26,9 @@ import (
 // Cancel and Cancelled are in cancel.go. The messages with which a device takes over the memory of a witness, and gives
 // pieces of it back (Claim, Yield, Recover and Recovered), are in handover.go.
 
-// Kind identifies the layout of a frame. Some message types have several layouts, and their kind methods choose one by
-// the fields that are set.
+// Kind identifies the layout of a frame, which is one encoded message. Load, LoadCircuit, Task and Progress have several
+// layouts each, and their kind methods choose one by the fields that are set. For example, the Task of a whole proof is
+// sent as KindTask if it contains its witness, and as KindAttached if the witness is in a memory file.
 type Kind uint8
 
 // Kinds below 128 go to the device, and kinds above 128 come from it. A number is never reused.
@@ -115,8 +125,9 @@ type Task struct {
 	UsesKeptWitness bool
 }
 
-// Cut says how a coordinator divides its proof into shards. It is not transmitted if LogShards is 0 and the witness is
-// in the frame.
+// Cut says how a coordinator divides its proof into shards. For example, LogShards 3 and Shares {4, 2, 2} give four of
+// eight shards to the coordinator, and two to each helper. The Cut is not transmitted if LogShards is 0 and the witness
+// is in the frame.
 type Cut struct {
 	LogShards   uint8 // log2 of the number of shards; 0 lets the coordinator choose
 	Accelerated bool  // a GPU takes part; ignored if LogShards is 0
@@ -128,7 +139,8 @@ type Cut struct {
 // Role is the function of a device in a proof. A helper's answer has no proof file.
 type Role uint8
 
-// A role is Whole for a proof that is not split, and otherwise Coordinates or Helps with optional flags.
+// A role is Whole for a proof that is not split, and otherwise Coordinates or Helps with optional flags. For example,
+// Coordinates|Resumes is a former helper that takes over from a lost coordinator.
 const (
 	Whole       Role = 0
 	Coordinates Role = 1

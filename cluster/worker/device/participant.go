@@ -18,8 +18,13 @@ import (
 )
 
 // This file runs a group task: the device's work as the coordinator or as a helper of a proof that is split among
-// several devices. The data that the device holds of that proof is its participant state (server.state). A helper that
-// loses its coordinator is orphaned. It keeps its state for a while, so that the proof can resume under a new
+// several devices. The prover implements the protocol between them, and only needs byte streams, called links. The
+// device's process leaves the network to its worker, so each link is tunnelled through the pipes to the worker:
+//
+//	coordinator's device <-pipes-> its worker <-network-> helper's worker <-pipes-> helper's device
+//
+// What a device has computed of the proof is its participant state (server.state), which can outlive the task. A helper
+// that loses its coordinator is orphaned. It keeps its state for a while, so that the proof can resume under a new
 // coordinator without repeating the helper's work.
 
 // StateRetention is how long an orphaned helper keeps its participant state. It allows for the lost coordinator's lease
@@ -27,8 +32,8 @@ import (
 const StateRetention = 15 * time.Second
 
 // witnessRetention replaces StateRetention if the participant state has the only copy of its witness. The worker
-// normally sends a Leave much earlier, but it may have reserved that witness for a helper's task that is still waiting
-// for its coordinator.
+// normally releases that state much earlier, with a Leave message. The longer time is for a worker that has reserved
+// the witness for a helper's task, which is still waiting for its coordinator.
 const witnessRetention = 4 * StateRetention
 
 var errOrphaned = errors.New("device: lost the connection to the coordinator")
@@ -72,19 +77,23 @@ func (l *linkStream) Close() error {
 	return l.server.write(&Piece{ID: l.taskID, Link: l.link})
 }
 
-// proveInGroup runs a group task, and sends its Journal (see buildJournal). A helper returns an empty result, together
-// with errOrphaned if it has lost its coordinator.
+// proveInGroup runs a group task with the prover k, and then sends a Journal, the record of who computed which shard
+// (range of rows). A helper returns an empty result, together with errOrphaned if it has lost its coordinator.
 func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k prover, sp *spec.Spec, o engine.Options) (result proof, err error) {
-	// The worker starts to relay the links only after this nameless Stage, so it can resend a task whose key was
-	// missing. Here and below, a broken pipe is detected when the answer is written.
+	// This nameless Stage tells the worker to start forwarding the links' bytes. Until then, the worker can still send
+	// the task again, as it does if the key was missing. Here and below, a broken pipe is detected when the answer is
+	// written.
 	_ = s.write(&Stage{ID: t.ID})
-	// in has the incoming queue of each link. A helper's first link leads to its coordinator, and a coordinator has one
-	// link for each helper. If t.Cut.Relayed is set, a last link is the relay, a broadcast from the coordinator to all
-	// helpers. t.Cut says how the proof's rows are divided into shards, and how many shards each participant gets.
-	in := links.initial
+	// queues has the incoming pieces of each link. The relay, over which the coordinator broadcasts the quotient to all
+	// helpers, is present only if t.Cut.Relayed is set:
+	//
+	//	on a coordinator  helper 1, helper 2, ..., relay
+	//	on a helper       coordinator, relay
+	queues := links.initial
 	s.stateSpecID = sp.ID()
 	g := &engine.Group{State: &s.state, Clock: &proving.Clock{Now: s.o.Now, After: time.After}}
 	o.Group = g
+	// t.Cut says into how many shards the rows are divided, and how many of them each participant gets.
 	o.Plan.LogShards = int(t.Cut.LogShards)
 	if t.Cut.LogShards > 0 {
 		// An even plan gives every shard an equal part of the quotient and the openings. As in the coordinator's own
@@ -95,14 +104,14 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 		g.Shares = append(g.Shares, int(shards))
 	}
 	if t.Cut.Relayed {
-		last := len(in) - 1
-		g.Relay = &linkStream{server: s, taskID: t.ID, link: uint8(last), in: in[last]}
-		in = in[:last]
+		last := len(queues) - 1
+		g.Relay = &linkStream{server: s, taskID: t.ID, link: uint8(last), in: queues[last]}
+		queues = queues[:last]
 	}
 	// A resumed proof already has work in its state, which the journal reports separately.
 	_, priorWork := s.state.Progress()
 	if t.Role&Helps != 0 {
-		l := &linkStream{server: s, taskID: t.ID, in: in[0]}
+		l := &linkStream{server: s, taskID: t.ID, in: queues[0]}
 		err = k.Help(l, sp, t.Witness, o)
 		// The helper counts as orphaned if the link has been closed, or if it cannot follow the coordinator's plan. A
 		// wrong result of this device's GPU is reported as such in either case.
@@ -111,7 +120,7 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 			err = errOrphaned
 		}
 	} else {
-		for i, q := range in {
+		for i, q := range queues {
 			g.Helpers = append(g.Helpers, &linkStream{server: s, taskID: t.ID, link: uint8(i), in: q})
 		}
 		if t.Role&AcceptsHelpers != 0 {
@@ -126,7 +135,7 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 	}
 	journal := s.buildJournal(priorWork, errors.Is(err, proving.ErrFault))
 	// The journal of a coordinator that began alone and used no helper would say no more than the task's stages.
-	beganAlone := t.Role == Coordinates|AcceptsHelpers && len(in) == 0
+	beganAlone := t.Role == Coordinates|AcceptsHelpers && len(queues) == 0
 	if !beganAlone || usedHelperResult(journal) {
 		b, _ := proto.Marshal(journal) // No value of these fields can make it fail.
 		_ = s.write(&Journal{b})

@@ -60,8 +60,9 @@ const DefaultHeartbeatInterval = 250 * time.Millisecond
 // Serve runs a device: it reads the worker's requests from in, handles them one at a time, and writes the answers to
 // out. It returns nil when the input ends between two frames.
 //
-// A device is a child process of a worker. It proves whole jobs, or takes part in a split proof, which a coordinator
-// shares with helpers on other devices.
+// A device is a child process of a worker, which does the proving. The worker loads a proving key into it (Load or
+// LoadCircuit) and sends a Task, which the device answers with Proved or Failed. A task is a whole proof, or one share
+// of a split proof, in which one device is the coordinator and the others are its helpers.
 func Serve(in io.Reader, out io.Writer, o Options) error {
 	s := &server{o: o, out: out, cpu: device.NewCPU(o.Threads)}
 	kind := s.cpu.Name()
@@ -73,8 +74,8 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 		return err
 	}
 	s.witnessOwner.yielded = make(chan uint64, 1)
-	// The inbox queues the requests, and also receives the quotient of a split proof. No quotient that the device can hold
-	// is larger than its memory limit.
+	// A second goroutine reads the input, so that a Cancel or the data of a split proof can arrive during a task. That
+	// data includes the quotient polynomials, which cannot exceed the memory limit if the device is to hold them.
 	incoming := inbox{notify: make(chan struct{}, 1), handleUrgent: s.handleUrgent, quotientBytes: cmp.Or(o.MemoryLimit, math.MaxInt64)}
 	go func() {
 		defer close(s.witnessOwner.yielded)
@@ -137,9 +138,10 @@ func (s *server) serveRequests(incoming *inbox) error {
 // server is the state of a device's process. Its mutable fields belong to the goroutine of Serve, except for the atomic
 // fields, witnessOwner and out, which the goroutines for input, heartbeats, reports and links also use.
 //
-// Between two requests, the participant state (the data that the device holds of one split proof) is normally empty. It
-// is kept only after a helper has lost its coordinator, so that a later task can resume the proof. keepsStateFor and
-// idleTimeout decide when it is released.
+// A device normally forgets a proof when its task ends. But if a helper loses its coordinator, a new coordinator may
+// resume the proof, and the helper's work would have to be repeated. The helper therefore keeps its participant state
+// (the data that it holds of the proof) until an unrelated request arrives (keepsStateFor) or idleTimeout expires. It
+// cannot do so if the witness is in a file that still belongs to the worker.
 type server struct {
 	o              Options
 	out            io.Writer
@@ -207,9 +209,12 @@ func (s *server) handle(m Message, links *taskLinks) error {
 	return fmt.Errorf("%w: kind %d: not a message for a device", ErrFrame, m.kind())
 }
 
-// keepsStateFor reports whether the participant state and the witness of the last task must be kept while m is handled.
-// They are kept for a task that continues the same proof. A Leave asks to release them, but has no effect if it names
-// another task than the one that brought the witness.
+// keepsStateFor reports whether the participant state and the witness of the last task survive the request m:
+//
+//	a Task for the same spec that uses the kept witness           yes
+//	a Task for the same spec that resumes with its own witness    yes, unless the state has claimed its witness
+//	a Leave, which asks to release them                           only if it does not name the witness's last task
+//	any other request                                             no
 func (s *server) keepsStateFor(m Message) bool {
 	switch m := m.(type) {
 	case *Leave:
@@ -221,8 +226,8 @@ func (s *server) keepsStateFor(m Message) bool {
 		if m.UsesKeptWitness {
 			return true
 		}
-		// The task brings its own witness. If the state has claimed the earlier witness (taken over its memory from the
-		// worker), there is no memory for a second copy.
+		// A claimed witness is one whose memory the device has taken over from the worker (see Claim). There is no
+		// memory for the task's copy beside it.
 		return m.Role&Resumes != 0 && s.witnessOwner.claimedWitness() == nil
 	}
 	return false
@@ -319,12 +324,13 @@ func withPeakReset(begin func(stark.Stage)) func(stark.Stage) {
 	}
 }
 
-// planMemory frees memory for a task's proof if there is a memory limit, or sets o.FreeMemory so that the engine does.
-// It reports whether the witness must stay with the worker.
+// planMemory makes two decisions before a proof. It chooses whether the witness stays with the worker, or may be taken
+// over to save memory (see Claim). Under a memory limit, it also evicts cached keys until the proof fits, or sets
+// o.FreeMemory so that the engine does.
 func (s *server) planMemory(t *Task, key prover, o *engine.Options) (workerKeepsWitness bool) {
-	// A coordinator that begins alone holds the data of all shards, so the witness adds little. If the memory suffices,
-	// the device does not take the witness over (see Claim). The worker can then send the witness to a joining helper
-	// while this process is busy.
+	// A coordinator that begins alone may be joined by helpers, which need the witness. If the worker keeps it, the
+	// worker can send it while this process is busy. That costs little beside the data of all shards, which such a
+	// coordinator holds, so it is done if both fit.
 	workerKeepsWitness = t.Role == Coordinates|AcceptsHelpers && len(t.Cut.Shares) == 1
 	if s.o.MemoryLimit <= 0 {
 		return workerKeepsWitness
@@ -334,13 +340,12 @@ func (s *server) planMemory(t *Task, key prover, o *engine.Options) (workerKeeps
 	if workerKeepsWitness {
 		needBytes += witnessBytes
 	}
-	// Cached keys are evicted to make space for the proof. If it does not fit in normal mode, it may run in a mode that
-	// needs less, so the evictions wait until the engine has chosen the mode. lookUpKey has moved the task's own key to
-	// the end of s.keys, where freeMemory leaves it.
+	// A whole proof that does not fit in normal mode may run in a mode that needs less, so the evictions wait until the
+	// engine has chosen the mode.
 	if t.Role == Whole && needBytes > s.o.MemoryLimit {
 		o.FreeMemory = s.freeMemoryForMode
 	} else {
-		s.freeMemory(needBytes, 1) // 1 key is in use.
+		s.freeMemory(needBytes, 1 /* inUse */) // That is the task's key, which lookUpKey has put last.
 	}
 	return workerKeepsWitness
 }

@@ -8,9 +8,17 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// stepLog collects the steps of a running task between two reports, for the job's live timeline. A step is either a
-// stage of the proof, or a request by which the coordinator of a split proof has a participant compute some shards.
-// reporter.mu guards all fields.
+// stepLog collects what a running task does, so that users can watch the job's timeline grow. The task's reporter adds
+// to the log, and calls takeReport shortly after a change. The worker passes the reports on in its heartbeats.
+//
+// A step is one interval of the timeline. It has one of two sources:
+//
+//   - A stage of the prover. It lasts from one call of beginStage to the next.
+//   - A request, by which the coordinator of a split proof has a participant compute some shards. The prover's journal
+//     records the result of each shard separately, and groupByRequest turns those entries back into requests.
+//
+// A step that has ended is reported once. A step that is under way is repeated in every report. reporter.mu guards all
+// fields.
 type stepLog struct {
 	now   func() time.Time
 	began time.Time // when the task began
@@ -18,7 +26,8 @@ type stepLog struct {
 	stage  *internalv1.PartStep   // the stage that is under way, or nil
 	stages []*internalv1.PartStep // the stages that have ended since the last report
 
-	// journal has an entry for each shard's result so far, and only grows. underWay has the shards being computed.
+	// reporter.observe sets these two lists. journal has the finished shards so far, and only grows. underWay has the
+	// shards that are being computed.
 	journal, underWay []split.Entry
 	reportedCount     int // the number of journal entries in earlier reports
 }
@@ -39,8 +48,8 @@ func (l *stepLog) beginStage(stage stark.Stage) {
 // takeReport returns the steps that have ended since the last report, and all steps that are under way. The result is
 // valid until the next call of beginStage, which modifies the current stage's step.
 func (l *stepLog) takeReport() *internalv1.PartSteps {
-	fresh := l.journal[min(l.reportedCount, len(l.journal)):]
-	m := &internalv1.PartSteps{AgeUs: l.microsSinceStart(l.now()), Ended: append(l.stages, l.groupByRequest(fresh)...), UnderWay: l.groupByRequest(l.underWay)}
+	unreported := l.journal[min(l.reportedCount, len(l.journal)):]
+	m := &internalv1.PartSteps{AgeUs: l.microsSinceStart(l.now()), Ended: append(l.stages, l.groupByRequest(unreported)...), UnderWay: l.groupByRequest(l.underWay)}
 	if l.stage != nil {
 		m.UnderWay = append(m.UnderWay, l.stage)
 	}
@@ -48,13 +57,21 @@ func (l *stepLog) takeReport() *internalv1.PartSteps {
 	return m
 }
 
-// groupByRequest merges the entries of each request, one for each shard, into one step. Adjacent entries are merged if
-// they agree in By (the participant's rank, which becomes the step's Seat), From (the start time) and Moved (why the
-// shard was reassigned, or empty). Entries that this device has computed as a helper (Conducted is false) are skipped.
+// groupByRequest makes one step of each run of adjacent entries that belong to the same request. Such entries agree in
+// the participant's rank (By, which the wire format calls Seat), in the start time (From), and in the reason why the
+// shard has changed its owner, if any (Moved). For example:
+//
+//	Shard  By  From  Moved
+//	4      1   2 s            first step, with shards 4 and 5
+//	5      1   2 s
+//	6      1   2 s   stolen   second step, because Moved differs
+//	0      0   2 s            third step, because By differs
+//
+// Only a coordinator records these fields, so the entries that this device has computed as a helper are skipped.
 func (l *stepLog) groupByRequest(entries []split.Entry) (steps []*internalv1.PartStep) {
 	var last split.Entry
 	for _, e := range entries {
-		if !e.Conducted {
+		if !e.Conducted { // This device was not the coordinator.
 			continue
 		}
 		sameRequest := e.By == last.By && e.From.Equal(last.From) && e.Moved == last.Moved

@@ -8,8 +8,8 @@ import (
 )
 
 // loadStreamed computes the key of a registered (user-defined) circuit whose preprocessed values come through a pipe,
-// and answers the worker with a Held message on success, or with Failed. The values are read directly into the key, so
-// they need no second copy in an in-memory file.
+// and answers the worker with Held (through addKey) or Failed. Only a failure to get the pipe or to answer is returned
+// as an error. The values are read directly into the key, so they need no second copy in an in-memory file.
 func (s *server) loadStreamed(l *LoadCircuit) error {
 	if s.o.ReceiveFile == nil {
 		return fmt.Errorf("%w: this device takes no files", ErrFrame)
@@ -26,8 +26,9 @@ func (s *server) loadStreamed(l *LoadCircuit) error {
 		err = fmt.Errorf("%w: the preprocessed values have not arrived: %w", errNoKey, stream.err)
 	}
 	if err != nil {
-		return s.write(failureMessage(0, Usage{}, err))
+		return s.write(failureMessage(0 /* no task */, Usage{}, err))
 	}
+	// The empty Load tells addKey that this is not a preload.
 	return s.addKey(loadedKey{fingerprint: l.Fingerprint, prover: circuitKey{JobKey: jobKey, streamed: true}}, &Load{})
 }
 
