@@ -21,6 +21,8 @@ type Action interface{ action() }
 //	continues after a lost coordinator     the group        either   yes       no
 //	joins a running proof                  the group        yes      yes       yes
 //	audits an invalid split proof          only itself      no       yes       no
+//
+// In an audit, a device repeats the steps of the proof to find the participant that gave a wrong result.
 type Grant struct {
 	Job    JobID
 	Worker WorkerID
@@ -68,8 +70,9 @@ type Regroup struct {
 // results only under the same division.
 type Division struct {
 	LogShards int // log2 of the number of shards
-	// Accelerated says which shards do the work on the quotient and the openings: only the first shards if it is true,
-	// and all shards otherwise. Despite the name, a CPU in frugal mode may use it as well as a GPU.
+	// Accelerated says which shards do the work on the quotient and the openings. If it is false, all shards share that
+	// work (see shard.Plan.Even). If it is true, the work falls to the first shards, which hold the rows that those
+	// steps read. Despite the name, a CPU in frugal mode may use it as well as a GPU.
 	Accelerated bool
 }
 

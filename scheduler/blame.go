@@ -47,7 +47,8 @@ type jobBlame struct {
 	vanishedInOpenGroup bool
 	// outOfMemoryBytes is the memory of the largest device on which the job ran out of memory.
 	outOfMemoryBytes uint64
-	// vanishedOnBytes is the memory of the largest device whose worker has vanished while it ran the job.
+	// vanishedOnBytes is the memory of the largest device on which the disappearance of a worker was blamed on the job
+	// (see handleWorkerVanished).
 	vanishedOnBytes uint64
 
 	timedOut     bool // an attempt has reached its time limit; never reset

@@ -67,7 +67,8 @@ type jobGroupState struct {
 	// latest is the group of the latest attempt that has had helpers, or nil.
 	latest *group
 	// coordinatorLost is a group whose coordinator has lost both its lease and its connections to all helpers. If that
-	// group is latest, the leader waits only briefly for the coordinator to reconnect.
+	// group is latest, the leader waits for the coordinator to reconnect, but only until the leader itself has been
+	// reachable for Config.SilentAfter.
 	coordinatorLost *group
 	// takeoverCandidates are the helpers' devices that may have results of that attempt, and could take over from its
 	// coordinator. There are fewer than ParticipantsMax.

@@ -130,7 +130,7 @@ func (p *groups) chooseCoordinator(j *job, group []*device) {
 		group[0], group[i] = group[i], group[0]
 	}
 	// A group starts with memory for all blocks. If it loses a helper, each remaining device may take up to
-	// overloadFactor (2) times the blocks that it can store, by recomputing the excess in every step. A device is
+	// overloadFactor (2) times the blocks that it can store, by recomputing the excess as needed. A device is
 	// indispensable if even that cannot replace it. With 8 blocks, and devices A and B that store 6 and 2, A is
 	// indispensable, because B can take only 4.
 	//

@@ -99,8 +99,8 @@ func (p *groups) catchUpTime(coordinator *lease, fraction float64, left time.Dur
 	return clampDuration(float64(coordinator.device.predictRunTime(coordinator.job)) * (extension + step))
 }
 
-// workLeft returns the time that the coordinator's group still needs. It adds the longest pause among the helpers,
-// because the coordinator's clock kept running during that pause.
+// workLeft estimates the time that the coordinator's group still needs. The coordinator's clock keeps running while a
+// helper is paused, so the largest total pause of any helper is deducted from the coordinator's run time.
 func (l *lease) workLeft(now time.Time) time.Duration {
 	var paused time.Duration
 	for _, h := range l.groupLeases()[1:] {

@@ -7,14 +7,16 @@ import (
 	"time"
 )
 
-// Consensus jobs are the most urgent class, and must not wait while every device is busy with a long proof. Before the
-// scheduler tries to place a queued consensus job, it therefore calls preempt, which may take a device from a long part
-// (one device's work for a job) of another class. There are two ways:
+// Consensus jobs are the most urgent class, and should not wait while every device is busy with a long proof. Before
+// the scheduler tries to place a consensus job that is first in its flow (see queue.go), it therefore calls preempt.
+// Except for the jobs that it rules out, preempt may take a device from a long part (one device's work for a job) of
+// another class. There are two ways:
 //
 //   - Pause. If possible, the long part is suspended and loses no work. It remains the device's current lease. The
 //     consensus part is called its preemptor, and the worker lists it as waiting. The device needs the memory for both.
-//   - Kill. Otherwise the long part is cancelled, and its job is queued again. That loses work, so it is done only if
-//     the consensus job would wait for more than longPartThreshold.
+//   - Kill. A long part that cannot be paused (canPauseFor) is cancelled with the rest of its device's queue, and those
+//     jobs are queued again. That loses work, so it is done only if the consensus job would wait for more than
+//     longPartThreshold. A part is not killed merely because its budget for pauses is spent.
 //
 // Both ways have a budget, so that long jobs do not starve (mayPause, isKillable). For example, a 60 s part that is
 // killed after 40 s may be killed again. If that happens after 50 s, its job has lost 90 s. That exceeds the 60 s of

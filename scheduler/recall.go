@@ -300,8 +300,8 @@ func (p *groups) isCheaperToRecall(a, b *lease) bool {
 
 // canFinishWithout reports whether the rest of a group has the memory to finish without a helper. Memory is counted in
 // blocks, which are pieces of the extended rows. A participant may be overloaded: it then owns up to overloadFactor
-// times the blocks that fit, and recomputes the excess in every step. For example, if a proof has 8 blocks, the others
-// need the memory for 8 without overload, and for 4 with it.
+// times the blocks that fit, and recomputes the excess whenever a step needs it. For example, if a proof has 8 blocks,
+// the others need the memory for 8 without overload, and for 4 with it.
 //
 // A job that fits no single device is overloaded only if urgent is set, which means that a consensus job wants the
 // helper's device.

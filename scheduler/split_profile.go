@@ -47,7 +47,7 @@ const (
 	// valid for more threads.
 	threadsMax = 32
 	// overloadFactor bounds how far a device may exceed its memory after other devices are lost: it may own this many
-	// times the blocks that fit. It then recomputes the excess blocks in every step of the proof.
+	// times the blocks that fit. It then recomputes the excess blocks whenever a step needs them.
 	overloadFactor = 2
 	// finerCutGainMin is the fraction of the time that a cut with smaller shards must save to be preferred.
 	finerCutGainMin = 0.03

@@ -20,8 +20,8 @@ type worker struct {
 	connected      bool // It has a session.
 	lastSeen       time.Time
 	devices        []*device
-	// A draining worker finishes its work and gets no more. drainedByOperator is set by an operator's command, and
-	// draining by the worker itself.
+	// A draining worker finishes its running parts and gets no more work. Most of its unstarted parts are revoked (see
+	// revokeUnstartedParts). drainedByOperator is set by an operator's command, and draining by the worker itself.
 	drainedByOperator, draining bool
 	reclaimAt                   time.Time // when its process will be taken away; zero if that is not announced
 }

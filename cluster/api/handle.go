@@ -7,8 +7,8 @@ import (
 )
 
 // handleUnary runs the steps that all unary calls share. It validates the request with check, and calls handle unless
-// an earlier attempt has stored an answer (see runOnce). It then removes from the answer the texts that the caller may
-// not read. Errors are converted to their wire form.
+// an earlier attempt has completed the call (see runOnce). It then removes from the answer the texts that the caller
+// may not read. Errors are converted to their wire form.
 func handleUnary[Req, Res any](
 	ctx context.Context, s *Server, req *connect.Request[Req],
 	check func(*Req) error, handle func(context.Context, Caller, *Req) (*Res, error),

@@ -192,8 +192,8 @@ func (s *Server) handlerOptions() []connect.HandlerOption {
 	}, jsonCodecs...)
 }
 
-// BodyBytesHeld returns how many bytes of request bodies the calls in progress have received. Forwarded calls and
-// client streams are not counted.
+// BodyBytesHeld returns how many bytes of request bodies the calls in progress have received. It does not count client
+// streams, or calls that this node forwards to the leader.
 func (s *Server) BodyBytesHeld() int64 { return s.admission.heldBytes() }
 
 // handlePanic logs a backend's panic and turns it into an internal error, so that only the call fails.

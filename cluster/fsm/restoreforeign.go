@@ -8,7 +8,7 @@ import (
 
 // SameCluster reports whether s, the state of a backup, comes from the same cluster as the present state. Equal names
 // are not enough, because two clusters can have the same name. roots are the keys of the present cluster's root
-// certificates, including the roots that were replaced.
+// certificates, including the replaced roots that the cluster still remembers.
 func (s *State) SameCluster(present *State, roots []RootKey) bool {
 	roots = slices.Concat(roots, present.recovery.roots)
 	switch {
@@ -27,8 +27,10 @@ func (s *State) SameCluster(present *State, roots []RootKey) bool {
 	})
 }
 
-// MergeForeignForRestore is MergeForRestore for the backup of another cluster. It drops that cluster's members, limits
-// and usage, because a later restore of the right backup would not remove them again.
+// MergeForeignForRestore prepares s, the backup of another cluster with the same name, to replace the present state.
+// The jobs and circuits come from the backup, as in MergeForRestore. The other cluster's members, tenant settings and
+// usage are dropped, and the present configuration and minimum circuit version stay. The operator may have chosen this
+// backup by mistake, and a later restore of the cluster's own backup would not remove those records again.
 func (s *State) MergeForeignForRestore(present *State) *fault.Error {
 	clear(s.members)
 	clear(s.revoked)

@@ -30,8 +30,9 @@ func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinks
 	deviceHasWitness := w.adoptKeptWitness(p)
 	in.task = w.newTaskWithoutInputs(p, g)
 
-	// A large or open group normally passes the coordinator's quotient between workers over a relay (pipeline_quotient.go).
-	// A helper's download of it, and that of the preprocessed values, run in the background.
+	// Every helper needs the coordinator's quotient. To spare the coordinator's network link, the workers normally relay
+	// it to each other if the group is large, or if helpers may still join (see pipeline_quotient.go). A helper's download
+	// waits in the background until the quotient exists. The preprocessed values are fetched in the background too.
 	relay := w.startQuotientRelay(p, in.task.QuotientBytes)
 	awaitValues := w.fetchValues(p, g)
 

@@ -20,8 +20,9 @@ import (
 //
 // In the protocol, a Piece is both the request and the reply, Cargo names the payload, and Seats lists the participants.
 
-// fallbackDelay is the time between the requests to further sources, after a helper's first source has failed or is
-// late. The requests overlap, so that several silent sources cost only one timeout.
+// fallbackDelay is how long a helper waits for a further source before it asks the next source too. It applies once the
+// first source has failed or is late. After a failure, the next source is asked at once. The requests overlap, so that
+// several silent sources cost only about one timeout.
 const fallbackDelay = 100 * time.Millisecond
 
 var errNoSource = errors.New("no participant of a lower rank is left")

@@ -33,7 +33,8 @@ type Dimensions struct {
 	// stands for KeyOrdinary.
 	Keys KeyKind
 	// KeySetupInOtherBytes says that OtherBytes already covers loading the preprocessed values and building the key, as
-	// it does for a cluster's job. Otherwise Plans allows for those two phases, and corrects for the key's real size.
+	// it does for a cluster's job. Otherwise Plans allows for those two phases. The field also decides where the
+	// prediction is corrected for the key's real size (see footprintInput).
 	KeySetupInOtherBytes bool
 	// BuiltIn says that the circuit is part of this program (a circuit family, or a node of an aggregate) and not a user's.
 	// Its traces are generated outside the Go heap from a small witness, and its proof is small. Only the heights of the
@@ -98,9 +99,10 @@ func (s Dimensions) footprintInput() footprint.Proof {
 	return input
 }
 
-// KeyBytes is the part of a mode's footprint that the extended rows of a divided key may take. Such a key stores only
-// the preprocessed values, so the proof has to extend them (see NewDividedKey). In the calls below, the rows are divided
-// into 2^logShards shards, and blocks is the number of blocks that are held at once.
+// KeyBytes is the part of a mode's footprint that the extended rows of a divided key may take. Such a key begins with
+// only the preprocessed values. A proof extends the rows that it needs, and the key caches them for later proofs (see
+// NewDividedKey). In the calls below, the rows are divided into 2^logShards shards, and blocks is the number of blocks
+// that are held at once.
 func (s Dimensions) KeyBytes(m Mode) int64 {
 	switch p := s.footprintInput(); {
 	case m.Split && m.Blocks > 0:

@@ -16,6 +16,9 @@ import (
 //
 // The coordinator's own results count as a report. For example, if a member whose longest task took 4 s reports results
 // at 20 s, the others have until 20 + 2·4 + 10 = 38 s. All times are on the clock of the Host, which runs the model.
+//
+// Reports that come after the first step are ignored, as are members that joined late. The coordinator finishes its own
+// task before it assigns the shards, even if answersDue has passed.
 
 // resumeSlack is how long a new coordinator waits for its helpers, beyond twice the longest task of the first member
 // that reports results.

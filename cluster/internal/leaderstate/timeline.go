@@ -110,7 +110,7 @@ func (t *Term) Timeline(id fsm.JobID) *rppv1.Timeline {
 	return nil
 }
 
-// LeaseTimeline is like Timeline, but omits the prover's steps within the leases.
+// LeaseTimeline is like Timeline, but omits all steps within the leases, and does not count the dropped spans.
 func (t *Term) LeaseTimeline(id fsm.JobID) *rppv1.Timeline {
 	if r := t.timelines[id]; r != nil {
 		return r.Leases(t.cfg.Now())

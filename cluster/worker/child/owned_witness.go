@@ -159,9 +159,10 @@ func (owned *ownedWitness) Release() {
 	go func() { _ = owned.p.writeMessage(leave) }() // A process that has ended has nothing left to give up.
 }
 
-// Recover implements worker.OwnedWitness. It reads a piece of the witness back from the process, and repeats its request
-// until the process returns data. It sends requests only while a task runs, because the replies are not read otherwise.
-// A request that was sent during an earlier task is sent again.
+// Recover implements worker.OwnedWitness. It reads a piece of the witness back from the process, and repeats its
+// request until the process returns data. It fails if the device is paused, the witness is gone, or ctx ends. It sends
+// requests only while a task runs, because the replies are not read otherwise. A request that was sent during an
+// earlier task is sent again.
 func (owned *ownedWitness) Recover(ctx context.Context, position int64) (handover.Piece, error) {
 	tick := time.NewTicker(recoverRetryInterval)
 	defer tick.Stop()

@@ -82,9 +82,10 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 		}
 		if !want.GPU && j.shouldStartFrugal(o.Plan) {
 			want.Frugal = true
-			// An even plan gives every shard an equal part of the quotient and of the openings, but those two steps then
-			// read every coset of the extended rows. A frugal coordinator would have to recompute them all, so it uses
-			// an even plan only if the quotient cannot be divided otherwise.
+			// The quotient and the openings normally need only the first cosets of the extended rows, so the other shards
+			// are idle in those steps. An even plan spreads that work over all shards, but then reads every coset. A frugal
+			// coordinator would have to recompute them all, so it uses an even plan only if the quotient cannot be divided
+			// otherwise.
 			o.Plan.Even = ExceedsBlowup(j.Key.Sys)
 		}
 		want = j.splitMode(want, o.Plan)
@@ -93,7 +94,8 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 	}
 	mode := j.chooseMode(want)
 	if want.Split && !mode.Split { // The split was ruled out, so this process proves alone.
-		j.Traces.Reclaim() // The state of an earlier split attempt may hold the only copy.
+		// Group.State outlives a call of Prove, and may hold the only copy of the traces from an earlier split attempt.
+		j.Traces.Reclaim()
 		j.dismissHelpers(o.Plan)
 		o = soloOptions
 	}

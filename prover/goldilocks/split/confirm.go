@@ -12,12 +12,14 @@ import (
 
 // In a hiding (zero-knowledge) proof, a Merkle subtree that was built from wrong rows, masks or salts can reveal the
 // witness. The verifier does not notice this if no query reads the wrong part. So when the proof is complete, and
-// before it is returned, the coordinator calls confirmTrees.
+// before it is returned, the coordinator calls confirmTrees. It looks for the faults of honest members, and not for
+// attacks, because every member has the witness anyway.
 //
 // Each shard (a range of the committed rows) has a subtree in each tree, and two steps use it. In the commit step, a
 // member of the group builds it: the builder. In the query step, a member opens it: the answerer. Usually both are the
-// shard's owner, which does all of the shard's steps. That case needs no further work: a CPU's wrong rows would fail
-// FRI's degree check, and a GPU checks its own masks before it answers.
+// shard's owner, which does all of the shard's steps. That case gets no further check here: a CPU's wrong rows or lost
+// masks would fail FRI's degree check, and a GPU checks its own masks before it answers. Package split compares the
+// streams of masks and salts separately (see masks.go). docs/operate/security.md lists what remains unchecked.
 //
 // These checks miss a builder that has left or lost its shards. For example, helper 1 builds the subtree of shard 5 and
 // leaves, and helper 2 folds and opens that shard from rows of its own. FRI then says nothing about helper 1's rows. A

@@ -20,10 +20,12 @@ import (
 //
 //  1. In the first proof with the key, each member hashes its own shards, and so knows only its piece of the crown.
 //  2. The coordinator collects the pieces, and sends the whole crown to the helpers.
-//  3. Each helper checks and caches it (cacheKeyCrown), and can then coordinate a later proof without step 1.
+//  3. Each helper with a divided key checks and caches the crown (cacheKeyCrown), and can then coordinate a later proof
+//     without step 1.
 //  4. A coordinator that skips step 1 may send its cached crown instead (recordCachedKeyCrown).
 //
-// None of this applies unless Job.Cut(keyTree) is true, which means that the key is divided and its tree has shards.
+// These steps happen only if Job.Cut(keyTree) is true on the coordinator, which means that its key is divided and the
+// tree has shards. A helper with an ordinary key takes part in step 1, but does not cache the crown.
 
 // logLeavesPerKeyNode decides whether a key is large enough for its cached crown to be sent in every proof: each digest
 // must cover at least 2^8 leaves, so a crown of 16 digests needs a tree of 4096. Only a helper that has missed the first
