@@ -24,9 +24,20 @@ var faults = []patch{
 	{"prover/family/judge.go", "j, err := sys.settle(", "_, err = sys.settle("},
 }
 
+// equalRates gives all workers the same calibrated rate for a user's circuit. On a busy machine, the measured rates of
+// equal workers differ severalfold, and the scheduler would leave out the workers that seem slow.
+var equalRates = []patch{{
+	"cluster/worker/calibrate.go",
+	`w.cfg.Log.Info("device calibrated"`,
+	`if sample == "registered" {
+		rate = 1e7
+	}
+	w.cfg.Log.Info("device calibrated"`,
+}}
+
 // Only gates build patched programs, so this test notices a change that makes a patch stale.
 func TestPatchesApply(t *testing.T) {
-	for _, patches := range [][]patch{faults, failing, waiting, slices.Concat(ailments, hurried)} {
+	for _, patches := range [][]patch{faults, equalRates, failing, waiting, slices.Concat(ailments, hurried)} {
 		if _, err := applyPatches(sourceRoot, patches); err != nil {
 			t.Error(err)
 		}

@@ -34,7 +34,8 @@ func shapeAJob(t *testing.T) *servers.Job {
 	return servers.NewJob(t, circuit, statement, traces)
 }
 
-// splitAlways makes the scheduler split every job among all idle workers, whatever their speed is.
+// splitAlways lets the scheduler split a job of any size, and assume a fast network. The scheduler still leaves out
+// workers that are too slow to help.
 func splitAlways(c *config.Config) { c.Limits.SplitCells, c.Limits.SplitMbit = 0, 1_000_000 }
 
 // TestHeavySplitGate checks the memory and the upload of a split of shape A among 16 participants.
@@ -44,7 +45,11 @@ func TestHeavySplitGate(t *testing.T) {
 	a := shapeAJob(t)
 	checkReservedMemory(t, a, a.Run(servers.Group{Cores: 1, Shares: servers.Even(16, heavyShards)}))
 
-	h := newHeavyFleet(t, program(t), splitAlways)
+	bin, err := faultyProgram(t.TempDir(), equalRates)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h := newHeavyFleet(t, bin, splitAlways)
 	h.useRust()
 	h.addWorkers(1, 5<<30)
 	wholeBytes := h.peakBytes(h.prove(nil))
