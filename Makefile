@@ -124,10 +124,10 @@ release: ## build a release of the commit into dist/ (see scripts/build_release.
 release-check: ## check that a release is reproducible, signed and installable, and that mock builds are refused
 	.ci/release
 
-compat-api: ## compare the Go API and the JSON output with those of each release
+compat-api: ## compare the Go API and the JSON output with those of the last release
 	go run ./cmd/tools/compat
 
-compat: compat-api compat-releases ## check that the Go API, Rust crate, commands, JSON, protocol, metrics and stored data of each release still work
+compat: compat-api compat-releases ## check that the Go API, Rust crate, commands, JSON, protocol and metrics of the last release, and the stored data of each release, still work
 
 compat-releases: build
 	@. .ci/parts; \
@@ -204,7 +204,7 @@ gates: ## run every gate at full size, except the tier "extra" and those that EX
 gates-small: ## run the same gates at a tenth of their size
 	@+SCALE=10 .ci/steps $(gates)
 
-gate-upgrade: ## upgrade a cluster of each release node by node under load, downgrade it, and upgrade it again; with SCALE above 1, only of the newest release
+gate-upgrade: ## upgrade a cluster of the last release node by node under load, downgrade it, upgrade it again, and run the Go programs of that release's guides
 	@.ci/gate $@ upgrade ./cmd/tools/compat TestUpgradeGate \
 		upgrade-plans ./cmd/tools/compat TestUpgradeOfPlansGate
 

@@ -49,6 +49,7 @@ var released = map[string]struct {
 	"d81e3573": {time.Date(2027, 1, 1, 19, 38, 50, 0, time.UTC), 7},
 	"d261b906": {time.Date(2027, 1, 3, 1, 56, 52, 0, time.UTC), 8},
 	"0cae0235": {time.Date(2027, 1, 4, 4, 8, 36, 0, time.UTC), 9},
+	"204ec010": {time.Date(2027, 1, 5, 16, 26, 29, 0, time.UTC), 10},
 }
 
 // unpack writes an archive's files below a directory.
@@ -149,7 +150,11 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				w.refusesRemovedOperator(ctx, t, dir)
 			}
 			if release.logVersion >= fsm.SettingsVersion {
-				w.keepsSettings(ctx, t)
+				w.hasSetting(ctx, t, "store.keep_proofs", "2160h0m0s")
+				w.hasSetting(ctx, t, "limits.key_grace", "100h0m0s")
+			}
+			if release.logVersion >= fsm.OverridesVersion {
+				w.hasSetting(ctx, t, "limits.tenant_jobs", "777")
 			}
 			w.goesOn(ctx, t)
 			if release.logVersion < fsm.TenantsVersion {
@@ -355,18 +360,16 @@ func (w *world) keepsTenants(ctx context.Context, t *testing.T, dir string) {
 	}
 }
 
-// keepsSettings fails unless the settings that only the replicated state has still apply.
-func (w *world) keepsSettings(ctx context.Context, t *testing.T) {
+// hasSetting fails unless a setting that only the replicated state has still applies.
+func (w *world) hasSetting(ctx context.Context, t *testing.T, key, want string) {
 	t.Helper()
-	for key, want := range map[string]string{"store.keep_proofs": "2160h0m0s", "limits.key_grace": "100h0m0s"} {
-		poll.Until(ctx, t, key+" is "+want, poll.DefaultLimit, func() error {
-			status, err := w.op.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
-			if err == nil && !slices.ContainsFunc(status.Msg.Settings, func(s *rppv1.Setting) bool { return s.Key == key && s.Value == want }) {
-				err = fmt.Errorf("the settings are %v", status.Msg.Settings)
-			}
-			return err
-		})
-	}
+	poll.Until(ctx, t, key+" is "+want, poll.DefaultLimit, func() error {
+		status, err := w.op.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+		if err == nil && !slices.ContainsFunc(status.Msg.Settings, func(s *rppv1.Setting) bool { return s.Key == key && s.Value == want }) {
+			err = fmt.Errorf("the settings are %v", status.Msg.Settings)
+		}
+		return err
+	})
 }
 
 // keepsGoldilocksJob fails unless the job over Goldilocks has the same proof, and that proof verifies.

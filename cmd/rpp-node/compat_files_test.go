@@ -72,6 +72,7 @@ func TestCompatFiles(t *testing.T) {
 		"d81e3573": {"mine": "100", "gold": "3"},
 		"d261b906": {"mine": "100", "gold": "3"},
 		"0cae0235": {"mine": "100", "gold": "3"},
+		"204ec010": {"mine": "100", "gold": "3"},
 	} {
 		dir := filesOfRelease(t, release)
 		readFiles(t, dir)
@@ -88,7 +89,7 @@ func TestCompatFiles(t *testing.T) {
 
 // A release's backup is whole, and has the digest that the release printed.
 func TestCompatBackups(t *testing.T) {
-	for _, release := range []string{"d261b906", "0cae0235"} {
+	for _, release := range []string{"d261b906", "0cae0235", "204ec010"} {
 		file := filepath.Join(filesOfRelease(t, release), "proofs.backup")
 		var printed struct{ Digest string }
 		b, err := os.ReadFile(file + ".json")

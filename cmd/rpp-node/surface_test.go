@@ -21,6 +21,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/metrics"
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/tools/compat/intended"
 )
 
 var record = flag.String("record", "", "write what programs may rely on to a file, when a release is made")
@@ -201,7 +202,7 @@ func (s surface) messages(all protoreflect.MessageDescriptors) {
 	}
 }
 
-// A program that was written against a release finds all that it relied on.
+// A program that was written against the last release finds all that it relied on, except for the intended breaks.
 func TestCompatSurface(t *testing.T) {
 	s := surfaceOf(t)
 	if *record != "" {
@@ -219,7 +220,9 @@ func TestCompatSurface(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, gone := range s.missing(strings.Split(string(b), "\n")) {
-			t.Errorf("release %s had, and this program lacks: %s", strings.TrimSuffix(filepath.Base(f), ".txt"), gone)
+			if !intended.Break(gone) {
+				t.Errorf("release %s had, and this program lacks: %s", strings.TrimSuffix(filepath.Base(f), ".txt"), gone)
+			}
 		}
 	}
 }

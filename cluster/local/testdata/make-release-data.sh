@@ -45,6 +45,10 @@ done
 "$RPP" witness sample --family state --variant segment-4 --bundle 2 --seed 1 -o ../segment.json
 submit --family state --bundle ../segment-001.json ../segment-002.json -o files/state.bundle
 
+# Releases up to 0.8.0 prove version 1 of a ledger circuit, which is unsound. Later releases refuse this witness.
+unsound=$here/../../../prover/circuit/ledger/testdata/transaction-witness-1.json
+submit --family transaction --witness "$unsound" --idempotency-key unsound-1 -o files/unsound.proof
+
 # A registered circuit with a released job, a history of one proof, and a pool with capacity for one worker.
 "$RPP" cluster circuits enable
 "$RPP" circuits sample files/mine
@@ -85,6 +89,9 @@ cp -r ../retired/operator retired-operator
 "$RPP" cluster remove retired
 stop "$retired"
 
+# An operator changes a setting on the running cluster.
+"$RPP" cluster settings set limits.tenant_jobs 777
+
 # A request with a known ID sets a tenant's weight, which then changes again.
 ../calls weight
 "$RPP" cluster tenants set once --weight 5
@@ -109,6 +116,7 @@ request=$({ "$RPP" cluster dual-control off 2>&1 || true; } | sed -n 's/.*reques
 "$RPP" cluster transfer
 submit --family pruning --witness ../pruning.json --profile production-fast --idempotency-key pruning-2 \
   --deadline 2h --priority 10 --max-workers 1
+submit --family transaction --witness "$unsound" --profile production-fast --idempotency-key unsound-2
 
 "$RPP" validator proofs list --as validator-acme --json > jobs.json
 "$RPP" cluster status --json > status.json

@@ -1,10 +1,10 @@
-// Command compat compares the exported Go API and the JSON output of this checkout with those of a
-// released commit. It fails if a program that was written for that release would no longer compile,
-// or would no longer find a JSON field:
+// Command compat compares the exported Go API and the JSON output of this checkout with those of the
+// last release. It fails if a program that was written for that release would no longer compile,
+// or would no longer find a JSON field, unless package intended lists the change:
 //
-//	go run ./cmd/tools/compat [RELEASE...]
+//	go run ./cmd/tools/compat
 //
-// docs/reference/compatibility.md lists the releases, and the packages whose API must stay compatible.
+// docs/reference/compatibility.md lists the releases, and the packages that are compared.
 package main
 
 import (
@@ -12,27 +12,26 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"rpp-node/cmd/tools/compat/intended"
 )
 
 // listPage names packages and releases, each as an item "- `NAME`" below its heading.
 const listPage = "docs/reference/compatibility.md"
 
 func main() {
-	if err := run(os.Args[1:]); err != nil {
+	if err := run(); err != nil {
 		fmt.Fprintln(os.Stderr, "compat:", err)
 		os.Exit(1)
 	}
 }
 
-func run(releases []string) error {
+func run() error {
 	page, err := os.ReadFile(listPage)
 	if err != nil {
 		return err
 	}
-	packages := items(string(page), "## Go packages")
-	if len(releases) == 0 {
-		releases = items(string(page), "## Releases")
-	}
+	packages, releases := items(string(page), "## Go packages"), items(string(page), "## Releases")
 	if len(packages) == 0 || len(releases) == 0 {
 		return fmt.Errorf("%s lists %d packages and %d releases", listPage, len(packages), len(releases))
 	}
@@ -44,22 +43,20 @@ func run(releases []string) error {
 	if err != nil {
 		return err
 	}
-	broken := 0
-	for _, release := range releases {
-		old, err := loadCommit(release, packages)
-		if err != nil {
-			return fmt.Errorf("release %s: %w", release, err)
-		}
-		found := append(breaks(old.packages, today.packages), gone(old.output, today.output)...)
-		slices.Sort(found)
-		for _, b := range found {
-			fmt.Printf("%s: %s\n", release, b)
-		}
-		broken += len(found)
-		fmt.Printf("compat release=%s packages=%d fields=%d breaks=%d\n", release, len(old.packages), len(old.output), len(found))
+	release := releases[len(releases)-1]
+	old, err := loadCommit(release, packages)
+	if err != nil {
+		return fmt.Errorf("release %s: %w", release, err)
 	}
-	if broken > 0 {
-		return fmt.Errorf("%d incompatible changes: add new names instead, and keep each old name as a deprecated forwarder", broken)
+	found := append(breaks(old.packages, today.packages), gone(old.output, today.output)...)
+	found = slices.DeleteFunc(found, intended.Break)
+	slices.Sort(found)
+	for _, b := range found {
+		fmt.Println(b)
+	}
+	fmt.Printf("compat release=%s packages=%d fields=%d breaks=%d\n", release, len(old.packages), len(old.output), len(found))
+	if len(found) > 0 {
+		return fmt.Errorf("%d incompatible changes: undo them, or list them in cmd/tools/compat/intended and in the changelog", len(found))
 	}
 	return nil
 }

@@ -18,14 +18,12 @@ import (
 	"rpp-node/prover/testenv"
 )
 
-// plansAfter is the last release whose grants name no plan.
-const plansAfter = "0cae0235"
-
 // Jobs that one program has accepted are proved after the voters have changed to the other program. Their circuit has a key
-// that is ordinary under the release, and that a small worker of this tree holds only in a leaner form.
+// that a small worker holds only in a leaner form.
 func TestUpgradeOfPlansGate(t *testing.T) {
 	testenv.Gate(t, "gate-upgrade")
-	old, today := build(t, plansAfter), build(t, "")
+	release := lastRelease(t)
+	old, today := build(t, release), build(t, "")
 	r := &roll{t: t, dir: t.TempDir(), group: testenv.ProcessGroup(t), nodes: map[string]*exec.Cmd{}}
 	r.found(old)
 	r.run(old, "cluster", "circuits", "enable", "--data", "a")
@@ -62,7 +60,7 @@ func TestUpgradeOfPlansGate(t *testing.T) {
 		r.run(step.accepts, append(submit, "-o", step.name+".proof")...)
 		r.run(old, "verify", step.name+".proof", "--circuit", step.name+".circuit", "--statement", step.name+".statement")
 	}
-	fmt.Printf("upgrade-plans release=%s jobs=%d\n", plansAfter, len(steps))
+	fmt.Printf("upgrade-plans release=%s jobs=%d\n", release, len(steps))
 }
 
 func (r *roll) must(err error) {

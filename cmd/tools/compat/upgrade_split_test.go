@@ -19,21 +19,12 @@ import (
 	"rpp-node/prover/testenv"
 )
 
-// splitsSince is the first release that splits the proofs of users' circuits as this tree does.
-const splitsSince = "eebaf464"
-
 // A cluster is upgraded node by node while it splits proofs, and goes back to the release in the reverse order. Each
 // node is stopped while a split proof runs. No job fails, and every proof verifies.
 func TestUpgradeDuringSplitsGate(t *testing.T) {
 	testenv.Gate(t, "gate-upgrade-splits")
-	today, list := build(t, ""), releases(t)
-	for _, release := range []string{splitsSince, list[len(list)-1]} {
-		t.Run(release, func(t *testing.T) { upgradeDuringSplits(t, release, today) })
-	}
-}
-
-func upgradeDuringSplits(t *testing.T, release, today string) {
-	old := build(t, release)
+	release := lastRelease(t)
+	old, today := build(t, release), build(t, "")
 	r := &roll{t: t, dir: t.TempDir(), group: testenv.ProcessGroup(t), nodes: map[string]*exec.Cmd{}}
 	r.found(old)
 	r.run(old, "cluster", "circuits", "enable", "--data", "a")

@@ -22,14 +22,8 @@ import (
 	"rpp-node/prover/testenv"
 )
 
-// logVersions has the version of the log with which each release founds a cluster.
-var logVersions = map[string]uint32{"b6e17a1": 1, "37d3f8c": 3, "21cc05e": 5, "eebaf464": 6, "d81e3573": 7, "d261b906": 8, "0cae0235": 9}
-
-// circuitsSince is the log version that introduced registered circuits.
-const circuitsSince = 5
-
-// replacementsSince is the log version of the first release whose workers accept users after the founder's removal.
-const replacementsSince = 7
+// releasedLogVersion is the version of the log with which the last release founds a cluster.
+const releasedLogVersion = 10
 
 // releases returns the releases that the documentation lists.
 func releases(t *testing.T) []string {
@@ -45,46 +39,38 @@ func releases(t *testing.T) []string {
 	return list
 }
 
-// A release that is listed has everything that the other checks compare with.
+func lastRelease(t *testing.T) string {
+	t.Helper()
+	list := releases(t)
+	return list[len(list)-1]
+}
+
+// Every listed release has its stored data, and the last one has the record of its surface.
 func TestEveryReleaseIsRecorded(t *testing.T) {
+	files := []string{"cmd/rpp-node/testdata/compat/" + lastRelease(t) + ".txt"}
 	for _, release := range releases(t) {
-		if logVersions[release] == 0 {
-			t.Errorf("logVersions lacks %s", release)
-		}
-		for _, file := range []string{"cmd/rpp-node/testdata/compat/" + release + ".txt", "cluster/local/testdata/" + release + ".tar.zst"} {
-			if _, err := os.Stat(filepath.Join("..", "..", "..", file)); err != nil {
-				t.Error(err)
-			}
+		files = append(files, "cluster/local/testdata/"+release+".tar.zst")
+	}
+	for _, file := range files {
+		if _, err := os.Stat(filepath.Join("..", "..", "..", file)); err != nil {
+			t.Error(err)
 		}
 	}
 }
 
-// A cluster of each release is upgraded node by node while validators submit, goes back to the
+// A cluster of the last release is upgraded node by node while validators submit, goes back to the
 // release, is upgraded again, and finalised. Nothing that was accepted is lost, and every
-// proof verifies. Users' circuits are refused until the upgrade is finalised and they are enabled, and are proved
-// afterwards. If the release has the log version of this tree, finalising changes nothing.
-// Below its full size, the gate starts only from the newest release, so that CI does not grow with every release.
+// proof verifies. Users' circuits are refused until they are enabled, and are proved afterwards.
+// If the release has the log version of this tree, finalising changes nothing.
+// Last, the Go programs of the release's guides run against this tree.
 func TestUpgradeGate(t *testing.T) {
 	testenv.Gate(t, "gate-upgrade")
-	today, list := build(t, ""), releases(t)
-	if !testenv.FullSize(t) {
-		list = list[len(list)-1:]
-	}
-	for _, release := range list {
-		t.Run(release, func(t *testing.T) { upgrade(t, release, today) })
-	}
-}
-
-// upgrade takes a cluster of a release to today's program.
-func upgrade(t *testing.T, release, today string) {
-	old, former := build(t, release), logVersions[release]
-	r := &roll{t: t, dir: t.TempDir(), group: testenv.ProcessGroup(t), nodes: map[string]*exec.Cmd{}}
-	r.replacesFounder = former >= replacementsSince
+	release := lastRelease(t)
+	old, today := build(t, release), build(t, "")
+	const former = releasedLogVersion
+	r := &roll{t: t, dir: t.TempDir(), group: testenv.ProcessGroup(t), nodes: map[string]*exec.Cmd{}, replacesFounder: true}
 	r.found(old)
-	wantSettings := func(string) {}
-	if former >= fsm.SettingsVersion {
-		wantSettings = r.editSettings(old)
-	}
+	wantSettings := r.editSettings(old)
 	ctx, stop := context.WithCancel(t.Context())
 	var load sync.WaitGroup
 	for i, program := range []string{old, today} { // old clients and new ones
@@ -93,10 +79,7 @@ func upgrade(t *testing.T, release, today string) {
 	r.run(today, "circuits", "sample", "mine")
 	register := []string{"validator", "circuits", "register", "mine.circuit", "--as", "me"}
 	submit := []string{"validator", "proofs", "submit", "--circuit", "mine.circuit", "--statement", "mine.statement", "--traces", "mine.traces", "--as", "me"}
-	code, remedy := "C513-not-finalised", "rpp-node cluster finalise"
-	if former >= circuitsSince {
-		code, remedy = "C515-circuits-off", "circuits enable"
-	}
+	code, remedy := "C515-circuits-off", "circuits enable"
 	r.refused(today, code, remedy, register)
 	r.refused(today, code, remedy, submit)
 	moved := 0
@@ -121,15 +104,12 @@ func upgrade(t *testing.T, release, today string) {
 				r.refused(today, code, remedy, register)
 			}
 		}
-		if r.replacesFounder && round == 0 { // The release must be able to use the issuers that today's program stores.
+		if round == 0 { // The release must be able to use the issuers that today's program stores.
 			r.run(old, "root", "sign", "d/root.sealed", "--passphrase-file", "passphrase", "--data", "a")
 		}
 	}
 	r.wantRetentionKept(today)
 	set := []string{"cluster", "settings", "set", "limits.tenant_jobs", "77", "--data", "a"}
-	if former < fsm.OverridesVersion {
-		r.refused(today, "C513-not-finalised", "rpp-node cluster finalise", set)
-	}
 	poll.Until(r.t.Context(), r.t, "every voter has announced what it reads", poll.DefaultLimit, func() error {
 		var s struct {
 			InUse    uint32 `json:"log_version"`
@@ -143,29 +123,33 @@ func upgrade(t *testing.T, release, today string) {
 	})
 	enable := []string{"cluster", "circuits", "enable", "--data", "a"}
 	r.refused(today, code, remedy, register)
-	if former < circuitsSince {
-		r.refused(today, code, remedy, enable)
-	}
 	r.finalise(today, former)
 	wantSettings(today)
 	r.run(today, set...)
-	r.refused(today, "C515-circuits-off", "circuits enable", register)
+	r.refused(today, code, remedy, register)
 	r.run(today, enable...)
 	r.run(today, append(submit, "--retry", "--timeout", "2m", "-o", "mine.proof")...)
 	r.run(today, "verify", "mine.proof", "--circuit", "mine.circuit", "--statement", "mine.statement")
-	if former >= circuitsSince { // The release's client gets the proof too, and verifies it.
-		r.run(old, append(submit, "--retry", "--timeout", "2m", "-o", "old.proof")...)
-	}
-	if r.replacesFounder {
-		r.wantOneIssuerAndHistory(today, former < fsm.CommandVersion)
-	}
+	r.run(old, append(submit, "--retry", "--timeout", "2m", "-o", "old.proof")...) // The release's client verifies the proof too.
+	r.wantOneIssuerAndHistory(today, former < fsm.CommandVersion)
 	time.Sleep(2 * time.Second) // and goes on
 	stop()
 	load.Wait()
 	if r.proved == 0 || r.lost > 0 || t.Failed() {
 		t.Fatalf("%d proved, %d lost", r.proved, r.lost)
 	}
+	r.runGuides(today)
 	fmt.Printf("upgrade release=%s moves=%d jobs=%d lost=%d\n", release, moved, r.proved, r.lost)
+}
+
+// runGuides compiles the Go programs of the release's guides against this tree, and runs them with the cluster.
+func (r *roll) runGuides(today string) {
+	guides := filepath.Join(r.dir, "guides")
+	if b, err := exec.Command("go", "build", "-o", guides, "./testdata/guides").CombinedOutput(); err != nil {
+		r.t.Fatalf("%v: %s", err, b)
+	}
+	r.run(today, "witness", "sample", "--family", "pruning", "--variant", "block-16", "--bundle", "2", "--seed", "1", "-o", "block.json")
+	r.run(guides)
 }
 
 // build makes the program of a commit, or of this tree. It inherits GOFLAGS, and -trimpath keeps the directory

@@ -38,7 +38,7 @@ func main() {
 		log.Fatal("usage: calls pieces | weight")
 	}
 	operator, err := caller.Open(caller.Options{
-		Dir: datadir.OperatorDir("voter-1"), Addresses: []string{os.Getenv("RPP_API")}, Patient: true,
+		Dir: datadir.OperatorDir("voter-1"), Addresses: []string{os.Getenv("RPP_API")}, WaitOnOverload: true,
 		Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP,
 	})
 	if err != nil {
