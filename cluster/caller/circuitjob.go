@@ -41,6 +41,8 @@ type CircuitRequest struct {
 	IdempotencyKey    string // optional
 	Delivery          Delivery
 	Urgency           Urgency
+	// AcceptWeaknesses has the names of the weaknesses that may leak the witness.
+	AcceptWeaknesses []string
 	// Seed is the secret from which a hiding proof's masks are derived. If it is nil, a new seed is drawn.
 	Seed *[mask.SeedBytes]byte
 	// Progress, if it is not nil, is called while attached traces are sent.
@@ -101,6 +103,7 @@ func (c *Caller) newCircuitJob(r CircuitRequest) (*CircuitJob, error) {
 		size += int64(len(piece))
 	}
 	req := &rppv1.SubmitRequest{CircuitFingerprint: r.Circuit.fingerprint[:], Tenant: tenant, IdempotencyKey: r.IdempotencyKey}
+	req.AcceptWeaknesses = r.AcceptWeaknesses
 	j := &CircuitJob{caller: c, request: r, submission: req, pieces: pieces, size: size}
 	large := size > registered.MaxWitnessBytes
 	attached := r.Delivery == Attached || r.Delivery == Automatic && (large || s.Scheme().Hides())
@@ -122,6 +125,9 @@ func (c *Caller) newCircuitJob(r CircuitRequest) (*CircuitJob, error) {
 	}
 	if err != nil {
 		return nil, jobspec.CircuitError(err)
+	}
+	if err := jobspec.CheckLeaks(s, j.spec.LogHeights, r.AcceptWeaknesses); err != nil { // A leader of an earlier release does not check this.
+		return nil, err
 	}
 	j.soundness, j.needs = prepared.Soundness, uint64(s.Needs())
 	return j, nil

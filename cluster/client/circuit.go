@@ -70,12 +70,16 @@ type CircuitRequest struct {
 	Deadline   time.Time
 	Priority   int32
 	MaxWorkers uint32
+	// AcceptWeaknesses has the names of the weaknesses that the job may have, such as "short-salt". A job with another
+	// weakness that can leak its witness is refused. docs/reference/circuit-checks.md lists the names.
+	AcceptWeaknesses []string
 }
 
 func (r *CircuitRequest) forCaller() caller.CircuitRequest {
 	return caller.CircuitRequest{
 		Circuit: r.Circuit.circuit, Statement: r.Statement, Traces: r.Traces, Name: cmp.Or(r.Name, caller.DefaultName(r.Circuit.circuit)), IdempotencyKey: r.Key,
 		Delivery: r.Delivery, Progress: r.Progress, Urgency: caller.Urgency{Deadline: r.Deadline, Priority: r.Priority, MaxWorkers: r.MaxWorkers},
+		AcceptWeaknesses: r.AcceptWeaknesses,
 	}
 }
 

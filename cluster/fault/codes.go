@@ -62,6 +62,8 @@ const (
 	CodeAggregateInput Code = "C211-aggregate-input"
 	// CodeUnconfirmed means that the command would delete data, and that the caller has not confirmed this.
 	CodeUnconfirmed Code = "C212-unconfirmed"
+	// CodeWeakness means that a job's circuit has a weakness that the request has not accepted, or that a cluster cannot accept.
+	CodeWeakness Code = "C213-weakness"
 )
 
 // Codes C3xx are about admission of jobs.
@@ -243,6 +245,7 @@ var codes = map[Code]struct {
 	CodeMinVersion: {Rejected, "write the witness for the newest circuit version; 'rpp-node witness check' shows what is missing"},
 	CodeCircuit:    {Invalid, "check the definition with 'rpp-node circuits inspect', or export it again"},
 
+	CodeWeakness:       {Invalid, "correct the weakness that the message names, or add its name to the request's accept_weaknesses"},
 	CodeAggregateInput: {Rejected, "leave the input out, or replace it with a proof that an aggregate accepts"},
 	CodeUnconfirmed:    {Invalid, "to delete the data, repeat the command with --yes"},
 

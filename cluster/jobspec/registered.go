@@ -2,15 +2,17 @@ package jobspec
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
+	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
-	"rpp-node/prover/system"
+	"rpp-node/prover/weakness"
 )
 
 // Registered returns the spec of a registered circuit's job from its API form, and checks it against the job's ID.
@@ -40,14 +42,29 @@ func BlamesValues(reason string) bool {
 	return strings.Contains(reason, proving.ErrCommitment.Error()) || strings.Contains(reason, "a preprocessed word is not below the modulus")
 }
 
+// CheckLeaks refuses a job whose proof can leak its witness through a weakness that the caller has not accepted.
+func CheckLeaks(s custom.Circuit, logHeights []int, acceptWeaknesses []string) error {
+	accepted, err := weakness.Parse(acceptWeaknesses)
+	if err == nil {
+		err = s.Weaknesses(logHeights, weakness.Leaks&^accepted).Refusal()
+	}
+	if err != nil {
+		return CircuitError(err)
+	}
+	return nil
+}
+
 // CircuitError gives a stable code to an error from reading a user's definition, statement or traces.
 func CircuitError(err error) error {
 	var invalid *proving.InvalidWitness
+	var weak *weakness.Error
 	switch {
-	case errors.Is(err, system.ErrHiding):
-		e := fault.New(fault.CodeCircuit, "%w", err)
-		e.Remedy = "use taller tables or fewer queries, and at least as many random codewords as the degree of the extension"
+	case errors.As(err, &weak):
+		e := fault.New(fault.CodeWeakness, "%s", weak.Description())
+		e.Remedy, e.Err = weak.Advice(fmt.Sprintf("%q in the request's accept_weaknesses (in Go, AcceptWeaknesses)", weak.Name)), weak
 		return e
+	case errors.Is(err, weakness.ErrUnknown):
+		return fault.New(fault.CodeField, "accept_weaknesses: %w", err)
 	case errors.Is(err, proving.ErrCommitment):
 		e := fault.New(fault.CodeCircuit, "%w", err)
 		e.Remedy = valuesRemedy

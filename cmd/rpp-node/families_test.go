@@ -22,13 +22,13 @@ exec rpp-node witness check --family FAMILY $WITNESSES/FAMILY.bin
 stdout '^ok FAMILY/VARIANT: '
 exec rpp-node circuits export FAMILY/VARIANT --profile fast --chain-id 7 -o c.json
 exec rpp-node prove --family FAMILY --witness $WITNESSES/FAMILY.bin --profile fast --chain-id 7 --upstream-out p.bin -o p.proof
-exec rpp-node interop verify c.json p.bin.instance.json p.bin
+exec rpp-node interop verify c.json p.bin.instance.json p.bin --security-floor 0
 stdout '^verified [0-9]+ bytes'
 exec rpp-node circuits export FAMILY/VARIANT --profile fast --chain-id 8 -o other.json
-exit 1 rpp-node interop verify other.json p.bin.instance.json p.bin
+exit 1 rpp-node interop verify other.json p.bin.instance.json p.bin --security-floor 0
 stderr 'rejected'
 flip p.bin -900
-exit 1 rpp-node interop verify c.json p.bin.instance.json p.bin
+exit 1 rpp-node interop verify c.json p.bin.instance.json p.bin --security-floor 0
 stderr 'rejected'
 `
 

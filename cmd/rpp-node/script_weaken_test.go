@@ -18,7 +18,7 @@ func scriptWeaken(ts *testscript.TestScript, neg bool, args []string) {
 	if len(args) == 3 {
 		addUnsoundLookup(s)
 	} else {
-		removeRound(ts, s)
+		ts.Check(removeRound(s))
 	}
 	ts.Check(os.WriteFile(ts.MkAbs(args[1]), definition.Encode(s), 0o600))
 }
@@ -33,10 +33,10 @@ func addUnsoundLookup(s *system.System) {
 	s.Circuit.Tables[0], s.Custom.Kind = table, system.Batch
 }
 
-func removeRound(ts *testscript.TestScript, s *system.System) {
+func removeRound(s *system.System) error {
 	wide, constants := poseidon2.New(s.Ext.Base, 24), poseidon2.New(s.Ext.Base, 16).Constants()
 	constants.Internal = constants.Internal[1:]
 	weak, err := poseidon2.FromConstants(s.Ext.Base, 16, constants)
-	ts.Check(err)
 	s.Custom.Permutations = &system.Permutations{Leaf: wide, Node: weak, FoldLeaf: wide, FoldNode: weak, Challenger: wide}
+	return err
 }

@@ -177,8 +177,8 @@ func (b *Builder) column(op Op, offset, col, width int) Expr {
 	return b.node(Node{Op: op, A: int32(offset), B: int32(col)})
 }
 
-// NewPeriodic adds a periodic column whose values belong to the statement, and returns it. A proof is bound to
-// those values only under p3.Config.Strict. If they never change, use FixedPeriodic.
+// NewPeriodic adds a periodic column whose values belong to the statement, and returns it. Package p3 binds each
+// proof to those values. If they never change, use FixedPeriodic.
 func (b *Builder) NewPeriodic() Expr { return b.periodic(nil) }
 
 // FixedPeriodic adds a column that repeats the given integers, and returns it. Their number must be a power of two.

@@ -13,6 +13,7 @@ import (
 	"rpp-node/prover/registered"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
+	"rpp-node/prover/weakness"
 )
 
 // circuit implements Circuit.
@@ -53,9 +54,12 @@ func (c circuit) Degrees(table int) (degree int, lookups []Lookup) {
 }
 
 func (c circuit) Needs() capability.Set { return capability.Needs(c.s) }
-func (c circuit) HashWarning() string   { return key.HashWarning(c.s) }
 
-func (c circuit) Warning(logHeights []int) string { return key.Warning(c.s, logHeights) }
+func (c circuit) Accept(names weakness.Set) { c.s.Accepted |= names }
+
+func (c circuit) Weaknesses(logHeights []int, among weakness.Set) weakness.List {
+	return key.Weaknesses(c.s, &verifier.Statement{LogHeights: logHeights}, among)
+}
 
 func (c circuit) Body() []byte          { return definition.EncodeBody(c.s) }
 func (c circuit) Fingerprint() [32]byte { return definition.Fingerprint(c.s) }

@@ -17,6 +17,7 @@ import (
 	"rpp-node/prover/registered"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
+	"rpp-node/prover/weakness"
 )
 
 // Reader reads the definitions of one instance.
@@ -34,11 +35,14 @@ type Reader interface {
 	) (JobKey, error)
 }
 
-// Circuit is a decoded definition. Only ReadValues, CommitValues and the building of a key change it.
+// Circuit is a decoded definition. Only Accept, ReadValues, CommitValues and the building of a key change it.
 type Circuit interface {
 	Description
 	Contents
 	Jobs
+
+	// Accept adds to system.System.Accepted. Call it before reading a statement, and before sharing the circuit.
+	Accept(weakness.Set)
 
 	// StatementSize and ReadStatement are the functions of package definition.
 	StatementSize(file io.ReaderAt) (int64, error)
@@ -70,12 +74,8 @@ type Description interface {
 	// Degrees returns the degree of a table's own constraints, and describes its lookup columns.
 	Degrees(table int) (int, []Lookup)
 	Needs() capability.Set
-	// HashWarning is key.HashWarning.
-	HashWarning() string
-	// Warning is key.Warning. logHeights is nil, or has a height for each table.
-	Warning(logHeights []int) string
-	// RevealedBuses is lint.RevealedBuses.
-	RevealedBuses() []string
+	// Weaknesses is key.Weaknesses. logHeights is nil, or has a height for each table.
+	Weaknesses(logHeights []int, among weakness.Set) weakness.List
 	// Findings is lint.Check.
 	Findings(Knowledge) lint.Report
 }
@@ -123,6 +123,9 @@ type Statement interface {
 
 	// Soundness is key.Analyse.
 	Soundness() (soundness.Report, error)
+	// Weaknesses and CheckFloor are the functions of package key.
+	Weaknesses(among weakness.Set) weakness.List
+	CheckFloor(floor float64) error
 	// Claim is registered.NewClaim.
 	Claim(floor float64) (Claim, error)
 	// Convert06 returns a proof in the encoding of Plonky3 0.6.

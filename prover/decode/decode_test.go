@@ -27,6 +27,7 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/verifier"
+	"rpp-node/prover/weakness"
 )
 
 const modulus = 1<<64 - 1<<32 + 1
@@ -103,6 +104,7 @@ func TestProofsEqualThoseOfPlonky3(t *testing.T) {
 			}
 		}
 		c := must(decode.File(f.circuit))
+		c.Accept(weakness.Of(weakness.UnboundPeriodic, weakness.WeakHash)) // Some vectors have made-up round constants.
 		st := must(decode.Statement(f.statement, c))
 		claim, o := must(st.Claim(0)), custom.ClaimOptions{Device: cpu}
 		must(claim.Verify(f.proof, o))

@@ -7,11 +7,39 @@ import (
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+	"rpp-node/prover/weakness"
 )
 
-// Analyse gives the bits that proofs of a system attain at the given heights. A system with a flaw
-// has no proven bits, and the report then has the text of Warning.
+// Analyse gives the bits that proofs of a system attain at the given heights. A system with a weakness that contradicts
+// an assumption of the bounds has no proven bits, and the report then has a warning.
 func Analyse(s *system.System, logHeights []int) (soundness.Report, error) {
+	return analyse(s, logHeights, 0)
+}
+
+// CheckFloor is soundness.CheckFloor for the bits that a system would have without the weaknesses in its field Accepted.
+func CheckFloor(s *system.System, logHeights []int, floor float64) error {
+	if err := required.NonZero("system", s); err != nil {
+		return err
+	}
+	r, err := analyse(s, logHeights, s.Accepted)
+	if err != nil {
+		return err
+	}
+	if s.Accepted.Has(weakness.LowSecurity) {
+		floor = min(floor, 0)
+	}
+	return soundness.CheckFloor(r, floor)
+}
+
+// brokenTerms has the term of the bounds whose assumption a weakness contradicts.
+var brokenTerms = map[weakness.Name]soundness.Source{
+	weakness.TableBelowCap: soundness.Digest,
+	weakness.WeakHash:      soundness.Digest,
+	weakness.UnsoundLookup: soundness.LogUp,
+}
+
+func analyse(s *system.System, logHeights []int, ignored weakness.Set) (soundness.Report, error) {
 	if err := required.NonZero("system", s); err != nil {
 		return soundness.Report{}, err
 	}
@@ -19,8 +47,8 @@ func Analyse(s *system.System, logHeights []int) (soundness.Report, error) {
 	if err != nil {
 		return r, err
 	}
-	for _, f := range flaws(s, logHeights) {
-		r = r.WithFlaw(f.term, f.warning)
+	for _, w := range Weaknesses(s, &verifier.Statement{LogHeights: logHeights}, weakness.Unsound&^ignored) {
+		r = r.WithFlaw(brokenTerms[w.Name], w.String())
 	}
 	return r, nil
 }

@@ -4,7 +4,7 @@
 // the circuit and compare.
 //
 // This package has what a verifier needs: the key type, its encoding and fingerprint, the seed of
-// the transcript, the key's security level, and the check that a key matches a circuit. That check
+// the transcript, the key's security level, the weaknesses of a circuit, and the check that a key matches a circuit. That check
 // recomputes everything from the circuit, including the commitment to the preprocessed columns, so
 // a loaded key is never compared with itself. Package key/derive, which depends on the circuits,
 // creates keys.

@@ -7,23 +7,27 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/poseidon2"
 	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+	"rpp-node/prover/weakness"
 )
 
-// HashWarning describes how a system's Poseidon2 is weakened: it has fewer rounds than Plonky3's
-// default, or round constants that are clearly not random. Otherwise the result is empty.
-// The check finds mistakes and test settings. It cannot find constants that hide a weakness.
-func HashWarning(s *system.System) string {
+// weakHash finds a Poseidon2 with fewer rounds than Plonky3's default, or with round constants that are clearly not random.
+// It finds mistakes and test settings. It cannot find constants that hide a weakness.
+func weakHash(s *system.System, _ *verifier.Statement) weakness.List {
 	own := s.Protocol().Permutations
 	if own == nil {
-		return ""
+		return nil
 	}
 	for _, p := range own.All() {
-		if weakness := weaknessOf(p); weakness != "" {
-			return fmt.Sprintf("Poseidon2 of width %d is weakened: %s. No bits are proven, and the conjectured bits may not hold. "+
-				"Use Plonky3's default rounds and constants.", p.Width(), weakness)
+		if problem := weaknessOf(p); problem != "" {
+			return weakness.List{{
+				Name:    weakness.WeakHash,
+				Problem: fmt.Sprintf("Poseidon2 of width %d is weakened: %s", p.Width(), problem),
+				Remedy:  "use Plonky3's default rounds and constants",
+			}}
 		}
 	}
-	return ""
+	return nil
 }
 
 func weaknessOf(p *poseidon2.Perm) string {

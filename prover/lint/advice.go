@@ -5,14 +5,15 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
+	"rpp-node/prover/lookup"
 )
 
 var unfinishedAdvice = mistake{
-	NotChecked, advisory, "the search for free columns and padding entries reached its limit of work", mistakeMayHide, checkSmaller,
+	NotChecked, Warning, "the search for free columns and padding entries reached its limit of work", mistakeMayHide, checkSmaller,
 }
 
-// advise adds the advisory warnings, which concern what a prover can choose freely. It has a budget of its own, so that it
-// cannot leave a check unfinished that decides an exit code.
+// advise adds the warnings that concern what a prover can choose freely. It has a budget of its own, so that it
+// cannot leave another check unfinished.
 func advise(r *reporter, tables []*table) {
 	work := &budget{left: sharedWork}
 	surveys := make([]*survey, len(tables))
@@ -20,7 +21,7 @@ func advise(r *reporter, tables []*table) {
 		surveys[i] = newSurvey(t)
 	}
 	markReported(r, tables)
-	_, _, guessable := describeBuses(r.circuit)
+	guessable := lookup.GuessableBuses(r.circuit)
 	queries := map[*message]bool{}
 	for _, b := range collectBuses(tables) {
 		sides := newSides(b, surveys)

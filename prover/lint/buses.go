@@ -46,10 +46,10 @@ func collectBuses(tables []*table) (buses []*bus) {
 }
 
 func checkBuses(r *reporter, tables []*table, o *Options, work *budget) {
-	_, _, guessable := describeBuses(r.circuit)
+	guessable := lookup.GuessableBuses(r.circuit)
 	revealed := map[string]bool{}
 	if o.Hiding {
-		for _, name := range RevealedBuses(r.circuit) {
+		for _, name := range lookup.RevealedBuses(r.circuit) {
 			revealed[name] = true
 		}
 	}
@@ -90,7 +90,7 @@ func checkFlaws(r *reporter, logHeights []int) {
 		return
 	}
 	r.add(mistake{
-		UnsoundLookup, Warning, "at {}, " + flaw.Problem, "a message then needs no counterpart, so no bits are proven", flaw.Remedy,
+		UnsoundLookup, Error, "at {}, " + flaw.Problem, "a message then needs no counterpart, so no bits are proven", flaw.Remedy,
 	}, Place{Table: flaw.Table, Part: Lookup, Index: flaw.Lookup})
 }
 
@@ -149,9 +149,8 @@ func (b *bus) checkCounts(r *reporter, work *budget) {
 		}
 		canCancel := sync.OnceValue(func() bool { return m.canCancel(entries, queries, work) })
 		if finding, found := m.judgeCount(m.values, subject, entrySide, canCancel); found {
-			r.add(m.t.unlessReviewed(finding), m.place())
+			r.add(finding, m.place())
 		} else if finding, found := m.judgeCount(m.possible, subject, entrySide, canCancel); found {
-			finding.severity = advisory
 			r.add(finding, m.place())
 		}
 	}

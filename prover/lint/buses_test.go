@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/lint"
+	"rpp-node/prover/lookup"
 )
 
 // blindingColumns random columns have 128 bits.
@@ -80,7 +81,7 @@ func TestHidingProofRevealsABusUnlessBlindingConnectsItsTables(t *testing.T) {
 		tables[3].Receive("secret", tables[3].active, 1, tables[3].x)
 		c.write(tables[1], tables[2], tables[3])
 		circuit := circuitOf(tables...)
-		if got := lint.RevealedBuses(circuit); !slices.Equal(got, c.revealed) {
+		if got := lookup.RevealedBuses(circuit); !slices.Equal(got, c.revealed) {
 			t.Errorf("%s: the buses %q are revealed, want %q", name, got, c.revealed)
 		}
 		for _, hiding := range []bool{false, true} {

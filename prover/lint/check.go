@@ -26,7 +26,6 @@ func Check(c *air.Circuit, o Options) Report {
 	r := &reporter{circuit: c, author: o.Author, groups: map[group]int{}}
 	work := &budget{left: sharedWork}
 	values := o.Preprocessed
-	large := isLarge(c, o.Periodic)
 	var tables []*table
 	for i := range c.Tables {
 		preprocessed := field.Bytes(c.Tables[i].Prep)
@@ -34,7 +33,6 @@ func Check(c *air.Circuit, o Options) Report {
 			preprocessed, values = values[:size], values[size:]
 		}
 		t := newTable(c, i, preprocessed, o.Periodic.Of(i), work)
-		t.isReviewed = large && r.allows(NotChecked, t.at(WholeTable, 0))
 		t.check(r)
 		tables = append(tables, t)
 	}
@@ -72,9 +70,6 @@ type mistake struct {
 	severity                 Severity
 	problem, example, remedy string
 }
-
-// advisory is the severity of a mistake that is reported as a warning with Finding.Advisory.
-const advisory Severity = "advisory"
 
 // group is equal for the places that share a finding.
 type group struct {
@@ -152,9 +147,6 @@ func finishAll(collected []Finding) []Finding {
 	findings := append([]Finding{}, collected...)
 	for i := range findings {
 		f := &findings[i]
-		if f.Severity == advisory {
-			f.Severity, f.Advisory = Warning, true
-		}
 		slices.Sort(f.Indexes)
 		f.Indexes = slices.Compact(f.Indexes)
 		f.Problem = strings.Replace(f.Problem, "{}", f.Items(), 1)

@@ -10,9 +10,8 @@
 //     every argument that spans many rows or tables, so its findings are warnings.
 //
 // Expressions that are too wide for those steps, and searches that reach a limit, go to a search by classes of cells.
-// Its examples give advisory warnings unless they assume nothing.
 //
-// It then adds advisory warnings about what the prover can choose freely, and about repeated constraints. They rest on the
+// It then adds warnings about what the prover can choose freely, and about repeated constraints. They rest on the
 // readers of each column, and on the values of each polynomial at pseudo-random points.
 //
 // The work is linear in the size of the definition with its values. A report says what a limit left unchecked; limits.go has the limits.

@@ -28,7 +28,7 @@ func (s *survey) checkDuplicates(r *reporter) {
 			continue
 		}
 		r.add(mistake{
-			DuplicateConstraint, advisory, "{} repeats an earlier constraint",
+			DuplicateConstraint, Warning, "{} repeats an earlier constraint",
 			fmt.Sprintf("if a copy of constraint %d was meant for another cell, that cell is not checked", original), correctTheCopy,
 		}, s.at(Constraint, k))
 	}
@@ -87,7 +87,7 @@ func (s *survey) checkDuplicateQueries(r *reporter, queries map[*message]bool) {
 			continue
 		}
 		r.add(mistake{
-			DuplicateConstraint, advisory, "{} repeats an earlier query",
+			DuplicateConstraint, Warning, "{} repeats an earlier query",
 			fmt.Sprintf("if a copy of lookup %d was meant for another cell, that cell is not checked", original), correctTheCopy,
 		}, m.place())
 	}
@@ -118,7 +118,7 @@ func (s *survey) checkForcedGuards(r *reporter) {
 		}
 		if reason, found := s.findForcedGuard(factors, varying, forced); found {
 			r.add(mistake{
-				NoRow, advisory, "{} applies to no row, because another constraint makes one of its guards zero on the rows that it selects",
+				NoRow, Warning, "{} applies to no row, because another constraint makes one of its guards zero on the rows that it selects",
 				fmt.Sprintf("every trace that satisfies constraint %d also satisfies it", reason),
 				"correct its guards; to constrain the first row of a part of the table, mark that row in a column of its own",
 			}, s.at(Constraint, k))

@@ -66,7 +66,7 @@ func (s *sides) checkFields(r *reporter, guessable bool) {
 	}
 	report := func(m *message, position int) {
 		r.add(mistake{
-			UnconstrainedField, advisory, subject + " has a field that no constraint or other message restricts",
+			UnconstrainedField, Warning, subject + " has a field that no constraint or other message restricts",
 			fmt.Sprintf("field %d can be any value, so a false message of the other side has a counterpart", position),
 			"constrain the field, or make it a preprocessed column; if it is a private input, mark this as intended",
 		}, m.place())
@@ -160,7 +160,7 @@ func (s *survey) checkPadding(r *reporter, work *budget) {
 		}
 		if row, found := s.findPaddedKey(columns, work); found {
 			r.add(mistake{
-				PaddingEntry, advisory, "the rows of zeros that pad the table are entries of {} too",
+				PaddingEntry, Warning, "the rows of zeros that pad the table are entries of {} too",
 				fmt.Sprintf("a lookup of the key 0 can return 0 instead of the value in row %d", row),
 				"pad the table with copies of a real entry, or multiply the count by a preprocessed flag",
 			}, m.place())

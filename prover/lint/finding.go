@@ -2,7 +2,11 @@
 
 package lint
 
-import "fmt"
+import (
+	"fmt"
+
+	"rpp-node/prover/weakness"
+)
 
 // Code names a kind of finding. Codes never change, and are never reused.
 type Code string
@@ -19,8 +23,8 @@ const (
 	CancelledLookup     Code = "cancelled-lookup"
 	OverlappingBranches Code = "overlapping-branches"
 	OneSidedBus         Code = "one-sided-bus"
-	RevealedBus         Code = "revealed-bus"
-	UnsoundLookup       Code = "unsound-lookup"
+	RevealedBus         Code = Code(weakness.RevealedBus)
+	UnsoundLookup       Code = Code(weakness.UnsoundLookup)
 	NotChecked          Code = "not-checked"
 	UnusedByProgram     Code = "unused-by-program"
 	UnconstrainedField  Code = "unconstrained-field"
@@ -36,7 +40,6 @@ const (
 	ForeignExpression    Code = "foreign-expression"
 	ForeignCondition     Code = "foreign-condition"
 	IgnoredCondition     Code = "ignored-condition"
-	UnboundPeriodic      Code = "unbound-periodic"
 	ReplacedPreprocessed Code = "replaced-preprocessed"
 	ReducedConstant      Code = "reduced-constant"
 	DroppedByExtend      Code = "dropped-by-extend"
@@ -48,14 +51,14 @@ func Codes() []Code {
 		NoRow, AlwaysTrue, UnreadPublic, UnreadColumn, SelectorAsNumber, UnboundedCount, CountAboveWeight, CancelledLookup,
 		OverlappingBranches, OneSidedBus, RevealedBus, UnsoundLookup, NotChecked, UnusedByProgram,
 		UnconstrainedField, AlwaysSatisfiable, OptionalLookup, OptionalPublic, DuplicateConstraint, PaddingEntry,
-		ForeignExpression, ForeignCondition, IgnoredCondition, UnboundPeriodic, ReplacedPreprocessed, ReducedConstant, DroppedByExtend,
+		ForeignExpression, ForeignCondition, IgnoredCondition, ReplacedPreprocessed, ReducedConstant, DroppedByExtend,
 	}
 }
 
 // Severity says whether a correct circuit can have a finding.
 type Severity string
 
-// A strict compilation refuses an Error. A Warning may be intended, or may be a false alarm.
+// p3.Compile always refuses an Error. A Warning may be intended, or may be a false alarm.
 const (
 	Error   Severity = "error"
 	Warning Severity = "warning"
@@ -90,10 +93,8 @@ type Finding struct {
 	TableName string   `json:"table_name"`
 	Part      Part     `json:"part"`
 	Indexes   []int    `json:"indexes"`
-	// Rule allows these indexes, in the form that ParseRule reads. It is empty if only the calls of a Go builder show the mistake.
+	// Rule allows these indexes, in the form that ParseRule reads. It is empty if no such rule applies to the finding.
 	Rule string `json:"rule,omitempty"`
-	// Advisory marks a warning that fails a check only on request.
-	Advisory bool `json:"advisory,omitempty"`
 	// Line is the place in a Go program, such as "main.go:12", if it is known.
 	Line string `json:"line,omitempty"`
 	// Problem, Example and Remedy are clauses for people, whose words may change. Example shows what the mistake permits.

@@ -25,7 +25,7 @@ func (s *survey) checkSatisfiable(r *reporter, work *budget) {
 			return
 		}
 		r.add(mistake{
-			AlwaysSatisfiable, advisory, "{} can always be satisfied through a column that nothing else restricts",
+			AlwaysSatisfiable, Warning, "{} can always be satisfied through a column that nothing else restricts",
 			fmt.Sprintf(example, column), "check the range of that column, or assert that it is a bit; if it is a private input, mark this as intended",
 		}, s.at(Constraint, constraint))
 	}
@@ -324,7 +324,7 @@ func (s *survey) checkSwitches(r *reporter, queries map[*message]bool) {
 				continue
 			}
 			r.add(mistake{
-				OptionalLookup, advisory, "the prover can turn {} off, because only a bit check restricts its flag",
+				OptionalLookup, Warning, "the prover can turn {} off, because only a bit check restricts its flag",
 				fmt.Sprintf("main column %d can disable it on every row, and then its fields can have any values", flag.B),
 				"constrain the flag to enable the lookup on the rows that need it, or use a constant or a preprocessed flag",
 			}, m.place())
@@ -403,7 +403,7 @@ func (s *survey) checkPublics(r *reporter, work *budget) {
 			for i := range s.Publics {
 				if readBefore.public[i] && !read.public[i] {
 					r.add(mistake{
-						OptionalPublic, advisory, "the prover can turn off every constraint that reads {}",
+						OptionalPublic, Warning, "the prover can turn off every constraint that reads {}",
 						fmt.Sprintf("if main column %d is %d on every row, any value can be proved", flag, bit),
 						"assert the value of that column on the first or the last row",
 					}, s.at(PublicValue, i))

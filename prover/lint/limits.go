@@ -3,7 +3,6 @@ package lint
 import (
 	"cmp"
 
-	"rpp-node/prover/air"
 	"rpp-node/prover/field"
 )
 
@@ -53,27 +52,6 @@ var (
 	classLimits = searchLimits{factors: 64, rowSteps: 1 << 18, steps: 1 << 20}
 )
 
-// largeCircuit is the size from which released checks could reach their limit of work. The size is the sum over
-// the tables of their rows of fixed values times their nodes and constraints.
-const largeCircuit = 1 << 24
-
-func isLarge(c *air.Circuit, periodic air.Periodic) bool {
-	var size int64
-	for i := range c.Tables {
-		t := &c.Tables[i]
-		size += int64(rowsOf(t, periodic.Of(i))) * int64(len(t.Nodes)+len(t.Constraints))
-	}
-	return size >= largeCircuit
-}
-
-// unlessReviewed takes a mistake that only the work on rows or counts shows, and makes it advisory in a reviewed table.
-func (t *table) unlessReviewed(m mistake) mistake {
-	if t.isReviewed {
-		m.severity = advisory
-	}
-	return m
-}
-
 const (
 	mistakeMayHide = "a mistake there would not be reported"
 	checkSmaller   = "check a smaller instance, with fewer rows, constraints or messages, or review it by hand; then mark this as intended"
@@ -90,17 +68,17 @@ var (
 	}
 	unfinishedTable = mistake{NotChecked, Warning, "the check of the table reached its limit of work", mistakeMayHide, checkSmaller}
 	unfinishedBuses = mistake{NotChecked, Warning, "the check of the buses reached its limit of work", mistakeMayHide, checkSmaller}
-	skippedBus      = mistake{NotChecked, advisory, "no work was left for the bus of {}", "a cancelled lookup would not be reported", checkSmaller}
+	skippedBus      = mistake{NotChecked, Warning, "no work was left for the bus of {}", "a cancelled lookup would not be reported", checkSmaller}
 	unfinishedCount = mistake{
-		NotChecked, advisory, "the search for the values of a count of {} reached its limit", "a count that is always 0, or that exceeds its weight, would not be reported",
+		NotChecked, Warning, "the search for the values of a count of {} reached its limit", "a count that is always 0, or that exceeds its weight, would not be reported",
 		"assert on every row that the count is a bit, or review its bounds by hand and mark this as intended",
 	}
 	unfinishedBranches = mistake{
-		NotChecked, advisory, "the search for the sum of the flags of {} reached its limit", "branches that overlap would not be reported",
+		NotChecked, Warning, "the search for the sum of the flags of {} reached its limit", "branches that overlap would not be reported",
 		"assert on every row that each flag and their sum are bits, or review them by hand and mark this as intended",
 	}
 	unfinishedGuard = mistake{
-		NotChecked, advisory, "the guards of {} are too large for a proof, and the search found no row on which they are on", "it may apply to no row",
+		NotChecked, Warning, "the guards of {} are too large for a proof, and the search found no row on which they are on", "it may apply to no row",
 		"correct its guards, or mark this as intended if a trace that breaks it is refused",
 	}
 )
@@ -109,7 +87,7 @@ var (
 type budget struct {
 	left, spent int64
 	// reserve pays for the analyses that follow where a first analysis has reached a limit or needs an explanation.
-	// They cannot take work away from the first analyses, whose limits fail a check.
+	// They cannot take work away from the first analyses.
 	reserve *budget
 }
 

@@ -49,7 +49,7 @@ func (m *machine) findings(t *testing.T, allowed string) string {
 	var found []string
 	c := &air.Circuit{Field: f, Tables: []air.Table{m.Table()}}
 	for _, finding := range lint.Check(c, lint.Options{Author: lint.Author{Allows: allows, WantsAll: true}}).Findings {
-		if !finding.Advisory {
+		if !isAdvice(finding) {
 			found = append(found, fmt.Sprint(finding.Code, " ", finding.Items()))
 		}
 	}

@@ -103,9 +103,9 @@ func (t *table) checkRows(r *reporter) (complete bool) {
 	// report adds a mistake, or its special case if only the preprocessed values cause it.
 	report := func(m, special mistake, at Place, isUsed func(*usage) bool) {
 		if other := otherPrograms(); other != nil && isUsed(other) {
-			r.addInstead(t.unlessReviewed(special), m, at)
+			r.addInstead(special, m, at)
 		} else {
-			r.add(t.unlessReviewed(m), at)
+			r.add(m, at)
 		}
 	}
 	for k, c := range u.constraints {
@@ -123,7 +123,7 @@ func (t *table) checkRows(r *reporter) (complete bool) {
 			r.skip(unfinishedGuard, at)
 		case c.applies || !c.examined || !u.complete:
 		case t.isFixed(c.node):
-			r.add(t.unlessReviewed(onlyFixedValues), at)
+			r.add(onlyFixedValues, at)
 		default:
 			report(fixedGuard, unusedConstraint, at, isUsed)
 		}
@@ -158,7 +158,7 @@ func (u *usage) reportUnread(r *reporter, m mistake, part Part, op air.Op, count
 		case !u.mentioned[c]:
 			r.add(m, u.t.at(part, i))
 		case u.isUnread(c):
-			r.add(u.t.unlessReviewed(m), u.t.at(part, i))
+			r.add(m, u.t.at(part, i))
 		}
 	}
 }

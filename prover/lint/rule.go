@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"rpp-node/prover/weakness"
 )
 
 // Rule marks findings as intended. A negative table or index stands for all.
@@ -17,9 +19,9 @@ type Rule struct {
 	tables, indexes ranges
 }
 
-// ParseCode refuses a text that is no code.
+// ParseCode refuses a text that is neither a code nor the name of a weakness.
 func ParseCode(text string) (Code, error) {
-	if slices.Contains(Codes(), Code(text)) {
+	if slices.Contains(Codes(), Code(text)) || slices.Contains(weakness.Names(), weakness.Name(text)) {
 		return Code(text), nil
 	}
 	return "", fmt.Errorf("no finding has the code %q; docs/reference/circuit-checks.md lists the codes", text)

@@ -115,27 +115,18 @@ func TestPublicValuesOnEveryRowTakeLinearWork(t *testing.T) {
 	}
 }
 
-func TestRuleForAnUncheckedLargeTableStillPassesIt(t *testing.T) {
-	for _, test := range []struct {
-		height   int
-		rule     string
-		advisory bool
-	}{{4096, "not-checked:0", true}, {4096, "not-checked:1", false}, {64, "not-checked:0", false}} {
-		b := air.NewBuilder(field.BabyBear, "stream", 2, test.height+1)
-		selected, never := oneHotRows(b, test.height)
-		for row := range test.height {
-			b.AssertZero(selected(row).Mul(b.Main(0).Sub(b.Public(row))))
-		}
-		b.AssertZero(never.Mul(b.Main(1).Sub(b.Public(test.height))))
-		rule, err := ParseRule(test.rule)
-		if err != nil {
-			t.Fatal(err)
-		}
-		c := &air.Circuit{Field: field.BabyBear, Tables: []air.Table{b.Table()}}
-		findings := Check(c, Options{Author: Author{Allows: rule.Matches, WantsAll: true}}).Findings
-		if len(findings) != 3 || slices.ContainsFunc(findings, func(f Finding) bool { return f.Advisory != test.advisory }) {
-			t.Errorf("%+v: the findings are %v", test, findings)
-		}
+func TestRuleForAnUncheckedTableAllowsNoOtherFinding(t *testing.T) {
+	const height = 4096
+	b := air.NewBuilder(field.BabyBear, "stream", 2, height+1)
+	selected, never := oneHotRows(b, height)
+	for row := range height {
+		b.AssertZero(selected(row).Mul(b.Main(0).Sub(b.Public(row))))
+	}
+	b.AssertZero(never.Mul(b.Main(1).Sub(b.Public(height))))
+	rule := Rule{Code: NotChecked, Table: 0, Index: -1}
+	c := &air.Circuit{Field: field.BabyBear, Tables: []air.Table{b.Table()}}
+	if findings := Check(c, Options{Author: Author{Allows: rule.Matches, WantsAll: true}}).Findings; len(findings) != 3 {
+		t.Errorf("the findings are %v", findings)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
-	"rpp-node/prover/lint"
+	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/p3"
 )
@@ -31,7 +31,7 @@ func TestBlindingHidesThatTablesSendNothing(t *testing.T) {
 	}
 	st := p3.Statement{LogHeights: []int{8, 8, 8}}
 	for _, blind := range []bool{false, true} {
-		c := must(p3.Compile(p3.Config{Hiding: true, BlindBuses: blind, Strict: blind}, tables...))
+		c := must(p3.Compile(p3.Config{Hiding: true, BlindBuses: blind, AcceptWeaknesses: []string{"revealed-bus"}}, tables...))
 		made := must(c.Prove(t.Context(), st, traces...))
 		if err := c.Verify(st, made); err != nil {
 			t.Error(err)
@@ -45,7 +45,7 @@ func TestBlindingHidesThatTablesSendNothing(t *testing.T) {
 		if bytes.Equal(files.Traces, must(c.Export(st, traces...)).Traces) == blind {
 			t.Errorf("blinding %t: two exports must differ exactly if they are blinded", blind)
 		}
-		if revealed := lint.RevealedBuses(must(definition.Decode(files.Definition)).Circuit); (len(revealed) == 0) != blind {
+		if revealed := lookup.RevealedBuses(must(definition.Decode(files.Definition)).Circuit); (len(revealed) == 0) != blind {
 			t.Errorf("blinding %t: the definition reveals %q", blind, revealed)
 		}
 	}

@@ -24,10 +24,6 @@ var (
 		Code: lint.IgnoredCondition, Severity: lint.Error, Problem: "When does not apply to a message, so it counts on every row",
 		Example: "an inactive row can provide a false entry", Remedy: "use If, with a column of zeros and ones",
 	}
-	unboundPeriodic = Finding{
-		Code: lint.UnboundPeriodic, Severity: lint.Warning, Problem: "a proof is not bound to the periodic values of its statement",
-		Example: "a prover that chooses them can prove a false claim", Remedy: "use FixedPeriodic, or set Config.Strict for both the prover and the verifier",
-	}
 	replacedPreprocessed = Finding{
 		Code: lint.ReplacedPreprocessed, Severity: lint.Warning, Problem: "SetPreprocessed replaces the preprocessed columns that the table already has",
 		Example: "a constraint that was written for the first values reads the new ones", Remedy: "pass all preprocessed columns in one call",
@@ -59,10 +55,6 @@ func (c *compiled) callMistakes(table int, silent map[lint.Place]bool) []Finding
 	f.findForeignConditions(lint.Constraint, notes.Constraints)
 	f.findForeignConditions(lint.Lookup, notes.Lookups)
 	f.findIgnoredConditions(silent)
-	if variable := c.variablePeriodic(table); len(variable) > 0 && !c.config.Strict {
-		site := c.siteAt(lint.Place{Table: table, Part: lint.PeriodicColumn, Index: variable[0]})
-		f.add(unboundPeriodic, lint.PeriodicColumn, variable[0], authoring.Call{Site: site})
-	}
 	for _, call := range notes.Replacements {
 		f.add(replacedPreprocessed, lint.WholeTable, 0, call)
 	}

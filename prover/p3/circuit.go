@@ -18,6 +18,7 @@ import (
 	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/system"
+	"rpp-node/prover/weakness"
 )
 
 // ErrClosed is the error of every method of a circuit after Close.
@@ -36,13 +37,12 @@ type handle struct {
 
 // compiled is an open circuit.
 type compiled struct {
-	config Config
+	config   Config
+	accepted weakness.Set
 	// written has the author's tables, and tables also has their blinding messages. Neither is packed.
 	written, tables *air.Circuit
 	notes           []authoring.Notes // by table
 	findings        []Finding
-	// unprovable is the first mistake that can leave the intended traces without a proof, or nil.
-	unprovable error
 	// usual serves most statements. Its key owns the commitment to the preprocessed columns, which all layouts share.
 	usual *layout
 	// others maps a fingerprint to its *layout.
@@ -52,11 +52,17 @@ type compiled struct {
 // Compile checks the tables, and commits to their preprocessed columns. The order of the tables is the order of the
 // traces and of the lists in a Statement. Later changes to the builders do not affect the circuit.
 //
-// Some mistakes give a valid circuit that does not mean what its author wrote. Compile logs each [Finding] with its
-// source line. With Config.Strict, it returns those that no correct circuit has in an error that wraps [air.ErrCircuit].
+// Some mistakes give a valid circuit that does not mean what its author wrote. Compile returns each [Finding] of the
+// severity "error", with its source line, in an error that wraps [air.ErrCircuit]. It logs the warnings, or refuses them too
+// with Config.Strict. It refuses a weakness with a [*weakness.Error], and parameters that reach the floor at no height with a
+// [*soundness.BelowFloorError].
 func Compile(config Config, tables ...*air.Builder) (*Circuit, error) {
 	if err := config.check(); err != nil {
 		return nil, err
+	}
+	accepted, err := weakness.Parse(config.AcceptWeaknesses)
+	if err != nil {
+		return nil, fmt.Errorf("p3: Config.AcceptWeaknesses: %w", err)
 	}
 	written, err := collect(tables)
 	if err != nil {
@@ -65,7 +71,7 @@ func Compile(config Config, tables ...*air.Builder) (*Circuit, error) {
 	if err := config.copyValues(written); err != nil {
 		return nil, err
 	}
-	c := &compiled{config: config, written: written, tables: written}
+	c := &compiled{config: config, accepted: accepted, written: written, tables: written}
 	for _, b := range tables {
 		c.notes = append(c.notes, notesOf(b))
 	}
@@ -104,6 +110,9 @@ func (c *compiled) commit() error {
 		return err
 	}
 	if err := checkPreprocessedHeights(s); err != nil {
+		return err
+	}
+	if err := c.checkSecurity(s); err != nil {
 		return err
 	}
 	key, err := c.config.newKey(s)

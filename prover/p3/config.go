@@ -15,7 +15,7 @@ import (
 )
 
 // Config chooses the protocol. With its zero value, every proof has at least 100 proven bits. The prover and the
-// verifier must agree on Hash, FRI, Hiding and BlindBuses, and also on Strict if their statements have periodic values.
+// verifier must agree on Hash, FRI, Hiding and BlindBuses.
 type Config struct {
 	// Hash is the hash suite of the Merkle trees and the transcript. The default is Poseidon2.
 	Hash merkle.Kind
@@ -25,16 +25,16 @@ type Config struct {
 	FRI fri.Params
 	// Hiding makes zero-knowledge proofs. With the default parameters, every table then needs at least 256 rows.
 	Hiding bool
-	// Floor is the least number of proven bits that Prove and Verify accept. The default is 100, and a negative
-	// value accepts any security level.
+	// Floor is the least number of proven bits that Compile, Prove and Verify accept. The default is 100, and a negative
+	// value accepts any number of bits. No value accepts a weakness.
 	Floor float64
 	// Threads limits the CPU threads of one call. The default is runtime.GOMAXPROCS.
 	Threads int
-	// Strict makes Compile refuse the findings of the severity "error", which it otherwise logs. It also binds each proof to the
-	// periodic values of its statement, which changes the bytes of such a proof, and of no other proof. New programs should set it.
+	// Strict makes Compile refuse the findings of the severity "warning" too, which it otherwise logs. It changes no proof.
 	Strict bool
 	// BlindBuses adds random messages between the tables that share a bus, so that a proof does not confirm a guess of
 	// their other messages. It needs Hiding. Each such table gets six more columns, which Prove and Export fill.
+	// Without it, Compile refuses a hiding circuit whose tables share a bus.
 	BlindBuses bool
 	// MemoryLimit bounds the predicted bytes that the running calls of Compile, Prove and Export, on any circuit, add to the
 	// process. A call waits if it fits only without the others. Under a low limit, the circuit gets a leaner key, and its proofs
@@ -42,9 +42,11 @@ type Config struct {
 	MemoryLimit int64
 	// Logger receives the warnings of Compile. The default is slog.Default().
 	Logger *slog.Logger
-	// DenyWarnings makes Compile refuse every finding that the builders do not allow, including advisory warnings. It does
-	// not change any proof.
+	// DenyWarnings is another name for Strict.
 	DenyWarnings bool
+	// AcceptWeaknesses has the names of the weaknesses that Compile, Prove and Verify accept, such as "revealed-bus". They refuse
+	// every other weakness with a [*weakness.Error]. docs/reference/circuit-checks.md lists the names.
+	AcceptWeaknesses []string
 }
 
 func (c *Config) check() error {

@@ -2,6 +2,7 @@ package p3_test
 
 import (
 	"errors"
+	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
@@ -23,7 +24,7 @@ var koala = field.KoalaBear
 // falseClaim is a table of three columns with a mistake, and a trace that proves a false public value with it.
 type falseClaim struct {
 	code    lint.Code
-	refused bool // by Strict; otherwise it is only logged
+	refused bool // by default; otherwise only by Strict
 	inFiles bool // the exported files show the mistake too
 	public  uint64
 	// write returns the table with or without its mistake.
@@ -194,15 +195,24 @@ func TestEachMistakeIsReportedAndProvesAFalseClaim(t *testing.T) {
 			}
 
 			_, err := p3.Compile(config, c.table(true))
-			if errors.Is(err, air.ErrCircuit) != c.refused || !strings.Contains(log.String(), "["+string(c.code)+"]") || !strings.Contains(log.String(), "(false_claims_test.go:") {
-				t.Errorf("Strict returns %v; the log is %q", err, log.String())
+			if !errors.Is(err, air.ErrCircuit) || !strings.Contains(err.Error(), "["+string(c.code)+"]") || !strings.Contains(err.Error(), "(false_claims_test.go:") {
+				t.Errorf("Strict returns %v", err)
 			}
 
 			config.Strict = false
-			circuit := must(p3.Compile(config, c.table(true)))
+			_, err = p3.Compile(config, c.table(true))
+			if errors.Is(err, air.ErrCircuit) != c.refused || !strings.Contains(fmt.Sprint(err, log.String()), "["+string(c.code)+"]") {
+				t.Errorf("the default returns %v; the log is %q", err, log.String())
+			}
+
+			allowed := c.table(true)
+			for _, code := range lint.Codes() {
+				allowed.Allow(string(code), nil)
+			}
+			circuit := must(p3.Compile(config, allowed))
 			st, made, err := c.prove(t, circuit)
-			if err != nil || circuit.Verify(st, made) != nil || !hasCode(must(circuit.Findings()), c.code) {
-				t.Errorf("the false claim: %v; the findings are %v", err, must(circuit.Findings()))
+			if err != nil || circuit.Verify(st, made) != nil {
+				t.Errorf("the false claim: %v", err)
 			}
 			exported := must(decode.File(must(circuit.Export(st)).Definition))
 			if report := exported.Findings(custom.Knowledge{}); hasCode(report.Findings, c.code) != c.inFiles {

@@ -33,7 +33,7 @@ import (
 
 var update = flag.Bool("update", false, "write the golden file anew")
 
-var quiet = p3.Config{Strict: true, Logger: slog.New(slog.DiscardHandler)}
+var quiet = p3.Config{Logger: slog.New(slog.DiscardHandler)}
 
 func TestAllowCoversOnlyItsBody(t *testing.T) {
 	b := air.NewBuilder(koala, "t", 3, 0)
@@ -102,7 +102,7 @@ func TestGadgetsGiveTheirCallerNoFinding(t *testing.T) {
 
 func TestBlindedDefinitionHasNoFinding(t *testing.T) {
 	for _, blind := range []bool{true, false} {
-		c := must(p3.Compile(p3.Config{Hiding: true, BlindBuses: blind, Logger: quiet.Logger}, permutationTables(koala)...))
+		c := must(p3.Compile(p3.Config{Hiding: true, BlindBuses: blind, AcceptWeaknesses: []string{"revealed-bus"}, Logger: quiet.Logger}, permutationTables(koala)...))
 		exported := must(decode.File(must(c.Export(p3.Statement{LogHeights: []int{8, 8}})).Definition))
 		if findings := exported.Findings(custom.Knowledge{}).Findings; blind && len(findings) > 0 || !blind && !hasCode(findings, lint.RevealedBus) {
 			t.Errorf("with BlindBuses %v: %v", blind, findings)
@@ -159,7 +159,9 @@ func TestExportedFilesKeepPeriodicColumnsFixed(t *testing.T) {
 
 // The golden file shows how a definition fixes a periodic column. The tests of the commands read it too.
 func TestDefinitionWithFixedPeriodicColumnIsStable(t *testing.T) {
-	c := must(p3.Compile(p3.Config{Logger: quiet.Logger}, falseClaims()["a period ends with zero"].table(true)))
+	b := falseClaims()["a period ends with zero"].table(true)
+	b.Allow("unread-public", nil)
+	c := must(p3.Compile(quiet, b))
 	files := must(c.Export(p3.Statement{LogHeights: []int{4}, Publics: [][]field.Elem{{0}}}))
 	golden := testenv.Golden(t, "testdata/counter.circuit", files.Definition, *update)
 	if got := definition.FixedPeriodic(must(definition.Decode(golden)).Circuit); !reflect.DeepEqual(got, air.Periodic{{{koala.One(), 0}}}) {

@@ -11,6 +11,7 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/weakness"
 )
 
 // layout is a circuit with its lookup columns, quotient chunks and queries decided. A circuit can have several layouts, because
@@ -26,6 +27,7 @@ func newLayout(key *engine.Key) (*layout, error) {
 	if err != nil {
 		return nil, err
 	}
+	verifying.Accepted = key.Sys.Accepted
 	return &layout{key, verifying}, nil
 }
 
@@ -50,7 +52,12 @@ func (c *compiled) pack(st *Statement) (*system.System, error) {
 	}
 	params := c.config.params(slices.Max(st.LogHeights))
 	extension := field.ChallengeExt(c.tables.Field, extensionDegree)
-	return system.NewCustom(lookup.Pack(c.tables, rules), extension, c.config.Hash, params, c.config.protocol(params))
+	s, err := system.OpenCustom(lookup.Pack(c.tables, rules), extension, c.config.Hash, params, c.config.protocol(params))
+	if err != nil {
+		return nil, err
+	}
+	s.Accepted = c.accepted | weakness.Of(weakness.UnboundPeriodic) // checkStatement binds all periodic values.
+	return s, nil
 }
 
 // layoutFor returns the layout for a statement that fits the usual layout.

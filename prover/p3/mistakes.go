@@ -10,13 +10,14 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/internal/authoring"
 	"rpp-node/prover/lint"
+	"rpp-node/prover/weakness"
 )
 
 // Finding is a use of a builder that gives a valid circuit, but probably not the circuit that its author meant.
-// docs/reference/circuit-checks.md explains the codes. The severity is "error" if Config.Strict refuses the finding, and otherwise "warning".
+// docs/reference/circuit-checks.md explains the codes. Compile always refuses the severity "error", and with Config.Strict also "warning".
 type Finding = lint.Finding
 
-// Findings returns what Compile has found and logged. A test can demand that the list is empty, and [air.Builder.Allow]
+// Findings returns the warnings that Compile has logged. A test can demand that the list is empty, and [air.Builder.Allow]
 // removes the findings that are intended.
 func (c *Circuit) Findings() ([]Finding, error) {
 	circuit, done, err := c.open()
@@ -31,9 +32,6 @@ func (c *Circuit) Findings() ([]Finding, error) {
 	return findings, nil
 }
 
-// unprovableCodes are the mistakes after which the traces that the author has in mind may have no proof.
-var unprovableCodes = []lint.Code{lint.SelectorAsNumber, lint.IgnoredCondition, lint.OneSidedBus}
-
 // reportMistakes logs the findings, but returns those that the configuration refuses.
 func (c *compiled) reportMistakes() error {
 	if err := c.checkAllowances(); err != nil {
@@ -44,14 +42,10 @@ func (c *compiled) reportMistakes() error {
 	logger := cmp.Or(c.config.Logger, slog.Default())
 	var refusals []error
 	for _, f := range report.Findings {
-		refusal := fmt.Errorf("%w: %s", air.ErrCircuit, f)
-		if c.config.DenyWarnings || c.config.Strict && f.Severity == lint.Error {
-			refusals = append(refusals, refusal)
-			continue
-		}
-		logger.Warn("p3: " + f.String())
-		if c.unprovable == nil && slices.Contains(unprovableCodes, f.Code) {
-			c.unprovable = refusal
+		if f.Severity == lint.Error || c.config.Strict || c.config.DenyWarnings {
+			refusals = append(refusals, fmt.Errorf("%w: %s", air.ErrCircuit, f))
+		} else {
+			logger.Warn("p3: " + f.String())
 		}
 	}
 	for _, sentence := range report.Unchecked {
@@ -72,7 +66,8 @@ func (c *compiled) findMistakes() lint.Report {
 				if code == lint.NoRow {
 					silent[at] = true
 				}
-				return c.allows(code, at)
+				isWeakness := weakness.Of(weakness.Name(code)) != 0 // checkSecurity refuses these.
+				return isWeakness || c.allows(code, at)
 			},
 			Line: func(at lint.Place) string {
 				site := c.siteAt(at)

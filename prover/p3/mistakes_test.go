@@ -13,6 +13,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/p3"
+	"rpp-node/prover/weakness"
 )
 
 // draft is a correct circuit of two tables that begin alike. The tests add lines to the table b.
@@ -33,13 +34,10 @@ func newDraft() *draft {
 	return d
 }
 
-// compile returns the warnings of the default configuration, and the error of the strict configuration.
+// compile returns the warnings and the error of the default configuration.
 func (d *draft) compile() (string, error) {
 	var log strings.Builder
-	config := p3.Config{Hiding: d.hiding, Logger: slog.New(slog.NewTextHandler(&log, nil))}
-	must(p3.Compile(config, d.a, d.b))
-	config.Strict = true
-	_, err := p3.Compile(config, d.a, d.b)
+	_, err := p3.Compile(p3.Config{Hiding: d.hiding, Logger: slog.New(slog.NewTextHandler(&log, nil))}, d.a, d.b)
 	return log.String(), err
 }
 
@@ -51,8 +49,8 @@ func inHelpers(depth int, body func()) func() {
 	return inHelpers(depth-1, func() { body() })
 }
 
-// Each mistake is a function of one line, which the warning and the error must name.
-func TestMistakesAreLoggedOrRefused(t *testing.T) {
+// Each mistake is a function of one line, which the error must name.
+func TestMistakesAreRefused(t *testing.T) {
 	f := field.KoalaBear
 	for want, mistakes := range map[string][]func(*draft){
 		"When does not apply": {
@@ -108,8 +106,8 @@ func TestMistakesAreLoggedOrRefused(t *testing.T) {
 			mistake(d)
 			mistake(d)
 			log, err := d.compile()
-			if strings.Count(log, "level=WARN") != 1 || !strings.Contains(log, want) || !strings.Contains(log, line) {
-				t.Errorf("want one warning with %q and %s:\n%s", want, line, log)
+			if log != "" || strings.Count(fmt.Sprint(err), "error[") != 1 {
+				t.Errorf("want one error with %q and %s: %v\n%s", want, line, err, log)
 			}
 			if !errors.Is(err, air.ErrCircuit) || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), line) {
 				t.Errorf("want a refusal with %q and %s: %v", want, line, err)
@@ -118,25 +116,13 @@ func TestMistakesAreLoggedOrRefused(t *testing.T) {
 	}
 }
 
-func TestUnboundPeriodicValuesAreLoggedByDefault(t *testing.T) {
-	var log strings.Builder
-	defer slog.SetDefault(slog.Default())
-	slog.SetDefault(slog.New(slog.NewTextHandler(&log, nil)))
-	d := newDraft()
-	d.b.AssertEqual(d.b.NewPeriodic(), d.b.NewPeriodic())
-	must(p3.Compile(p3.Config{}, d.b))
-	must(p3.Compile(p3.Config{Strict: true}, d.b))
-	if got := log.String(); strings.Count(got, "not bound to the periodic values") != 1 || !strings.Contains(got, "(mistakes_test.go:") {
-		t.Errorf("the log is %q", got)
-	}
-}
-
-func TestRevealedBusIsLoggedOrRefused(t *testing.T) {
+func TestRevealedBusIsRefusedEvenIfItsFindingIsAllowed(t *testing.T) {
 	d := newDraft()
 	d.hiding = true
-	log, err := d.compile()
-	if strings.Count(log, "set Config.BlindBuses (mistakes_test.go:") != 1 || !errors.Is(err, air.ErrCircuit) {
-		t.Errorf("%v; the log is %q", err, log)
+	d.a.Allow("revealed-bus", nil)
+	_, err := d.compile()
+	if e, ok := errors.AsType[*weakness.Error](err); !ok || e.Name != weakness.RevealedBus || !strings.Contains(err.Error(), "Config.BlindBuses") {
+		t.Error(err)
 	}
 }
 
@@ -176,17 +162,6 @@ func TestCorrectCircuitsGetNoWarning(t *testing.T) {
 		if log, err := d.compile(); log != "" || err != nil {
 			t.Errorf("%s: %v; the log is %q", name, err, log)
 		}
-	}
-}
-
-func TestProveNamesTheMistakeBehindAFailure(t *testing.T) {
-	d := newDraft()
-	d.b.When(d.b.First().Not(), func() { d.b.AssertZero(d.x) })
-	trace := matrix.New(8, 2)
-	trace.Values[0] = field.KoalaBear.One()
-	_, err := must(p3.Compile(p3.Config{}, d.b)).Prove(t.Context(), p3.Statement{LogHeights: []int{3}}, trace)
-	if !errors.Is(err, air.ErrCircuit) {
-		t.Error(err)
 	}
 }
 

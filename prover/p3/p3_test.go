@@ -55,6 +55,7 @@ func TestDefaultsReachTheFloorAtEveryHeight(t *testing.T) {
 				b.AssertBool(b.Next(column))
 			}
 			b.Send("bus", b.Const(1), 1, b.Main(0))
+			b.Allow("one-sided-bus", nil)
 			for hiding, least := range map[bool]int{false: 1, true: 8} {
 				c := must(p3.Compile(p3.Config{Hiding: hiding}, b))
 				for log := least; log <= f.TwoAdicity()-3; log++ {
@@ -71,13 +72,13 @@ func TestDefaultsReachTheFloorAtEveryHeight(t *testing.T) {
 
 func TestProofsVerifyAndLeaveTheTracesUnchanged(t *testing.T) {
 	for _, f := range fields {
-		for config, logs := range map[p3.Config][]int{
+		for config, logs := range map[*p3.Config][]int{
 			{}:                                {1, 2, 3, 13},
-			{Hiding: true}:                    {8},
+			{Hiding: true, BlindBuses: true}:  {8},
 			{Hash: merkle.Keccak, Threads: 3}: {6},
 			{Hash: merkle.BLAKE3}:             {6},
 		} {
-			c := must(p3.Compile(config, permutationTables(f)...))
+			c := must(p3.Compile(*config, permutationTables(f)...))
 			for _, log := range logs {
 				traces := permutationTraces(f, 1<<log)
 				made := must(c.Prove(t.Context(), heights(log), traces...))
@@ -156,7 +157,7 @@ func TestMemoryLastsAsLongAsACopyOfTheCircuit(t *testing.T) {
 
 func TestInvalidTracesAreLocated(t *testing.T) {
 	f := field.BabyBear
-	for _, config := range []p3.Config{{}, {Hiding: true}} {
+	for _, config := range []p3.Config{{}, {Hiding: true, BlindBuses: true}} {
 		c := must(p3.Compile(config, permutationTables(f)...))
 		proveWith := func(table int, cell field.Elem) error {
 			traces := permutationTraces(f, 256)
@@ -188,10 +189,10 @@ func TestFloorApplies(t *testing.T) {
 	if err := lenient.Verify(heights(5), made); err != nil {
 		t.Error(err)
 	}
-	strict := must(p3.Compile(p3.Config{FRI: weak}, permutationTables(f)...))
-	_, refusal := strict.Prove(t.Context(), heights(5), permutationTraces(f, 32)...)
-	_, oneRow := must(p3.Compile(p3.Config{}, permutationTables(f)...)).Prove(t.Context(), heights(0), permutationTraces(f, 1)...)
-	for _, err := range []error{oneRow, refusal, strict.Verify(heights(5), made)} {
+	_, refusal := p3.Compile(p3.Config{FRI: weak}, permutationTables(f)...)
+	usual := must(p3.Compile(p3.Config{}, permutationTables(f)...))
+	_, oneRow := usual.Prove(t.Context(), heights(0), permutationTraces(f, 1)...)
+	for _, err := range []error{oneRow, refusal, usual.Verify(heights(0), made)} {
 		if _, ok := errors.AsType[*soundness.BelowFloorError](err); !ok {
 			t.Errorf("%v, want a refusal below the floor", err)
 		}
@@ -266,7 +267,7 @@ func TestInvalidCircuitsAreRefused(t *testing.T) {
 func TestInvalidInputsAreRefused(t *testing.T) {
 	f := field.KoalaBear
 	plain := must(p3.Compile(p3.Config{}, permutationTables(f)...))
-	hiding := must(p3.Compile(p3.Config{Hiding: true}, permutationTables(f)...))
+	hiding := must(p3.Compile(p3.Config{Hiding: true, BlindBuses: true}, permutationTables(f)...))
 	traces, five := permutationTraces(f, 32), []int{5, 5}
 	for name, c := range map[string]struct {
 		circuit *p3.Circuit

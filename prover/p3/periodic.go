@@ -5,7 +5,6 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
-	"rpp-node/prover/system"
 )
 
 // variablePeriodic returns the numbers of a table's periodic columns whose values come from the statement.
@@ -50,23 +49,5 @@ func (c *compiled) addFixedPeriodic(st *Statement) error {
 		}
 	}
 	st.Periodic = all
-	return nil
-}
-
-// bindPeriodic makes the start of the transcript depend on the periodic columns. Plonky3's transcript does not observe
-// them, so a prover could otherwise choose them after it has seen the challenges. These steps decide the bytes of a proof.
-func bindPeriodic(s *system.System, st *Statement) error {
-	transcript, err := s.Challenger().Start(s.Ext, &st.Start)
-	if err != nil {
-		return err
-	}
-	for _, columns := range st.Periodic {
-		for _, column := range columns {
-			transcript.Observe("period", s.Ext.Base.FromUint(uint64(len(column))))
-			transcript.Observe("periodic column", column...)
-		}
-	}
-	transcript.Sample() // A challenger over bytes keeps all its input until the next sample.
-	st.Start = transcript.State()
 	return nil
 }

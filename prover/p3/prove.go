@@ -22,8 +22,9 @@ type BusError = engine.BusError
 //
 // For invalid traces, the error wraps [air.ErrWitness], and its text has the source line. Within it, errors.As finds an
 // [*air.ConstraintError], which names the failing table, row and constraint, or a [*BusError]. No error contains the value
-// of a cell. A proof that would be below the floor is refused with a [*soundness.BelowFloorError], and a proof that does not
-// fit with [ErrMemory]. When the context ends, Prove finishes its current step and returns the context's error.
+// of a cell. A proof that would be below the floor is refused with a [*soundness.BelowFloorError], a weakness of the statement
+// with a [*weakness.Error], and a proof that does not fit with [ErrMemory]. When the context ends, Prove finishes
+// its current step and returns the context's error.
 func (c *Circuit) Prove(ctx context.Context, st Statement, traces ...matrix.Matrix) ([]byte, error) {
 	if ctx == nil {
 		return nil, errors.New("p3: the context is nil; pass context.Background()")
@@ -60,17 +61,9 @@ func (c *compiled) prove(ctx context.Context, key *engine.Key, p driver.ProvingP
 	var seed [mask.SeedBytes]byte
 	rand.Read(seed[:]) // It never returns an error.
 	defer clear(seed[:])
-	var searched bool
 	order := engine.Order{Key: key, Statement: st, Traces: driver.LentTraces(c.blindTraces(traces)), Seed: &seed, Plan: &p}
-	order.Explain = func() error {
-		searched = true
-		return c.locate(ctx, st, traces)
-	}
-	proof, err := order.Make(engine.Options{Device: c.config.cpu(), Plan: shard.DefaultPlan(), Stop: ctx.Err})
-	if searched && c.unprovable != nil && ctx.Err() == nil {
-		return nil, fmt.Errorf("%w; a possible cause is an %w", err, c.unprovable)
-	}
-	return proof, err
+	order.Explain = func() error { return c.locate(ctx, st, traces) }
+	return order.Make(engine.Options{Device: c.config.cpu(), Plan: shard.DefaultPlan(), Stop: ctx.Err})
 }
 
 // locate returns the first fault of the traces with its source line, or nil. It checks the tables as they were written,

@@ -21,14 +21,13 @@ import (
 //
 // The elements are in Montgomery form; [Circuit.Statement] makes them from ordinary integers.
 //
-// A verifier must check that the whole statement is the claim that it wants. Without Config.Strict, it must
-// never take periodic values from the prover, which could then prove a false claim.
+// A verifier must check that the whole statement is the claim that it wants. A proof is bound to all of it.
 type Statement = verifier.Statement
 
 // checkStatement completes a statement, checks that it fits the circuit, and returns its layout.
 func (c *compiled) checkStatement(st *Statement) (*layout, error) {
 	s := c.usual.verifying
-	if err := s.CheckHeights(st.LogHeights); err != nil {
+	if err := s.CheckProvable(st.LogHeights); err != nil {
 		return nil, fmt.Errorf("Statement.LogHeights: %w", err)
 	}
 	if st.Publics == nil {
@@ -45,8 +44,8 @@ func (c *compiled) checkStatement(st *Statement) (*layout, error) {
 	if _, err := definition.DecodeStatement(definition.EncodeStatement(st), s); err != nil {
 		return nil, fmt.Errorf("the statement cannot be encoded: %w", err)
 	}
-	if varies && c.config.Strict {
-		if err := bindPeriodic(s, st); err != nil {
+	if varies {
+		if err := definition.BindPeriodic(s, st); err != nil {
 			return nil, err
 		}
 	}

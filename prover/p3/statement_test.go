@@ -1,7 +1,6 @@
 package p3_test
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -17,13 +16,13 @@ import (
 )
 
 // No constraint reads the column, so only the transcript can tell its values apart.
-func TestStrictProofIsBoundToItsPeriodicValues(t *testing.T) {
+func TestProofIsBoundToItsPeriodicValues(t *testing.T) {
 	b := air.NewBuilder(field.KoalaBear, "counter", 1, 0)
 	b.When(b.First(), func() { b.AssertZero(b.Main(0)) })
 	b.NewPeriodic()
 	b.NewPeriodic()
 	trace := permutationTraces(b.Field(), 32)[0]
-	for _, config := range []p3.Config{{}, {Strict: true}, {Strict: true, Hash: merkle.Keccak}} {
+	for _, config := range []p3.Config{{}, {Hash: merkle.Keccak}} {
 		c := must(p3.Compile(config, b))
 		statement := func(columns ...[]uint64) p3.Statement {
 			return must(c.Statement(p3.Integers{LogHeights: []int{5}, Periodic: [][][]uint64{columns}}))
@@ -35,7 +34,7 @@ func TestStrictProofIsBoundToItsPeriodicValues(t *testing.T) {
 			t.Errorf("%+v: %v", config, err)
 		}
 		for _, other := range []p3.Statement{statement([]uint64{1, 2}, []uint64{4}), statement([]uint64{1}, []uint64{2, 3})} {
-			if err := c.Verify(other, made); errors.Is(err, p3.ErrRejected) != config.Strict {
+			if err := c.Verify(other, made); !errors.Is(err, p3.ErrRejected) {
 				t.Errorf("%+v, other values: %v", config, err)
 			}
 		}
@@ -52,8 +51,11 @@ func TestFixedPeriodicValuesKeepTheBytesAndCannotBeReplaced(t *testing.T) {
 	with := p3.Statement{LogHeights: []int{4}, Periodic: air.Periodic{{period}}}
 	c := must(p3.Compile(p3.Config{Strict: true}, fixed))
 	made := must(c.Prove(t.Context(), p3.Statement{LogHeights: []int{4}}, trace))
-	if !bytes.Equal(made, must(must(p3.Compile(p3.Config{}, variable)).Prove(t.Context(), with, trace))) {
-		t.Error("the proofs differ")
+	// Plonky3 has the same column without fixing it, and its transcript starts empty.
+	unfixed := must(must(p3.Compile(p3.Config{}, variable)).Export(with)).Definition
+	plonky3 := proof.Verifier{AcceptWeaknesses: []string{"unbound-periodic"}}
+	if _, err := plonky3.VerifyCircuit(made, unfixed, must(c.Export(p3.Statement{LogHeights: []int{4}})).Statement); err != nil {
+		t.Errorf("the fixed values change the proof: %v", err)
 	}
 	if err := c.Verify(with, made); !errors.Is(err, air.ErrPeriodic) {
 		t.Errorf("a statement with its own values: %v", err)
@@ -68,7 +70,7 @@ func TestIntegersAreTheValuesThatAProofStates(t *testing.T) {
 	f := field.KoalaBear
 	b := air.NewBuilder(f, "t", 1, 1)
 	b.AssertEqual(b.Main(0).Add(b.FixedPeriodic(49)).Sub(b.NewPeriodic()), b.Public(0))
-	c := must(p3.Compile(p3.Config{Strict: true}, b))
+	c := must(p3.Compile(quiet, b))
 	in := p3.Integers{LogHeights: []int{3}, Publics: [][]uint64{{42}}, Periodic: [][][]uint64{{{7}}}}
 	st := must(c.Statement(in))
 	if got := string(must(json.Marshal(must(c.Integers(st))))); got != `{"log_heights":[3],"public_values":[[42]],"periodic_columns":[[[7]]]}` {

@@ -10,8 +10,8 @@ import (
 	"rpp-node/prover/p3"
 )
 
-// strictFindings compiles a table that looks nibbles up, and the table of the nibbles.
-func strictFindings(t *testing.T, b *air.Builder) []p3.Finding {
+// nibbleFindings compiles a table that looks nibbles up, and the table of the nibbles.
+func nibbleFindings(t *testing.T, b *air.Builder) []p3.Finding {
 	t.Helper()
 	var values []field.Elem
 	for nibble := range uint64(16) {
@@ -20,7 +20,7 @@ func strictFindings(t *testing.T, b *air.Builder) []p3.Finding {
 	nibbles := air.NewBuilder(field.KoalaBear, "nibbles", 1, 0)
 	nibbles.SetPreprocessed(1, values)
 	nibbles.Provide("nibble", nibbles.Main(0), nibbles.Prep(0))
-	circuit, err := p3.Compile(p3.Config{Strict: true, Logger: slog.New(slog.DiscardHandler)}, b, nibbles)
+	circuit, err := p3.Compile(p3.Config{Logger: slog.New(slog.DiscardHandler)}, b, nibbles)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,7 +38,7 @@ func TestCompileFindsAMissingBitCheckAmongAnyNumberOfFlags(t *testing.T) {
 		}
 		b.When(b.First(), func() { b.AssertEqual(count, b.Const(1)) })
 		b.Send("nibble", count, 1, b.Main(0))
-		if findings := strictFindings(t, b); !hasCode(findings, lint.UnboundedCount) {
+		if findings := nibbleFindings(t, b); !hasCode(findings, lint.UnboundedCount) {
 			t.Errorf("%d flags: the findings are %v", flags, findings)
 		}
 	}
@@ -55,7 +55,7 @@ func TestAllowedNoRowCoversWhatTheProgramDoesNotUse(t *testing.T) {
 			b.AssertZero(b.Prep(0).Mul(b.Main(0).Sub(b.Main(1))))
 			b.When(b.Main(1), func() { b.Send("nibble", b.Prep(0), 1, b.Main(0)) })
 		})
-		if findings := strictFindings(t, b); hasCode(findings, lint.NoRow) || hasCode(findings, lint.UnusedByProgram) {
+		if findings := nibbleFindings(t, b); hasCode(findings, lint.NoRow) || hasCode(findings, lint.UnusedByProgram) {
 			t.Errorf("with %s: the findings are %v", code, findings)
 		}
 	}

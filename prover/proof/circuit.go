@@ -10,6 +10,7 @@ import (
 	"rpp-node/prover/memory"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/soundness"
+	"rpp-node/prover/weakness"
 )
 
 const defaultMemoryLimit = 4 << 30
@@ -21,8 +22,8 @@ type CircuitProof struct {
 	CircuitStatement
 	// Bits is the proven security level of the proof, and ConjecturedBits is the conjectured level.
 	Bits, ConjecturedBits float64
-	// Warning is empty unless the circuit has a flaw, such as a weakened Poseidon2 or an unsound lookup.
-	// Bits is then 0, so only a negative Floor accepts the proof, and ConjecturedBits may not hold.
+	// Warning is empty unless the circuit has an accepted weakness, such as a weakened Poseidon2, that leaves
+	// it without proven bits. Bits is then 0, and ConjecturedBits may not hold.
 	Warning string
 }
 
@@ -35,11 +36,11 @@ func VerifyCircuit(file, definitionFile, statementFile []byte) (*CircuitProof, e
 // statement about the defined circuit. It makes the same checks as 'rpp-node verify --circuit'. Every
 // error wraps [ErrRejected].
 //
-// Take neither the definition nor the statement from the prover, or from the proof file. The
-// statement includes the periodic columns, and a prover that chooses them can switch constraints off.
+// Take neither the definition nor the statement from the prover, or from the proof file. A weakness that can
+// prove a false statement is refused with a [*weakness.Error], unless AcceptWeaknesses has its name.
 //
 // If the definition contains preprocessed values, every call computes their commitment. A negative Floor
-// accepts any security level, like --security-floor 0.
+// accepts any number of bits, like --security-floor 0.
 func (v *Verifier) VerifyCircuit(file, definitionFile, statementFile []byte) (*CircuitProof, error) {
 	p, err := v.verifyCircuit(file, definitionFile, statementFile)
 	if err != nil {
@@ -58,6 +59,11 @@ func (v *Verifier) verifyCircuit(file, definitionFile, statementFile []byte) (_ 
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", o.DefinitionName, err)
 	}
+	accepted, err := weakness.Parse(v.AcceptWeaknesses)
+	if err != nil {
+		return nil, fmt.Errorf("AcceptWeaknesses: %w", err)
+	}
+	s.Accept(accepted)
 	st, err := decode.Statement(statementFile, s)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", o.StatementName, err)

@@ -20,13 +20,16 @@ func must[T any](v T, err error) T {
 	return v
 }
 
+// The definitions of these tests do not fix their periodic columns.
+var unbound = []string{"unbound-periodic"}
+
 // Plonky3 has made the proof. Its circuit has preprocessed and periodic columns, and its transcript has a start.
 func TestVerifyCircuit(t *testing.T) {
 	read := func(ending string) []byte {
 		return must(os.ReadFile("../definition/testdata/08-batch-babybear-bytes." + ending))
 	}
 	bare, circuit, statement := read("proof"), read("circuit"), read("statement")
-	s, v := must(definition.Decode(circuit)), Verifier{Floor: 7}
+	s, v := must(definition.Decode(circuit)), Verifier{Floor: 7, AcceptWeaknesses: unbound}
 	p := must(v.VerifyCircuit(bare, circuit, statement))
 	if int(p.Bits) != 7 || int(p.ConjecturedBits) != 8 || p.LogHeights[2] != 4 || p.Publics[2][0] != 7012900 || len(p.Periodic[0][0]) != 8 || p.Start == nil || p.Warning != "" {
 		t.Fatalf("the result is %+v", p)
@@ -63,8 +66,9 @@ func TestVerifyCircuit(t *testing.T) {
 	rejects(&v, "the definition: ", file, statement, circuit)
 	rejects(&v, "the given statement: ", file, circuit, nil)
 	rejects(&v, "", nil, circuit, statement)
-	rejects(new(Verifier), "security floor of 100", file, circuit, statement)
-	if _, err := (&Verifier{Floor: -1}).VerifyCircuit(file, circuit, statement); err != nil {
+	rejects(&Verifier{Floor: -1}, "unbound-periodic", file, circuit, statement)
+	rejects(&Verifier{AcceptWeaknesses: unbound}, "security floor of 100", file, circuit, statement)
+	if _, err := (&Verifier{Floor: -1, AcceptWeaknesses: unbound}).VerifyCircuit(file, circuit, statement); err != nil {
 		t.Errorf("without a floor: %v", err)
 	}
 
@@ -77,7 +81,7 @@ func TestVerifyGoldilocksCircuit(t *testing.T) {
 	read := func(ending string) []byte {
 		return must(os.ReadFile("../decode/testdata/07-batch-goldilocks2-poseidon2w8-plain." + ending))
 	}
-	bare, v := read("proof"), Verifier{Floor: -1}
+	bare, v := read("proof"), Verifier{Floor: -1, AcceptWeaknesses: unbound}
 	p := must(v.VerifyCircuit(bare, read("circuit"), read("statement")))
 	if p.Publics != nil || len(p.Publics64) != len(p.LogHeights) || !slices.ContainsFunc(slices.Concat(p.Publics64...), func(decimal string) bool { return len(decimal) >= 19 }) {
 		t.Errorf("the result is %+v", p)

@@ -50,6 +50,9 @@ type Verifier struct {
 	// MemoryLimit is the most bytes that VerifyCircuit may use to extend the preprocessed values of a
 	// definition. Zero means the default, 4 GiB.
 	MemoryLimit int64
+	// AcceptWeaknesses has the names of the weaknesses that VerifyCircuit accepts, such as "unbound-periodic".
+	// docs/reference/circuit-checks.md lists the names.
+	AcceptWeaknesses []string
 
 	keys derive.Keeper
 }

@@ -15,6 +15,7 @@ import (
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
+	"rpp-node/prover/weakness"
 )
 
 // Claim is a relying party's own definition and statement. It makes the checks of both
@@ -26,13 +27,17 @@ type Claim struct {
 	statement *verifier.Statement
 }
 
-// NewClaim returns a *soundness.BelowFloorError if a proof of the statement has fewer proven bits than floor.
+// NewClaim returns a *weakness.Error for a weakness that can prove a false statement, unless the system's field Accepted
+// has it. It returns a *soundness.BelowFloorError if a proof of the statement has fewer proven bits than floor.
 func NewClaim(s *system.System, st *verifier.Statement, floor float64) (*Claim, error) {
 	report, err := key.Analyse(s, st.LogHeights)
-	if err == nil {
-		err = soundness.CheckFloor(report, floor)
-	}
 	if err != nil {
+		return nil, err
+	}
+	if err := key.Weaknesses(s, st, weakness.Unsound&^s.Accepted).Refusal(); err != nil {
+		return nil, err
+	}
+	if err := key.CheckFloor(s, st.LogHeights, floor); err != nil {
 		return nil, err
 	}
 	return &Claim{report, s, st}, nil

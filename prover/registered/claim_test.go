@@ -12,10 +12,18 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
+	"rpp-node/prover/weakness"
 )
 
+// claim accepts that the scene's definition does not fix its periodic column.
+func (sc *scene) claim(floor float64) (*Claim, error) {
+	s := sc.system()
+	s.Accepted = weakness.Of(weakness.UnboundPeriodic)
+	return NewClaim(s, &sc.statement, floor)
+}
+
 func (sc *scene) verify(proof []byte) error {
-	_, err := must(NewClaim(sc.system(), &sc.statement, 0)).Verify(proof, ClaimOptions{Device: device.NewCPU(1)})
+	_, err := must(sc.claim(0)).Verify(proof, ClaimOptions{Device: device.NewCPU(1)})
 	return err
 }
 
@@ -50,7 +58,7 @@ func TestClaimAcceptsOnlyAProofOfItsOwnCircuitAndStatement(t *testing.T) {
 
 func TestClaimBelowItsFloorIsRefused(t *testing.T) {
 	sc := newScene(4)
-	_, err := NewClaim(sc.system(), &sc.statement, 100)
+	_, err := sc.claim(100)
 	if _, ok := errors.AsType[*soundness.BelowFloorError](err); !ok {
 		t.Errorf("20 queries reach a floor of 100 bits: %v", err)
 	}

@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/weakness"
 )
 
 // The limits of a job's inputs and of its proof, in bytes.
@@ -63,3 +64,7 @@ var (
 	// ErrWitness is wrapped by the errors for a witness blob that is malformed.
 	ErrWitness = errors.New("invalid witness of a registered circuit")
 )
+
+// ForCluster takes an error from reading a job's definition or statement. The voters verify every proof and accept no
+// weakness that the protocol itself refuses, so the error of such a weakness must not offer to accept it.
+func ForCluster(err error) error { return weakness.Forbid(err, "a cluster makes no such proof") }

@@ -104,7 +104,7 @@ func TestPrepareRefuses(t *testing.T) {
 	short.traces = append(short.traces, matrix.Matrix{Width: 1, Values: make([]field.Elem, 2)})
 	short.statement.LogHeights, short.statement.Publics = []int{5, 1}, make([][]field.Elem, 2)
 	short.statement.Periodic = append(short.statement.Periodic, nil)
-	wantTenantFault(t, prepare(short.blobs()), `table "short": 2^1 rows, need at least 2^3`)
+	wantTenantFault(t, prepare(short.blobs()), `table "short" has 2^1 rows, but the Merkle cap`)
 
 	b := newScene(4).blobs()
 	statement, traces, _ := decodeWitness(b.witness)

@@ -148,10 +148,10 @@ func readStatement(s *system.System, file []byte) (*verifier.Statement, error) {
 	if errors.Is(err, definition.ErrTooLarge) {
 		return nil, fmt.Errorf("%w: %w", ErrLimit, err)
 	} else if err != nil {
-		return nil, err
+		return nil, ForCluster(err)
 	}
 	return st, cmp.Or(
-		s.CheckHeights(st.LogHeights),
+		ForCluster(s.CheckHeights(st.LogHeights)),
 		atMost("bytes that the proof can have", mostProofBytes(s, st.LogHeights), MaxProofBytes),
 		atMost("cells of work", int64(driver.Cells(s, st.LogHeights)), MaxCells),
 		atMost("bytes of the statement and the traces", witnessBytes(s, file, st.LogHeights), MaxAttachedBytes),

@@ -26,7 +26,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func TestShapesHaveNoAdvisoryWarning(t *testing.T) {
+func TestShapesHaveNoFinding(t *testing.T) {
 	definition, _, _ := H.WithLogRows(8).Files(t)
 	for name, report := range map[string]lint.Report{
 		"A": lint.Check(A.System(t).Circuit, lint.Options{}),
@@ -34,9 +34,7 @@ func TestShapesHaveNoAdvisoryWarning(t *testing.T) {
 		"H": must(decode.File(definition)).Findings(custom.Knowledge{}),
 	} {
 		for _, finding := range report.Findings {
-			if finding.Advisory {
-				t.Errorf("%s: %s", name, finding)
-			}
+			t.Errorf("%s: %s", name, finding)
 		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"sort"
 	"strings"
+
+	"rpp-node/prover/weakness"
 )
 
 // DefaultFloor is the number of proven bits below which nothing is proved, verified or
@@ -19,8 +21,15 @@ type BelowFloorError struct {
 }
 
 func (e *BelowFloorError) Error() string {
-	return fmt.Sprintf("soundness: %s proven bits (%s; bound by %s) are below the security floor of %g: %s",
-		FormatBits(e.Attained.Bits()), e.Attained.Name(), e.Attained.Binding().Source, e.Floor, e.Remedy)
+	w := e.Weakness()
+	return fmt.Sprintf("%s: %s: %s", w.Name, w.Problem, w.Remedy)
+}
+
+// Weakness describes the refusal like a weakness of the circuit.
+func (e *BelowFloorError) Weakness() weakness.Weakness {
+	problem := fmt.Sprintf("%s proven bits (%s; bound by %s) are below the security floor of %g",
+		FormatBits(e.Attained.Bits()), e.Attained.Name(), e.Attained.Binding().Source, e.Floor)
+	return weakness.Weakness{Name: weakness.LowSecurity, Problem: problem, Remedy: e.Remedy}
 }
 
 // CheckFloor returns a *BelowFloorError if fewer bits are proven than floor, and an

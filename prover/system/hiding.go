@@ -1,9 +1,12 @@
 package system
 
 import (
+	"errors"
 	"fmt"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/formats"
+	"rpp-node/prover/weakness"
 )
 
 // The usual salts have MinSalt to MaxSalt elements, and every release supports them. In a 31-bit field, a
@@ -51,8 +54,8 @@ func (s *System) RandomColumns(k RoundKind) int {
 
 // LeastHidingRows is the number of rows that a table needs so that its random rows outnumber the
 // values that a proof reveals of each column. The bound is Plonky3's, from section 4.2 of
-// https://eprint.iacr.org/2024/1037. Plonky3 0.7 does not check it, but this package does in every
-// format. It is 0 if the system does not hide.
+// https://eprint.iacr.org/2024/1037. Plonky3 0.7 does not check it, but this package does, unless
+// Accepted has that weakness. It is 0 if the system does not hide.
 func (s *System) LeastHidingRows(table int) int {
 	t := &s.Circuit.Tables[table]
 	points := 1 + bit(t.MainNext || t.PrepWidth > 0 && t.PrepNext || len(t.Lookups) > 0)
@@ -74,8 +77,10 @@ func (s *System) validateHiding() error {
 		return fmt.Errorf("%w: fri.log_blowup: 0, but hiding needs at least 1", ErrProtocol)
 	case h.RandomCodewords > MaxRandomCodewords:
 		return fmt.Errorf("%w: there are %d random codewords, but the limit is %d", ErrProtocol, h.RandomCodewords, MaxRandomCodewords)
-	case h.RandomCodewords < s.Ext.D:
-		return fmt.Errorf("%w: there are %d random codewords, but an extension of degree %d needs at least %[3]d", ErrHiding, h.RandomCodewords, s.Ext.D)
+	case h.RandomCodewords < 1:
+		return weakness.Forbid(&weakness.Error{Weakness: s.FewCodewords()[0], Cause: ErrHiding}, "the prover needs at least one")
+	case h.RandomCodewords < s.Ext.D && formats.Of(s.Custom.Format).ChecksMasks: // In other formats, the user may still accept it.
+		return s.refuseMasks(s.FewCodewords(), ErrHiding)
 	}
 	for i := range s.Circuit.Tables {
 		// The masks of the chunks add up to zero, so a single chunk would have no mask.
@@ -98,14 +103,45 @@ func (s *System) PrepSaltElements(table int) int64 {
 // Salts holds, for each table, one salt for each committed row. It is empty for trees without salts.
 type Salts [][]field.Elem
 
-// shortTableError refuses a table that has fewer rows than LeastHidingRows.
-type shortTableError struct {
-	table                string // from TableLabel
-	rows, least, queries int
+// ShortTables returns the tables that have fewer rows than LeastHidingRows.
+func (s *System) ShortTables(logHeights []int) (found weakness.List) {
+	for i, h := range logHeights {
+		if least := s.LeastHidingRows(i); 1<<h < least {
+			found = append(found, weakness.Weakness{
+				Name: weakness.ShortTable, Table: i,
+				Problem: fmt.Sprintf("%s has %d rows, but %d queries need at least %d", s.Circuit.TableLabel(i), 1<<h, s.FRI.NumQueries, least),
+				Remedy:  "pad the table to that height or lower the queries",
+			})
+		}
+	}
+	return found
 }
 
-func (e *shortTableError) Error() string {
-	return fmt.Sprintf("%v: %s has %d rows, but %d queries need at least %d", ErrHiding, e.table, e.rows, e.queries, e.least)
+// FewCodewords returns the weakness of a hiding system whose random codewords cannot mask an element of the extension.
+func (s *System) FewCodewords() weakness.List {
+	if !s.Hides() || s.Hiding().RandomCodewords >= s.Ext.D {
+		return nil
+	}
+	return weakness.List{{
+		Name:    weakness.FewCodewords,
+		Problem: fmt.Sprintf("there are %d random codewords, but an extension of degree %d needs at least %[2]d", s.Hiding().RandomCodewords, s.Ext.D),
+		Remedy:  "raise that number in the circuit's configuration",
+	}}
 }
 
-func (e *shortTableError) Unwrap() []error { return []error{ErrHiding, ErrHeights} }
+// refuseMasks refuses the first of some weaknesses with one name, unless the user has accepted it and the format has such proofs.
+func (s *System) refuseMasks(found weakness.List, cause error) error {
+	if len(found) == 0 {
+		return nil
+	}
+	refusal := &weakness.Error{Weakness: found[0], Cause: cause}
+	if format := formats.Of(s.Custom.Format); format.ChecksMasks {
+		refusal.Final = "the verifier of Plonky3 " + format.Name + " rejects such a proof"
+	} else if s.Accepted.Has(refusal.Name) {
+		return nil
+	}
+	return refusal
+}
+
+// errShortTable is the cause of the refusal of a short table.
+var errShortTable = errors.Join(ErrHiding, ErrHeights)

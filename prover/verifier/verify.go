@@ -15,6 +15,7 @@ import (
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
+	"rpp-node/prover/weakness"
 )
 
 // Statement is what a proof is to be about. LogHeights must come from the key or the
@@ -58,6 +59,7 @@ func verifyBytes[T field.Element](loop parallel.Loop, s *system.System, st *Stat
 		return reject(err)
 	}
 	m.fri.Loop = loop
+	m.fri.AllowBelowCap = s.Accepted.Has(weakness.TableBelowCap)
 	if err := newVerification(s, st, p, &m.fri).run(); err != nil {
 		return reject(err)
 	}

@@ -166,7 +166,7 @@ func TestArchitectureDrawsTheLayersOfProver(t *testing.T) {
 	}
 	var drawing []string
 	for _, layer := range slices.Backward(proverLayers) {
-		drawing = append(drawing, fmt.Sprintf("│ %-21s │ %-62s │\n", layer.name, layer.folders))
+		drawing = append(drawing, fmt.Sprintf("│ %-21s │ %-66s │\n", layer.name, layer.folders))
 	}
 	if want := strings.Join(drawing, ""); !strings.Contains(string(page), want) {
 		t.Errorf("the page lacks these lines:\n%s", want)

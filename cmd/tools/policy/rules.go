@@ -32,7 +32,7 @@ var layers = map[string][]string{
 // proverLayers lists the folders directly below prover, from the lowest to the highest. Outside tests, a folder
 // may import only the folders before it. docs/internals/architecture.md draws the same layers.
 var proverLayers = []struct{ name, folders string }{
-	{"helpers", "internal kernels memory plaintext span handover soundness"},
+	{"helpers", "internal kernels memory plaintext span handover weakness soundness"},
 	{"arithmetic and hashes", "field matrix ntt keccak bytehash poseidon2 merkle device mask"},
 	{"protocol", "air lookup challenger codec fri system verifier capability"},
 	{"files", "definition format06 spec container interop"},

@@ -15,6 +15,7 @@ import (
 	"rpp-node/prover/goldilocks/registered"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/goldilocks/verifier"
+	"rpp-node/prover/weakness"
 )
 
 // circuit implements Circuit.
@@ -55,9 +56,12 @@ func (c circuit) Degrees(table int) (degree int, lookups []Lookup) {
 }
 
 func (c circuit) Needs() capability.Set { return capability.Needs(c.s) }
-func (c circuit) HashWarning() string   { return key.HashWarning(c.s) }
 
-func (c circuit) Warning(logHeights []int) string { return key.Warning(c.s, logHeights) }
+func (c circuit) Accept(names weakness.Set) { c.s.Accepted |= names }
+
+func (c circuit) Weaknesses(logHeights []int, among weakness.Set) weakness.List {
+	return key.Weaknesses(c.s, &verifier.Statement{LogHeights: logHeights}, among)
+}
 
 func (c circuit) Body() []byte          { return definition.EncodeBody(c.s) }
 func (c circuit) Fingerprint() [32]byte { return definition.Fingerprint(c.s) }

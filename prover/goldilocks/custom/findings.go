@@ -7,8 +7,6 @@ import (
 	"rpp-node/prover/goldilocks/lint"
 )
 
-func (c circuit) RevealedBuses() []string { return lint.RevealedBuses(c.s.Circuit) }
-
 func (c circuit) Findings(k Knowledge) lint.Report {
 	o := lint.Options{Author: k.Author, Periodic: definition.FixedPeriodic(c.s.Circuit), Preprocessed: k.Values, LogHeights: k.LogHeights, Hiding: c.s.Hides()}
 	if own, given := k.Statement.(*statement); given {

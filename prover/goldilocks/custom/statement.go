@@ -16,6 +16,7 @@ import (
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/goldilocks/verifier"
 	"rpp-node/prover/soundness"
+	"rpp-node/prover/weakness"
 )
 
 // statement implements Statement.
@@ -28,6 +29,14 @@ func (t *statement) LogHeights() []int { return t.st.LogHeights }
 func (t *statement) Encode() []byte    { return definition.EncodeStatement(t.st) }
 
 func (t *statement) Soundness() (soundness.Report, error) { return key.Analyse(t.s, t.st.LogHeights) }
+
+func (t *statement) Weaknesses(among weakness.Set) weakness.List {
+	return key.Weaknesses(t.s, t.st, among)
+}
+
+func (t *statement) CheckFloor(floor float64) error {
+	return key.CheckFloor(t.s, t.st.LogHeights, floor)
+}
 
 func (t *statement) Claim(floor float64) (Claim, error) {
 	c, err := registered.NewClaim(t.s, t.st, floor)

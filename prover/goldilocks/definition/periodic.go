@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/goldilocks/air"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/system"
+	"rpp-node/prover/goldilocks/verifier"
 )
 
 // A definition fixes a periodic column with nodes at the end of the table's list: the column's node twice, and then a constant
@@ -99,4 +100,33 @@ func checkFixedPeriodic(c *air.Circuit, given air.Periodic) error {
 		}
 	}
 	return nil
+}
+
+// BindPeriodic makes the start of a statement's transcript depend on its periodic columns. Plonky3's transcript does not
+// observe them, so a prover could otherwise choose them after it has seen the challenges. These steps decide the bytes of a proof.
+func BindPeriodic(s *system.System, st *verifier.Statement) error {
+	transcript, err := s.Challenger().Start(s.Ext, &st.Start)
+	if err != nil {
+		return err
+	}
+	for _, columns := range st.Periodic {
+		for _, column := range columns {
+			transcript.Observe("period", s.Ext.Base.FromUint(uint64(len(column))))
+			transcript.Observe("periodic column", column...)
+		}
+	}
+	transcript.Sample() // A challenger over bytes keeps all its input until the next sample.
+	st.Start = transcript.State()
+	return nil
+}
+
+// BindsPeriodic reports whether the start of a statement's transcript is what BindPeriodic makes of an empty transcript.
+// No other start shows what it has observed.
+func BindsPeriodic(s *system.System, st *verifier.Statement) bool {
+	bound := verifier.Statement{Periodic: st.Periodic}
+	if BindPeriodic(s, &bound) != nil {
+		return false
+	}
+	a, b := &bound.Start, &st.Start
+	return slices.Equal(a.Sponge, b.Sponge) && slices.Equal(a.Input, b.Input) && slices.Equal(a.Output, b.Output)
 }

@@ -12,7 +12,7 @@ import (
 	"rpp-node/prover/goldilocks/lint"
 )
 
-// expectAdvice compares the advisory warnings of each table, as it is written and as a definition has it.
+// expectAdvice compares the advice about each table, as it is written and as a definition has it.
 // The columns x, y and z are public on the first row.
 func expectAdvice(t *testing.T, want lint.Code, tables cases) {
 	t.Helper()
@@ -33,7 +33,7 @@ func expectAdvice(t *testing.T, want lint.Code, tables cases) {
 func adviceOf(c *air.Circuit) lint.Code {
 	var codes []string
 	for _, finding := range lint.Check(c, lint.Options{Author: lint.Author{WantsAll: true}}).Findings {
-		if finding.Advisory {
+		if isAdvice(finding) || finding.Code == lint.NotChecked {
 			codes = append(codes, string(finding.Code))
 		}
 	}

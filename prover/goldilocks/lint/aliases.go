@@ -29,7 +29,6 @@ const PaddingEntry = shared.PaddingEntry
 const ForeignExpression = shared.ForeignExpression
 const ForeignCondition = shared.ForeignCondition
 const IgnoredCondition = shared.IgnoredCondition
-const UnboundPeriodic = shared.UnboundPeriodic
 const ReplacedPreprocessed = shared.ReplacedPreprocessed
 const ReducedConstant = shared.ReducedConstant
 const DroppedByExtend = shared.DroppedByExtend

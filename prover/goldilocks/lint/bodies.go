@@ -45,8 +45,7 @@ func (s *countSearch) bodiesMayConflict() bool {
 			sharesBit = true
 		}
 	}
-	// Such an example must give only an advisory warning, because circuits with it have passed released checks.
-	// A search by cells therefore leaves it to the search by classes.
+	// Such an example rests on an assumption, so a search by cells leaves it to the search by classes.
 	if sharesBit && !s.byClasses {
 		s.hitOtherLimit = true
 		return true

@@ -115,11 +115,18 @@ func packed(c *air.Circuit) *air.Circuit {
 
 func (d *draft) circuit() *air.Circuit { return &air.Circuit{Field: f, Tables: []air.Table{d.Table()}} }
 
+// isAdvice reports whether a finding is about what the prover can choose freely, or about a repetition.
+func isAdvice(f lint.Finding) bool {
+	return slices.Contains([]lint.Code{
+		lint.UnconstrainedField, lint.AlwaysSatisfiable, lint.OptionalLookup, lint.OptionalPublic, lint.DuplicateConstraint, lint.PaddingEntry,
+	}, f.Code) || f.Code == lint.NoRow && strings.Contains(f.Problem, "another constraint makes")
+}
+
 // codesOf omits the advice about free columns, which most of these fragments of circuits have.
 func codesOf(report lint.Report) string {
 	var codes []string
 	for _, finding := range report.Findings {
-		if !finding.Advisory || finding.Code == lint.NotChecked {
+		if !isAdvice(finding) {
 			codes = append(codes, string(finding.Code))
 		}
 	}

@@ -18,7 +18,7 @@ type message struct {
 	signs  signs
 	silent bool // the count is 0 on every row
 	values *span
-	// possible also has the examples of a search by classes that rest on assumptions. They give only advisory warnings.
+	// possible also has the examples of a search by classes that rest on assumptions. They count only if values has no example.
 	possible *span
 	weight   int64
 	// guessed says that the weight is this message's probable share of the weight of its lookup.
@@ -363,9 +363,9 @@ func (t *table) checkBranches(r *reporter) {
 		}
 		sums := t.measure(sum, true)
 		if example, found := sums.values.beyondBit(); found {
-			r.add(t.unlessReviewed(overlappingBranches(Warning, example)), t.at(Lookup, k))
+			r.add(overlappingBranches(example), t.at(Lookup, k))
 		} else if example, found := sums.possible.beyondBit(); found {
-			r.add(overlappingBranches(advisory, example), t.at(Lookup, k))
+			r.add(overlappingBranches(example), t.at(Lookup, k))
 		} else if !sums.complete {
 			r.skip(unfinishedBranches, t.at(Lookup, k))
 		}
@@ -380,9 +380,9 @@ func (s *span) beyondBit() (example string, found bool) {
 	return s.low.example, s.low.value < 0
 }
 
-func overlappingBranches(severity Severity, example string) mistake {
+func overlappingBranches(example string) mistake {
 	return mistake{
-		OverlappingBranches, severity, "the sum of the flags of {} need not be 0 or 1, so the lookup can check a mixture of its branches",
+		OverlappingBranches, Warning, "the sum of the flags of {} need not be 0 or 1, so the lookup can check a mixture of its branches",
 		example, "assert that each flag and their sum are bits",
 	}
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // expectBesidesUnread compares all findings but unread-column, which the spare columns of a draft have.
-// An advisory warning has a question mark. The column x is public on the last row.
+// The column x is public on the last row.
 func expectBesidesUnread(t *testing.T, want string, tables cases) {
 	t.Helper()
 	for name, write := range tables {
@@ -24,7 +24,7 @@ func expectBesidesUnread(t *testing.T, want string, tables cases) {
 			var codes []string
 			for _, finding := range lint.Check(c, lint.Options{Author: lint.Author{WantsAll: true}}).Findings {
 				if finding.Code != lint.UnreadColumn {
-					codes = append(codes, string(finding.Code)+map[bool]string{true: "?"}[finding.Advisory])
+					codes = append(codes, string(finding.Code))
 				}
 			}
 			if got := strings.Join(slices.Compact(codes), " "); got != want {
@@ -153,7 +153,7 @@ func TestCorrectCircuitsInCommonStyles(t *testing.T) {
 
 // Only the entries on the other side of the bus show that these flags exclude each other.
 func TestWideCountOfItsOwnFieldsDoesNotFailTheCheck(t *testing.T) {
-	expectBesidesUnread(t, "count-above-weight?", cases{
+	expectBesidesUnread(t, "count-above-weight", cases{
 		"flags that a program's table restricts": func(d *draft) {
 			flags, sum := d.span(100, 70, 1)
 			d.bits(flags...)
@@ -166,7 +166,7 @@ func TestWideCountOfItsOwnFieldsDoesNotFailTheCheck(t *testing.T) {
 }
 
 func TestOtherFormsOfAuditedMistakes(t *testing.T) {
-	expectBesidesUnread(t, "always-satisfiable?", cases{
+	expectBesidesUnread(t, "always-satisfiable", cases{
 		"a high bit": func(d *draft) {
 			bits, sum := d.span(10, 16, 2)
 			d.bits(bits[:15]...)
@@ -191,7 +191,7 @@ func TestOtherFormsOfAuditedMistakes(t *testing.T) {
 			d.checkRange(d.Const(1), d.y, d.z)
 		},
 	})
-	expectBesidesUnread(t, "duplicate-constraint?", cases{
+	expectBesidesUnread(t, "duplicate-constraint", cases{
 		"a bit check in another form": func(d *draft) {
 			d.bits(d.a)
 			d.AssertEqual(d.a.Square(), d.a)
@@ -199,13 +199,13 @@ func TestOtherFormsOfAuditedMistakes(t *testing.T) {
 			d.step(d.b)
 		},
 	})
-	expectBesidesUnread(t, "optional-lookup?", cases{
+	expectBesidesUnread(t, "optional-lookup", cases{
 		"a flag on active rows": func(d *draft) {
 			d.bits(d.a)
 			d.checkRange(d.a.Mul(d.active), d.x)
 		},
 	})
-	expectBesidesUnread(t, "unconstrained-field?", cases{
+	expectBesidesUnread(t, "unconstrained-field", cases{
 		"a table of squares": func(d *draft) {
 			d.Lookup("square", d.active, d.y, d.x)
 			d.Provide("square", d.m, d.number, d.z)
@@ -226,7 +226,7 @@ func TestFlagsThatGuardDistantColumnsDoNotExcludeEachOther(t *testing.T) {
 	}
 	expectBesidesUnread(t, "", guarding(10))
 	expectBesidesUnread(t, "count-above-weight", guarding(11))
-	expectBesidesUnread(t, "count-above-weight?", guarding(74))
+	expectBesidesUnread(t, "count-above-weight", guarding(74))
 }
 
 func TestCountThatIsZeroOnManyKindsOfRowIsNotSkippedInSilence(t *testing.T) {
@@ -239,7 +239,7 @@ func TestCountThatIsZeroOnManyKindsOfRowIsNotSkippedInSilence(t *testing.T) {
 	b.AssertZero(b.Main(0).Mul(b.Prep(0)))
 	b.Send("wire", b.Main(0), 1, b.Main(1))
 	b.Receive("wire", b.Const(1), 1, b.Prep(0))
-	if got := rowCodes(&air.Circuit{Field: f, Tables: []air.Table{b.Table()}}); got != "not-checked?" {
+	if got := rowCodes(&air.Circuit{Field: f, Tables: []air.Table{b.Table()}}); got != "not-checked" {
 		t.Errorf("the findings are %q", got)
 	}
 }

@@ -42,9 +42,6 @@ type table struct {
 	// reported marks the constraints that already have a finding.
 	reported             []bool
 	hasSelectorInMessage bool
-	// isReviewed says that a rule allows not-checked for this table of a large circuit. Its author has accepted
-	// a check that ended early, so a check that gets further must not fail.
-	isReviewed bool
 
 	// The remaining fields are filled on demand.
 	cellsByNode  map[node][]cell

@@ -44,18 +44,13 @@ func (d *decoder) opcode() air.Expr {
 	return opcode
 }
 
-// rowCodes returns the codes of the findings about counts and guards. An advisory warning has a question mark.
+// rowCodes returns the codes of the findings about counts and guards.
 func rowCodes(c *air.Circuit) string {
 	relevant := []lint.Code{
 		lint.NoRow, lint.UnboundedCount, lint.CountAboveWeight, lint.CancelledLookup, lint.OverlappingBranches, lint.NotChecked,
 	}
 	report := lint.Check(c, lint.Options{Author: lint.Author{WantsAll: true}})
 	report.Findings = slices.DeleteFunc(report.Findings, func(f lint.Finding) bool { return !slices.Contains(relevant, f.Code) })
-	for i, finding := range report.Findings {
-		if finding.Advisory {
-			report.Findings[i] = lint.Finding{Code: finding.Code + "?"}
-		}
-	}
 	return codesOf(report)
 }
 
@@ -130,14 +125,14 @@ func TestCorrectSumsOfAnyWidthHaveNoFinding(t *testing.T) {
 }
 
 // An argument over many rows or through other constraints may refute such an example.
-func TestWideExampleThatRestsOnAssumptionsIsAdvisory(t *testing.T) {
-	expectWide(t, "unbounded-count?", wideWidths, map[string]func(*decoder){
+func TestWideExampleThatRestsOnAssumptionsIsAFinding(t *testing.T) {
+	expectWide(t, "unbounded-count", wideWidths, map[string]func(*decoder){
 		"the flag guards a constraint": func(d *decoder) { d.bitsBut(0); d.under(d.y.Sub(d.z), d.flag[0]); d.ask(d.sum, 1) },
 	})
 }
 
-func TestLimitsOfTheSearchesAreAdvisoryWarnings(t *testing.T) {
-	expectWide(t, "not-checked?", wideWidths, map[string]func(*decoder){
+func TestLimitsOfTheSearchesAreFindings(t *testing.T) {
+	expectWide(t, "not-checked", wideWidths, map[string]func(*decoder){
 		"a wide guard that is never on": func(d *decoder) { d.bits(d.flag...); d.under(d.sum, d.Last()); d.claim(d.sum, d.Last()) },
 		"a wide count that is always 0": func(d *decoder) { d.bits(d.flag...); d.bits(d.sum); d.ask(bit(d.sum), 1) },
 		"a product of many factors": func(d *decoder) {
@@ -148,7 +143,7 @@ func TestLimitsOfTheSearchesAreAdvisoryWarnings(t *testing.T) {
 			d.AssertZero(product)
 		},
 	})
-	expectWide(t, "not-checked?", []int{30, 130}, map[string]func(*decoder){
+	expectWide(t, "not-checked", []int{30, 130}, map[string]func(*decoder){
 		"each flag has its own role": func(d *decoder) {
 			d.bits(d.flag...)
 			prefix := d.Const(0)
@@ -180,7 +175,7 @@ func TestCountWithManyNeighboursIsJudgedByTheNearOnes(t *testing.T) {
 		"a product of bits": entangled(func(d *decoder) { d.bits(d.a, d.b); d.AssertEqual(d.m, d.a.Mul(d.b)) }),
 		"a test for zero":   entangled(func(d *decoder) { d.AssertEqual(d.m, d.y.Mul(d.z).Not()); d.under(d.m, d.y) }),
 	})
-	expectWide(t, "not-checked?", []int{200}, map[string]func(*decoder){"no bound": entangled(func(*decoder) {})})
+	expectWide(t, "not-checked", []int{200}, map[string]func(*decoder){"no bound": entangled(func(*decoder) {})})
 }
 
 func TestBranchesOfAWideExclusiveLookup(t *testing.T) {

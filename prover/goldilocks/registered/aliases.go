@@ -39,5 +39,6 @@ var ErrLimit = shared.ErrLimit
 var ErrMinimum = shared.ErrMinimum
 var ErrDefinition = shared.ErrDefinition
 var ErrWitness = shared.ErrWitness
+var ForCluster = shared.ForCluster
 
 type MismatchError = shared.MismatchError

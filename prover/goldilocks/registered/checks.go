@@ -42,7 +42,7 @@ func Check(s *system.System) error {
 
 func checkLimits(s *system.System) error {
 	return cmp.Or(
-		checkTables(s.Circuit), checkScheme(s),
+		checkTables(s.Circuit), checkScheme(s), ForCluster(s.FewCodewords().Refusal()),
 		atMost("operations of the constraints and lookups", driver.Operations(s), MaxOperations),
 		atMost("bytes of preprocessed values", definition.ValuesBytes(s), MaxValuesBytes),
 	)

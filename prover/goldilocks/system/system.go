@@ -14,6 +14,7 @@ import (
 	"rpp-node/prover/goldilocks/merkle"
 	"rpp-node/prover/internal/formats"
 	"rpp-node/prover/internal/required"
+	"rpp-node/prover/weakness"
 )
 
 // SeedElements is the number of base elements observed first, if any are.
@@ -37,6 +38,9 @@ type System struct {
 	// Custom is the protocol of a user's circuit. It is nil for the protocol of the built-in
 	// families: batch-stark in format 0.7 with the default constants.
 	Custom *Protocol
+
+	// Accepted has the weaknesses that the user has accepted. It is no part of a definition, and changes no proof.
+	Accepted weakness.Set
 }
 
 // New validates the parts and lays out the lookups. The preprocessed commitment is
@@ -142,7 +146,7 @@ func (s *System) CheckHeights(logHeights []int) error { return s.checkHeights(lo
 
 // CheckProvable is CheckHeights for the prover. It lets a user's circuit have tables that are
 // shorter than the Merkle cap, as Plonky3 does. Nothing binds the rows of such a table, so our
-// verifier refuses the proof. In a hiding circuit such a table may not have preprocessed columns: the
+// verifier refuses the proof unless Accepted has that weakness. In a hiding circuit such a table may not have preprocessed columns: the
 // masks depend on those only through their commitment, so two different proofs could share masks.
 func (s *System) CheckProvable(logHeights []int) error {
 	return s.checkHeights(logHeights, s.Custom == nil)
@@ -156,25 +160,53 @@ func (s *System) checkHeights(logHeights []int, belowCap bool) error {
 	if s.Custom == nil {
 		logDomain = min(logDomain, fri.MaxLogHeight)
 	}
-	// A matrix with fewer rows than a cap has digests would join the tree above the cap,
-	// where nobody looks: its rows would be anybody's choice.
-	least := min(s.FRI.CapHeight-s.LogCosets(), slices.Max(logHeights))
+	if err := s.refuseMasks(s.FewCodewords(), ErrHiding); err != nil {
+		return err
+	}
 	for i, h := range logHeights {
 		t, top := &s.Circuit.Tables[i], logDomain-s.LogExtension(i)
 		switch {
 		case h < 0 || h > top:
 			return fmt.Errorf("%w: %s: 2^%d rows, but the limit is 2^%d", ErrHeights, s.Circuit.TableLabel(i), h, top)
-		case 1<<h < s.LeastHidingRows(i):
-			return &shortTableError{s.Circuit.TableLabel(i), 1 << h, s.LeastHidingRows(i), s.FRI.NumQueries}
-		case h < least && (belowCap || s.Hides() && t.PrepWidth > 0):
-			return fmt.Errorf("%w: %s: 2^%d rows, need at least 2^%d with fri.cap_height %d", ErrHeights, s.Circuit.TableLabel(i), h, least, s.FRI.CapHeight)
 		case t.PrepWidth > 0 && 1<<h != t.PrepHeight():
 			return fmt.Errorf("%w: %s: 2^%d rows, but its preprocessed columns have %d", ErrHeights, s.Circuit.TableLabel(i), h, t.PrepHeight())
 		case s.FRI.LogFinalPolyLen > 0 && h+s.LogMasking() <= s.FRI.LogFinalPolyLen:
 			return fmt.Errorf("%w: %s: 2^%d rows, need more than the final polynomial's 2^%d coefficients", ErrHeights, s.Circuit.TableLabel(i), h, s.FRI.LogFinalPolyLen)
 		}
 	}
+	if err := s.refuseMasks(s.ShortTables(logHeights), errShortTable); err != nil {
+		return err
+	}
+	for _, w := range s.TablesBelowCap(logHeights) {
+		switch {
+		case s.Custom == nil:
+			return fmt.Errorf("%w: %s", ErrHeights, w.Problem)
+		case s.Hides() && s.Circuit.Tables[w.Table].PrepWidth > 0:
+			return &weakness.Error{Weakness: w, Final: "two hiding proofs could then share their masks", Cause: ErrHeights}
+		case belowCap:
+			return &weakness.Error{Weakness: w, Cause: ErrHeights}
+		}
+	}
 	return s.Layout.CheckHeights(s.Circuit.Field, logHeights)
+}
+
+// TablesBelowCap returns the tables that have fewer committed rows than the Merkle cap has digests. Such a matrix
+// joins the tree above the cap, where nobody looks, so its rows are the prover's choice.
+func (s *System) TablesBelowCap(logHeights []int) (found weakness.List) {
+	if len(logHeights) == 0 {
+		return nil
+	}
+	least := min(s.FRI.CapHeight-s.LogCosets(), slices.Max(logHeights))
+	for i, h := range logHeights {
+		if h < least {
+			found = append(found, weakness.Weakness{
+				Name: weakness.TableBelowCap, Table: i,
+				Problem: fmt.Sprintf("%s has 2^%d rows, but the Merkle cap of fri.cap_height %d binds only tables of at least 2^%d", s.Circuit.TableLabel(i), h, s.FRI.CapHeight, least),
+				Remedy:  "lower the cap height or pad the table",
+			})
+		}
+	}
+	return found
 }
 
 // LogExtension is the log of the largest factor by which the columns of a table are extended: the

@@ -17,6 +17,7 @@ import (
 	"rpp-node/prover/internal/formats"
 	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/internal/required"
+	"rpp-node/prover/weakness"
 )
 
 // Statement is what a proof is to be about. LogHeights must come from the key or the
@@ -60,6 +61,7 @@ func verifyBytes[T field.Element](loop parallel.Loop, s *system.System, st *Stat
 		return reject(err)
 	}
 	m.fri.Loop = loop
+	m.fri.AllowBelowCap = s.Accepted.Has(weakness.TableBelowCap)
 	if err := newVerification(s, st, p, &m.fri).run(); err != nil {
 		return reject(err)
 	}

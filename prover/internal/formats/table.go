@@ -31,6 +31,8 @@ type Row struct {
 	MinLogBlowup int
 	// ConvertsTo06 says that Plonky3 0.6 has the same transcript, so that package format06 can convert a proof.
 	ConvertsTo06 bool
+	// ChecksMasks says that Plonky3's verifier refuses a hiding proof with a short table or too few random codewords.
+	ChecksMasks bool
 	// HidingNeedsCapability says that a hiding proof needs a worker with capability.Hiding07.
 	HidingNeedsCapability bool
 }
@@ -53,6 +55,7 @@ var table = [...]Row{
 		GrindsBatching:         true,
 		SqueezesBeforeGrinding: true,
 		MinLogBlowup:           1,
+		ChecksMasks:            true,
 	},
 }
 

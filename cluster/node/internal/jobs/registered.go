@@ -45,6 +45,9 @@ func (js *Service) resolveRegistered(ctx context.Context, req *rppv1.SubmitReque
 	if err != nil {
 		return nil, jobspec.CircuitError(err)
 	}
+	if err := jobspec.CheckLeaks(sys, s.LogHeights, req.AcceptWeaknesses); err != nil {
+		return nil, err
+	}
 	o := &order{
 		variant: fsm.VariantID{Family: s.Family, Variant: s.Variant, Profile: s.Profile, Hash: s.Hash},
 		spec:    s, witness: witness, witnessBytes: uint64(job.WitnessBytes), frugalBytes: job.FrugalBytes, cost: job.Cost, class: keys.ClassOf(s.Family),

@@ -76,7 +76,7 @@ func TestRecordedBitsOfAnUnsoundCircuitAreNotReported(t *testing.T) {
 		if got := catalog.Of(sound).Security(t.Context()); got != (Security{123, 123, ""}) {
 			t.Errorf("the sound circuit: %+v", got)
 		}
-		if got := catalog.Of(unsound).Security(t.Context()); got.Proven != 0 || !strings.Contains(got.Warning, "unsound lookup") {
+		if got := catalog.Of(unsound).Security(t.Context()); got.Proven != 0 || !strings.Contains(got.Warning, "unsound-lookup") {
 			t.Errorf("the unsound circuit: %+v", got)
 		}
 	}

@@ -75,8 +75,12 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 		"Allow more devices, add a faster kind, or relax the target.",
 	},
 	"E121-findings": {
-		"`rpp-node circuits inspect --check` has found likely mistakes in the circuit.",
+		"`rpp-node circuits inspect --check` has found weaknesses or likely mistakes in the circuit.",
 		"Correct each [finding](reference/circuit-checks.md), or pass `--allow` if it is intended.",
+	},
+	"E122-weakness": {
+		"The circuit has a [weakness](reference/circuit-checks.md#weaknesses) that can leak its witness or prove a false statement.",
+		"Correct the weakness that the message names, or accept it with `--accept-weakness NAME`.",
 	},
 	"E130-aggregate-file": {
 		"The file is not a valid aggregate, or it is damaged.",
@@ -207,8 +211,8 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 		"Write the definition again with its values.",
 	},
 	"E237-hiding": {
-		"A hiding circuit has too few random codewords, or a table is too short to mask the values that the queries reveal.",
-		"Raise the random codewords to the extension degree. Raise the table's height to the number of rows that the message names, or lower the queries.",
+		"A hiding circuit has no masks, or a table with a single quotient chunk.",
+		"Use at least as many random codewords as the extension degree, and export the definition again.",
 	},
 	"E238-no-masks": {
 		"A hiding circuit was to be proved without a seed for its masks.",

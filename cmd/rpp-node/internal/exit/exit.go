@@ -33,6 +33,7 @@ import (
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
+	"rpp-node/prover/weakness"
 	"rpp-node/store/keydir"
 )
 
@@ -63,6 +64,7 @@ var kinds = []struct {
 	exit    int
 	matches func(error) bool
 }{
+	{"E122-weakness", Rejected, as[*weakness.Error]}, // first, because it may wrap the error of the heights
 	{"E101-constraint", Rejected, as[*air.ConstraintError]},
 	{"E102-balance", Rejected, func(err error) bool { return as[*air.BalanceError](err) || as[*proving.BusError](err) }},
 	{"E103-witness", Rejected, is(air.ErrWitness)},
@@ -98,7 +100,7 @@ var kinds = []struct {
 	{"E216-no-identity", Usage, func(err error) bool {
 		return errors.Is(err, datadir.ErrNotMember) || errors.Is(err, identity.ErrNotJoined)
 	}},
-	{"E237-hiding", Usage, is(system.ErrHiding)}, // before E212, because a short table is both
+	{"E237-hiding", Usage, is(system.ErrHiding)},
 	{"E238-no-masks", Usage, is(stark.ErrNoMasks)},
 	{"E239-seed-file", Usage, is(ErrSeedFile)},
 	{"E201-below-floor", Usage, as[*soundness.BelowFloorError]},
@@ -164,7 +166,7 @@ func Classify(err error) (code string, exit int) {
 		return string(judged.Code), Rejected
 	}
 	var f *fault.Error
-	if errors.As(err, &f) {
+	if errors.As(err, &f) && !as[*weakness.Error](err) { // A weakness that the command itself has found has one code.
 		if as[startUpError](err) {
 			return string(f.Code), StartUp
 		}
@@ -181,6 +183,9 @@ func Classify(err error) (code string, exit int) {
 // Explain returns the message that is printed after an error's code.
 func Explain(err error) string {
 	text := err.Error()
+	if weak, ok := errors.AsType[*weakness.Error](err); ok {
+		return weak.Description() + "; " + weak.Advice("--accept-weakness "+string(weak.Name))
+	}
 	if code, _ := Classify(err); code == "E100-rejected" { // The code already says so.
 		text = strings.TrimPrefix(text, ErrRejected.Error()+": ")
 	}

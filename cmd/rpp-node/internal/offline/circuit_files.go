@@ -2,7 +2,6 @@ package offline
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -21,7 +20,8 @@ import (
 	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/plaintext"
-	"rpp-node/prover/system"
+	"rpp-node/prover/registered"
+	"rpp-node/prover/weakness"
 )
 
 // describeProtocol names the kind of proof that a user's circuit has.
@@ -46,33 +46,32 @@ func (f CircuitFiles) list() []string { return []string{f.Circuit, f.Statement, 
 
 // readDefinition reads a definition file.
 func readDefinition(name string) (custom.Circuit, error) {
-	s, err := fileio.ReadSized(name, fileio.Format{Limit: definition.MaxBytes, Announced: decode.Size}, decode.Read)
-	return s, explainHiding(err)
+	return fileio.ReadSized(name, fileio.Format{Limit: definition.MaxBytes, Announced: decode.Size}, decode.Read)
+}
+
+// readAccepting reads a definition file, and accepts the weaknesses that the flags name.
+func readAccepting(name string, flags *cli.WeaknessFlags) (custom.Circuit, weakness.Set, error) {
+	accepted, err := flags.Accepted()
+	if err != nil {
+		return nil, 0, err
+	}
+	s, err := readDefinition(name)
+	if err != nil {
+		return nil, 0, err
+	}
+	s.Accept(accepted)
+	return s, accepted, nil
 }
 
 // ReadStatement reads a statement file, and checks that it fits the circuit.
 func ReadStatement(name string, s custom.Circuit) (custom.Statement, error) {
 	format := fileio.Format{Limit: definition.MaxStatementBytes, Announced: s.StatementSize}
-	return fileio.ReadSized(name, format, func(f io.ReaderAt, size int64) (custom.Statement, error) {
-		st, err := s.ReadStatement(f, size)
-		return st, explainHiding(err)
-	})
+	return fileio.ReadSized(name, format, s.ReadStatement)
 }
 
 // TracesFormat describes the traces file of a statement.
 func TracesFormat(st custom.Statement) fileio.Format {
 	return fileio.Format{Limit: definition.MaxTracesBytes, Announced: st.TracesSize}
-}
-
-// explainHiding adds the remedy to an error that wraps system.ErrHiding.
-func explainHiding(err error) error {
-	switch {
-	case !errors.Is(err, system.ErrHiding):
-		return err
-	case errors.Is(err, system.ErrHeights):
-		return fmt.Errorf("%w; raise the table's height to at least that many rows, or lower the queries", err)
-	}
-	return fmt.Errorf("%w; raise that number in the circuit's configuration", err)
 }
 
 // ReadBody reads a definition, which may lack values and commitment. It leaves large preprocessed values in their file, and returns a mapping of them.
@@ -123,7 +122,7 @@ func (f CircuitFiles) Request() (r caller.CircuitRequest, free func(), err error
 	}
 	st, err := ReadStatement(f.Statement, s)
 	if err != nil {
-		return r, nil, err
+		return r, nil, registered.ForCluster(err)
 	}
 	file, err := fileio.OpenSized(f.Traces, TracesFormat(st))
 	if err != nil {

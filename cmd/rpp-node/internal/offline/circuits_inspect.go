@@ -3,7 +3,6 @@ package offline
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -19,6 +18,7 @@ import (
 	"rpp-node/prover/driver"
 	"rpp-node/prover/lint"
 	"rpp-node/prover/soundness"
+	"rpp-node/prover/weakness"
 )
 
 // circuitsInspectCmd describes a user's own circuit.
@@ -34,7 +34,7 @@ type circuitsInspectCmd struct {
 
 func (c *circuitsInspectCmd) Help() string {
 	return "The command estimates the proving time by proving the circuit with short tables of zeros on this " +
-		"machine. It also lists likely mistakes in the circuit, which change the exit code only with --check.\n\nExamples:\n  rpp-node circuits inspect mine\n  rpp-node " +
+		"machine. It also lists the weaknesses and the likely mistakes of the circuit, which change the exit code only with --check.\n\nExamples:\n  rpp-node circuits inspect mine\n  rpp-node " +
 		"circuits inspect mine.circuit --log-rows 20 --json\n  rpp-node circuits inspect mine --check --allow unread-public:0:2"
 }
 
@@ -122,18 +122,19 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 	}
 	s, largeValues, err := ReadBody(c.Circuit)
 	if err != nil {
-		return err
+		return c.Refuse(e.Out, err, c.JSON)
 	}
+	s.Accept(weakness.Masks) // They are findings.
 	st, err := c.statement(s)
 	if err != nil {
-		return err
+		return c.Refuse(e.Out, err, c.JSON)
 	}
-	report, err := c.Find(s, c.knowledge(s, st, largeValues))
+	report, err := c.Find(s, st, c.knowledge(s, st, largeValues))
 	if err != nil {
 		return err
 	}
 	if c.Checks() {
-		return findings.Judge(e.Out, report, &c.Flags, c.JSON)
+		return findings.Judge(e.Out, report, c.JSON)
 	}
 	r := inspect(s, st)
 	r.Report = report
@@ -236,7 +237,7 @@ func (c *circuitsInspectCmd) assumedTables(s custom.Circuit) (assumed []int) {
 }
 
 func inspect(s custom.Circuit, st custom.Statement) *inspection {
-	r := &inspection{Outline: *OutlineOf(s), Warnings: inspectionWarnings(s, st)}
+	r := &inspection{Outline: *OutlineOf(s), Warnings: []string{}}
 	for i, height := range st.LogHeights() {
 		r.Tables[i].LogHeight = &height
 	}
@@ -249,7 +250,8 @@ func OutlineOf(s custom.Circuit) *Outline {
 	f := p.FRI
 	r := &Outline{
 		Format: p.Format.String(), Kind: p.Kind.String(), Field: p.Field, Degree: p.Degree,
-		Hash: p.Hash.String(), Challenger: p.Challenger.String(), OwnConstants: p.OwnConstants, HashWarning: s.HashWarning(), Warning: s.Warning(nil),
+		Hash: p.Hash.String(), Challenger: p.Challenger.String(), OwnConstants: p.OwnConstants,
+		HashWarning: s.Weaknesses(nil, weakness.Of(weakness.WeakHash)).String(), Warning: s.Weaknesses(nil, weakness.Unsound).String(),
 		FRI: map[string]int{
 			"log_blowup": f.LogBlowup, "log_final_poly_len": f.LogFinalPolyLen, "max_log_arity": f.MaxLogArity,
 			"num_queries": f.NumQueries, "cap_height": f.CapHeight, "fri_cap_height": p.FoldCapHeight,
@@ -283,17 +285,4 @@ func inspectTable(t custom.Table, degree int, lookups []custom.Lookup) inspected
 		sum.Columns, sum.Messages, sum.Degree = sum.Columns+1, sum.Messages+l.Messages, max(sum.Degree, l.Degree)
 	}
 	return out
-}
-
-// inspectionWarnings lists what the security bits do not show.
-func inspectionWarnings(s custom.Circuit, st custom.Statement) []string {
-	warnings := securityWarnings(s, st.LogHeights())
-	if slices.ContainsFunc(s.Tables(), func(t custom.Table) bool { return t.Periodic > 0 }) {
-		warnings = append(warnings, "Plonky3's transcript does not bind periodic values. If they vary between proofs, observe them at the start of the transcript.")
-	}
-	if revealed := s.RevealedBuses(); s.Scheme().Hides() && len(revealed) > 0 {
-		warnings = append(warnings, fmt.Sprintf("The lookup terminals of a proof let anyone confirm a guess of the messages on bus %q. "+
-			"Exchange a random message between its tables, as p3.Config.BlindBuses does (docs/use/zero-knowledge.md#lookup-terminals).", revealed[0]))
-	}
-	return warnings
 }

@@ -9,11 +9,8 @@ import (
 
 	"rpp-node/prover/custom"
 	"rpp-node/prover/soundness"
-	"rpp-node/prover/system"
+	"rpp-node/prover/weakness"
 )
-
-// leastSaltBits is the entropy below which a salt hides weakly.
-const leastSaltBits = 31 * system.MinSalt
 
 // hidingResult is how a circuit hides its witness. The results of prove, verify and inspect omit
 // it for a circuit that does not hide.
@@ -52,43 +49,19 @@ func (r *hidingResult) String() string {
 		r.RandomCodewords, r.Salt, r.FRISalt, rows)
 }
 
-// hidingWarnings reports Merkle trees with no salts or short salts in a circuit that is meant to hide.
+// hidingWarnings describes the weaknesses that can leak a witness at every height.
 func hidingWarnings(s custom.Circuit) []string {
-	p := s.Scheme()
-	least := (leastSaltBits + p.ElementBits - 1) / p.ElementBits
-	advice := fmt.Sprintf("so the proof may reveal information about the witness. Use salts of at least %d elements.", least)
-	var trees string
-	switch h, shortest := p.Hiding, min(p.Hiding.Salt, p.Hiding.FoldSalt); {
-	case !p.Hides() || shortest >= least:
-		return []string{}
-	case shortest > 0:
-		return []string{fmt.Sprintf("The Merkle trees hide weakly, because a salt has only about %d bits, %s", p.ElementBits*shortest, advice)}
-	case h.Salt > 0:
-		trees = "FRI's Merkle trees"
-	case h.FoldSalt > 0:
-		trees = "The Merkle trees of the traces"
-	default:
-		trees = "The Merkle trees"
-	}
-	return []string{trees + " do not hide, because their salt is 0, " + advice}
-}
-
-// securityWarnings reports the flaws that leave a circuit without proven bits, and the missing or short salts of a
-// hiding circuit. logHeights is nil if the heights are unknown.
-func securityWarnings(s custom.Circuit, logHeights []int) []string {
-	warnings := hidingWarnings(s)
-	if warning := s.Warning(logHeights); warning != "" {
-		warnings = append(warnings, warning)
+	warnings := []string{}
+	for _, w := range s.Weaknesses(nil, weakness.Leaks) {
+		warnings = append(warnings, w.String())
 	}
 	return warnings
 }
 
-// WarnInsecure prints the security warnings that apply to a circuit at every height.
-func WarnInsecure(w io.Writer, s custom.Circuit) { warnInsecureAt(w, s, nil) }
-
-func warnInsecureAt(w io.Writer, s custom.Circuit, logHeights []int) {
-	for _, warning := range securityWarnings(s, logHeights) {
-		fmt.Fprintf(w, "warning: %s\n", warning)
+// Warn prints a warning for each weakness.
+func Warn(w io.Writer, weaknesses weakness.List) {
+	for _, found := range weaknesses {
+		fmt.Fprintf(w, "warning: %s\n", found)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/interop"
 	"rpp-node/prover/key"
+	"rpp-node/prover/registered"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
@@ -147,6 +148,8 @@ func (c *interopProveCmd) Run(e *cli.Env) error {
 
 type interopVerifyCmd struct {
 	interopFiles `embed:""`
+	Floor        float64 `name:"security-floor" default:"100" help:"Minimum proven bits of security; a weaker proof is rejected. Default: 100."`
+	cli.WeaknessFlags
 }
 
 func (c *interopVerifyCmd) Help() string {
@@ -165,16 +168,19 @@ func (c *interopVerifyCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	report, err := key.Analyse(k.Sys, in.LogHeights)
-	if err != nil {
+	if k.Sys.Accepted, err = c.Accepted(); err != nil {
 		return err
 	}
-	start := time.Now()
 	st := &verifier.Statement{LogHeights: in.LogHeights, Publics: in.Publics}
+	claim, err := registered.NewClaim(k.Sys, st, c.Floor)
+	if err != nil {
+		return rejectBelowFloor(err)
+	}
+	start := time.Now()
 	if err := verifier.VerifyBytes(k.Sys, st, b, codec.MaxInteropBytes); err != nil {
 		return err
 	}
 	took := output.MillisSince(start)
 	e.Log.Info("verified", "circuit", c.Circuit, "ms", took, "bytes", len(b))
-	return (&interopResult{"verified", len(b), took, report}).print(e, c.JSON)
+	return (&interopResult{"verified", len(b), took, claim.Soundness}).print(e, c.JSON)
 }

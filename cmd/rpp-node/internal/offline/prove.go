@@ -62,6 +62,7 @@ type ProveCmd struct {
 	Traces    string `help:"With --circuit: the traces file, which contains the values of the circuit's tables." type:"path"`
 	SeedFile  string `name:"seed-file" help:"With a hiding --circuit: a file with the seed of the masks, as 32 raw bytes or 64 hexadecimal digits. The same seed and inputs give the same proof. The seed must be random, and as secret as the witness. Default: a new seed from the operating system for each proof." type:"path"`
 
+	cli.WeaknessFlags
 	cli.ProfileFlags
 }
 
@@ -217,7 +218,7 @@ func (c *ProveCmd) Run(e *cli.Env, ctx *kong.Context) error {
 	if c.Witness == "" && !cli.HasFlag(ctx, "statement") && !cli.HasFlag(ctx, "traces") {
 		return ErrNoInput
 	}
-	if err := cmp.Or(cli.RefuseFlags(ctx, "this flag needs --circuit", "statement", "traces", "seed-file"), cli.RequireFlags(ctx, "witness", "out")); err != nil {
+	if err := cmp.Or(cli.RefuseFlags(ctx, "this flag needs --circuit", "statement", "traces", "seed-file", "accept-weakness"), cli.RequireFlags(ctx, "witness", "out")); err != nil {
 		return err
 	}
 	return c.proveFamily(e)

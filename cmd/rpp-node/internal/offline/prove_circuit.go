@@ -24,6 +24,7 @@ import (
 	"rpp-node/prover/memory"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
+	"rpp-node/prover/weakness"
 )
 
 // stageRead is the stage that reads the traces and makes the key.
@@ -67,7 +68,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 		return err
 	}
 	secrecy.SilenceDumpSignals()
-	s, err := readDefinition(c.Circuit)
+	s, accepted, err := readAccepting(c.Circuit, &c.WeaknessFlags)
 	if err != nil {
 		return err
 	}
@@ -75,10 +76,13 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 	if err != nil {
 		return err
 	}
-	warnInsecureAt(e.Err, s, st.LogHeights())
+	if err := st.Weaknesses(weakness.Leaks &^ accepted).Refusal(); err != nil {
+		return err
+	}
+	Warn(e.Err, st.Weaknesses(weakness.Unsound&^accepted))
 	report, err := st.Soundness()
 	if err == nil && c.Floor != nil {
-		err = referToWarning(soundness.CheckFloor(report, *c.Floor), report.Warning)
+		err = referToWarning(st.CheckFloor(*c.Floor), report.Warning)
 	}
 	if err != nil {
 		return err

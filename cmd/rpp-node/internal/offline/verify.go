@@ -45,6 +45,7 @@ type VerifyCmd struct {
 
 	Circuit   string `help:"Definition file of your own circuit. Use it to verify a proof of that circuit: a bare Plonky3 proof, or the proof file of a cluster." type:"path"`
 	Statement string `help:"With --circuit: the statement file, which contains the public values and the table heights." type:"path"`
+	cli.WeaknessFlags
 }
 
 // howToVerifyOwn is the remedy for a proof of a user's circuit that is given as a file, without its circuit.
@@ -136,7 +137,7 @@ func (c *VerifyCmd) Run(e *cli.Env, ctx *kong.Context) error {
 
 func (c *VerifyCmd) verify(e *cli.Env, ctx *kong.Context) error {
 	if c.Circuit == "" {
-		if err := cli.RefuseFlags(ctx, "this flag needs --circuit", "statement"); err != nil {
+		if err := cli.RefuseFlags(ctx, "this flag needs --circuit", "statement", "accept-weakness"); err != nil {
 			return err
 		}
 		return c.verifyFamily(e, ctx)

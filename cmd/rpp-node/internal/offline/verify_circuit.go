@@ -38,7 +38,7 @@ type circuitVerifyResult struct {
 
 // verifyCircuit verifies a proof of a statement about a user's own circuit.
 func (c *VerifyCmd) verifyCircuit(e *cli.Env) error {
-	s, err := readDefinition(c.Circuit)
+	s, _, err := readAccepting(c.Circuit, &c.WeaknessFlags)
 	if err != nil {
 		return err
 	}
@@ -50,12 +50,8 @@ func (c *VerifyCmd) verifyCircuit(e *cli.Env) error {
 		return err
 	}
 	claim, err := st.Claim(SecurityFloor(c.Floor, ""))
-	if _, below := errors.AsType[*soundness.BelowFloorError](err); below {
-		warnInsecureAt(e.Err, s, st.LogHeights())
-		return fmt.Errorf("%w: %w", exit.ErrRejected, lowerFloor(referToWarning(err, s.Warning(st.LogHeights()))))
-	}
 	if err != nil {
-		return err
+		return rejectBelowFloor(err)
 	}
 	p := s.Scheme()
 	r := circuitVerifyResult{
@@ -78,6 +74,14 @@ func (c *VerifyCmd) verifyCircuit(e *cli.Env) error {
 	err = printSecurity(e.Out, r.Soundness, p.Hides(), c.Verbose)
 	for _, warning := range hidingWarnings(s) {
 		fmt.Fprintf(e.Out, "Warning: %s\n", warning)
+	}
+	return err
+}
+
+// rejectBelowFloor makes a rejection of the error for too few bits, and returns other errors unchanged.
+func rejectBelowFloor(err error) error {
+	if _, below := errors.AsType[*soundness.BelowFloorError](err); below {
+		return fmt.Errorf("%w: %w", exit.ErrRejected, lowerFloor(err))
 	}
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"runtime"
+	"slices"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -23,6 +24,7 @@ import (
 	"rpp-node/prover/memory"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/weakness"
 )
 
 // call is one request. It belongs to one goroutine.
@@ -53,7 +55,7 @@ func (c *call) serve() {
 		if c.GPU != nil && c.calls.begin() {
 			time.AfterFunc(followUpTimeout, c.calls.end)
 		}
-		t, answer = frameError, encodeFailure(err, c.Code(err))
+		t, answer = frameError, encodeFailure(err, c.Code(err), c.version)
 	}
 	_ = writeFrame(c.socket, t, answer) // it fails only if the client has gone
 }
@@ -83,6 +85,9 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 	}
 	if q.seed != nil {
 		defer clear(q.seed[:])
+	}
+	if q.accepted, err = weakness.Parse(slices.Concat(q.acceptWeaknesses, c.AcceptWeaknesses)); err != nil {
+		return 0, nil, err
 	}
 	if (q.submits() || q.action == actionCollect) && c.Cluster == nil {
 		return 0, nil, fmt.Errorf("%w: this engine was started without the identity of a cluster", errProtocol)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 
 	"github.com/alecthomas/kong"
@@ -35,7 +36,7 @@ func (c *Cmd) Help() string {
 	return "The Rust crate rpp-p3 starts 'rpp-node pipe' and communicates with it over a Unix socket on standard " +
 		"input. You do not run this command yourself. It exits when that socket is closed. It proves on " +
 		"the GPU that --device or the environment variable RPP_GPU names. RPP_CPUPROFILE and RPP_MEMPROFILE set the defaults of " +
-		"--cpuprofile and --memprofile. See " +
+		"--cpuprofile and --memprofile. RPP_ACCEPT_WEAKNESS has the names of accepted weaknesses, separated by commas. See " +
 		"docs/use/rust.md.\n\nExamples:\n  RPP_NODE=/usr/local/bin/rpp-node cargo run --release\n  RPP_GPU=cuda cargo run --release\n  RPP_AS=me cargo run --release"
 }
 
@@ -52,6 +53,7 @@ func (c *Cmd) Run(e *cli.Env, ctx *kong.Context) error {
 			return code
 		},
 	}
+	server.AcceptWeaknesses = strings.Split(os.Getenv("RPP_ACCEPT_WEAKNESS"), ",")
 	parent := os.Getppid()
 	server.Orphaned = func() bool { return os.Getppid() != parent }
 	if c.As != "" {

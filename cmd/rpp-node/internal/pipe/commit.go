@@ -62,6 +62,9 @@ func (c *call) commitLightly(q *request) error {
 		if !s.LacksCommitment() {
 			return demand{}, fmt.Errorf("%w: a set-up needs a definition that has preprocessed columns and lacks their commitment", errProtocol)
 		}
+		if err := s.Weaknesses(nil, q.refusedLeaks()).Refusal(); err != nil {
+			return demand{}, err
+		}
 		d := keyDemand(q.body, s.ExportMemory(c.dev.Workers()))
 		d.modes = []int64{0}
 		return d, c.fits(baseBytes + d.key + d.building)

@@ -285,3 +285,15 @@ func TestSetUpIsRefused(t *testing.T) {
 		t.Error("version 8 has the action")
 	}
 }
+
+func TestLightSetUpRefusesALeakBeforeItTakesTheValues(t *testing.T) {
+	c := serveWith(t, &Server{AcceptWeaknesses: []string{}, Available: func() int64 { return 0 }})
+	c.version = version12
+	j := newJobWith(6, 3, 0, 2, system.Hiding{RandomCodewords: 4})
+	request := withoutCommitment(j, actionCommitLightly)
+	a := c.call(withAudit(j), appendString(slices.Clone(request), "short-table"))
+	if a.last != frameError || class(a.payload[0]) != classWeakness || !bytes.HasSuffix(a.payload, appendString(nil, "short-salt")) || a.neededValues {
+		t.Errorf("frame %d, %q", a.last, a.payload)
+	}
+	checkParts(t, c.call(withAudit(j), appendString(request, "short-table,short-salt")), wantedLightParts(j))
+}

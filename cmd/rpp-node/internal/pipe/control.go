@@ -35,9 +35,9 @@ func receiveCall(control *net.UnixConn) (version byte, fds []int, err error) {
 		return 0, nil, err
 	case n == 0:
 		return 0, nil, io.EOF
-	case spoken[0] < version1 || spoken[0] > version11:
+	case spoken[0] < version1 || spoken[0] > version12:
 		return 0, nil, fmt.Errorf("a call has version %d, but a version from %d to %d is required; use matching releases of rpp-p3 and rpp-node",
-			spoken[0], version1, version11)
+			spoken[0], version1, version12)
 	}
 	if messages, err := unix.ParseSocketControlMessage(rights[:rightsLen]); err == nil && len(messages) == 1 {
 		fds, _ = unix.ParseUnixRights(&messages[0]) // accept refuses a call without descriptors
@@ -66,7 +66,7 @@ func (s *Server) accept(version byte, fds []int) {
 	if len(fds) > 0 {
 		// The frame fits into the empty socket. The shutdown interrupts a client that is sending a long request.
 		// Both fail only if the client has gone.
-		_ = writeFrame(files[0], frameError, encodeFailure(errTooManyCalls, s.Code(errTooManyCalls)))
+		_ = writeFrame(files[0], frameError, encodeFailure(errTooManyCalls, s.Code(errTooManyCalls), version))
 		_ = unix.Shutdown(fds[0], unix.SHUT_RDWR)
 	}
 	for _, file := range files {

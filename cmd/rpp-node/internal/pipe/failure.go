@@ -16,6 +16,7 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/weakness"
 )
 
 // class tells the client which of its typed errors a failure is.
@@ -29,6 +30,7 @@ const (
 	classInternal
 	classUnavailable
 	classRefused
+	classWeakness
 )
 
 // classes gives errors their class and their remedy. The first entry that matches counts.
@@ -43,7 +45,8 @@ var classes = []struct {
 	{[]error{errTooManyCalls}, classUnavailable, "Make fewer calls at once, or raise the limit on open files (ulimit -n)."},
 	{[]error{lookup.ErrMultiplicity}, classInvalid, "Use shorter tables or smaller lookup weights."},
 	{[]error{engine.ErrCommitment}, classInvalid, "Make the prover data again from this AIR and this configuration."},
-	{[]error{system.ErrHiding}, classInvalid, "Use taller tables or fewer queries, and at least as many random codewords as the degree of the extension."},
+	{[]error{system.ErrHiding}, classInvalid, "Use at least as many random codewords as the degree of the extension."},
+	{[]error{weakness.ErrUnknown}, classInvalid, "Correct the name of the accepted weakness."},
 	{[]error{system.ErrHeights, system.ErrPublics, air.ErrPeriodic, definition.ErrMismatch}, classInvalid, "Make the trace, the public values and the periodic columns fit the AIR and the FRI parameters."},
 	{[]error{air.ErrCircuit, fri.ErrParams, system.ErrProtocol, challenger.ErrState}, classUnsupported, "See docs/use/rust.md for the circuits and configurations that the engine supports."},
 	{[]error{shard.ErrWrong}, classInternal, "Test the GPU with 'rpp-node gpu check'. This engine makes all further proofs on the CPU."},
@@ -59,8 +62,8 @@ const (
 	maxMessageBytes = 4 << 10
 )
 
-// encodeFailure returns the contents of the error frame for an error with the given code.
-func encodeFailure(err error, code string) []byte {
+// encodeFailure returns the contents of the error frame for an error with the given code, in a version of the protocol.
+func encodeFailure(err error, code string, version byte) []byte {
 	class, remedy := classInternal, internalRemedy
 	for _, c := range classes {
 		if slices.ContainsFunc(c.causes, func(cause error) bool { return errors.Is(err, cause) }) {
@@ -71,6 +74,14 @@ func encodeFailure(err error, code string) []byte {
 	message := err.Error()
 	if remote, text, advice := classifyRemote(err); remote != 0 {
 		class, message, remedy = remote, text, advice
+	}
+	var name weakness.Name
+	if e, ok := errors.AsType[*weakness.Error](err); ok {
+		name, message = e.Name, e.Description()
+		class, remedy = classWeakness, sentence(e.Advice("RPP_ACCEPT_WEAKNESS="+string(name)))
+		if version < version12 {
+			class = classUnsupported
+		}
 	}
 	place, bus := []int{unknown, unknown, unknown, 0}, ""
 	if e, ok := errors.AsType[*air.ConstraintError](err); ok {
@@ -86,7 +97,10 @@ func encodeFailure(err error, code string) []byte {
 	for _, n := range place {
 		b = binary.LittleEndian.AppendUint32(b, uint32(n))
 	}
-	return appendString(b, bus)
+	if b = appendString(b, bus); version >= version12 {
+		b = appendString(b, string(name))
+	}
+	return b
 }
 
 func appendString(b []byte, s string) []byte {

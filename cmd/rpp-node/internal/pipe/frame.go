@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"strings"
 	"time"
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/caller"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/weakness"
 )
 
 // frameType says what a frame on a call socket holds.
@@ -42,8 +44,10 @@ const (
 	headerBytes = 12
 	seedBytes   = 32
 	jobBytes    = 32
-	// maxRequestBytes bounds a request: its numbers, the seed, the job's ID, the definition's body, the statement and a proof.
-	maxRequestBytes = 52 + seedBytes + jobBytes + definition.MaxBodyBytes + definition.MaxStatementBytes + definition.MaxProofBytes
+	// maxRequestBytes bounds a request: its numbers, the seed, the job's ID, the definition's body, the statement, a proof and the
+	// accepted weaknesses.
+	maxRequestBytes = 56 + maxNamesBytes + seedBytes + jobBytes + definition.MaxBodyBytes + definition.MaxStatementBytes + definition.MaxProofBytes
+	maxNamesBytes   = 1 << 10
 	// maxThreads is far above any machine's cores.
 	maxThreads = 4096
 )
@@ -124,15 +128,17 @@ const (
 
 // request is the first frame of a call, unless an outline precedes it.
 type request struct {
-	action          uint32
-	threads         int // 0 for all cores
-	body, statement []byte
-	seed            *[seedBytes]byte // of the masks; nil if the request has none
-	job             []byte           // the ID of the job to collect
-	deferred        bool             // the client fills the shared memory only when the engine asks for the traces
-	urgency         caller.Urgency   // of the job to submit
-	proof           []byte           // to convert
-	valuesChecksum  uint64           // of the preprocessed values, by any function that the client chooses
+	action           uint32
+	threads          int // 0 for all cores
+	body, statement  []byte
+	seed             *[seedBytes]byte // of the masks; nil if the request has none
+	job              []byte           // the ID of the job to collect
+	deferred         bool             // the client fills the shared memory only when the engine asks for the traces
+	urgency          caller.Urgency   // of the job to submit
+	proof            []byte           // to convert
+	valuesChecksum   uint64           // of the preprocessed values, by any function that the client chooses
+	acceptWeaknesses []string
+	accepted         weakness.Set // the request's names and the engine's
 }
 
 // submits reports whether the request hands a job to the cluster.
@@ -142,6 +148,14 @@ func (q *request) submits() bool {
 
 // commits reports whether the request is a set-up.
 func (q *request) commits() bool { return q.action == actionCommit || q.action == actionCommitLightly }
+
+// refusedLeaks returns the weaknesses that end the call. A check of the traces makes no proof, so it leaks nothing.
+func (q *request) refusedLeaks() weakness.Set {
+	if q.action == actionCheck {
+		return 0
+	}
+	return weakness.Leaks &^ q.accepted
+}
 
 // cutBytes splits off a field that begins with its length. It reports whether b holds the whole field.
 func cutBytes(b []byte) (field, rest []byte, ok bool) {
@@ -204,6 +218,13 @@ func decodeRequest(b []byte, version byte) (*request, error) {
 	}
 	if version >= version11 {
 		lastAction = actionSubmitRegistered
+	}
+	if version >= version12 {
+		var names []byte
+		if names, b, ok = cutBytes(b); !ok || len(names) > maxNamesBytes {
+			return nil, malformed
+		}
+		q.acceptWeaknesses = strings.Split(string(names), ",")
 	}
 	if len(b) > 0 || q.action > lastAction || q.action == actionCollect && len(q.job) != jobBytes || len(seed) != 0 && len(seed) != seedBytes {
 		return nil, malformed

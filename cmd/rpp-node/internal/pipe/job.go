@@ -20,6 +20,7 @@ import (
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/plaintext"
+	"rpp-node/prover/registered"
 	"rpp-node/prover/stark"
 )
 
@@ -50,6 +51,9 @@ func (c *call) submit(q *request) ([]byte, error) {
 	}
 	st, err := decode.Statement(q.statement, circuit.Circuit())
 	if err != nil {
+		return nil, registered.ForCluster(err)
+	}
+	if err := st.Weaknesses(q.refusedLeaks()).Refusal(); err != nil { // before the cluster can be found to be down
 		return nil, err
 	}
 	ctx := c.watchClient()
@@ -71,6 +75,7 @@ func (c *call) submit(q *request) ([]byte, error) {
 		return nil, err
 	}
 	r := caller.CircuitRequest{Circuit: circuit, Name: caller.DefaultName(circuit), Statement: st.Encode(), Traces: traces, Urgency: q.urgency}
+	r.AcceptWeaknesses = q.accepted.Strings()
 	if most := c.Cluster.MaxWorkers; most != 0 {
 		r.Urgency.MaxWorkers = min(cmp.Or(r.Urgency.MaxWorkers, most), most)
 	}

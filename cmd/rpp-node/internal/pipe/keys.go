@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/weakness"
 )
 
 // cachedKey is what the engine keeps of a definition: a custom.Key, or a *caller.Circuit for a cluster.
@@ -65,6 +66,7 @@ func (c *call) supply(q *request, grants <-chan grant, plan func(custom.Circuit)
 	if err != nil {
 		return g, err
 	}
+	s.Accept(weakness.Masks) // Calls that accept different weaknesses share the key, so each plan refuses its own.
 	d, err := plan(s)
 	if err != nil {
 		return g, err

@@ -29,6 +29,7 @@ import (
 	"rpp-node/prover/system"
 	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
+	"rpp-node/prover/weakness"
 )
 
 func must[T any](v T, err error) T {
@@ -70,6 +71,9 @@ func startWith(t *testing.T, limit, available int64) *client {
 func serveWith(t *testing.T, server *Server) *client {
 	control, theirs := socketPair()
 	server.Code, server.MemoryBytes = func(error) string { return "E000-test" }, cmp.Or(server.MemoryBytes, 256<<20)
+	if server.AcceptWeaknesses == nil { // Most hiding jobs of these tests have no salts.
+		server.AcceptWeaknesses = []string{string(weakness.ShortSalt)}
+	}
 	c := &client{t, control, server, make(chan error, 1), version1, nil}
 	go func() {
 		defer theirs.Close()
@@ -77,7 +81,7 @@ func serveWith(t *testing.T, server *Server) *client {
 	}()
 	t.Cleanup(func() { control.Close() })
 	hello := make([]byte, 9)
-	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x01\x0b" {
+	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x01\x0c" {
 		t.Fatalf("the greeting is %q", hello)
 	}
 	return c
@@ -339,7 +343,7 @@ func TestServeEnds(t *testing.T) {
 		t.Errorf("after the client has gone: %v", err)
 	}
 	c = start(t)
-	must(c.control.Write([]byte{version11 + 1}))
+	must(c.control.Write([]byte{version12 + 1}))
 	if err := <-c.ended; err == nil {
 		t.Error("a call of another version is accepted")
 	}
@@ -355,9 +359,9 @@ func FuzzRequest(f *testing.F) {
 	f.Add(plain)
 	f.Add(withSeed(plain, seedA))
 	// Each version appends its fields, if it has new fields, and all of them may be zero.
-	addedBytes := map[byte]int{version2: 4, version3: 4, version4: 4, version5: 16, version6: 4, version9: 8}
+	addedBytes := map[byte]int{version2: 4, version3: 4, version4: 4, version5: 16, version6: 4, version9: 8, version12: 4}
 	seed := plain
-	for version := byte(version1); version <= version11; version++ {
+	for version := byte(version1); version <= version12; version++ {
 		seed = slices.Concat(seed, make([]byte, addedBytes[version]))
 		if _, err := decodeRequest(seed, version); err != nil {
 			f.Fatalf("the seed of version %d: %v", version, err)
@@ -365,7 +369,7 @@ func FuzzRequest(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		for version := byte(version1); version <= version11; version++ {
+		for version := byte(version1); version <= version12; version++ {
 			q, err := decodeRequest(b, version)
 			if err != nil {
 				continue

@@ -87,6 +87,9 @@ func (c *call) plan(q *request, s custom.Circuit, want driver.Mode) (plans drive
 	if err != nil {
 		return nil, d, err
 	}
+	if err := st.Weaknesses(q.refusedLeaks()).Refusal(); err != nil {
+		return nil, d, err
+	}
 	mapped, copied := traceBytes(s, st)
 	var taken int64
 	if !q.deferred {

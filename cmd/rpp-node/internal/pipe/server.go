@@ -23,6 +23,7 @@ import (
 // version 7 announces Goldilocks, and version 8 returns the shared memory. Version 9 adds the checksum of the
 // preprocessed values, the set-up and the outline, and announces the conversion of a table below the Merkle cap.
 // Version 10 adds the nodes of a key, and version 11 the light set-up and the job of a registered circuit.
+// Version 12 adds the accepted weaknesses to a request, and the refused weakness to an error.
 const (
 	version1  = 1
 	version2  = 2
@@ -35,6 +36,7 @@ const (
 	version9  = 9
 	version10 = 10
 	version11 = 11
+	version12 = 12
 )
 
 // ErrNoSocket is returned when the control connection is not a Unix socket.
@@ -55,6 +57,8 @@ type Server struct {
 	Cluster *Cluster
 	// GPU makes the proofs on this machine that it supports. It is nil if the user has chosen none.
 	GPU *GPU
+	// AcceptWeaknesses has the names of the weaknesses that every request accepts besides its own.
+	AcceptWeaknesses []string
 	// Orphaned reports whether the client's process has ended. It may be nil.
 	Orphaned func() bool
 
@@ -79,7 +83,7 @@ func (s *Server) Serve(control *os.File) error {
 	if s.LimitBytes != 0 { // Otherwise it waits until the engine is idle, because it takes a third of the start.
 		memory.ReleaseProgram()
 	}
-	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version11)); err != nil {
+	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version12)); err != nil {
 		return clientGone(err)
 	}
 	s.budget.leaveGarbage()

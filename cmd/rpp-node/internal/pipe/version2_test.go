@@ -34,7 +34,7 @@ func TestTheSeedDecidesAHidingProof(t *testing.T) {
 }
 
 func TestHidingCallsAreRefused(t *testing.T) {
-	c, j, short := start(t), newHidingJob(5), newHidingJob(4)
+	c, j := start(t), newHidingJob(5)
 	request := j.request(actionProve)
 	for _, test := range []struct {
 		version byte
@@ -47,7 +47,6 @@ func TestHidingCallsAreRefused(t *testing.T) {
 		{version2, j, withSeed(request, seedA[:31]), "malformed"},
 		{version2, j, request, "malformed"},
 		{version1, j, withSeed(request, seedA), "malformed"},
-		{version2, short, withSeed(short.request(actionProve), seedA), "taller tables"},
 	} {
 		c.version = test.version
 		a := c.call(test.job, test.request)

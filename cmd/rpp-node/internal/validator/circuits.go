@@ -24,6 +24,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/plaintext"
+	"rpp-node/prover/weakness"
 )
 
 // circuitsCmd manages a tenant's registered circuits.
@@ -65,7 +66,7 @@ func (c *circuitsRegisterCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	offline.WarnInsecure(e.Err, circuit.Circuit())
+	offline.Warn(e.Err, circuit.Circuit().Weaknesses(nil, weakness.Leaks|weakness.Unsound))
 	call := c.Call
 	if circuit.SlowToRegister() {
 		call = c.CallMany
@@ -324,7 +325,7 @@ func (c *circuitsShowCmd) Run(e *cli.Env) error {
 			return err
 		}
 		fmt.Fprintln(e.Out)
-		offline.WarnInsecure(e.Err, s)
+		offline.Warn(e.Err, s.Weaknesses(nil, weakness.Leaks|weakness.Unsound))
 		return outline.Print(e.Out, s)
 	})
 }

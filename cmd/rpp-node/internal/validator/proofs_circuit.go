@@ -21,12 +21,17 @@ import (
 	"rpp-node/prover/plaintext"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
+	"rpp-node/prover/weakness"
 )
 
 // runCircuit is submit for a user's own circuit.
 func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 	const why = "this flag is for the built-in families and cannot be used with --circuit"
 	err := cmp.Or(cli.RefuseFlags(line, why, "family", "witness", "bundle", "profile", "hash", "chain-id", "aggregate"), cli.RequireFlags(line, "statement", "traces"))
+	if err != nil {
+		return err
+	}
+	accepted, err := c.Accepted()
 	if err != nil {
 		return err
 	}
@@ -44,7 +49,8 @@ func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 	}
 	defer free()
 	notes.Clear()
-	offline.WarnInsecure(e.Err, r.Circuit.Circuit())
+	offline.Warn(e.Err, r.Circuit.Circuit().Weaknesses(nil, weakness.Unsound&^accepted))
+	r.AcceptWeaknesses = accepted.Strings()
 	r.Name, r.Tenant, r.IdempotencyKey, r.Delivery, r.Urgency = cmp.Or(c.Name, c.label), c.Tenant, c.Key, c.delivery(), c.urgency()
 	c.circuit = r.Circuit
 	r.Progress = feedNotes(notes)

@@ -55,6 +55,7 @@ type proofsSubmitCmd struct {
 	Attach    bool   `help:"With --circuit: send the traces straight to the worker, so that no voter stores them. The command must wait for the proof. This is the default for hiding circuits and for more than 64 MiB." xor:"delivery"`
 	Store     bool   `help:"With --circuit: let the voters store the traces, even if the circuit hides, so that the job continues without this command. The limit is 64 MiB." xor:"delivery"`
 	Bare      bool   `help:"With --circuit and --out: write only the proof, in Plonky3's encoding."`
+	cli.WeaknessFlags
 
 	circuit *caller.Circuit // read from Circuit
 	label   string          // the default of Name
@@ -86,7 +87,7 @@ func (c *proofsSubmitCmd) Run(e *cli.Env, line *kong.Context) error {
 	if c.Circuit != "" {
 		return c.runCircuit(e, line)
 	}
-	if err := cli.RefuseFlags(line, "this flag needs --circuit", "statement", "traces", "name", "bare", "attach", "store"); err != nil {
+	if err := cli.RefuseFlags(line, "this flag needs --circuit", "statement", "traces", "name", "bare", "attach", "store", "accept-weakness"); err != nil {
 		return err
 	}
 	switch n := len(c.Children); {

@@ -430,9 +430,12 @@ type SubmitRequest struct {
 	Priority int32 `protobuf:"varint,16,opt,name=priority,proto3" json:"priority,omitempty"`
 	// The most workers that may share the proof, each of which sees the witness. 1 forbids a split, and 0 sets no
 	// limit. A repeated submission does not change it. Version 0.3.0 and older drop this field, so check it in the response.
-	MaxWorkers    uint32 `protobuf:"varint,17,opt,name=max_workers,json=maxWorkers,proto3" json:"max_workers,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	MaxWorkers uint32 `protobuf:"varint,17,opt,name=max_workers,json=maxWorkers,proto3" json:"max_workers,omitempty"`
+	// For a registered circuit: the names of the weaknesses that the caller accepts, such as short-salt. A job with another
+	// weakness that can leak its witness is refused.
+	AcceptWeaknesses []string `protobuf:"bytes,19,rep,name=accept_weaknesses,json=acceptWeaknesses,proto3" json:"accept_weaknesses,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *SubmitRequest) Reset() {
@@ -582,6 +585,13 @@ func (x *SubmitRequest) GetMaxWorkers() uint32 {
 		return x.MaxWorkers
 	}
 	return 0
+}
+
+func (x *SubmitRequest) GetAcceptWeaknesses() []string {
+	if x != nil {
+		return x.AcceptWeaknesses
+	}
+	return nil
 }
 
 type SubmitResponse struct {
@@ -3325,7 +3335,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\"$\n" +
 	"\x06Values\x12\x1a\n" +
-	"\belements\x18\x01 \x03(\rR\belements\"\x8d\x04\n" +
+	"\belements\x18\x01 \x03(\rR\belements\"\xba\x04\n" +
 	"\rSubmitRequest\x12\x16\n" +
 	"\x06family\x18\x01 \x01(\tR\x06family\x12\x1d\n" +
 	"\awitness\x18\x02 \x01(\fB\x03\x80\x01\x01R\awitness\x12\x18\n" +
@@ -3345,7 +3355,8 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x0edeadline_in_ms\x18\x0f \x01(\x03R\fdeadlineInMs\x12\x1a\n" +
 	"\bpriority\x18\x10 \x01(\x05R\bpriority\x12\x1f\n" +
 	"\vmax_workers\x18\x11 \x01(\rR\n" +
-	"maxWorkers\"e\n" +
+	"maxWorkers\x12+\n" +
+	"\x11accept_weaknesses\x18\x13 \x03(\tR\x10acceptWeaknesses\"e\n" +
 	"\x0eSubmitResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
 	"\bexisting\x18\x02 \x01(\bR\bexisting\x12\x18\n" +

@@ -1,4 +1,4 @@
-package lint
+package lookup
 
 import (
 	"math/bits"
@@ -27,6 +27,12 @@ func RevealedBuses(c *air.Circuit) []string {
 	return slices.DeleteFunc(buses, func(bus string) bool {
 		return !slices.ContainsFunc(users[bus], func(i int) bool { return group[i] != group[users[bus][0]] })
 	})
+}
+
+// GuessableBuses reports for each named bus whether it is no blinding bus.
+func GuessableBuses(c *air.Circuit) map[string]bool {
+	_, _, guessable := describeBuses(c)
+	return guessable
 }
 
 // describeBuses returns the named buses, the table of each of their lookups, and whether they are no blinding buses.

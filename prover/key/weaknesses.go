@@ -1,0 +1,103 @@
+package key
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math/bits"
+	"slices"
+
+	"rpp-node/prover/definition"
+	"rpp-node/prover/field"
+	"rpp-node/prover/lookup"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+	"rpp-node/prover/weakness"
+)
+
+// finders is the list of weaknesses. Each function gets a statement whose parts may be missing.
+var finders = []struct {
+	name weakness.Name
+	find func(*system.System, *verifier.Statement) weakness.List
+}{
+	{weakness.ShortTable, func(s *system.System, st *verifier.Statement) weakness.List { return s.ShortTables(st.LogHeights) }},
+	{weakness.FewCodewords, func(s *system.System, _ *verifier.Statement) weakness.List { return s.FewCodewords() }},
+	{weakness.ShortSalt, shortSalt},
+	{weakness.RevealedBus, revealedBus},
+	{weakness.TableBelowCap, func(s *system.System, st *verifier.Statement) weakness.List { return s.TablesBelowCap(st.LogHeights) }},
+	{weakness.WeakHash, weakHash},
+	{weakness.UnsoundLookup, unsoundLookup},
+	{weakness.UnboundPeriodic, unboundPeriodic},
+}
+
+// Weaknesses returns those weaknesses of a system whose names are in a set. The statement may be nil, or have only
+// its heights. The weaknesses that depend on its missing parts are then omitted.
+func Weaknesses(s *system.System, st *verifier.Statement, among weakness.Set) (found weakness.List) {
+	if st == nil {
+		st = new(verifier.Statement)
+	}
+	for _, f := range finders {
+		if among.Has(f.name) {
+			found = append(found, f.find(s, st)...)
+		}
+	}
+	return found
+}
+
+// leastSaltBits is the size below which a salt can be guessed.
+const leastSaltBits = 31 * system.MinSalt
+
+func shortSalt(s *system.System, _ *verifier.Statement) weakness.List {
+	h, elementBits := s.Hiding(), bits.Len64(uint64(s.Ext.Base.Modulus()))
+	least := (leastSaltBits + elementBits - 1) / elementBits
+	if !s.Hides() || min(h.Salt, h.FoldSalt) >= least {
+		return nil
+	}
+	return weakness.List{{
+		Name:    weakness.ShortSalt,
+		Problem: fmt.Sprintf("the salts of the Merkle trees have %d bits (%d in FRI's trees) instead of %d", h.Salt*elementBits, h.FoldSalt*elementBits, leastSaltBits),
+		Remedy:  fmt.Sprintf("use salts of at least %d elements", least),
+	}}
+}
+
+func revealedBus(s *system.System, _ *verifier.Statement) weakness.List {
+	if !s.Hides() {
+		return nil
+	}
+	revealed := lookup.RevealedBuses(s.Circuit)
+	if len(revealed) == 0 {
+		return nil
+	}
+	return weakness.List{{
+		Name:    weakness.RevealedBus,
+		Problem: fmt.Sprintf("the lookup terminals let anyone confirm a guess of the messages on bus %q", revealed[0]),
+		Remedy:  "exchange a random message between its tables (in Go, set Config.BlindBuses)",
+	}}
+}
+
+func unsoundLookup(s *system.System, st *verifier.Statement) weakness.List {
+	flaw, found := errors.AsType[*lookup.FlawError](cmp.Or(lookup.CheckWidths(s.Circuit), lookup.CheckCounts(s.Circuit, st.LogHeights)))
+	if !found {
+		return nil
+	}
+	return weakness.List{{Name: weakness.UnsoundLookup, Table: flaw.Table, Problem: flaw.Problem, Remedy: flaw.Remedy}}
+}
+
+func unboundPeriodic(s *system.System, st *verifier.Statement) (found weakness.List) {
+	if st.Periodic == nil {
+		return nil
+	}
+	for i, columns := range definition.FixedPeriodic(s.Circuit) {
+		if k := slices.IndexFunc(columns, func(column []field.Elem) bool { return column == nil }); k >= 0 {
+			found = append(found, weakness.Weakness{
+				Name: weakness.UnboundPeriodic, Table: i,
+				Problem: fmt.Sprintf("neither the definition nor the start of the transcript binds periodic column %d of %s", k, s.Circuit.TableLabel(i)),
+				Remedy:  "export the definition and the statement again with this release",
+			})
+		}
+	}
+	if len(found) == 0 || definition.BindsPeriodic(s, st) {
+		return nil
+	}
+	return found
+}
