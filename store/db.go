@@ -1,7 +1,6 @@
 package store
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"runtime"
@@ -150,6 +149,9 @@ func pebbleOptions(o Options, g *gate, lock *pebble.Lock, exists bool) *pebble.O
 		L0CompactionThreshold:       l0Compaction,
 		L0StopWritesThreshold:       l0Stop,
 	}
+	if !o.ReuseLogs {
+		po.Cleaner = logDeleter{}
+	}
 	// One compaction runs at a time, and its end begins the next. Pebble's usual scheduler is this
 	// one with a timer that looks ten times a second whether more may run: never, here.
 	po.CompactionConcurrencyRange = func() (lower, upper int) { return 1, 1 }
@@ -168,13 +170,6 @@ func pebbleOf(db *DB) *pebble.DB { return db.pdb.(*pebble.DB) }
 //
 //go:noinline
 func (db *DB) Flush() error { return pebbleOf(db).Flush() }
-
-// Compact rewrites the table files of the keys in [lower, upper). After a disk fault, it may never return.
-//
-//go:noinline
-func (db *DB) Compact(ctx context.Context, lower, upper []byte) error {
-	return pebbleOf(db).Compact(ctx, lower, upper, false)
-}
 
 // Err is the fault that stopped the store, else the first damage that was met, else nil.
 func (db *DB) Err() error { return db.faults.first() }

@@ -39,6 +39,9 @@ type Options struct {
 	// StopOnCorruption makes damage stop the store, as a failed write does. Without it
 	// the damaged keys fail and the others go on, so that the owner can repair them.
 	StopOnCorruption bool
+	// ReuseLogs lets Pebble write over its old write-ahead logs, which makes a sync cheaper. Deleted
+	// values then stay in those files, so a DB that holds secrets must not set it. See DB.Erase.
+	ReuseLogs bool
 }
 
 // Headroom is what has to stay free on the disk: the larger of the two.

@@ -11,11 +11,11 @@
 //     artifact is quarantined. It is then reported as not found, so that it can be stored again.
 //   - Equal data is stored once.
 //   - Each witness is encrypted on disk with its own random data key, which is wrapped with the
-//     node's store key. When a witness is deleted, its data key is deleted first.
+//     node's store key. When a witness is deleted, its data key is deleted first. A plan then
+//     erases that key from the database's logs and tables.
 //   - A served artifact is deleted only by DropWitness, or by a garbage collection plan that was
 //     saved beforehand. A plan never contains a pinned or referenced artifact.
 //
-// docs/formats/artifact.md specifies the format. Shred starts one goroutine, which ends when Shred
-// returns, or stays blocked if the disk has failed. A caller that waits for another caller's work
+// docs/formats/artifact.md specifies the format. A caller that waits for another caller's work
 // on the same artifact waits on a channel. No lock is held during disk I/O.
 package artifact

@@ -25,8 +25,8 @@ func (s *Store) Plan(now time.Time, referenced func(Digest) bool) (CollectionPla
 }
 
 // Plans reads the store once and returns as many plans as it takes to delete the artifacts for
-// which due returns true, incomplete ones, and damaged ones whose grace is over. Nothing is
-// changed. Execute skips an artifact that is still pinned: see Unpin.
+// which due returns true, incomplete ones, and damaged witnesses, and other damaged ones whose grace is
+// over. Nothing is changed. Execute skips an artifact that is still pinned: see Unpin.
 func (s *Store) Plans(now time.Time, due func(Info) bool) ([]CollectionPlan, error) {
 	var p CollectionPlan
 	old := now.Add(-s.opt.Grace).UnixMilli()
@@ -36,11 +36,13 @@ func (s *Store) Plans(now time.Time, due func(Info) bool) ([]CollectionPlan, err
 		err = s.scan(tableAside, func(d Digest, instance uint64, value []byte) error {
 			item := Item{Digest: d, Instance: instance, Reason: SetAside, Kind: Other}
 			e, err := decodeEvidence(d, value)
-			if err == nil && e.atMS > old {
-				return nil
-			}
 			if r, err := decodeRecord(d, e.record); err == nil {
 				item.Kind, item.SizeBytes = r.kind, r.sizeBytes
+			}
+			// The intact chunks of a damaged witness must not outlive its job, so they get no grace.
+			secret, keyErr := s.exists(tableDataKey.instanceKey(d, instance))
+			if keyErr != nil || err == nil && e.atMS > old && !secret {
+				return keyErr
 			}
 			p.Items = append(p.Items, item)
 			return nil
@@ -80,9 +82,8 @@ type Collected struct {
 // deleted in one step. A plan that is interrupted, by ctx or by the end of the process,
 // is found by PendingPlan. Plans wait for each other.
 //
-// When it returns, the keys of the witnesses that it deleted are no longer in the tables
-// of the store. Copies in a log that Pebble has not reused yet, and in free blocks of the
-// disk, are as safe as the store key.
+// It ends by erasing the data keys of the plan's witnesses from all files of the store. Copies
+// in free blocks of the disk are as safe as the store key.
 func (s *Store) Execute(ctx context.Context, p CollectionPlan, referenced func(Digest) bool) (Collected, error) {
 	var done Collected
 	select {
@@ -97,7 +98,6 @@ func (s *Store) Execute(ctx context.Context, p CollectionPlan, referenced func(D
 	if err := s.writePlan(p); err != nil {
 		return done, err
 	}
-	secrets := false
 	var files []Item
 	for _, item := range p.Items {
 		if err := ctx.Err(); err != nil {
@@ -113,14 +113,16 @@ func (s *Store) Execute(ctx context.Context, p CollectionPlan, referenced func(D
 		}
 		done.DeletedCount++
 		done.DeletedBytes += item.SizeBytes
-		secrets = secrets || item.Kind == Witness
 	}
 	if err := s.removeFiles(p, files); err != nil {
 		return done, err
 	}
-	if secrets {
-		if err := s.Shred(ctx); err != nil {
-			return done, err
+	// Skipped items count too, because an interrupted run of the plan may have deleted them. A damaged
+	// artifact may be a witness whose record is unreadable.
+	if slices.ContainsFunc(p.Items, func(item Item) bool { return item.Kind == Witness || item.Reason == SetAside }) {
+		lower, upper := tableDataKey.bounds()
+		if err := s.db.Erase(ctx, lower, upper); err != nil {
+			return done, fmt.Errorf("artifact: erasing data keys: %w", err)
 		}
 	}
 	batch := s.db.NewBatch()
@@ -230,22 +232,4 @@ func ignoreCorruption(err error) error {
 		return nil
 	}
 	return err
-}
-
-// Shred makes the store rewrite the table of data keys, so that those of witnesses that
-// were deleted are in no file any more but a log that waits for reuse. The store must not
-// be closed meanwhile.
-func (s *Store) Shred(ctx context.Context) error {
-	lower, upper := tableDataKey.bounds()
-	done := make(chan error, 1)
-	go func() { done <- s.db.Compact(ctx, lower, upper) }()
-	select {
-	case err := <-done:
-		if err != nil {
-			return fmt.Errorf("artifact: erasing data keys: %w", err)
-		}
-		return nil
-	case <-s.db.Stopped(): // the call may never return
-		return fmt.Errorf("artifact: erasing data keys: %w", s.db.Err())
-	}
 }

@@ -65,47 +65,82 @@ func TestWitnessIsNowhereOnTheDisk(t *testing.T) {
 	}
 }
 
-// Once a witness is collected, its wrapped key is in no table of the store, even if the plan ends with a proof.
-func TestDroppedKeyIsShredded(t *testing.T) {
-	n := newNode(t)
-	d, proof := n.put(Witness, bytesOf(1, 100)), n.put(Proof, bytesOf(2, 100))
-	keys := n.values(tableDataKey)
-	if err := n.db.Flush(); err != nil {
-		t.Fatal(err)
+// Once a witness is collected, no file of the store has its wrapped key, without which the store key opens nothing.
+func TestKeyOfADeletedWitnessIsErased(t *testing.T) {
+	flush := func(n *node) {
+		if err := n.db.Flush(); err != nil {
+			n.t.Fatal(err)
+		}
 	}
-	inTables := func() (found bool) {
-		names, err := n.fs.List("data")
+	for name, before := range map[string]func(*node, CollectionPlan){
+		"in the log": func(*node, CollectionPlan) {},
+		"in a table": func(n *node, _ CollectionPlan) { flush(n) },
+		"after many logs": func(n *node, _ CollectionPlan) {
+			for i := range 8 {
+				n.put(Other, bytesOf(uint64(100+i), 100))
+				flush(n)
+			}
+		},
+		"after a restart": func(n *node, _ CollectionPlan) { n.reopen() },
+		"after a plan that ended before the erasure": func(n *node, p CollectionPlan) {
+			flush(n)
+			for _, item := range p.Items {
+				if _, err := n.collect(item, nothing, new([]Item)); err != nil {
+					n.t.Fatal(err)
+				}
+			}
+			flush(n)
+			n.reopen()
+		},
+	} {
+		for _, size := range []int{100, fileBytes, 2*ChunkBytes + 1} {
+			n := newNode(t)
+			d := n.put(Witness, bytesOf(1, size))
+			key := n.values(tableDataKey)[0].value
+			kept := n.put(Witness, bytesOf(2, size))
+			n.put(Proof, bytesOf(3, 100))
+			if !grep(t, n.fs, key) {
+				t.Fatal("the test does not see the key")
+			}
+			n.now = start.Add(24 * time.Hour)
+			p, err := n.Plan(n.now, func(other Digest) bool { return other == kept })
+			if err != nil {
+				t.Fatal(err)
+			}
+			before(n, p)
+			if _, err := n.Execute(t.Context(), p, nothing); err != nil {
+				t.Fatal(err)
+			}
+			// Pebble deletes obsolete files in the background. Closing waits for it, and leaves reused logs in place.
+			if err := n.db.Close(); err != nil {
+				t.Fatal(err)
+			}
+			if grep(t, n.fs, key) {
+				t.Errorf("%s, %d bytes: the key is still there", name, size)
+			}
+			n.open()
+			n.expect(d, nil)
+			n.expect(kept, bytesOf(2, size))
+		}
+	}
+}
+
+func TestDamagedWitnessIsNotKeptAsEvidence(t *testing.T) {
+	n := newNode(t)
+	for kind, want := range map[Kind]int{Witness: 1, Proof: 0} {
+		d := n.put(kind, bytesOf(uint64(kind), 100))
+		r, err := n.record(d)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, name := range names {
-			found = found || strings.HasSuffix(name, ".sst") && bytes.Contains(readFile(t, n.fs, "data/"+name), keys[0].value)
+		if _, err := n.setAside(d, r, &damage{why: errors.New("a test")}); !errors.Is(err, ErrCorrupt) {
+			t.Fatal(err)
 		}
-		return found
+		p, err := n.Plan(n.now, nothing)
+		if got := slices.DeleteFunc(p.Items, func(item Item) bool { return item.Digest != d }); err != nil || len(got) != want {
+			t.Errorf("the plan for a damaged %v has %v: %v", kind, got, err)
+		}
 	}
-	if len(keys) != 1 || !inTables() {
-		t.Fatalf("%d keys; the test does not see them", len(keys))
-	}
-	n.now = start.Add(24 * time.Hour)
-	p, err := n.Plan(n.now, nothing)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if p.Items[0].Digest == proof {
-		slices.Reverse(p.Items)
-	}
-	if _, err := n.Execute(t.Context(), p, nothing); err != nil {
-		t.Fatal(err)
-	}
-	n.expect(d, nil)
-	// Pebble deletes obsolete tables in the background; closing waits for it.
-	if err := n.db.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if inTables() {
-		t.Error("the key is still there")
-	}
-	n.open()
 }
 
 // Without the store key, or with another, witnesses are neither read nor written nor

@@ -11,7 +11,7 @@ import (
 
 // Benchmarks run on a real disk: a sync costs what it costs there.
 func benchLog(b *testing.B) *Log {
-	db, err := store.Open(store.Options{Dir: b.TempDir()})
+	db, err := store.Open(store.Options{Dir: b.TempDir(), ReuseLogs: true})
 	if err != nil {
 		b.Fatal(err)
 	}

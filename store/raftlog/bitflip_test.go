@@ -63,7 +63,7 @@ func buildImage(t *testing.T, fsys vfs.FS) (*store.DB, []byte) {
 
 // readImage reads everything that the image was given. Any error is fine; other data is not.
 func readImage(fsys vfs.FS, snapshot []byte) (wrong string, err error) {
-	db, err := store.Open(store.Options{FS: fsys, Dir: "raft", CacheBytes: 1 << 20, MemTableBytes: 256 << 10, StopOnCorruption: true})
+	db, err := store.Open(store.Options{FS: fsys, Dir: "raft", CacheBytes: 1 << 20, MemTableBytes: 256 << 10, StopOnCorruption: true, ReuseLogs: true})
 	if err != nil {
 		return "", err
 	}

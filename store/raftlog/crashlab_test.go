@@ -91,7 +91,7 @@ func (l *lab) note(wrong string) {
 }
 
 func (l *lab) start(n *labNode) {
-	db, err := store.Open(store.Options{FS: n.fs, Dir: "raft", CacheBytes: 1 << 20, MemTableBytes: 128 << 10, StopOnCorruption: true})
+	db, err := store.Open(store.Options{FS: n.fs, Dir: "raft", CacheBytes: 1 << 20, MemTableBytes: 128 << 10, StopOnCorruption: true, ReuseLogs: true})
 	if err != nil {
 		l.t.Fatalf("%s: %v", n.id, err)
 	}

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"log/slog"
@@ -169,8 +170,38 @@ func TestDeletedJobLeavesAWitnessThatIsUsedAgain(t *testing.T) {
 		v.pass(time.Second)
 		again(v, witness)
 		v.collect()
-		v.wantDeletedAfter("the witness of "+name, witness, keep)
+		v.wantDeletedAfter("the witness of "+name, witness, map[string]time.Duration{"another upload": jobWait, "another job": keep}[name])
 	}
+}
+
+// A voter that gets its state from a snapshot has no record of the deletion.
+func TestVoterThatMissedADeletionDeletesTheWitness(t *testing.T) {
+	v := finalisedVoter(t, 5*time.Hour)
+	deleted, kept := v.submit("deleted"), v.submit("kept")
+	v.apply(&fsm.CancelTenantJobs{Tenant: "t"})
+	v.apply(&fsm.DeleteJobs{Tenant: "t", Jobs: []fsm.JobID{fsm.JobIDOf([]byte("deleted"))}})
+	var snapshot bytes.Buffer
+	_, err := v.state.Snapshot().WriteTo(&snapshot)
+	v.must(err)
+	v.state, err = fsm.ReadSnapshot(&snapshot)
+	v.must(err)
+	v.pass(jobWait - pauseMax)
+	if v.collect(); !v.collector.dueSoon {
+		t.Error("the next round may come more than three minutes after the deletion")
+	}
+	v.wantDeletedAfter("the witness", deleted, pauseMax)
+	if !v.has(kept) || v.collector.dueSoon {
+		t.Error("the other witness is deleted, or the rounds stay frequent")
+	}
+}
+
+func TestRestoreDoesNotDelayTheDeletionOfAWitness(t *testing.T) {
+	v := finalisedVoter(t, 5*time.Hour)
+	witness := v.submit("job")
+	v.apply(&fsm.CancelTenantJobs{Tenant: "t"})
+	v.collector.Hold(v.now)
+	v.apply(&fsm.DeleteJobs{Tenant: "t", Jobs: []fsm.JobID{fsm.JobIDOf([]byte("job"))}})
+	v.wantDeletedAfter("the witness", witness, settle)
 }
 
 // No round sees the end of this job, because the state forgets it at once.

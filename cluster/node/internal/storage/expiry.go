@@ -39,7 +39,11 @@ func (ex *Expiry) Run(ctx context.Context) {
 		var keepMS int64
 		ex.Machine.View(func(s *fsm.State) { keepMS = s.Configuration().RetentionMS })
 		now := ex.Self.Now()
-		if now.Sub(last).Abs() < roundPause(time.Duration(keepMS)*time.Millisecond) {
+		pause := roundPause(time.Duration(keepMS) * time.Millisecond)
+		if ex.Retention.dueSoon {
+			pause = pauseMin
+		}
+		if now.Sub(last).Abs() < pause {
 			continue
 		}
 		last = now

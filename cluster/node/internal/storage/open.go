@@ -81,7 +81,7 @@ func dropWitnesses(a *artifact.Store) error {
 
 // OpenRaft opens the store of a voter's Raft log.
 func (st *Stores) OpenRaft() (err error) {
-	st.raftDB, err = st.database(store.Options{Dir: st.Self.Dir.Raft(), BallastOf: st.Data, StopOnCorruption: true})
+	st.raftDB, err = st.database(store.Options{Dir: st.Self.Dir.Raft(), BallastOf: st.Data, StopOnCorruption: true, ReuseLogs: true})
 	if err != nil {
 		return err
 	}

@@ -10,9 +10,11 @@ import (
 )
 
 const (
-	// settle is the least time that an artifact is kept after it was put. A submission stores its
-	// witness and commits its job within that time, or fails.
+	// settle is the least time that an artifact is kept after it was put.
 	settle = time.Minute
+	// jobWait is how long a witness waits for its job to appear in the state. A submission stores its
+	// witness and commits its job within two minutes, or fails.
+	jobWait = 150 * time.Second
 	// holdTime is how long one call of Hold suspends the collection.
 	holdTime = 10 * time.Minute
 	// The bounds of the pause between two rounds.
@@ -39,6 +41,8 @@ type Round struct {
 type Retention struct {
 	heldUntilMS atomic.Int64
 	uses        map[artifact.Digest]use
+	// dueSoon says that a witness without a job is about to become due, so the next round must come early.
+	dueSoon bool
 }
 
 // use is what the jobs in the state have told about an artifact.
@@ -49,8 +53,15 @@ type use struct {
 	discarded bool
 }
 
+// hasLostJob reports whether a witness has no job in the state, although no job of it can have expired. The job was
+// then deleted, or never accepted. A voter that was down or has restarted learns of a deletion only in this way.
+func (u use) hasLostJob(now, put time.Time, keepJobs time.Duration) bool {
+	hasJob := u.seenMS == now.UnixMilli() && !u.discarded
+	return !hasJob && now.Sub(time.UnixMilli(max(put.UnixMilli(), u.endedMS))) < keepJobs
+}
+
 // Hold suspends the collection for a while, so that the proofs of a backup stay until the backup
-// is restored. It may be called from any goroutine.
+// is restored. The witnesses of deleted jobs are still collected. Hold may be called from any goroutine.
 func (c *Retention) Hold(now time.Time) { c.heldUntilMS.Store(now.Add(holdTime).UnixMilli()) }
 
 func (c *Retention) held(now time.Time) bool {
@@ -60,18 +71,16 @@ func (c *Retention) held(now time.Time) bool {
 
 // Collect deletes everything that is due.
 func (c *Retention) Collect(ctx context.Context, r Round) (total artifact.Collected, err error) {
-	if c.held(r.Now) {
-		return total, nil
-	}
 	c.observe(r)
-	needed := r.needed()
-	plans, err := c.plan(r, needed)
+	needed, uses := r.needed(), c.uses
+	spared := func(d artifact.Digest) bool { return needed[d] || c.held(r.Now) && !uses[d].discarded }
+	plans, err := c.plan(r, spared)
 	for i := 0; err == nil && i < len(plans); i++ {
 		if i > 0 {
 			needed = r.needed() // a long round must not go by an old state
 		}
 		var done artifact.Collected
-		done, err = r.Store.Execute(ctx, plans[i], func(d artifact.Digest) bool { return needed[d] || c.held(r.Now) })
+		done, err = r.Store.Execute(ctx, plans[i], spared)
 		total.DeletedCount += done.DeletedCount
 		total.DeletedBytes += done.DeletedBytes
 		total.SkippedCount += done.SkippedCount
@@ -91,6 +100,18 @@ func (r Round) needed() map[artifact.Digest]bool {
 	return set
 }
 
+// circuitBlobs returns the artifacts that were stored as parts of circuits. The store knows them as witnesses, but their
+// upload can take much longer than a submission.
+func (r Round) circuitBlobs() (map[artifact.Digest]bool, error) {
+	set := map[artifact.Digest]bool{}
+	err := r.Store.Charges(func(c artifact.Charge) {
+		if fsm.ArtifactKind(c.Purpose) == fsm.CircuitArtifact {
+			set[c.Digest] = true
+		}
+	})
+	return set, err
+}
+
 // observe notes the artifacts of the jobs that ended recently enough to affect a decision.
 func (c *Retention) observe(r Round) {
 	if c.uses == nil {
@@ -102,22 +123,33 @@ func (c *Retention) observe(r Round) {
 	r.View(func(s *fsm.State) {
 		for _, d := range s.Discarded() { // A job below replaces the record of an artifact that it shares.
 			gone := use{seenMS: d.AtMS, discarded: true}
-			c.uses[artifact.Digest(d.Witness)], c.uses[artifact.Digest(d.Proof)] = gone, gone
+			c.uses[artifact.Digest(d.Witness)], c.uses[artifact.Digest(d.Proof)] = gone, use{seenMS: d.AtMS}
 		}
 		s.JobArtifacts(func(d fsm.Digest, endedMS int64) {
 			if endedMS == 0 { // the job is live
 				endedMS = nowMS
 			}
-			if endedMS >= sinceMS && endedMS <= futureMS { // a later date is of a clock that was ahead
-				c.uses[artifact.Digest(d)] = use{endedMS: max(endedMS, c.uses[artifact.Digest(d)].endedMS), seenMS: nowMS}
+			if endedMS < sinceMS {
+				return
 			}
+			if endedMS > futureMS { // the date is of a clock that was ahead
+				endedMS = 0
+			}
+			c.uses[artifact.Digest(d)] = use{endedMS: max(endedMS, c.uses[artifact.Digest(d)].endedMS), seenMS: nowMS}
 		})
 	})
 }
 
 // plan returns the plan that was interrupted, if any, and plans for everything that is due. It
 // removes the pins of those artifacts, and forgets the uses that no longer matter.
-func (c *Retention) plan(r Round, needed map[artifact.Digest]bool) ([]artifact.CollectionPlan, error) {
+func (c *Retention) plan(r Round, spared func(artifact.Digest) bool) ([]artifact.CollectionPlan, error) {
+	circuits, err := r.circuitBlobs()
+	if err != nil {
+		return nil, err
+	}
+	var keepJobs time.Duration
+	r.View(func(s *fsm.State) { keepJobs = time.Duration(s.Configuration().RetentionMS) * time.Millisecond })
+	c.dueSoon = false
 	var pinned, postdated []artifact.Info
 	kept := map[artifact.Digest]use{}
 	plans, err := r.Store.Plans(r.Now, func(info artifact.Info) bool {
@@ -129,7 +161,12 @@ func (c *Retention) plan(r Round, needed map[artifact.Digest]bool) ([]artifact.C
 			u = use{endedMS: r.Now.UnixMilli(), seenMS: r.Now.UnixMilli()}
 		}
 		isPinned := !info.PinnedUntil.Before(r.Now)
-		if needed[info.Digest] || !due(r, info.Kind, put, isPinned, u) {
+		isDue := due(r, info.Kind, put, isPinned, u)
+		if !isDue && info.Kind == artifact.Witness && !circuits[info.Digest] && u.hasLostJob(r.Now, put, keepJobs) {
+			isDue = r.Now.Sub(put) >= jobWait
+			c.dueSoon = c.dueSoon || !isDue && r.Now.Sub(put) >= jobWait-pauseMax && !spared(info.Digest)
+		}
+		if spared(info.Digest) || !isDue {
 			if u.seenMS != 0 && (isPinned || time.UnixMilli(u.endedMS).Sub(put) > settle) {
 				kept[info.Digest] = u
 			}

@@ -124,10 +124,14 @@ func TestWitnessOfADeletedJobIsNotKept(t *testing.T) {
 	}
 }
 
-func TestArtifactWithoutAJobIsKeptForAnHour(t *testing.T) {
+func TestProofOrCircuitWithoutAJobIsKeptForAnHour(t *testing.T) {
 	for kind, keepWitnesses := range map[artifact.Kind]time.Duration{artifact.Witness: 0, artifact.Proof: 240 * time.Hour} {
 		v := newVoter(t, keepWitnesses, time.Hour)
-		if got := v.lifetime(v.put(kind, []byte("bytes")), 2*time.Hour); got < time.Hour || got > time.Hour+pauseMax {
+		d := v.put(kind, []byte("bytes"))
+		if kind == artifact.Witness { // The pieces of a circuit are stored like this.
+			v.must(v.store.SetCharge(artifact.Charge{Digest: d, Owner: "t", Purpose: uint8(fsm.CircuitArtifact)}))
+		}
+		if got := v.lifetime(d, 2*time.Hour); got < time.Hour || got > time.Hour+pauseMax {
 			t.Errorf("a %s stayed for %s", kind, got)
 		}
 	}
