@@ -79,6 +79,9 @@ func checkChunk(r *internalv1.ChunkRequest) error {
 }
 
 func checkNoteFetched(r *internalv1.NoteFetchedRequest) error {
+	if len(r.Tenants) != 0 && len(r.Tenants) != len(r.Jobs) {
+		return badField("tenants", "must name one tenant for each job")
+	}
 	for _, id := range r.Jobs {
 		if err := checkDigest("jobs", id); err != nil {
 			return err

@@ -272,7 +272,7 @@ func TestSharedNodeLivesWhileAnAggregationHasIt(t *testing.T) {
 }
 
 func TestAggregationKeepsItsJobs(t *testing.T) {
-	l, p := newLab(), plan("a", 0, 1)
+	l, p := labOf(FetchesVersion-1), plan("a", 0, 1)
 	l.leaves(t, "a", 0, 1, 2)
 	l.accept(t, p.submit(), &Configure{Configuration: Configuration{9, 9, 1, time.Minute.Milliseconds()}})
 	l.prove(t, p, 0)

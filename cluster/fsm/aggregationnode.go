@@ -128,7 +128,8 @@ func (c *SubmitNode) apply(t *transition) *fault.Error {
 	}
 	id, node := JobIDOf(c.Spec), int(c.Node)
 	nodeExists := uint64(c.Node) < uint64(len(a.Nodes))
-	isWrongRoot := node == len(a.Nodes)-1 && id != a.Root // The last node is the root, whose job ID is known in advance.
+	isRoot := node == len(a.Nodes)-1
+	isWrongRoot := isRoot && id != a.Root // The root's job ID is known in advance.
 	switch {
 	case !nodeExists || !c.IsNode() || isWrongRoot:
 		return fault.New(fault.CodeField, "job %s is not node %d of aggregation %s", id, uint64(c.Node)+1, a.ID)
@@ -140,6 +141,7 @@ func (c *SubmitNode) apply(t *transition) *fault.Error {
 	// Submit the job as if the aggregation's tenant had asked for it. A job's ID is a digest of what it proves, so the
 	// job may already exist, for example from an earlier aggregation of the same inputs. The tenant then shares it.
 	submit := SubmitJob{Tenant: a.Tenant, IdempotencyKey: AggregateFamily + ":" + id.String(), Statement: c.Statement, Demand: c.Demand}
+	submit.isInnerNode = !isRoot && t.logVersion() >= FetchesVersion
 	existing, err := submit.findJob(t, id)
 	if err != nil {
 		return err
@@ -147,7 +149,8 @@ func (c *SubmitNode) apply(t *transition) *fault.Error {
 	if err := cmp.Or(t.CheckAggregationRunnable(a), submit.checkSpecNotQuarantined(t, id), submit.checkSubscriptions(existing)); err != nil {
 		return err
 	}
-	if !submit.isRepeat(existing) {
+	// The root may be an inner node of an earlier aggregation. A new subscription makes the tenant wait for its proof.
+	if !submit.isRepeat(existing) || isRoot && t.logVersion() >= FetchesVersion && !existing.AwaitsFetchBy(a.Tenant) {
 		var children []*Job
 		for _, position := range a.Nodes[node].Children {
 			children = append(children, t.jobs[a.JobAt(int(position))])

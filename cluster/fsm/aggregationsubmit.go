@@ -53,6 +53,7 @@ func (c *SubmitAggregation) apply(t *transition) *fault.Error {
 	t.beginAppend(a)       // This matters only if the aggregation appends to a History.
 	t.releaseIfComplete(a) // Without nodes, the root is the only input, which may already be released.
 	t.result.Aggregation = t.aggregations[id]
+	t.trimOnAdmission()
 	return nil
 }
 
@@ -74,7 +75,8 @@ func (s *State) PrepareAggregation(l *AggregationLayout) (repeated *Aggregation,
 	if _, err := s.admitAggregation(l, id); err != nil {
 		return nil, nil, err
 	}
-	return nil, s.InputSpecs(l), cmp.Or(s.checkInputsNotWithdrawn(l), s.checkAggregationLimits(l))
+	nodesMax := 2 * len(l.Inputs) // see maxNodes
+	return nil, s.InputSpecs(l), cmp.Or(s.checkInputsNotWithdrawn(l), s.checkAggregationLimits(l), s.checkNoProofDisplaced(nodesMax))
 }
 
 // InputSpecs returns the specs of the inputs, whose jobs must exist, as those of a live aggregation do. The specs are
@@ -121,7 +123,8 @@ func (s *State) admitAggregation(l *AggregationLayout, id AggregationID) ([]*Job
 }
 
 // checkAggregationLimits returns an error if adding l would exceed the tenant's or the cluster's limits on live
-// aggregations. The limits bound their number, and their positions (inputs and nodes) in total.
+// aggregations. The limits bound their number, and their positions (inputs and nodes) in total. The root's proof also
+// needs a place among the finished jobs.
 func (s *State) checkAggregationLimits(l *AggregationLayout) *fault.Error {
 	count, positions := 1, l.PositionCount()
 	ownCount, ownPositions := count, positions
@@ -141,5 +144,5 @@ func (s *State) checkAggregationLimits(l *AggregationLayout) *fault.Error {
 		return fault.New(fault.CodeAggregateQuota, "the cluster may have %d unfinished aggregations, with %d inputs and nodes in total",
 			maxLiveAggregations, maxLivePositions)
 	}
-	return nil
+	return s.checkPlace(l.Tenant)
 }

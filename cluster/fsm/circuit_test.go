@@ -121,7 +121,7 @@ func TestCircuitCommands(t *testing.T) {
 		{name: "another tenant's proof", given: []Command{put(), putCircuit("b", 1), job(), release(0, d(9), 0, 1)}, when: submitCircuit(0, "b", 1), want: fault.CodeNoCircuit},
 		{name: "another tenant removes", given: []Command{put()}, when: drop("b"), want: fault.CodeNoCircuit},
 		{name: "remove under a live job", given: []Command{put(), job()}, when: drop("a"), want: fault.CodeCircuitInUse},
-		{name: "remove takes the finished jobs", given: []Command{put(), job(), release(0, d(9), 0, 1)}, when: drop("a"), then: func(t *testing.T, l *lab, _ Result) {
+		{name: "remove takes the finished jobs", given: []Command{put(), job(), release(0, d(9), 0, 1), fetched(0)}, when: drop("a"), then: func(t *testing.T, l *lab, _ Result) {
 			if len(l.s.jobs) != 0 {
 				t.Error("a job outlives its circuit")
 			}

@@ -1,6 +1,11 @@
 package fsm
 
 import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/wire"
 )
@@ -120,7 +125,7 @@ func (c *RenameCircuit) apply(t *transition) *fault.Error {
 }
 
 // DropCircuit removes a tenant's circuit that has no live (waiting or running) job, together with its finished jobs and
-// their proofs.
+// their proofs. From FetchesVersion on, the tenant must have fetched those proofs.
 type DropCircuit struct {
 	Header
 	Tenant      string
@@ -134,16 +139,54 @@ func (c *DropCircuit) serialize(w *wire.Coder) {
 	w.Fixed(c.Fingerprint[:], "fingerprint")
 }
 
-func (c *DropCircuit) apply(t *transition) *fault.Error {
+// AdmitDrop returns an error if the circuit must not be removed. The leader calls it before it proposes the command,
+// because log versions before FetchesVersion do not protect unfetched proofs.
+func (s *State) AdmitDrop(c *DropCircuit) *fault.Error {
 	key := circuitKey{c.Tenant, c.Fingerprint}
-	if t.circuits[key] == nil {
-		return NoCircuitError(c.Tenant, c.Fingerprint)
+	return cmp.Or(s.checkCircuitRemovable(key), s.checkProofsFetched(key))
+}
+
+func (s *State) checkCircuitRemovable(key circuitKey) *fault.Error {
+	if s.circuits[key] == nil {
+		return NoCircuitError(key.tenant, key.fingerprint)
 	}
-	if err := t.checkCircuitIdle(key); err != nil {
+	if err := s.checkCircuitIdle(key); err != nil || s.jobsByCircuit[key].isEmpty() {
 		return err
 	}
-	if err := t.checkNotFrozen(RegisteredFamily); err != nil && !t.jobsByCircuit[key].isEmpty() {
-		return err // An operator has frozen registered circuits, and their proofs may have to be verified again.
+	return s.checkNotFrozen(RegisteredFamily) // The proofs of frozen circuits may have to be verified again.
+}
+
+// checkProofsFetched returns an error that names the first jobs of a circuit whose proofs have not been fetched.
+func (s *State) checkProofsFetched(key circuitKey) *fault.Error {
+	var unfetched []string
+	for id := range s.jobsByCircuit[key].finished {
+		if s.jobs[id].AwaitsFetch() {
+			unfetched = append(unfetched, id.String()[:16])
+		}
+	}
+	if len(unfetched) == 0 {
+		return nil
+	}
+	slices.Sort(unfetched)
+	const shown = 10
+	names := strings.Join(unfetched[:min(len(unfetched), shown)], " ")
+	if more := len(unfetched) - shown; more > 0 {
+		names += fmt.Sprintf(" and %d more", more)
+	}
+	err := fault.New(fault.CodeCircuitInUse, "circuit %s has proofs that tenant %s has not fetched, in these jobs: %s", key.fingerprint, key.tenant, names)
+	err.Remedy = "fetch each proof with 'rpp-node jobs fetch JOB -o FILE', or give the proofs up with 'rpp-node jobs delete JOB...'"
+	return err
+}
+
+func (c *DropCircuit) apply(t *transition) *fault.Error {
+	key := circuitKey{c.Tenant, c.Fingerprint}
+	if err := t.checkCircuitRemovable(key); err != nil {
+		return err
+	}
+	if t.logVersion() >= FetchesVersion {
+		if err := t.checkProofsFetched(key); err != nil {
+			return err
+		}
 	}
 	removed := t.removeCircuits(t.circuits[key])
 	if removed {

@@ -22,7 +22,7 @@ var (
 
 // CommandVersion is the newest log version that this release can read and write. A node announces it to the cluster.
 // The cluster uses a version only after a Finalise has enabled it; see State.LogVersion.
-const CommandVersion = 10
+const CommandVersion = 11
 
 // Command is a change of the state that the cluster agrees on. Only this package can implement it.
 type Command interface {
@@ -119,6 +119,7 @@ const (
 	kindPutPieces         kind = 184
 	kindPutSettings       kind = 190
 	kindOverrideSetting   kind = 191
+	kindNoteDownloads     kind = 192
 )
 
 // kindVersions maps a kind to the log version that introduced it. It omits the kinds of version 1. Version 7
@@ -178,6 +179,8 @@ var kindVersions = map[kind]uint8{
 
 	kindOverrideSetting: OverridesVersion,
 	kindSuspectWorkers:  suspectsVersion,
+
+	kindNoteDownloads: FetchesVersion,
 }
 
 // version returns the log version that introduced the kind. Commands of the kind are always encoded with that version.
@@ -256,6 +259,7 @@ var commandConstructors = map[kind]func() Command{
 	kindPutPieces:         func() Command { return new(encodedPieces) },
 	kindPutSettings:       func() Command { return new(PutSettings) },
 	kindOverrideSetting:   func() Command { return new(OverrideSetting) },
+	kindNoteDownloads:     func() Command { return new(NoteDownloads) },
 }
 
 // Encode returns the canonical encoding of a command. It returns an error for the user if a field or the whole command

@@ -33,6 +33,7 @@
 //   - Every command is idempotent: once it has done all its work, repeating it at once changes no record. Some
 //     commands, such as Expire, need several rounds for their work.
 //   - A released job never changes its proof, and has receipts from a quorum of voters.
+//   - From log version 11 on, a proof that a tenant has yet to fetch stays until it expires or its job is deleted.
 //   - A job in the state Accepted has an active subscription. A Cancelled or Quarantined job has none.
 //   - A live job of a registered circuit has one tenant, whose registration of the circuit exists.
 //   - A node of an aggregation is submitted only when its children are released. Every job of a live

@@ -7,10 +7,9 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// This file ends live (waiting or running) jobs, and limits the number of finished jobs that the state keeps. Equal
-// requests share one job, and each request is a Subscription to that job. A job ends when a quorum of voters has
-// verified its proof (see ReleaseJob), when it fails, or when its last active subscription is withdrawn. Each of these
-// leads to finishJob.
+// This file ends live (waiting or running) jobs. Equal requests share one job, and each request is a Subscription to
+// that job. A job ends when a quorum of voters has verified its proof (see ReleaseJob), when it fails, or when its last
+// active subscription is withdrawn. Each of these leads to finishJob.
 //
 // A rule that depends on logVersion was introduced in that version. Older entries must still replay without it.
 
@@ -155,55 +154,6 @@ func (t *transition) finishJob(old, next *Job, state JobState) {
 	t.emit(Event{Kind: JobChanged, Job: next.ID, State: state})
 	t.propagateJobEnd(next)
 	t.trimFinished()
-}
-
-// trimFinished forgets the finished jobs beyond FinishedJobsMax, oldest first. It keeps pinned jobs, which an
-// aggregation or a history still needs (pin.go), and those jobs do not count against the limit. Its work per call is
-// bounded, so it may take several calls to reach a lowered limit.
-//
-// From TenantsVersion on, the jobs of a tenant that has at most an equal share of the limit are forgotten last, so that
-// a busier tenant does not displace its proofs. Every search has to skip those jobs, which is slow. To search less
-// often, trimFinished forgets an extra limit/trimBatches jobs of the other tenants.
-func (t *transition) trimFinished() {
-	limit := int(t.config.FinishedJobsMax)
-	excess := min(t.unpinnedFinishedCount()-limit, maxJobsPerCommand)
-	if excess > 0 && t.logVersion() >= TenantsVersion {
-		share := limit / len(t.spaceByTenant)
-		isWithinShare := func(s Subscription) bool { return t.spaceByTenant[s.Tenant].jobCount <= share }
-		excess -= t.forgetOldest(excess+limit/trimBatches, func(j *Job) bool {
-			return !slices.ContainsFunc(j.Subscriptions, isWithinShare)
-		})
-	}
-	t.forgetOldest(excess, func(*Job) bool { return true })
-}
-
-// unpinnedFinishedCount returns the number that is compared with FinishedJobsMax: the finished jobs, minus one for each
-// pinned job, even if the pinned job is live.
-func (s *State) unpinnedFinishedCount() int {
-	return len(s.jobs) - s.countByState[Accepted] - len(s.pins)
-}
-
-// forgetOldest forgets the oldest finished jobs that match and are not pinned, and returns their number. That number is
-// at most count, and at most maxJobsPerCommand.
-func (t *transition) forgetOldest(count int, match func(*Job) bool) int {
-	var oldest []*Job
-	for j := range t.finishedJobs.jobs() {
-		if len(oldest) >= min(count, maxJobsPerCommand) {
-			break
-		}
-		// Keep the jobs that the current command has ended. The end of one job can cancel many nodes of aggregations,
-		// each of which calls trimFinished, and the command's result still needs that job.
-		if j.FinishIndex == t.applied && t.logVersion() >= AggregatesVersion {
-			break
-		}
-		if !t.isPinned(j.ID) && match(j) {
-			oldest = append(oldest, j)
-		}
-	}
-	for _, j := range oldest {
-		t.forgetJob(j)
-	}
-	return len(oldest)
 }
 
 // forgetJob removes a finished job.

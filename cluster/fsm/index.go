@@ -12,6 +12,7 @@ type jobIndex struct {
 	jobsByCircuit          map[circuitKey]circuitJobs // the jobs of each registered circuit
 	spaceByTenant          map[string]*jobSpace       // the disk space of each tenant's jobs
 	reservedBytes          uint64                     // disk space reserved for the proofs of live jobs
+	unfetchedCount         int                        // the jobs for which AwaitsFetch is true
 	deadlines              map[JobID]int64            // the earliest deadline of each live job that has one, in Unix ms
 	countByState           [Quarantined + 1]int       // Quarantined is the last state
 	allJobs                jobList                    // in the order in which they were accepted or last revived

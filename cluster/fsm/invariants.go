@@ -120,7 +120,11 @@ func (s *State) checkJobs() error {
 	if n := s.countByState[Accepted]; n > maxLiveJobs+maxPinned {
 		return fmt.Errorf("%d live jobs", n)
 	}
-	if n := len(s.jobs) - s.countByState[Accepted]; n > MaxFinishedJobs+maxPinned {
+	finishedMax := MaxFinishedJobs + maxPinned
+	if s.LogVersion() >= FetchesVersion { // Tenants may have asked for all proofs again before the live jobs ended.
+		finishedMax += maxLiveJobs
+	}
+	if n := len(s.jobs) - s.countByState[Accepted]; n > finishedMax {
 		return fmt.Errorf("%d finished jobs", n)
 	}
 	return nil
@@ -197,6 +201,8 @@ func (s *State) checkIndex() error {
 		return fmt.Errorf("index: jobs of circuits")
 	case !maps.EqualFunc(fresh.spaceByTenant, s.spaceByTenant, (*jobSpace).equal) || fresh.reservedBytes != s.reservedBytes:
 		return fmt.Errorf("index: disk space of tenants")
+	case fresh.unfetchedCount != s.unfetchedCount:
+		return fmt.Errorf("index: unfetched proofs")
 	case !maps.Equal(fresh.deadlines, s.deadlines):
 		return fmt.Errorf("index: deadlines")
 	case fresh.countByState != s.countByState:

@@ -59,7 +59,7 @@ func TestInvariantsBite(t *testing.T) {
 		{"keys in use", func(s *State) { s.liveCountByFingerprint[d(1)]++ }},
 		{"counters", func(s *State) { s.countByState[Failed]++ }},
 		{"live jobs", func(s *State) { s.countByState[Accepted] = maxLiveJobs + maxPinned + 1 }},
-		{"finished jobs", func(s *State) { s.countByState[Accepted] = -MaxFinishedJobs - maxPinned }},
+		{"finished jobs", func(s *State) { s.countByState[Accepted] = -MaxFinishedJobs - maxPinned - maxLiveJobs }},
 		{"1025 variants", func(s *State) {
 			for i := range maxVariants {
 				s.keys[VariantID{Family: fmt.Sprint(i)}] = nil

@@ -188,6 +188,9 @@ type Subscription struct {
 	SinceMS int64
 	Status  SubscriptionStatus
 	EndedMS int64 // when it was withdrawn; 0 while it is active, and in log versions before TenantsVersion
+	// Fetched is true if the tenant has downloaded the proof, or does not wait for it because it is an inner node of an
+	// aggregation. It is false for a registered circuit (see Job.Fetched), and in log versions before FetchesVersion.
+	Fetched bool
 	Urgency
 }
 
@@ -268,6 +271,9 @@ func (j *Job) serialize(w *wire.Coder, version uint32) {
 		if version >= TenantsVersion {
 			w.Millis(&s.EndedMS, "withdrawn")
 			s.Urgency.serialize(w)
+		}
+		if version >= FetchesVersion {
+			w.Bool(&s.Fetched, "fetched")
 		}
 	})
 	if j.State == Released {

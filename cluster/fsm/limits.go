@@ -38,7 +38,7 @@ const (
 	MaxWorkers = 1024
 	// MaxRetired bounds the workers that one RetireWorkers command removes.
 	MaxRetired = 256
-	// MaxFinishedJobs bounds the finished jobs that are not pinned (pin.go), whatever the retention is.
+	// MaxFinishedJobs bounds the finished jobs that are not pinned (pin.go), whatever the retention is. See finishedlimit.go.
 	MaxFinishedJobs = 200_000
 	// MaxRetention bounds the retention period of finished jobs.
 	MaxRetention = 366 * 24 * time.Hour
@@ -86,6 +86,8 @@ const (
 	maxSuspectWorkers = 1024
 	// MaxFetched bounds the jobs that one NoteFetched command lists.
 	MaxFetched = 1024
+	// MaxDownloads bounds the downloads that one NoteDownloads command lists.
+	MaxDownloads = 512
 
 	// circuitFreshMS is how long a new registration is expected to wait for its first job.
 	circuitFreshMS = int64(10 * time.Minute / time.Millisecond)

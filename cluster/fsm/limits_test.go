@@ -60,10 +60,10 @@ func TestFinishedJobsAreLimited(t *testing.T) {
 	l := newLab()
 	conf := l.s.Configuration()
 	conf.FinishedJobsMax = 2
-	l.must(t, &Configure{Configuration: conf})
 	for i := range 3 {
 		l.must(t, submit(i, "a", fmt.Sprint(i)))
 	}
+	l.must(t, &Configure{Configuration: conf})
 	l.must(t, cancel("a", "1"))
 	l.must(t, cancel("a", "0"))
 	r := l.must(t, cancel("a", "2"))

@@ -87,6 +87,7 @@ func draw(t *rapid.T, l *lab) Command {
 		"dropCircuit":       func() Command { return &DropCircuit{Tenant: tenant, Fingerprint: circuitID(i % 2)} },
 		"submitCircuit":     func() Command { return submitCircuit(i, tenant, i%2) },
 		"fetched":           func() Command { return fetched(i) },
+		"downloaded":        func() Command { return downloaded(tenant, job(i)) },
 		"aggregate":         func() Command { return drawPlan(l, tenant, i).submit() },
 		"submitNode":        func() Command { return l.node(drawPlan(l, tenant, i), int(digest[0])%2) },
 		"releaseNode":       func() Command { return releaseOf(drawPlan(l, tenant, i).job(int(digest[0]) % 2)) },

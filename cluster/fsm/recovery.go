@@ -196,7 +196,8 @@ func (s *State) failJobsWithLostProof(cause string, isStored func(ArtifactKind, 
 	// These jobs have already finished, so they are rewritten in place and moved between the totals.
 	for i, old := range failed {
 		next := *old
-		next.State, next.Release, next.Fetched = Failed, nil, false
+		next.State, next.Release = Failed, nil
+		next.clearFetched()
 		next.Code, next.Reason = fault.CodeLost, cause+", and the proof is gone"
 		s.replaceJob(old, &next)
 		s.totals.Released--

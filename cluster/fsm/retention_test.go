@@ -47,7 +47,7 @@ func TestOnlyFinishedJobsWithoutAPinCountAgainstTheirLimit(t *testing.T) {
 	l := newLab()
 	l.configure(t, 2, dayMS)
 	l.leaves(t, "a", 0)
-	l.accept(t, plan("a", 0).submit(), submit(1, "a", "live"))
+	l.accept(t, downloaded("a", job(0)), plan("a", 0).submit(), submit(1, "a", "live"))
 	l.failed(t, "a", 2, 3)
 	l.wantRemembered(t, "at the limit", 0, 1, 2, 3)
 	l.failed(t, "a", 4)

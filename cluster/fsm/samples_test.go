@@ -187,8 +187,13 @@ func overrideSamples() []Command {
 	)
 }
 
+// downloadSamples has one command of each kind of version 11.
+func downloadSamples() []Command {
+	return append(announce(11, 0, 1, 2), &Finalise{Version: 11}, &NoteDownloads{Downloads: []Download{{job(0), "acme"}}})
+}
+
 // samplesOf has the samples of each version.
-var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples, aggregateSamples, tenantSamples, largeCircuitSamples, callSamples, settingSamples, overrideSamples}
+var samplesOf = [CommandVersion]func() []Command{samples, laterSamples, controlSamples, fleetSamples, aggregateSamples, tenantSamples, largeCircuitSamples, callSamples, settingSamples, overrideSamples, downloadSamples}
 
 // sampleLab has applied the samples of version 1, laterLab those of all.
 func sampleLab(t testing.TB) *lab { return sampled(t, 1) }

@@ -27,8 +27,9 @@ func (u Space) Total() uint64 { return u.Witnesses + u.Proofs + u.Circuits + u.R
 
 // jobSpace holds the running sums over the jobs of one tenant. countSpace maintains it.
 type jobSpace struct {
-	Space        // Witnesses covers only live jobs, and Circuits is zero
-	jobCount int // the number of jobs that the tenant knows
+	Space              // Witnesses covers only live jobs, and Circuits is zero
+	jobCount       int // the number of jobs that the tenant knows
+	unfetchedCount int // the number of proofs that it has yet to fetch
 	// witnessBytesByEndMinute sums the witnesses of finished jobs by the minute in which the job ended. Voters keep
 	// such a witness only for a while, so AccountOf adds up only the recent minutes.
 	witnessBytesByEndMinute map[int64]uint64
@@ -63,6 +64,9 @@ func (s *State) countSpace(j *Job, sign int) {
 	if j.IsLive() {
 		s.reservedBytes += uint64(sign) * j.ReservedBytes(j.VariantID)
 	}
+	if j.AwaitsFetch() {
+		s.unfetchedCount += sign
+	}
 	var knownTo []string
 	for _, sub := range j.Subscriptions {
 		if !slices.Contains(knownTo, sub.Tenant) {
@@ -95,6 +99,9 @@ func (s *State) countSpace(j *Job, sign int) {
 				delete(u.witnessBytesByEndMinute, minute)
 			}
 		}
+		if j.AwaitsFetchBy(tenant) {
+			u.unfetchedCount += sign
+		}
 		u.jobCount += sign
 		if u.jobCount == 0 {
 			delete(s.spaceByTenant, tenant)
@@ -103,7 +110,8 @@ func (s *State) countSpace(j *Job, sign int) {
 }
 
 func (u *jobSpace) equal(other *jobSpace) bool {
-	return u.Space == other.Space && u.jobCount == other.jobCount && maps.Equal(u.witnessBytesByEndMinute, other.witnessBytesByEndMinute)
+	return u.Space == other.Space && u.jobCount == other.jobCount && u.unfetchedCount == other.unfetchedCount &&
+		maps.Equal(u.witnessBytesByEndMinute, other.witnessBytesByEndMinute)
 }
 
 // countUnsubmittedNodes adds the nodes of a live aggregation that have no job yet to the tenant's count, or subtracts
@@ -134,8 +142,8 @@ func (s *State) ReservedBytes() uint64 {
 // circuit was removed. Voters delete its witness and its proof early, unless another job needs them. Both still count
 // against the tenant for discardDelayMS, which gives the voters time to do so.
 //
-// No command's outcome depends on these records, and snapshots omit them. A voter that lacks a record deletes the
-// artifacts at the usual time.
+// No command's outcome depends on these records, and snapshots omit them. A voter that lacks a record finds that
+// no job has the artifacts, and deletes them a little later.
 type Discarded struct {
 	Witness, Proof Digest // each is zero if the voters store no such file
 	AtMS           int64  // when the job was discarded

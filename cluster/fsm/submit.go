@@ -29,6 +29,8 @@ type SubmitJob struct {
 	Statement
 	Demand
 	Urgency
+
+	isInnerNode bool // set only by SubmitNode, for a job whose proof the tenant does not wait for
 }
 
 // kind chooses the oldest encoding that can represent the command. kindSubmitRegistered adds the job's security level
@@ -94,8 +96,14 @@ func (s *State) AdmitJob(c *SubmitJob, nowMS int64) *fault.Error {
 	if err != nil || c.isRepeat(old) {
 		return err
 	}
-	return c.admit(t, id, old)
+	if err := c.admit(t, id, old); err != nil || !becomesLive(old) {
+		return err
+	}
+	return s.checkNoProofDisplaced(1)
 }
+
+// becomesLive reports whether a submission creates or revives its job. old is the existing job, or nil.
+func becomesLive(old *Job) bool { return old == nil || !old.IsLive() && old.State != Released }
 
 func (c *SubmitJob) apply(t *transition) *fault.Error {
 	switch {
@@ -129,6 +137,7 @@ func (c *SubmitJob) apply(t *transition) *fault.Error {
 	}
 	j := c.subscribeToJob(t, id, old, families)
 	t.result.Job, t.result.Existing = j.clone(), old != nil
+	t.trimOnAdmission()
 	return nil
 }
 
@@ -147,8 +156,7 @@ func (c *SubmitJob) findJob(t *transition, id JobID) (*Job, *fault.Error) {
 
 // isRepeat reports whether a live or released job already has the command's subscription.
 func (c *SubmitJob) isRepeat(old *Job) bool {
-	liveOrReleased := old != nil && (old.IsLive() || old.State == Released)
-	return liveOrReleased && old.hasActiveSubscription(c.Tenant, c.IdempotencyKey)
+	return !becomesLive(old) && old.hasActiveSubscription(c.Tenant, c.IdempotencyKey)
 }
 
 // subscribeToJob adds the subscription, and creates or revives its job if necessary. families becomes Job.Families of
@@ -184,7 +192,7 @@ func (c *SubmitJob) subscribeToJob(t *transition, id JobID, old *Job, families [
 	if !c.isRepeat(old) {
 		t.countSubmission(&j, old, c.Tenant)
 	}
-	j.subscribe(Subscription{Tenant: c.Tenant, Key: c.IdempotencyKey, SinceMS: t.nowMS, Urgency: c.Urgency})
+	j.subscribe(Subscription{Tenant: c.Tenant, Key: c.IdempotencyKey, SinceMS: t.nowMS, Fetched: c.isInnerNode, Urgency: c.Urgency})
 	t.replaceJob(old, &j)
 	t.emit(Event{Kind: JobChanged, Job: id, State: j.State})
 	return &j
@@ -221,16 +229,18 @@ func (c *SubmitJob) admit(t *transition, id JobID, old *Job) *fault.Error {
 	if err := c.checkCircuit(t, old); err != nil {
 		return err
 	}
-	becomesLive := old == nil || !old.IsLive() && old.State != Released
-	if becomesLive && t.countByState[Accepted] >= int(t.config.LiveJobsMax) {
+	if becomesLive(old) && t.countByState[Accepted] >= int(t.config.LiveJobsMax) {
 		return fault.New(fault.CodeQueueFull, "%d jobs are already waiting or running", t.countByState[Accepted])
 	}
 	// Joining a live job adds to the tenant's live jobs, unless the tenant already wants it. A released job adds nothing.
-	countsAgainstQuota := becomesLive || old.IsLive() && !old.IsWantedBy(c.Tenant)
+	countsAgainstQuota := becomesLive(old) || old.IsLive() && !old.IsWantedBy(c.Tenant)
 	if countsAgainstQuota && t.liveCountByTenant[c.Tenant] >= int(t.JobsLimit(c.Tenant)) {
 		return fault.New(fault.CodeTenantQuota, "%d jobs of tenant %s are already waiting or running", t.liveCountByTenant[c.Tenant], c.Tenant)
 	}
-	return c.checkSubscriptions(old)
+	if err := c.checkSubscriptions(old); err != nil || !becomesLive(old) {
+		return err
+	}
+	return t.checkPlace(c.Tenant)
 }
 
 // checkSpecNotQuarantined refuses a spec that is quarantined for the tenant.

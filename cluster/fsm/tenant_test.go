@@ -154,8 +154,10 @@ func TestTenantCannotDisplaceOtherTenantsProofs(t *testing.T) {
 	l := newLab()
 	l.accept(t, &Configure{Configuration: Configuration{100, 100, 10, 3_600_000}})
 	l.leaves(t, "modest", 0, 1)
+	l.accept(t, downloaded("modest", job(0)), downloaded("modest", job(1)))
 	for i := 2; i < 30; i++ {
 		l.leaves(t, "greedy", i)
+		l.accept(t, downloaded("greedy", job(i)))
 	}
 	l.sound(t)
 	l.wantJobs(t, Released, job(0), job(1), job(22), job(29))

@@ -34,7 +34,10 @@ func (c *circuitWorld) wholeFiles(ctx context.Context, t *testing.T) {
 			t.Errorf("%s: the job is %x, want %x", g.Name, job.Id, want)
 		}
 		must(user.Watch(ctx, [32]byte(job.Id), func(*rppv1.Job) error { return nil }))(t)
-		must(user.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: circuit.Fingerprint})))(t)
+		remove := &rppv1.RemoveCircuitRequest{Fingerprint: circuit.Fingerprint}
+		wantCode(t, "removing a circuit with an unfetched proof", errorOf(user.Circuits.Remove(ctx, connect.NewRequest(remove))), fault.CodeCircuitInUse)
+		must(user.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: job.Id})))(t)
+		must(user.Circuits.Remove(ctx, connect.NewRequest(remove)))(t)
 	}
 }
 
@@ -85,6 +88,7 @@ func (c *circuitWorld) urgency(ctx context.Context, t *testing.T) {
 	if job.Priority != -api.PriorityMax || time.UnixMilli(job.DeadlineMs).Sub(r.Deadline).Abs() > time.Minute {
 		t.Errorf("priority %d and deadline %v, want %d and %v", job.Priority, time.UnixMilli(job.DeadlineMs), r.Priority, r.Deadline)
 	}
+	must(user.Tenants.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}})))(t)
 	must(user.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()})))(t)
 }
 

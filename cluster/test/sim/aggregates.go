@@ -38,6 +38,9 @@ func (w *world) drawAggregates() {
 		JobsPerTenantMax: 1000, LiveJobsMax: 1000, FinishedJobsMax: pick(w, []uint32{4, 1000}),
 		RetentionMS: w.between(3*time.Second, 30*time.Second).Milliseconds(),
 	}
+	if w.swarm.limits.FinishedJobsMax == 4 { // A later version would refuse most jobs, instead of forgetting them.
+		w.swarm.logVersion = fsm.FetchesVersion - 1
+	}
 	for _, o := range w.workers[1:] {
 		o.outdated = w.chance(0.2)
 	}

@@ -183,7 +183,7 @@ func (o *oracle) checkCircuits(v *voter, c fsm.Command, r fsm.Result) {
 	}
 }
 
-// checkForgotten checks that a job goes only with its circuit, and that an eviction spares unfetched proofs.
+// checkForgotten checks that a job goes only with its circuit, and never with an unfetched proof.
 func (o *oracle) checkForgotten(c fsm.Command, r fsm.Result) {
 	if note, ok := c.(*fsm.NoteFetched); ok {
 		for _, id := range note.Jobs {
@@ -196,7 +196,7 @@ func (o *oracle) checkForgotten(c fsm.Command, r fsm.Result) {
 		if e.Kind != fsm.JobForgotten {
 			continue
 		}
-		if !removes && !(evicts && (o.fetched[e.Job] || e.State != fsm.Released)) {
+		if !removes && !evicts || e.State == fsm.Released && !o.fetched[e.Job] {
 			o.w.violate("%T forgets job %x, which is %s", c, e.Job[:4], e.State)
 		}
 		o.forgotten[e.Job] = true

@@ -28,6 +28,7 @@ type swarm struct {
 	jobsCount  int
 	unanswered float64 // the share of the leader's proposals whose outcome it does not learn
 	finalised  bool    // the newest version of the log is in force, instead of the first
+	logVersion uint32  // if not zero, it takes the place of the newest version
 
 	age         time.Duration      // of the cluster when the run begins
 	oldCircuits []*circuit         // registered when the cluster was founded
@@ -162,7 +163,7 @@ func (w *world) founding() (log []entry) {
 		for _, v := range w.voters {
 			add(&fsm.AnnounceVersion{NodeID: v.id, CommandVersion: fsm.CommandVersion})
 		}
-		add(&fsm.Finalise{Version: fsm.CommandVersion})
+		add(&fsm.Finalise{Version: cmp.Or(w.swarm.logVersion, fsm.CommandVersion)})
 		if len(w.swarm.oldCircuits) > 0 {
 			add(&fsm.SetCircuitPolicy{CircuitPolicy: fsm.CircuitPolicy{Enabled: true}})
 			for _, c := range w.swarm.oldCircuits {

@@ -25,7 +25,7 @@ const (
 	recordWait = time.Second
 )
 
-// Fetches records in the replicated state which proofs of registered circuits this voter has sent to their tenants.
+// Fetches records in the replicated state which proofs this voter has sent to their tenants.
 // It sends one command at a time, with all downloads that have arrived meanwhile.
 type Fetches struct {
 	commit    self.Committer
@@ -36,7 +36,7 @@ type Fetches struct {
 }
 
 type download struct {
-	job   fsm.JobID
+	fsm.Download
 	tried chan struct{} // closed after the first attempt to record it
 }
 
@@ -47,19 +47,19 @@ func NewFetches(commit self.Committer, peers *peers.Pool, view *view.View) *Fetc
 
 // Served notes that a caller has downloaded a job's proof. An operator's or an auditor's download does not count.
 //
-// It waits for the record, so that the caller's next request to delete fetched proofs includes this proof. A download
-// needs no leader, so the record is made in the background if the leader is slow or absent.
+// For a registered circuit, it waits for the record, so that the caller can at once delete its fetched proofs or remove
+// the circuit. A download needs no leader, so the record is made in the background if the leader is slow or absent.
 func (f *Fetches) Served(ctx context.Context, caller api.Caller, j *fsm.Job) {
-	if !j.AwaitsFetch() || caller.Tenant != j.Owner() {
+	if !j.AwaitsFetchBy(caller.Tenant) || !j.IsRegistered() && f.view.LogVersion() < fsm.FetchesVersion {
 		return
 	}
-	d := download{j.ID, make(chan struct{})}
+	d := download{fsm.Download{Job: j.ID, Tenant: caller.Tenant}, make(chan struct{})}
 	select {
 	case f.downloads <- d:
 	default:
 		return
 	}
-	if f.failing.Load() {
+	if !j.IsRegistered() || f.failing.Load() {
 		return
 	}
 	select {
@@ -73,12 +73,13 @@ func (f *Fetches) Served(ctx context.Context, caller api.Caller, j *fsm.Job) {
 func (f *Fetches) Run(ctx context.Context) {
 	for req := new(internalv1.NoteFetchedRequest); ; {
 		var added []download
-		for len(req.Jobs) == 0 || len(req.Jobs) < fsm.MaxFetched && len(f.downloads) > 0 {
+		for len(req.Jobs) == 0 || len(req.Jobs) < fsm.MaxDownloads && len(f.downloads) > 0 {
 			select {
 			case <-ctx.Done():
 				return
 			case d := <-f.downloads:
-				req.Jobs, added = append(req.Jobs, d.job[:]), append(added, d)
+				req.Jobs, req.Tenants = append(req.Jobs, d.Job[:]), append(req.Tenants, d.Tenant)
+				added = append(added, d)
 			}
 		}
 		err := f.send(ctx, req)
@@ -109,10 +110,22 @@ func (f *Fetches) send(ctx context.Context, req *internalv1.NoteFetchedRequest) 
 
 // NoteFetched implements the call of PeerService on the leader.
 func (f *Fetches) NoteFetched(ctx context.Context, _ api.Caller, req *internalv1.NoteFetchedRequest) (*internalv1.NoteFetchedResponse, error) {
-	c := &fsm.NoteFetched{}
-	for _, id := range req.Jobs {
-		c.Jobs = append(c.Jobs, fsm.JobID(id))
-	}
-	_, err := f.commit.ProposeAs(ctx, "", c)
+	_, err := f.commit.ProposeAs(ctx, "", noteOf(req, f.view.LogVersion()))
 	return &internalv1.NoteFetchedResponse{}, err
+}
+
+// noteOf returns the command that records the downloads of a request in the given log version.
+func noteOf(req *internalv1.NoteFetchedRequest, logVersion uint32) fsm.Command {
+	if logVersion < fsm.FetchesVersion || len(req.Tenants) == 0 {
+		c := &fsm.NoteFetched{}
+		for _, id := range req.Jobs {
+			c.Jobs = append(c.Jobs, fsm.JobID(id))
+		}
+		return c
+	}
+	c := &fsm.NoteDownloads{}
+	for i, id := range req.Jobs {
+		c.Downloads = append(c.Downloads, fsm.Download{Job: fsm.JobID(id), Tenant: req.Tenants[i]})
+	}
+	return c
 }

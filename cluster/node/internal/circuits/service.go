@@ -6,6 +6,7 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/verify"
@@ -60,7 +61,7 @@ func (svc *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListCircu
 	return resp, nil
 }
 
-// Remove deletes a tenant's registration of a circuit, and the circuit's finished jobs with their proofs.
+// Remove deletes a tenant's registration of a circuit, and the circuit's finished jobs with their fetched proofs.
 func (svc *Service) Remove(ctx context.Context, caller api.Caller, req *rppv1.RemoveCircuitRequest) (*rppv1.RemoveCircuitResponse, error) {
 	fingerprint := fsm.Digest(req.Fingerprint)
 	circuit, err := svc.find(ctx, req.Tenant, fingerprint)
@@ -69,6 +70,10 @@ func (svc *Service) Remove(ctx context.Context, caller api.Caller, req *rppv1.Re
 	}
 	resp := &rppv1.RemoveCircuitResponse{Circuit: circuit}
 	drop := &fsm.DropCircuit{Tenant: req.Tenant, Fingerprint: fingerprint}
+	var refusal *fault.Error
+	if svc.Machine.View(func(s *fsm.State) { refusal = s.AdmitDrop(drop) }); refusal != nil {
+		return nil, refusal
+	}
 	note := fsm.NewAuditNote("circuit.remove", fingerprint.String(), "tenant", req.Tenant)
 	_, err = complete(func() (*fsm.Result, error) { return svc.Commit.Finish(ctx, caller, drop, note, resp) })
 	return resp, err

@@ -36,9 +36,9 @@ func retentionShortfall(o fsm.RetentionOutlook, retention time.Duration) string 
 	stock := fmt.Sprintf("the cluster keeps at most %d finished jobs, and has %d", o.Limit, o.Finished)
 	switch {
 	case o.SustainableRetention < retention:
-		return fmt.Sprintf("%s; at the present rate, it deletes proofs after about %s", stock, roughly(o.SustainableRetention))
+		return fmt.Sprintf("%s; at the present rate, it deletes fetched proofs after about %s, and refuses jobs if too few proofs are fetched", stock, roughly(o.SustainableRetention))
 	case o.NearLimit():
-		return stock + "; at that limit, it deletes the oldest proofs early"
+		return stock + "; at that limit, it deletes the oldest fetched proofs early, and refuses jobs if too few proofs are fetched"
 	}
 	return ""
 }

@@ -14,7 +14,7 @@ import (
 // clusterFinaliseCmd ends an upgrade.
 type clusterFinaliseCmd struct {
 	remote.Flags
-	Force bool `help:"Finalise even if some workers run an older version that cannot prove the new circuits."`
+	Force bool `help:"Finalise even if some workers run an older version that cannot prove the new circuits, or if the cluster has so many proofs that it would refuse new jobs."`
 }
 
 func (c *clusterFinaliseCmd) Help() string {

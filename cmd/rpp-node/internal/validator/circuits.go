@@ -336,8 +336,9 @@ type circuitsRemoveCmd struct {
 }
 
 func (c *circuitsRemoveCmd) Help() string {
-	return "The command is refused while the circuit has unfinished jobs. It also deletes the circuit's finished jobs and their proofs, " +
-		"so fetch the proofs that you need first. If several circuits have the name, the command lists their fingerprints and removes " +
+	return "The command also deletes the circuit's finished jobs. It is refused while the circuit has an unfinished job, or a proof that its " +
+		"tenant has not fetched. To give such a proof up, delete its job with 'rpp-node jobs delete'. " +
+		"If several circuits have the name, the command lists their fingerprints and removes " +
 		"nothing.\n\nExamples:\n  rpp-node validator circuits remove fibonacci --as me\n  rpp-node validator circuits remove 9f2c41d7 --as me"
 }
 

@@ -2092,8 +2092,10 @@ func (x *GossipKeyResponse) GetDigests() []string {
 
 type NoteFetchedRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// At most 1,024 job IDs.
-	Jobs          [][]byte `protobuf:"bytes,1,rep,name=jobs,proto3" json:"jobs,omitempty"`
+	// At most 1,024 job IDs, or 512 with tenants.
+	Jobs [][]byte `protobuf:"bytes,1,rep,name=jobs,proto3" json:"jobs,omitempty"`
+	// The tenant that has fetched each job. Releases before 0.9.0 omit the list, and report only registered circuits.
+	Tenants       []string `protobuf:"bytes,2,rep,name=tenants,proto3" json:"tenants,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2131,6 +2133,13 @@ func (*NoteFetchedRequest) Descriptor() ([]byte, []int) {
 func (x *NoteFetchedRequest) GetJobs() [][]byte {
 	if x != nil {
 		return x.Jobs
+	}
+	return nil
+}
+
+func (x *NoteFetchedRequest) GetTenants() []string {
+	if x != nil {
+		return x.Tenants
 	}
 	return nil
 }
@@ -6383,9 +6392,10 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x03key\x18\x02 \x01(\fB\x03\x80\x01\x01R\x03key\x12\x18\n" +
 	"\aversion\x18\x03 \x01(\x04R\aversion\"-\n" +
 	"\x11GossipKeyResponse\x12\x18\n" +
-	"\adigests\x18\x01 \x03(\tR\adigests\"(\n" +
+	"\adigests\x18\x01 \x03(\tR\adigests\"B\n" +
 	"\x12NoteFetchedRequest\x12\x12\n" +
-	"\x04jobs\x18\x01 \x03(\fR\x04jobs\"\x15\n" +
+	"\x04jobs\x18\x01 \x03(\fR\x04jobs\x12\x18\n" +
+	"\atenants\x18\x02 \x03(\tR\atenants\"\x15\n" +
 	"\x13NoteFetchedResponse\")\n" +
 	"\x11CountFilesRequest\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\"P\n" +

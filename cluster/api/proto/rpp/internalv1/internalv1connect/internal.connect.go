@@ -191,7 +191,7 @@ type PeerServiceClient interface {
 	KeepFiles(context.Context, *connect.Request[internalv1.KeepFilesRequest]) (*connect.Response[internalv1.KeepFilesResponse], error)
 	// ReadIndex returns the commit index, after the leader has confirmed its leadership.
 	ReadIndex(context.Context, *connect.Request[internalv1.ReadIndexRequest]) (*connect.Response[internalv1.ReadIndexResponse], error)
-	// NoteFetched tells the leader that a voter has sent proofs of registered circuits to their tenants.
+	// NoteFetched tells the leader that a voter has sent proofs to their tenants.
 	NoteFetched(context.Context, *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error)
 	// GossipKey performs one step of a gossip key rotation.
 	GossipKey(context.Context, *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error)
@@ -471,7 +471,7 @@ type PeerServiceHandler interface {
 	KeepFiles(context.Context, *connect.Request[internalv1.KeepFilesRequest]) (*connect.Response[internalv1.KeepFilesResponse], error)
 	// ReadIndex returns the commit index, after the leader has confirmed its leadership.
 	ReadIndex(context.Context, *connect.Request[internalv1.ReadIndexRequest]) (*connect.Response[internalv1.ReadIndexResponse], error)
-	// NoteFetched tells the leader that a voter has sent proofs of registered circuits to their tenants.
+	// NoteFetched tells the leader that a voter has sent proofs to their tenants.
 	NoteFetched(context.Context, *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error)
 	// GossipKey performs one step of a gossip key rotation.
 	GossipKey(context.Context, *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error)

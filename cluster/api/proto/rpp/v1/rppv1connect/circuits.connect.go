@@ -61,7 +61,7 @@ type CircuitServiceClient interface {
 	// List returns the registered circuits and the cluster's settings for them.
 	List(context.Context, *connect.Request[v1.ListCircuitsRequest]) (*connect.Response[v1.ListCircuitsResponse], error)
 	// Remove deletes a registration, together with the circuit's finished jobs and their proofs. It is
-	// refused while the circuit has unfinished jobs.
+	// refused while the circuit has unfinished jobs, or proofs that its tenant has not fetched.
 	Remove(context.Context, *connect.Request[v1.RemoveCircuitRequest]) (*connect.Response[v1.RemoveCircuitResponse], error)
 	// Configure replaces the cluster's settings for registered circuits.
 	Configure(context.Context, *connect.Request[v1.ConfigureCircuitsRequest]) (*connect.Response[v1.ConfigureCircuitsResponse], error)
@@ -171,7 +171,7 @@ type CircuitServiceHandler interface {
 	// List returns the registered circuits and the cluster's settings for them.
 	List(context.Context, *connect.Request[v1.ListCircuitsRequest]) (*connect.Response[v1.ListCircuitsResponse], error)
 	// Remove deletes a registration, together with the circuit's finished jobs and their proofs. It is
-	// refused while the circuit has unfinished jobs.
+	// refused while the circuit has unfinished jobs, or proofs that its tenant has not fetched.
 	Remove(context.Context, *connect.Request[v1.RemoveCircuitRequest]) (*connect.Response[v1.RemoveCircuitResponse], error)
 	// Configure replaces the cluster's settings for registered circuits.
 	Configure(context.Context, *connect.Request[v1.ConfigureCircuitsRequest]) (*connect.Response[v1.ConfigureCircuitsResponse], error)

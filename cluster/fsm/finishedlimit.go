@@ -1,0 +1,142 @@
+package fsm
+
+import (
+	"slices"
+
+	"rpp-node/cluster/fault"
+)
+
+// This file keeps the number of finished jobs within Configuration.FinishedJobsMax. The state first forgets old jobs
+// that have no unfetched proof. It never forgets the other jobs early, so it accepts a job only if there will be a place
+// for its proof. Before FetchesVersion, the state forgets old jobs whether or not their proofs were fetched, and only
+// the leader's check protects them.
+
+// trimFinished forgets the finished jobs beyond the limit, oldest first. It keeps pinned jobs, which an aggregation or
+// a history still needs (pin.go), and those jobs do not count against the limit. Its work per call is bounded, so it may
+// take several calls to reach a lowered limit.
+//
+// From TenantsVersion on, the jobs of a tenant that has at most an equal share of the limit are forgotten last, so that
+// a busier tenant does not displace its proofs. Every search has to skip those jobs and the unfetched proofs, which is
+// slow. To search less often, trimFinished forgets an extra batch of jobs.
+func (t *transition) trimFinished() {
+	excess := min(t.unpinnedFinishedCount()-int(t.config.FinishedJobsMax), maxJobsPerCommand)
+	if excess > 0 && t.logVersion() >= TenantsVersion {
+		excess -= t.forgetOldest(excess+t.trimBatch(), t.isBeyondShare)
+	}
+	if excess > 0 && t.logVersion() >= FetchesVersion {
+		excess += t.trimBatch()
+	}
+	t.forgetOldest(excess, anyJob)
+}
+
+// trimOnAdmission bounds the state when work is accepted. Tenants can ask again for proofs that they have fetched, and
+// the limit may then be exceeded without any job that trimFinished could forget when the next job ends.
+func (t *transition) trimOnAdmission() {
+	if t.logVersion() >= FetchesVersion {
+		t.trimFinished()
+	}
+}
+
+func anyJob(*Job) bool { return true }
+
+func (s *State) trimBatch() int { return int(s.config.FinishedJobsMax) / trimBatches }
+
+// isBeyondShare reports whether every tenant of a job has more jobs than an equal share of the limit.
+func (s *State) isBeyondShare(j *Job) bool {
+	share := int(s.config.FinishedJobsMax) / len(s.spaceByTenant)
+	return !slices.ContainsFunc(j.Subscriptions, func(sub Subscription) bool { return s.spaceByTenant[sub.Tenant].jobCount <= share })
+}
+
+// unpinnedFinishedCount returns the number that is compared with FinishedJobsMax: the finished jobs, minus one for each
+// pinned job, even if the pinned job is live.
+func (s *State) unpinnedFinishedCount() int {
+	return len(s.jobs) - s.countByState[Accepted] - len(s.pins)
+}
+
+// oldestFinished returns up to count of the oldest finished jobs that match and are not pinned.
+func (s *State) oldestFinished(count int, match func(*Job) bool) (oldest []*Job) {
+	for j := range s.finishedJobs.jobs() {
+		if len(oldest) >= count {
+			break
+		}
+		if match(j) && !s.isPinned(j.ID) {
+			oldest = append(oldest, j)
+		}
+	}
+	return oldest
+}
+
+// forgetOldest forgets the oldest finished jobs that match and may be forgotten, and returns their number. That number
+// is at most count, and at most maxJobsPerCommand.
+func (t *transition) forgetOldest(count int, match func(*Job) bool) int {
+	oldest := t.oldestFinished(min(count, maxJobsPerCommand), func(j *Job) bool {
+		// The end of one job can cancel many nodes of aggregations, each of which calls trimFinished, and the
+		// command's result still needs that job.
+		hasJustEnded := j.FinishIndex == t.applied && t.logVersion() >= AggregatesVersion
+		isAwaited := t.logVersion() >= FetchesVersion && j.AwaitsFetch()
+		return !hasJustEnded && !isAwaited && match(j)
+	})
+	for _, j := range oldest {
+		t.forgetJob(j)
+	}
+	return len(oldest)
+}
+
+// freePlaces returns how many more proofs the limit has room for, after the unfetched proofs and those of the live jobs.
+func (s *State) freePlaces() int {
+	return int(s.config.FinishedJobsMax) - s.unfetchedCount - s.countByState[Accepted]
+}
+
+// isShortOfPlaces reports whether only the last tenth of the places is free.
+func (s *State) isShortOfPlaces() bool { return s.freePlaces() <= int(s.config.FinishedJobsMax)/10 }
+
+// checkPlace refuses a tenant's new job or aggregation if the limit has no place for its proof. The last tenth of the
+// places is kept for tenants that occupy fewer places than are free, so that one tenant cannot stop all others.
+func (s *State) checkPlace(tenant string) *fault.Error {
+	if s.LogVersion() < FetchesVersion || !s.isShortOfPlaces() {
+		return nil
+	}
+	own := s.liveCountByTenant[tenant]
+	if u := s.spaceByTenant[tenant]; u != nil {
+		own += u.unfetchedCount
+	}
+	if own < s.freePlaces() {
+		return nil
+	}
+	err := fault.New(fault.CodeStorageQuota, "the cluster keeps at most %d finished jobs, and has no place for another proof of tenant %s, which has %d unfetched proofs and unfinished jobs",
+		s.config.FinishedJobsMax, tenant, own)
+	err.Remedy = "fetch proofs, delete their jobs with 'rpp-node jobs delete', or ask an operator to shorten store.keep_proofs"
+	return err
+}
+
+// checkNoProofDisplaced is the leader's check before FetchesVersion. It refuses count new jobs if the limit could forget
+// an unfetched proof when they and the live jobs have ended. These log versions know only for registered circuits
+// whether a proof was fetched. No command's outcome may depend on this check.
+func (s *State) checkNoProofDisplaced(count int) *fault.Error {
+	excess := s.unpinnedFinishedCount() + s.countByState[Accepted] + count - int(s.config.FinishedJobsMax)
+	if s.LogVersion() >= FetchesVersion || excess <= 0 || len(s.jobsByCircuit) == 0 {
+		return nil
+	}
+	displaced := s.oldestFinished(excess+s.trimBatch(), s.isBeyondShare)
+	if len(displaced) < excess || s.LogVersion() < TenantsVersion {
+		displaced = append(displaced, s.oldestFinished(excess, anyJob)...)
+	}
+	if !slices.ContainsFunc(displaced, func(j *Job) bool { return j.IsRegistered() && j.AwaitsFetch() }) {
+		return nil
+	}
+	err := fault.New(fault.CodeStorageQuota, "the cluster keeps at most %d finished jobs, and another job would displace a proof that has not been fetched", s.config.FinishedJobsMax)
+	err.Remedy = "fetch or delete your oldest proofs, or ask an operator to finalise the upgrade or to shorten store.keep_proofs"
+	return err
+}
+
+// CheckPlacesAfterFinalise returns an error if the cluster would refuse jobs as soon as it uses the given log version.
+// That happens to a busy cluster, because all earlier proofs of built-in families count as unfetched.
+func (s *State) CheckPlacesAfterFinalise(version uint32) *fault.Error {
+	if s.LogVersion() >= FetchesVersion || version < FetchesVersion || !s.isShortOfPlaces() {
+		return nil
+	}
+	err := fault.New(fault.CodeNotFinalised, "log version %d would refuse new jobs: it keeps every proof that is not known to be fetched, and the cluster has %d such proofs and places for %d",
+		version, s.unfetchedCount, s.config.FinishedJobsMax)
+	err.Remedy = "shorten store.keep_proofs with 'rpp-node cluster settings set' until a tenth of the places is free, or finalise with --force"
+	return err
+}
