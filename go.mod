@@ -15,7 +15,6 @@ require (
 	github.com/consensys/gnark-crypto v0.22.0
 	github.com/google/licensecheck v0.3.1
 	github.com/google/pprof v0.0.0-20261207092506-5fc685c84086
-	github.com/google/renameio/v2 v2.0.2
 	github.com/grafana/grafana-foundation-sdk/go v0.0.22
 	github.com/hashicorp/go-hclog v1.6.3
 	github.com/hashicorp/memberlist v0.7.0

@@ -21,6 +21,8 @@ type Options struct {
 	Digest string
 	// AllProofs requires every file that the state refers to, even if the backup was written without it.
 	AllProofs bool
+	// WithoutProofs accepts a backup from which released proofs were left out on purpose.
+	WithoutProofs bool
 	// SkipDamaged accepts a backup in which only the state is certain to be intact.
 	SkipDamaged bool
 
@@ -47,7 +49,7 @@ type Report struct {
 	// Missing are the items that belong in the backup, but are damaged or absent. If Damage is empty, they were
 	// unavailable when the backup was taken.
 	Missing []*Item
-	// LeftOut counts the proofs that are absent because the backup was taken without --proofs.
+	// LeftOut counts the proofs that are absent because the backup was taken without them.
 	LeftOut int
 	Damage  []Damage // the first damaged places
 
@@ -118,7 +120,7 @@ func (f *File) findItems(v *inventory, progress Progress) ([]Damage, error) {
 	return nil, nil
 }
 
-// contents returns what the backup should contain. A backup that announces nothing was taken with --proofs if it has
+// contents returns what the backup should contain. A backup that announces nothing was taken with all proofs if it has
 // a proof that it does not need, and may have been if it is damaged.
 func (r *Report) contents(o Options) raft.Contents {
 	switch {
@@ -134,6 +136,10 @@ func (r *Report) contents(o Options) raft.Contents {
 func (r *Report) judge(o Options) error {
 	var problem string
 	switch {
+	case r.LeftOut > 0 && !o.WithoutProofs && (len(r.Damage) == 0 || o.SkipDamaged):
+		refusal := fault.New(fault.CodeBackup, "the backup is incomplete: it was made without proofs, and lacks %d of them", r.LeftOut)
+		refusal.Remedy = "use a backup that has the proofs, or add --without-proofs to accept this one"
+		return refusal
 	case o.SkipDamaged:
 		return nil
 	case len(r.Damage) > 0:

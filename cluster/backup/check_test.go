@@ -2,6 +2,7 @@ package backup
 
 import (
 	"bytes"
+	"context"
 	"encoding/binary"
 	"errors"
 	"io"
@@ -284,7 +285,12 @@ func TestBackupWithoutProofsKeepsWhatAggregationsNeed(t *testing.T) {
 func TestStateAlone(t *testing.T) {
 	file, err := os.ReadFile("../bootstrap/testdata/recover/cluster.backup")
 	must(t, err)
-	if r, err := check(bytes.NewReader(file), Options{}); err != nil || r.LeftOut != 2 {
+	for _, o := range []Options{{}, {SkipDamaged: true}} {
+		if _, err := check(bytes.NewReader(file), o); !fault.Is(err, fault.CodeBackup) {
+			t.Errorf("a backup without proofs passes for complete with %+v: %v", o, err)
+		}
+	}
+	if r, err := check(bytes.NewReader(file), Options{WithoutProofs: true}); err != nil || r.LeftOut != 2 {
 		t.Errorf("a released backup without proofs: %+v, %v", r, err)
 	}
 	if r, err := check(bytes.NewReader(file), Options{AllProofs: true}); err == nil || len(r.Missing) != 2 {
@@ -317,5 +323,28 @@ func TestGoldenAnnouncement(t *testing.T) {
 	}
 	if f, err := Open(bytes.NewReader(golden)); err != nil || f.Term != state.Term || f.contents != raft.AllFiles {
 		t.Errorf("the golden file reads as %+v, %v", f, err)
+	}
+}
+
+func TestReplacingABackupLosesNoFile(t *testing.T) {
+	blobs := randomBlobs(10, 20, 30)
+	earlier := newSample(t, false, blobs)
+	old, err := Open(bytes.NewReader(earlier.file))
+	must(t, err)
+	s, err := decodeState(old.State)
+	must(t, err)
+	d := &Draft{state: wrap(t, old.State), fetch: func(context.Context, *Item) ([]byte, error) { return nil, nil }}
+	d.plan(s, raft.AllFiles)
+	if why := d.WhyNotReplace(old); why != "" {
+		t.Errorf("the same backup is refused, because the earlier one %s", why)
+	}
+	d.FillFrom(old)
+	var file bytes.Buffer
+	if _, err := d.Write(t.Context(), &file, nil); err != nil || !bytes.Equal(file.Bytes(), earlier.file) {
+		t.Errorf("the files that the cluster has lost were not taken from the earlier backup (%v)", err)
+	}
+	d.Stale, old.Index = &Stale{}, 1
+	if d.WhyNotReplace(old) == "" {
+		t.Error("a voter's older copy may replace a later backup")
 	}
 }

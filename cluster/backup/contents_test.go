@@ -46,7 +46,7 @@ func TestReportAccountsForEveryProof(t *testing.T) {
 		d.plan(state, contents)
 		_, err := d.write(&file, nil, func(*Item) ([]byte, error) { return nil, nil })
 		must(t, err)
-		r, err := check(bytes.NewReader(file.Bytes()), Options{})
+		r, err := check(bytes.NewReader(file.Bytes()), Options{WithoutProofs: true})
 		must(t, err)
 		if got := [2]int{CountProofs(r.Missing), r.LeftOut}; got != want {
 			t.Errorf("contents %d: %d proofs are missing and left out, want %d", contents, got, want)
@@ -132,7 +132,7 @@ func TestUnannouncedBackupListsTheProofsThatItShouldHave(t *testing.T) {
 		"one proof":         {section.Bytes(), 1, 1, 0},
 		"a truncated proof": {section.Bytes()[:20], 0, 2, 0},
 	} {
-		r, err := check(bytes.NewReader(slices.Concat(state.Bytes, c.rest)), Options{SkipDamaged: true})
+		r, err := check(bytes.NewReader(slices.Concat(state.Bytes, c.rest)), Options{SkipDamaged: true, WithoutProofs: true})
 		if err != nil || len(r.Intact) != c.intact || len(r.Missing) != c.missing || r.LeftOut != c.leftOut {
 			t.Errorf("%s: the report is %+v: %v", name, r, err)
 		}

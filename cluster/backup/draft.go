@@ -12,8 +12,6 @@ import (
 type Draft struct {
 	// Unreadable is set if the cluster runs a later release. The backup then consists of the state alone.
 	Unreadable error
-	// Secret is true if the backup contains, or may contain, details of tenants' circuits.
-	Secret bool
 	// TakenMS is the time of the state, by the cluster's clock. It is 0 if the state is unreadable.
 	TakenMS int64
 	// LeftOut counts the proofs that only a backup with all proofs would contain.
@@ -21,9 +19,10 @@ type Draft struct {
 	// Stale is set if the state is one voter's copy.
 	Stale *Stale
 
-	state *raft.Backup
-	items []*Item
-	fetch func(context.Context, *Item) ([]byte, error) // returns no bytes for an unavailable item
+	state   *raft.Backup
+	decoded *fsm.State // nil if the state is unreadable
+	items   []*Item
+	fetch   func(context.Context, *Item) ([]byte, error) // returns no bytes for an unavailable item
 }
 
 // Written describes a backup that has been written.
@@ -47,8 +46,7 @@ func (d *Draft) plan(s *fsm.State, contents raft.Contents) {
 	all := inventoryOf(s)
 	d.items = all.wanted(contents)
 	d.LeftOut = CountProofs(all.items) - CountProofs(d.items)
-	d.Secret = len(s.Circuits("")) > 0
-	d.TakenMS = s.NowMS()
+	d.decoded, d.TakenMS = s, s.NowMS()
 	if contents == raft.NeededFiles && len(d.items) == 0 {
 		contents = raft.Unannounced
 	}

@@ -15,7 +15,7 @@ type Item struct {
 	Circuits []fsm.Circuit // the circuits that it is a part of
 	Heads    []fsm.History // the histories whose head it is
 
-	needed bool  // it belongs even in a backup without --proofs
+	needed bool  // it belongs even in a backup without proofs
 	intact bool  // the backup has an undamaged copy
 	offset int64 // of that copy, from the end of the state
 }

@@ -102,8 +102,8 @@ func staleDraft(voter string, encoded *raft.Backup, s *fsm.State, allProofs bool
 
 // BeginStale is like Begin, but needs no leader, because it downloads one running voter's own copy of the state. If
 // voter is empty, the first voter that answers is used.
-func (c Client) BeginStale(ctx context.Context, voter string, allProofs bool) (*Draft, error) {
-	got, err := c.downloadStale(ctx, &rppv1.BackupVoterRequest{Voter: voter, AllProofs: allProofs})
+func (c Client) BeginStale(ctx context.Context, voter string) (*Draft, error) {
+	got, err := c.downloadStale(ctx, &rppv1.BackupVoterRequest{Voter: voter, AllProofs: !c.WithoutProofs})
 	if err != nil {
 		return nil, err
 	}
@@ -115,7 +115,7 @@ func (c Client) BeginStale(ctx context.Context, voter string, allProofs bool) (*
 	if err != nil {
 		return nil, err
 	}
-	d := staleDraft(got.voter, encoded, s, allProofs)
+	d := staleDraft(got.voter, encoded, s, !c.WithoutProofs)
 	d.fetch = func(ctx context.Context, item *Item) ([]byte, error) {
 		file, err := c.downloadStale(ctx, &rppv1.BackupVoterRequest{Voter: d.Stale.Voter, File: item.Digest[:]})
 		if unavailable(err) {

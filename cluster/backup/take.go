@@ -28,16 +28,17 @@ type Client struct {
 	TimeoutName string // as in api.StallLimit
 	// OtherCluster lets a restore discard jobs for the backup of another cluster with the same name.
 	OtherCluster bool
+	// WithoutProofs makes backups that have only the proofs that histories and unfinished aggregations need.
+	WithoutProofs bool
 }
 
 func (c Client) limited(ctx context.Context) context.Context {
 	return api.WithStallLimit(ctx, api.StallLimit{After: c.Timeout, Name: c.TimeoutName})
 }
 
-// Begin downloads the state. With allProofs, the backup gets all released proofs, and not only those that histories
-// and unfinished aggregations need.
-func (c Client) Begin(ctx context.Context, allProofs bool) (*Draft, error) {
-	contents := contentsOf(allProofs)
+// Begin downloads the state.
+func (c Client) Begin(ctx context.Context) (*Draft, error) {
+	contents := contentsOf(!c.WithoutProofs)
 	got, err := c.download(ctx, &rppv1.BackupRequest{Contents: uint32(contents)})
 	if err != nil {
 		return nil, err
@@ -48,8 +49,8 @@ func (c Client) Begin(ctx context.Context, allProofs bool) (*Draft, error) {
 		return nil, err
 	}
 	s, err := decodeState(d.state.State)
-	if errors.Is(err, ErrNewer) && !allProofs {
-		d.Unreadable, d.Secret = err, true
+	if errors.Is(err, ErrNewer) && c.WithoutProofs {
+		d.Unreadable = err
 		d.state.Announce(raft.Unannounced)
 		return d, nil
 	} else if err != nil {
@@ -59,13 +60,13 @@ func (c Client) Begin(ctx context.Context, allProofs bool) (*Draft, error) {
 	return d, nil
 }
 
-// Record tells the cluster that a backup from Begin is complete and stored, for the metric of the last backup. It does
-// nothing if the cluster is too old to record that.
-func (c Client) Record(ctx context.Context, d *Draft, allProofs bool) error {
-	if d.TakenMS == 0 {
+// Record tells the cluster that a backup from Begin is stored, for the metric of the last backup. It does nothing for a
+// backup without proofs, which must not silence the alert, or if the cluster is too old to record backups.
+func (c Client) Record(ctx context.Context, d *Draft) error {
+	if c.WithoutProofs {
 		return nil
 	}
-	_, err := c.Operator.Cluster.RecordBackup(ctx, connect.NewRequest(&rppv1.RecordBackupRequest{TakenMs: d.TakenMS, AllProofs: allProofs}))
+	_, err := c.Operator.Cluster.RecordBackup(ctx, connect.NewRequest(&rppv1.RecordBackupRequest{TakenMs: d.TakenMS, AllProofs: true}))
 	if fault.Is(err, fault.CodeVersion) || fault.Is(err, fault.CodeNotFinalised) {
 		return nil
 	}

@@ -79,10 +79,12 @@ func CheckUnfounded(disk identity.FS, data string) error {
 		_, _, err := disk.Read(path, datadir.MaxMembershipBytes)
 		return !errors.Is(err, fs.ErrNotExist)
 	}
+	// A founding creates the operator before it writes the root. A failed join creates only the node's own key.
+	operatorKey := filepath.Join(datadir.Dir(datadir.OperatorDir(data)).Identity(), "node.key")
 	switch {
 	case there(l.Raft()):
 		return fmt.Errorf("%s contains a node's data, but %s is missing: restore that file, or choose another directory with --data", data, l.MembershipFile())
-	case there(datadir.RootFile(data)) && !there(filepath.Join(l.Identity(), "node.key")):
+	case there(datadir.RootFile(data)) && (!there(operatorKey) || there(l.RecoveryMarker())):
 		return fmt.Errorf("%s is the root CA of another cluster: to recover that cluster, use 'rpp-node recover'; to create a new "+
 			"cluster, move the file away first", datadir.RootFile(data))
 	}

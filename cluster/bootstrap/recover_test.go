@@ -72,6 +72,7 @@ func recovery(t *testing.T, data string, disk identity.FS) Recovery {
 	k.Node.Name, k.Node.Data, k.Listen.API = "a", data, "127.0.0.1:17900"
 	return Recovery{
 		Founding: Founding{Config: k, Disk: disk, Now: afterLoss, Rand: rand.Reader}, Root: root, Backup: f,
+		Check: backup.Options{WithoutProofs: true},
 		Keep: func(k config.Config) error {
 			if k.Cluster.ChainID != 7 {
 				t.Errorf("chain %d is written down", k.Cluster.ChainID)

@@ -81,7 +81,7 @@ var remedies = map[Cause]string{
 	WorkerLink: "allow connections from NAME to the API addresses of these workers, which 'rpp-node cluster members' lists; " +
 		"the cluster tries again by itself",
 	SettingsDiffer: "choose one value for the cluster with 'rpp-node cluster settings set NAME VALUE'; 'rpp-node cluster settings' lists the values",
-	RetentionLimited: "copy the proofs that you need for longer with 'rpp-node cluster backup --proofs', and choose a time that the cluster " +
+	RetentionLimited: "copy the proofs that you need for longer with 'rpp-node cluster backup', and choose a time that the cluster " +
 		"can keep with 'rpp-node cluster settings set NAME VALUE'",
 	SettingTooStrict: "choose another value with 'rpp-node cluster settings set NAME VALUE', or undo it with 'rpp-node cluster settings reset NAME'",
 	NoVote:           "upgrade or start NAME, or let it and the other voters reach each other; if you no longer want it, run 'rpp-node cluster remove NAME'",

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"github.com/google/renameio/v2"
+	"rpp-node/store/tempfile"
 )
 
 // FS is what an identity directory needs of a disk. An error about a file that is not
@@ -57,39 +57,24 @@ func (osFS) Read(path string, limit int) ([]byte, fs.FileMode, error) {
 }
 
 func (osFS) WriteAtomic(path string, data []byte, perm fs.FileMode) error {
-	folder := filepath.Dir(path)
-	if err := os.MkdirAll(folder, 0o700); err != nil {
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	if err := replace(path, data, perm); err != nil {
+	return tempfile.Replace(path, perm, func(f *os.File) error {
+		if err := errors.Join(f.Chmod(perm), keepOwner(f, path)); err != nil {
+			return err
+		}
+		_, err := f.Write(data)
 		return err
-	}
-	// Without this the rename itself can be lost.
-	f, err := os.Open(folder)
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Sync(), f.Close())
+	})
 }
 
-// replace renames a new file over path. When root replaces a file, the file keeps its owner,
-// who could not read it otherwise.
-func replace(path string, data []byte, perm fs.FileMode) error {
-	// The temporary file lies beside its target: a key never visits a shared folder.
-	f, err := renameio.NewPendingFile(path, renameio.WithTempDir(filepath.Dir(path)), renameio.WithStaticPermissions(perm))
-	if err != nil {
-		return err
-	}
-	defer f.Cleanup()
-	if old, err := os.Lstat(path); err == nil && os.Geteuid() == 0 {
+// keepOwner gives a file that root writes to the owner of the file that it replaces, who could not read it otherwise.
+func keepOwner(f *os.File, replaced string) error {
+	if old, err := os.Lstat(replaced); err == nil && os.Geteuid() == 0 {
 		if s, ok := old.Sys().(*syscall.Stat_t); ok && s.Uid != 0 {
-			if err := f.Chown(int(s.Uid), int(s.Gid)); err != nil {
-				return err
-			}
+			return f.Chown(int(s.Uid), int(s.Gid))
 		}
 	}
-	if _, err := f.Write(data); err != nil {
-		return err
-	}
-	return f.CloseAtomicallyReplace()
+	return nil
 }

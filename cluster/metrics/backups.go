@@ -8,8 +8,8 @@ import (
 
 func (m *Metrics) newBackupAge() *prometheus.GaugeVec {
 	return m.gauges("rpp_cluster_backup_age_seconds",
-		"Age of the last complete backup that 'cluster backup' has written without --stale: of any backup (any), and of a backup with "+
-			"--proofs (proofs). Before the first backup, it is the time since the oldest member joined. Only voters export it.", "contents")
+		"Age of the last complete backup that 'cluster backup' has written without --stale (proofs). The series 'any' also counts "+
+			"backups without proofs from older programs. Before the first backup, it is the time since the oldest member joined. Only voters export it.", "contents")
 }
 
 // SetBackupAge sets the age of the last backup, and of the last backup with all proofs.

@@ -223,10 +223,14 @@ func TestAgeOfTheLastBackupSurvives(t *testing.T) {
 		check(t, err)
 		time.Sleep(3 * time.Minute)
 		client := backup.Client{Operator: l.op, Timeout: time.Minute}
-		draft, err := client.Begin(l.ctx, false)
+		draft, err := client.Begin(l.ctx)
 		check(t, err)
-		check(t, client.Record(l.ctx, draft, false))
+		check(t, client.Record(l.ctx, draft))
 		time.Sleep(time.Minute)
+		client.WithoutProofs = true // Such a backup does not count.
+		partial, err := client.Begin(l.ctx)
+		check(t, err)
+		check(t, client.Record(l.ctx, partial))
 		check(t, restoreFile(l.ctx, l.op, earlier.file, backup.Options{}))
 		for _, name := range l.voters() {
 			l.kill(name)
@@ -236,8 +240,8 @@ func TestAgeOfTheLastBackupSurvives(t *testing.T) {
 		time.Sleep(time.Minute)
 		l.leader().machine.View(func(s *fsm.State) {
 			last, withProofs := s.BackupAges(l.now().UnixMilli())
-			if want := time.Duration(l.now().UnixMilli()-draft.TakenMS) * time.Millisecond; last != want || withProofs < want+2*time.Minute {
-				t.Errorf("the ages are %s and %s, want %s and the age of the cluster", last, withProofs, want)
+			if want := time.Duration(l.now().UnixMilli()-draft.TakenMS) * time.Millisecond; last != want || withProofs != want {
+				t.Errorf("the ages are %s and %s, want %s", last, withProofs, want)
 			}
 		})
 	})

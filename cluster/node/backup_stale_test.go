@@ -99,7 +99,7 @@ func TestSurvivorGivesEverythingInItsLog(t *testing.T) {
 		n := l.open(survivor)
 		audited := l.audited(n, "cluster.backup")
 		own := l.callAt(l.data(survivor), n.APIAddress())
-		draft, err := backup.Client{Operator: own, Timeout: time.Minute}.BeginStale(l.ctx, survivor, true)
+		draft, err := backup.Client{Operator: own, Timeout: time.Minute}.BeginStale(l.ctx, survivor)
 		if !bytes.Equal(l.fileOf(draft, err), file) || len(draft.Stale.Unfinished) != 1 || draft.Stale.Index <= n.raft.AppliedIndex() {
 			t.Errorf("the running voter, which has applied %d entries, gives another backup: %+v", n.raft.AppliedIndex(), draft.Stale)
 		}

@@ -195,7 +195,7 @@ func TestVoterWithoutItsDataStopsOnlyIfTheOthersCanGoOn(t *testing.T) {
 					t.Errorf("%v down, %v without data: the fault of %s is %v", c.down, c.gone, name, err)
 				}
 			}
-			draft, err := backup.Client{Operator: w.op, Timeout: time.Minute}.BeginStale(ctx, "voter-1", true)
+			draft, err := backup.Client{Operator: w.op, Timeout: time.Minute}.BeginStale(ctx, "voter-1")
 			check(t, err)
 			_, err = draft.Write(ctx, io.Discard, nil)
 			check(t, err)

@@ -43,9 +43,9 @@ func (d damage) apply(file []byte) []byte {
 
 func (d damage) spares(p savedProof) bool { return d.at >= p.end || d.bit != 0 && d.at < p.start }
 
-// saveBackup does what 'cluster backup --proofs' does.
+// saveBackup does what 'cluster backup' does without flags.
 func saveBackup(ctx context.Context, operator *caller.Caller) (*savedBackup, error) {
-	draft, err := backup.Client{Operator: operator, Timeout: time.Minute}.Begin(ctx, true)
+	draft, err := backup.Client{Operator: operator, Timeout: time.Minute}.Begin(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -75,6 +75,23 @@ func (s *story) loseMajority(survivorRuns bool) {
 	}
 	s.rebuildFrom(&saved, survivor)
 	letGo()
+	s.afterRecovery()
+}
+
+// allVotersLost destroys every voter. The cluster is recovered from a default backup alone, and must lose no proof.
+func (s *story) allVotersLost() {
+	s.set(limitOnJobs)
+	s.fetchProofs()
+	saved := s.backup()
+	for _, name := range s.voters() {
+		s.haunt(name, s.data(name), true)
+	}
+	s.rebuildFrom(saved)
+	s.afterRecovery()
+}
+
+// afterRecovery checks the proofs after a recovery, and adapts the story's expectations to it.
+func (s *story) afterRecovery() {
 	s.fetchProofs()
 
 	// A recovery keeps no join token, and of the audit logs only the record of the latest restore, which is in the state.
@@ -86,7 +103,7 @@ func (s *story) saveRunning(voter string, to *bytes.Buffer) {
 	operator, err := s.person(s.admin)
 	check(s.t, err)
 	defer operator.Close()
-	draft, err := backup.Client{Operator: operator, Timeout: time.Minute}.BeginStale(s.ctx, voter, true)
+	draft, err := backup.Client{Operator: operator, Timeout: time.Minute}.BeginStale(s.ctx, voter)
 	if err == nil {
 		_, err = draft.Write(s.ctx, to, nil)
 	}

@@ -72,7 +72,7 @@ func runStory(t *testing.T, seed uint64) bool {
 				s.takeSnapshots, s.changeRoot, s.restartAll, s.absence, s.daysPass,
 				s.lateMajority, s.diskFails, s.fileDamaged, s.damagedBackup,
 				s.setSetting, s.setSetting, s.resetSetting, s.shortenUnconfirmed, s.misconfiguredStarts, s.startFails,
-				s.diskFills, s.diskFills, s.allDisksFill, s.linkFails, s.majorityLost,
+				s.diskFills, s.diskFills, s.allDisksFill, s.linkFails, s.majorityLost, s.allVotersLost,
 			}
 			for range 12 {
 				event := pick(s, events)
@@ -120,6 +120,7 @@ func TestLifeWithOperatingFaults(t *testing.T) {
 		"all disks full":   (*story).allDisksFill,
 		"running survivor": func(s *story) { s.loseMajority(true) },
 		"stopped survivor": func(s *story) { s.loseMajority(false) },
+		"all voters lost":  (*story).allVotersLost,
 		"healthy":          (*story).requireHealthPromise,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/backup"
 	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/datadir"
@@ -170,20 +171,23 @@ func (l *life) remove(name string) {
 
 // backup returns a backup of the cluster.
 func (l *life) backup() *bytes.Buffer {
-	var saved bytes.Buffer
-	l.asOperator("making a backup", func(ctx context.Context, o *caller.Caller) error {
-		saved.Reset()
-		stream, err := o.Cluster.Backup(ctx, connect.NewRequest(&rppv1.BackupRequest{}))
-		if err != nil {
-			return err
-		}
-		defer stream.Close()
-		for stream.Receive() {
-			saved.Write(stream.Msg().Data)
-		}
-		return stream.Err()
+	var saved *savedBackup
+	l.asOperator("making a backup", func(_ context.Context, o *caller.Caller) (err error) {
+		// Like the command, the backup fails only if a transfer stalls. On a slow link, the proofs take minutes.
+		saved, err = saveBackup(l.ctx, o)
+		return err
 	})
-	return &saved
+	if saved == nil {
+		l.t.FailNow() // asOperator has reported the error.
+	}
+	return bytes.NewBuffer(saved.file)
+}
+
+// backedUpState returns the part of a backup that the call Restore takes.
+func (l *life) backedUpState() []byte {
+	f, err := backup.Open(l.backup())
+	check(l.t, err)
+	return f.Restorable
 }
 
 // disaster takes all voters and their disks. What is left is a backup, the root and the other

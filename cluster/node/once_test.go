@@ -283,7 +283,7 @@ func (s *losses) restore() {
 	digest := fsm.DigestOf(file)
 	lost(s, s.admin.Cluster.RestoreProof, &rppv1.RestoreProofRequest{Digest: digest[:], ProofFile: file})
 	lost(s, s.admin.Cluster.RecordBackup, &rppv1.RecordBackupRequest{TakenMs: s.now().UnixMilli()})
-	saved := s.backup().Bytes()
+	saved := s.backedUpState()
 	digest = fsm.DigestOf(saved)
 	s.lose(func() error {
 		return s.admin.Stream(s.ctx, rppv1connect.ClusterServiceRestoreProcedure, func(ctx context.Context) error {

@@ -171,7 +171,7 @@ func TestRestoredProofSurvivesAChangeOfLeader(t *testing.T) {
 		v := w.validator("acme")
 		job, proof := w.release(ctx, v, w.witness())
 		w.awaitCopies(proof, founders...)
-		saved := l.backup().Bytes()
+		saved := l.backedUpState()
 		_, err := v.Tenants.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}}))
 		check(t, err)
 		w.lose(ctx, proof, founders...)

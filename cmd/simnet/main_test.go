@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -229,9 +230,11 @@ func TestRun(t *testing.T) {
 	// How long a proof takes is the machine's matter; TestAnalyze has the limit.
 	defer func(l summary.Limits) { defaultLimits = l }(defaultLimits)
 	defaultLimits.ProveP95MS, defaultLimits.VerifyP95MS = 120_000, 120_000
-	code, out, errs := simnet("--scenario", file, "--artifacts-dir", dir, "--allow-insufficient-resources")
-	if code != exitOK {
-		t.Fatalf("exit %d: %s%s", code, out, errs)
+	for range 2 { // The second run replaces the results of the first.
+		code, out, errs := simnet("--scenario", file, "--artifacts-dir", dir, "--allow-insufficient-resources")
+		if code != exitOK {
+			t.Fatalf("exit %d: %s%s", code, out, errs)
+		}
 	}
 	b, err := os.ReadFile(filepath.Join(dir, "summaries", "small.json"))
 	if err != nil {
@@ -293,5 +296,19 @@ func TestSummaryDoesNotOverwriteScenario(t *testing.T) {
 	}
 	if code, _, errs := simnet("run", "s.json", "--artifacts-dir", "."); code != 2 || !strings.Contains(errs, "s.json (the scenario)") {
 		t.Errorf("exit code %d: %s", code, errs)
+	}
+}
+
+func TestResultsDoNotOverwriteOtherFiles(t *testing.T) {
+	for _, name := range []string{"summary.json", "runs.csv", "node.log"} {
+		t.Chdir(t.TempDir())
+		scenario := `{"name": "s", "consensus": {"runs": 1, "summary_path": "summary.json", "csv_path": "runs.csv"}}`
+		if err := errors.Join(os.WriteFile("s.json", []byte(scenario), 0o600), os.WriteFile(name, []byte("notes"), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		code, _, errs := simnet("run", "s.json", "--artifacts-dir", ".")
+		if kept, _ := os.ReadFile(name); code != exitUsage || !strings.Contains(errs, "--overwrite") || string(kept) != "notes" {
+			t.Errorf("%s has %.20q after exit code %d: %s", name, kept, code, errs)
+		}
 	}
 }

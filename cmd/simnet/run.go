@@ -20,6 +20,7 @@ type runCmd struct {
 	Data      string   `help:"Directory with a validator's identity, to test the running cluster that it belongs to. Default: start a new cluster." placeholder:"DIR" type:"path"`
 	API       []string `name:"api" help:"With --data: API addresses of the nodes to call. Default: the addresses stored in the identity directory." placeholder:"HOST:PORT,..." env:"RPP_API"`
 	Anyway    bool     `name:"allow-insufficient-resources" help:"Run even if this machine has fewer CPUs or less memory than the scenario requires."`
+	overwrite.Flag
 }
 
 func (c *runCmd) Help() string {
@@ -57,6 +58,11 @@ func (c *runCmd) Run(e *env) error {
 	files := overwrite.Files{Inputs: overwrite.List("the scenario", c.File, c.Scenario), Outputs: r.Outputs()}
 	if err := files.Check(); err != nil {
 		return usageError{err}
+	}
+	for _, out := range files.Outputs {
+		if err := c.CheckExisting(out); err != nil {
+			return usageError{err}
+		}
 	}
 	ctx, stop := interruptible()
 	defer stop()

@@ -206,7 +206,7 @@ groups:
           runbook_url: docs/runbook.md#a-certificate-ends
       - alert: RppBackupOverdue
         expr: |
-          min by (cluster) ((rpp_cluster_backup_age_seconds{contents="any"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_backup_age_seconds{contents="any"})) > 30 * 3600
+          min by (cluster) ((rpp_cluster_backup_age_seconds{contents="proofs"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_backup_age_seconds{contents="proofs"})) > 30 * 3600
         for: 5m
         labels:
           severity: warning

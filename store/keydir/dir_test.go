@@ -90,12 +90,11 @@ func TestPutFails(t *testing.T) {
 	for _, c := range []struct {
 		step      Step
 		persisted bool
-		leftover  bool
 	}{
-		{StepCreate, false, false},
-		{StepWrite, false, true},
-		{StepRenameTemp, false, true},
-		{StepSyncFolder, true, false},
+		{StepCreate, false},
+		{StepWrite, false},
+		{StepRenameTemp, false},
+		{StepSyncFolder, true},
 	} {
 		t.Run(string(c.step), func(t *testing.T) {
 			m, d := filled(t)
@@ -114,11 +113,7 @@ func TestPutFails(t *testing.T) {
 			} else {
 				wantKey(t, d, sampleBlob)
 			}
-			want := []string{sample.File()}
-			if c.leftover {
-				want = append(want, tempName(sample.File(), 0))
-			}
-			wantNames(t, m, want...)
+			wantNames(t, m, sample.File())
 			// The next attempt is not hindered by what the first one left.
 			must(t, d.Put(sample, sampleFingerprint, []byte("newer")))
 			wantKey(t, d, []byte("newer"))

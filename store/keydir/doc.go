@@ -5,7 +5,7 @@
 //
 // Invariants:
 //
-//   - A file that has a key's name is complete. It is written under a temporary name, synced and
+//   - A file that has a key's name is complete. It is written as a temporary file, synced and
 //     then renamed.
 //   - Every read verifies every byte against the file's digest (docs/formats/keydir.md). A damaged
 //     file gives a typed error, and is never returned as a key.

@@ -10,8 +10,7 @@ type FS interface {
 
 	// WriteAtomic makes the parts, one after the other, the content of the named file.
 	// When it returns nil, that survives a power cut. When it fails, the file has its old
-	// content or the new one, whole, and one temporary file may be left over. Temporary
-	// files are named by tempName.
+	// content or the new one, whole.
 	WriteAtomic(name string, parts ...[]byte) error
 
 	// Names lists the folder's entries in order, whatever they are, or fails with

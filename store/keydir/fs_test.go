@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 )
@@ -80,20 +79,6 @@ func testFS(t *testing.T, open func(t *testing.T) FS) {
 		if _, err := f.Names(1); !errors.Is(err, ErrTooMany) {
 			t.Errorf("above the limit: %v", err)
 		}
-	})
-	t.Run("leftovers are passed over", func(t *testing.T) {
-		f := open(t)
-		must(t, f.WriteAtomic(tempName("a", 0), []byte("left")))
-		must(t, f.WriteAtomic("a", []byte("new")))
-		wantContent(t, f, tempName("a", 0), "left")
-		wantContent(t, f, "a", "new")
-		for i := 1; i < maxTemps; i++ {
-			must(t, f.WriteAtomic(tempName("a", i)))
-		}
-		if err := f.WriteAtomic("a", []byte("newer")); err == nil || !strings.Contains(err.Error(), "garbage") {
-			t.Errorf("no temporary name left: %v", err)
-		}
-		wantContent(t, f, "a", "new")
 	})
 	t.Run("readers see the old content or the new", func(t *testing.T) {
 		f := open(t)

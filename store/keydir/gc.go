@@ -67,9 +67,6 @@ func (d *Dir) Plan(keep func(Info) bool) (RemovalPlan, error) {
 // looked at again: one that is gone, or to which its reason no longer applies, is passed
 // over, so that a plan may be executed twice, or again after a failure. A removal that
 // fails does not stop the others.
-//
-// Another process that is writing a key just now can lose its temporary file to the plan.
-// Its write fails with an error, and nothing else comes of it.
 func (d *Dir) Execute(p RemovalPlan) ([]Removal, error) {
 	d.changing.Lock()
 	defer d.changing.Unlock()

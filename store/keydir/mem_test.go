@@ -64,36 +64,13 @@ func (m *Mem) WriteAtomic(name string, parts ...[]byte) error {
 	if err := m.fault(StepCreate, name); err != nil {
 		return err
 	}
-	content := slices.Concat(parts...)
-	temp, err := m.createTemp(name)
-	if err != nil {
-		return err
-	}
-	if err := m.fault(StepWrite, name); err != nil {
-		m.SetContent(temp, content[:len(content)/2])
-		return err
-	}
-	m.SetContent(temp, content)
-	if err := m.fault(StepRenameTemp, name); err != nil {
-		return err
-	}
-	if err := m.rename(temp, name); err != nil {
-		return err
-	}
-	return m.fault(StepSyncFolder, name)
-}
-
-func (m *Mem) createTemp(name string) (string, error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for i := range maxTemps {
-		temp := tempName(name, i)
-		if _, ok := m.files[temp]; !ok {
-			m.set(temp, nil)
-			return temp, nil
+	for _, step := range []Step{StepWrite, StepRenameTemp} {
+		if err := m.fault(step, name); err != nil {
+			return err
 		}
 	}
-	return "", fmt.Errorf("%s: %d incomplete writes are left over; run garbage collection first", name, maxTemps)
+	m.SetContent(name, slices.Concat(parts...))
+	return m.fault(StepSyncFolder, name)
 }
 
 // Names implements FS.

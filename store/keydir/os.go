@@ -8,11 +8,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"rpp-node/store/tempfile"
 )
 
 // OS is the folder at that path. It is made, with its parents, by the first write; until
-// then it reads as empty. Every operation goes through os.Root, so that no link in the
-// folder leads out of it.
+// then it reads as empty. No operation follows a link that leads out of the folder.
 func OS(path string) FS { return osFolder(path) }
 
 type osFolder string
@@ -41,58 +42,20 @@ func (d osFolder) Open(name string) (io.ReadCloser, int64, error) {
 }
 
 func (d osFolder) WriteAtomic(name string, parts ...[]byte) error {
+	if name != filepath.Base(name) {
+		return fmt.Errorf("%s: not a name in the folder %s", name, string(d))
+	}
 	if err := os.MkdirAll(string(d), 0o755); err != nil {
 		return err
 	}
-	root, err := os.OpenRoot(string(d))
-	if err != nil {
-		return err
-	}
-	defer root.Close()
-	f, temp, err := createTemp(root, name)
-	if err != nil {
-		return err
-	}
-	if err := writeSynced(f, parts); err != nil {
-		return errors.Join(err, root.Remove(temp))
-	}
-	if err := root.Rename(temp, name); err != nil {
-		return errors.Join(err, root.Remove(temp))
-	}
-	// Without this the rename itself can be lost. From here on a failure means "written,
-	// but perhaps not for good".
-	return syncFolder(root)
-}
-
-func createTemp(root *os.Root, name string) (*os.File, string, error) {
-	for i := range maxTemps {
-		temp := tempName(name, i)
-		f, err := root.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
-		if !errors.Is(err, fs.ErrExist) {
-			return f, temp, err
+	return tempfile.Replace(filepath.Join(string(d), name), 0o644, func(f *os.File) error {
+		for _, part := range parts {
+			if _, err := f.Write(part); err != nil {
+				return err
+			}
 		}
-	}
-	return nil, "", fmt.Errorf("%s: %d incomplete writes are left over; run garbage collection first", name, maxTemps)
-}
-
-func writeSynced(f *os.File, parts [][]byte) error {
-	for _, p := range parts {
-		if _, err := f.Write(p); err != nil {
-			return errors.Join(err, f.Close())
-		}
-	}
-	if err := f.Sync(); err != nil {
-		return errors.Join(err, f.Close())
-	}
-	return f.Close()
-}
-
-func syncFolder(root *os.Root) error {
-	f, err := root.Open(".")
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Sync(), f.Close())
+		return nil
+	})
 }
 
 func (d osFolder) Names(limit int) ([]string, error) {

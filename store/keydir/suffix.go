@@ -7,15 +7,14 @@ import (
 
 // Files that are no entries end in one of these.
 const (
-	tempSuffix    = ".tmp"     // key file, number, suffix: what a write has left over
+	tempSuffix    = ".tmp"     // key file, number, suffix: what an interrupted write of 0.8.0 or earlier has left over
 	corruptSuffix = ".corrupt" // key file, suffix: what was set aside
 )
 
-// maxTemps is how many leftovers of one key a write passes over before it gives up.
+// maxTemps bounds the number in the name of a temporary file.
 const maxTemps = 100
 
-// tempName is the i-th temporary file for writing the named one. Numbers, not random
-// text: a file that exists is passed over, so nothing needs to be unpredictable.
+// tempName is the name of the i-th temporary file of the named file.
 func tempName(name string, i int) string { return name + "." + strconv.Itoa(i) + tempSuffix }
 
 // tempOf returns the key whose writing left the file.

@@ -164,7 +164,7 @@ func clusterAlerts() []Alert {
 		{
 			// The daily timer may start an hour late, and a large backup takes time.
 			Name: "RppBackupOverdue", Severity: Warning, For: 5 * time.Minute, Section: "a-backup-is-overdue",
-			Expr:        byCluster("min", `rpp_cluster_backup_age_seconds{contents="any"}`) + " > 30 * 3600",
+			Expr:        byCluster("min", `rpp_cluster_backup_age_seconds{contents="proofs"}`) + " > 30 * 3600",
 			Summary:     "the daily backup is overdue",
 			Description: "The cluster has had no complete backup for {{ $value | humanizeDuration }}.",
 		},

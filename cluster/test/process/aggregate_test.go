@@ -117,7 +117,7 @@ func (g *aggregateGate) command(args ...string) {
 
 // blocks returns the witnesses of a chain. Their proofs are cheap, so most of the work is aggregation.
 func (g *aggregateGate) blocks(seed, count int) (witnesses [][]byte) {
-	g.command("witness", "sample", "--family", "pruning", "--variant", "block-16", "--seed", strconv.Itoa(seed), "--bundle", strconv.Itoa(count), "-o", "block.bin")
+	g.command("witness", "sample", "--family", "pruning", "--variant", "block-16", "--seed", strconv.Itoa(seed), "--bundle", strconv.Itoa(count), "-o", "block.bin", "--overwrite")
 	for i := range count {
 		witness, err := os.ReadFile(filepath.Join(g.dir, fmt.Sprintf("block-%03d.bin", i+1)))
 		g.must(err)

@@ -36,7 +36,7 @@ func TestMeasureContainment(t *testing.T) {
 // contain freezes a family while a client submits, and lifts the freeze. No proof may be released in between.
 func (o *operator) contain(id string) (c containment, err error) {
 	began := time.Now().UnixMilli()
-	submit := fmt.Sprintf("rpp-node witness sample --family pruning --size 2048 --seed $((%d+i++)) -o drill.json && "+
+	submit := fmt.Sprintf("rpp-node witness sample --family pruning --size 2048 --seed $((%d+i++)) -o drill.json --overwrite && "+
 		"rpp-node validator proofs submit --family pruning --witness drill.json --as me", began)
 	// The worker has just been restarted: the first may find none. The last is refused.
 	over := make(chan error, 1)

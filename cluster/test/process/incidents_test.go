@@ -135,7 +135,7 @@ func provesAgain(o *operator) error { return o.submit("crashing", 512, true) }
 
 // submit has the cluster prove a block of that name and size, and waits for the proof if told.
 func (o *operator) submit(name string, size int, wait bool) error {
-	line := fmt.Sprintf("rpp-node witness sample --family pruning --size %d --seed %d -o %s.json && "+
+	line := fmt.Sprintf("rpp-node witness sample --family pruning --size %d --seed %d -o %s.json --overwrite && "+
 		"rpp-node validator proofs submit --family pruning --witness %s.json --idempotency-key %s --as me", size, crc32.ChecksumIEEE([]byte(name)), name, name, name)
 	if wait {
 		line += " --wait"

@@ -11,7 +11,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
-// backupIsOverdue records a backup of two days ago, and then takes one without proofs.
+// backupIsOverdue records a backup of two days ago, and then takes one without proofs, which does not count, and a default one.
 func (w *watched) backupIsOverdue() {
 	const age = 48 * time.Hour
 	began := time.Now()
@@ -20,13 +20,16 @@ func (w *watched) backupIsOverdue() {
 		_, err := w.operator.Cluster.RecordBackup(w.ctx, connect.NewRequest(old))
 		w.must(err)
 	}, "RppBackupOverdue")
-	w.operate("cluster", "backup", "-o", filepath.Join(w.dir, "cluster.backup"))
-	slack := (time.Since(began) + watchTimeout).Seconds()
-	for _, voter := range w.voters {
-		w.expect(
-			w.within(voter, `rpp_cluster_backup_age_seconds{contents="any"}`, 0, slack),
-			w.within(voter, `rpp_cluster_backup_age_seconds{contents="proofs"}`, age.Seconds(), age.Seconds()+slack),
-		)
+	wantAge := func(least time.Duration) {
+		slack := (time.Since(began) + watchTimeout).Seconds()
+		for _, voter := range w.voters {
+			w.expect(w.within(voter, `rpp_cluster_backup_age_seconds{contents="proofs"}`, least.Seconds(), least.Seconds()+slack))
+		}
 	}
+	file := filepath.Join(w.dir, "cluster.backup")
+	w.operate("cluster", "backup", "--without-proofs", "-o", file)
+	wantAge(age)
+	w.operate("cluster", "backup", "-o", file)
+	wantAge(0)
 	w.expect(w.logs(2, "a backup is complete"))
 }

@@ -79,7 +79,7 @@ func TestChecklistGate(t *testing.T) {
 	o := newOperator(t)
 	o.followChecklist()
 	o.follow(step{section: "result", machine: "laptop", command: "rpp-node jobs --as me", prints: []string{"… mine … released … acme …"}})
-	o.follow(step{section: "result", machine: "a", command: "rpp-node cluster verify-backup cluster.backup --proofs --digest HEX", prints: []string{"…: 1 job, 1 intact proof, 1 intact circuit file"}})
+	o.follow(step{section: "result", machine: "a", command: "rpp-node cluster verify-backup cluster.backup --digest HEX", prints: []string{"…: 1 job, 1 intact proof, 1 intact circuit file"}})
 	fmt.Printf("checklist commands=%d failed=%d\n", o.commands, o.failed)
 }
 

@@ -2,10 +2,10 @@ package overwrite
 
 import (
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 )
@@ -15,6 +15,7 @@ type File struct {
 	Role string // how messages name the file, such as --out
 	Path string
 	Tree bool // if the input is a directory, every existing file below it is an input
+	Kind Kind // of an output; nil if it may replace no file
 }
 
 // List returns files that have the same role.
@@ -48,19 +49,6 @@ func (f *Files) Check() error {
 		}
 	}
 	return nil
-}
-
-// Head returns the first bytes of the file, by which MayReplace can recognise a format. It returns nil
-// if the file cannot be opened.
-func (f File) Head() []byte {
-	const headBytes = 64
-	file, err := os.Open(f.Path)
-	if err != nil {
-		return nil
-	}
-	defer file.Close()
-	head, _ := io.ReadAll(io.NewSectionReader(file, 0, headBytes)) // An unreadable file matches no format.
-	return head
 }
 
 func (f File) resolve(standardStream string) string {
@@ -147,4 +135,25 @@ func BehindLinks(name string) (string, error) {
 		name = to
 	}
 	return "", syscall.ELOOP
+}
+
+// StdoutFD is the descriptor that - stands for.
+const StdoutFD = 1
+
+// Descriptor returns the open file descriptor that a name refers to. Opening such a file by name
+// would replace a file that the shell is appending to.
+func Descriptor(name string) (fd int, ok bool) {
+	switch name {
+	case "-", "/dev/stdout":
+		return StdoutFD, true
+	case "/dev/stderr":
+		return StdoutFD + 1, true
+	}
+	for _, dir := range []string{"/dev/fd/", "/proc/self/fd/"} {
+		if digits, ok := strings.CutPrefix(name, dir); ok {
+			n, err := strconv.ParseUint(digits, 10, 31)
+			return int(n), err == nil
+		}
+	}
+	return 0, false
 }

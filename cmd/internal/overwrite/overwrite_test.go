@@ -46,7 +46,9 @@ func TestCheck(t *testing.T) {
 		if err := files.Check(); (err != nil) != c.asInput {
 			t.Errorf("input %s, output %s: %v", c.first, c.out, err)
 		}
-		files.MayReplace = func(o, i File) bool { return o == out && i == first }
+		files.MayReplace = func(o, i File) bool {
+			return o.Path == out.Path && o.Role == out.Role && i.Path == first.Path && i.Role == first.Role
+		}
 		if err := files.Check(); err != nil {
 			t.Errorf("%s may replace %s: %v", c.out, c.first, err)
 		}

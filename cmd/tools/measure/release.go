@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"testing"
@@ -57,6 +58,10 @@ const (
 
 func sampleWitness(family, variant string) input {
 	return func(s *session, base string, pair int) error {
+		// A sample replaces no other witness, and the base program may not know --overwrite.
+		if err := os.RemoveAll(filepath.Join(s.dir, witnessFile)); err != nil {
+			return err
+		}
 		return s.run(base, "witness", "sample", "--family", family, "--variant", variant, "--seed", strconv.Itoa(pair+1), "-o", witnessFile)
 	}
 }

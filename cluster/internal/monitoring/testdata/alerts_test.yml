@@ -386,15 +386,15 @@ tests:
       - eval_time: 22m
         alertname: RppCertificateEnding
         exp_alerts: []
-  # A backup that comes late. One voter has not learned of it yet, and backups without proofs count.
+  # A backup that comes late. One voter has not learned of it yet, and backups without proofs do not count.
   - interval: 1m
     input_series:
-      - series: 'rpp_cluster_backup_age_seconds{contents="any",instance="a"}'
-        values: '107400+60x29 0+60x30'
-      - series: 'rpp_cluster_backup_age_seconds{contents="any",instance="b"}'
-        values: '107400+60x60'
       - series: 'rpp_cluster_backup_age_seconds{contents="proofs",instance="a"}'
-        values: '900000+60x60'
+        values: '107400+60x29 0+60x30'
+      - series: 'rpp_cluster_backup_age_seconds{contents="proofs",instance="b"}'
+        values: '107400+60x60'
+      - series: 'rpp_cluster_backup_age_seconds{contents="any",instance="a"}'
+        values: '0+60x60'
     alert_rule_test:
       - eval_time: 14m
         alertname: RppBackupOverdue

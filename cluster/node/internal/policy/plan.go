@@ -44,7 +44,7 @@ func (k *Keeper) permit(ctx context.Context, caller api.Caller, p settingChange,
 	s := p.setting
 	if p.proofs > 0 && !confirmed {
 		refusal := fault.New(fault.CodeUnconfirmed, "changing %s from %s to %s would delete %s", s.Key, s.Text(p.former), s.Text(p.value), p.deletions())
-		refusal.Remedy = "save the proofs that you need with 'rpp-node cluster backup --proofs', and repeat the command with --yes"
+		refusal.Remedy = "save the proofs that you need with 'rpp-node cluster backup', and repeat the command with --yes"
 		return refusal
 	}
 	if s.Guarded && s.Safer(p.former, p.value) {

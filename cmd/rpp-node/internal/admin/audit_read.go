@@ -19,6 +19,7 @@ import (
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -156,8 +157,9 @@ func AuditDetail(r audit.Record) string {
 type auditExportCmd struct {
 	auditSource
 	TimeRange
-	Out string `short:"o" required:"" help:"File to write the records to." type:"output"`
+	Out string `short:"o" required:"" help:"File to write the records to." type:"output" replaces:"checked-later"`
 	CSV bool   `name:"csv" help:"Write CSV for a spreadsheet. Default: JSON with one record per line, which 'audit verify --export' can verify."`
+	overwrite.Flag
 }
 
 func (c *auditExportCmd) Help() string {
@@ -180,7 +182,10 @@ func (c *auditExportCmd) Run(e *cli.Env) error {
 				return err
 			}
 		}
-		if err := fileio.Write(c.Out, file); err != nil {
+		if err := cli.CheckNothingLost(c.Flag, c.Out, file); err != nil {
+			return err
+		}
+		if err := fileio.WritePrivate(c.Out, file); err != nil {
 			return err
 		}
 		if c.JSON {

@@ -4,12 +4,15 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 
 	"rpp-node/cluster/backup"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
@@ -18,22 +21,23 @@ import (
 // BackupCmd writes the replicated state to a file.
 type BackupCmd struct {
 	remote.Flags
-	Out    string `short:"o" help:"File to write the backup to." required:"" type:"output"`
-	Proofs bool   `help:"Include the released proofs, so that 'cluster restore' and 'rpp-node recover' can restore them too."`
-	Stale  bool   `help:"Write one voter's own copy, which needs no leader but may lack the latest changes. With --data, this is the voter in that directory, whether it is running or stopped. Otherwise it is the first voter that answers."`
+	Out           string `short:"o" help:"File to write the backup to." required:"" type:"output" replaces:"backup"`
+	Proofs        bool   `help:"Include the released proofs, which is the default." xor:"proofs"`
+	WithoutProofs bool   `help:"Leave out the released proofs. A recovery from such a backup loses them, and the backup does not count for the alert RppBackupOverdue." xor:"proofs"`
+	Stale         bool   `help:"Write one voter's own copy, which needs no leader but may lack the latest changes. With --data, this is the voter in that directory, whether it is running or stopped. Otherwise it is the first voter that answers."`
+	overwrite.Flag
 }
 
 func (c *BackupCmd) Help() string {
-	return "The backup contains the jobs, the members, the fingerprints of the keys and the records of released " +
-		"proofs. It contains the tenants' registered circuits, unencrypted. It contains the heads of histories, and " +
-		"the proofs that unfinished aggregations need. With --proofs, it also contains all other " +
-		"proofs. It never contains witnesses or private keys.\n\nThe command checks the digest of everything that it " +
-		"downloads, and replaces the file only when the backup is finished. It warns of each proof or circuit that the " +
-		"cluster no longer has. Check a stored copy with 'rpp-node cluster verify-backup'.\n\nWithout a leader, --stale writes " +
+	return "The backup contains the jobs, the members, the fingerprints of the keys, the released proofs and the tenants' registered " +
+		"circuits. It is not encrypted, so only its owner can read the file. It never contains witnesses or private keys. With " +
+		"--without-proofs, it has only the proofs that histories and unfinished aggregations need.\n\nThe command checks the digest of everything that it " +
+		"downloads, and replaces the file only when the backup is finished. Without --overwrite, it replaces only a " +
+		"backup of the same cluster that is neither later nor more complete. It takes a proof or a circuit that the cluster has lost " +
+		"from that backup, and warns of each one that is still missing. Check a stored copy with 'rpp-node cluster verify-backup'.\n\nWithout a leader, --stale writes " +
 		"everything in one voter's log, and says what the backup may lack. It changes nothing in a stopped voter's directory. " +
 		"If a majority of the voters is lost, 'rpp-node recover' rebuilds the cluster from a backup, root.sealed and its passphrase.\n\nExamples:\n  rpp-node " +
-		"cluster backup -o cluster.backup --data a\n  rpp-node cluster backup --proofs -o cluster.backup --data a\n" +
-		"  rpp-node cluster backup --stale --proofs -o last.backup --data a"
+		"cluster backup -o cluster.backup --data a\n  rpp-node cluster backup --stale -o last.backup --data a"
 }
 
 // backupResult is what backup and restore print.
@@ -43,7 +47,7 @@ type backupResult struct {
 	Digest   string `json:"digest"`
 	Index    uint64 `json:"index,omitempty"`
 	Jobs     uint32 `json:"jobs,omitempty"`
-	Proofs   *int   `json:"proofs,omitempty"` // taken along, with --proofs or for aggregations
+	Proofs   *int   `json:"proofs,omitempty"`
 	Lacks    *int   `json:"proofs_missing,omitempty"`
 	Returned int    `json:"proofs_restored,omitempty"` // that the cluster no longer had
 	Lost     uint32 `json:"jobs_lost,omitempty"`
@@ -58,20 +62,26 @@ func backupClient(f *remote.Flags, operator *caller.Caller) backup.Client {
 	return backup.Client{Operator: operator, Timeout: limit.After, TimeoutName: limit.Name}
 }
 
+func (c *BackupCmd) client(operator *caller.Caller) backup.Client {
+	client := backupClient(&c.Flags, operator)
+	client.WithoutProofs = c.WithoutProofs
+	return client
+}
+
 func (c *BackupCmd) Run(e *cli.Env) error {
 	if c.Stale {
 		return c.runStale(e)
 	}
 	return suggestStale(c.CallMany(func(ctx context.Context, to *caller.Caller) error { // there may be many proofs and circuits
-		client := backupClient(&c.Flags, to)
-		draft, err := client.Begin(ctx, c.Proofs)
+		client := c.client(to)
+		draft, err := client.Begin(ctx)
 		if err != nil {
 			return err
 		}
 		if err := c.save(ctx, e, draft); err != nil {
 			return err
 		}
-		if err := client.Record(ctx, draft, c.Proofs); err != nil {
+		if err := client.Record(ctx, draft); err != nil {
 			_ = output.Line(e.Err, 0, "warning: the backup is complete, but the metric of the last backup was not updated: %v", err)
 		}
 		return nil
@@ -86,10 +96,13 @@ func (c *BackupCmd) save(ctx context.Context, e *cli.Env, draft *backup.Draft) e
 	}
 	r := backupResult{File: c.Out, Bytes: written.Bytes, Digest: written.Digest.String(), Stale: staleResultOf(draft)}
 	r.Missing = missingFiles(written.Omitted)
-	if proofs, lacks := backup.CountProofs(written.Items), backup.CountProofs(written.Omitted); c.Proofs || proofs+lacks > 0 {
+	if proofs, lacks := backup.CountProofs(written.Items), backup.CountProofs(written.Omitted); !c.WithoutProofs || proofs+lacks > 0 {
 		r.Proofs, r.Lacks = &proofs, &lacks
 	}
 	r.Warn(e.Err)
+	if draft.LeftOut > 0 {
+		_ = output.Line(e.Err, 0, "warning: the backup leaves out %s, which a recovery from it would lose", output.Count(draft.LeftOut, "released proof"))
+	}
 	if c.JSON {
 		return output.WriteJSON(e.Out, &r)
 	}
@@ -112,15 +125,40 @@ func (c *BackupCmd) write(ctx context.Context, e *cli.Env, draft *backup.Draft) 
 		why := fault.Of(draft.Unreadable)
 		fmt.Fprintf(e.Err, "warning: the backup contains no registered circuits and no heads of histories, because %s; %s\n", why.Message, why.Remedy)
 	}
-	save := fileio.WriteStream
-	if draft.Secret {
-		save = fileio.WritePrivate
+	if file := c.openReplaced(); file != nil {
+		defer file.Close()
+		if err := c.succeed(file, draft); err != nil {
+			return nil, err
+		}
 	}
 	notes := terminal.NewNotes(e.Err)
 	defer notes.KeepAlive()()
-	err := save(c.Out, func(w io.Writer) (err error) {
+	err := fileio.WritePrivateStream(c.Out, func(w io.Writer) (err error) {
 		written, err = draft.Write(ctx, w, progressOn(notes))
 		return err
 	})
 	return written, err
+}
+
+// openReplaced returns the regular file that the backup will replace, or nil.
+func (c *BackupCmd) openReplaced() *os.File {
+	info, err := os.Stat(c.Out)
+	if _, open := overwrite.Descriptor(c.Out); open || err != nil || !info.Mode().IsRegular() {
+		return nil
+	}
+	file, _ := os.Open(c.Out) // Without --overwrite, an unreadable file was refused at the start.
+	return file
+}
+
+// succeed makes the draft the successor of the backup in a file, or refuses to replace that backup.
+func (c *BackupCmd) succeed(file *os.File, draft *backup.Draft) error {
+	old, err := backup.Open(file)
+	if err != nil {
+		return nil // Nothing can be restored from a backup whose state is damaged.
+	}
+	if why := draft.WhyNotReplace(old); why != "" && !c.Overwrite {
+		return exit.UsageError(overwrite.File{Role: "--out", Path: c.Out}.Refusal(why))
+	}
+	draft.FillFrom(old)
+	return nil
 }

@@ -12,15 +12,16 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"rpp-node/cluster/backup"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/plaintext"
+	"rpp-node/store/tempfile"
 )
 
 // ExtractCmd is 'rpp-node cluster extract-backup', which lists and extracts the proofs of a backup without a cluster.
@@ -30,7 +31,8 @@ type ExtractCmd struct {
 	Job    []string `help:"Select the proof of this job, by its ID or its key. The first 8 digits of an ID are enough. You can repeat the flag." placeholder:"ID"`
 	Key    string   `name:"idempotency-key" help:"Select the proofs that were submitted with this key." placeholder:"KEY"`
 	Tenant string   `help:"Select the proofs of this tenant." placeholder:"NAME"`
-	CheckFlags
+	salvageFlags
+	overwrite.Flag
 	JSON bool `help:"Print the result as JSON."`
 }
 
@@ -65,7 +67,7 @@ func (c *ExtractCmd) Run(e *cli.Env) error {
 	if c.Out == "-" {
 		return exit.UsageError(errors.New("--out: name a directory, because each proof gets its own file"))
 	}
-	f, err := c.CheckFlags.Open(e, c.File)
+	f, err := c.open(e, c.File, backup.Options{SkipDamaged: c.SkipDamaged, WithoutProofs: true}) // The list shows absent proofs.
 	if err != nil {
 		return err
 	}
@@ -178,7 +180,14 @@ func (c *ExtractCmd) extract(f *Source, report *backup.Report, proofs []listedPr
 			return err
 		}
 		p.File = filepath.Join(c.Out, p.ID+".proof")
-		if err := renameio.WriteFile(p.File, b, 0o644); err != nil { // It replaces a link, and does not follow it.
+		if err := c.CheckExisting(overwrite.File{Role: "--out", Path: p.File, Kind: fileio.Kinds["proof"]}); err != nil {
+			return exit.UsageError(err)
+		}
+		err = tempfile.Replace(p.File, 0o600, func(f *os.File) error { // It replaces a link, and does not follow it.
+			_, err := f.Write(b)
+			return err
+		})
+		if err != nil {
 			return fmt.Errorf("writing %s: %w", p.File, err)
 		}
 	}
@@ -200,7 +209,7 @@ func checkComplete(proofs []listedProof) error {
 		return nil
 	}
 	err := fault.New(fault.CodeBackup, "the backup has no intact copy of %d of the %s", lacking, output.Count(len(proofs), "selected proof"))
-	return withRemedy(err, "use another backup that was written with --proofs")
+	return withRemedy(err, "use another backup that has these proofs")
 }
 
 func (r *extractResult) print(w io.Writer, dir string) error {

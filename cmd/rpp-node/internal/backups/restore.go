@@ -27,7 +27,7 @@ func (c *RestoreCmd) Help() string {
 	return "The command first checks the whole backup, as 'cluster verify-backup' does, and changes nothing if it is damaged. " +
 		"It then shows the backup's age and root, and how many jobs and proofs the restore discards. It discards nothing for the " +
 		"backup of another cluster, unless you add --other-cluster.\n\n" +
-		"Proofs that the cluster has deleted are restored if the backup was made with --proofs. Those that are past their " +
+		"Proofs that the cluster has deleted are restored from the backup. Those that are past their " +
 		"retention stay for another day, or for one retention if that is shorter. To get proofs back without discarding anything, " +
 		"use 'cluster extract-backup' instead.\n\nA job whose proof " +
 		"or witness no longer exists fails with C410-lost, and can be submitted again. The restore does not change" +

@@ -10,18 +10,30 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/store/tempfile"
 )
 
 // requirements are the flags of every command that reads a backup.
 type requirements struct {
 	Digest string `help:"Accept the backup only if it has this digest, which 'cluster backup' printed. This detects tampering, because an attacker can also change the checksums inside the file." placeholder:"HEX" type:"id"`
-	Proofs bool   `help:"Accept the backup only if it contains every released proof and every registered circuit."`
+	Proofs bool   `help:"Accept the backup only if it contains every released proof and every registered circuit, even those that the cluster no longer had when the backup was written."`
+}
+
+// completeness is the flag of the commands for which a backup must have the released proofs.
+type completeness struct {
+	WithoutProofs bool `help:"Accept a backup that was made without the released proofs."`
+}
+
+// salvageFlags are the flags of the commands that can use the intact parts of a damaged backup.
+type salvageFlags struct {
+	requirements
+	SkipDamaged bool `help:"Accept a damaged or truncated backup if its state is intact. Use every intact proof and circuit, and list the skipped files."`
 }
 
 // CheckFlags are the flags that 'cluster restore' and 'recover' share.
 type CheckFlags struct {
-	requirements
-	SkipDamaged bool `help:"Accept a damaged or truncated backup if its state is intact. Use every intact proof and circuit, and list the skipped files."`
+	salvageFlags
+	completeness
 }
 
 // Source is an open backup, with the options for its check.
@@ -37,14 +49,11 @@ type Source struct {
 
 // Open opens a backup file, or standard input if name is -, and reads its state.
 func (c *CheckFlags) Open(e *cli.Env, name string) (*Source, error) {
-	f, err := c.open(e, name)
-	if err == nil {
-		f.Options.SkipDamaged = c.SkipDamaged
-	}
-	return f, err
+	return c.open(e, name, backup.Options{SkipDamaged: c.SkipDamaged, WithoutProofs: c.WithoutProofs})
 }
 
-func (c *requirements) open(e *cli.Env, name string) (_ *Source, err error) {
+// open adds the requirements to the options.
+func (c *requirements) open(e *cli.Env, name string, o backup.Options) (_ *Source, err error) {
 	f := &Source{name: name, Notes: terminal.NewNotes(e.Err)}
 	source := os.Stdin
 	if name != "-" {
@@ -53,7 +62,9 @@ func (c *requirements) open(e *cli.Env, name string) (_ *Source, err error) {
 		}
 		f.files = append(f.files, source)
 	}
-	f.Options = backup.Options{Digest: c.Digest, AllProofs: c.Proofs, Spool: f.spool, Progress: progressOn(f.Notes)}
+	o.Digest, o.AllProofs = c.Digest, c.Proofs
+	o.Spool, o.Progress = f.spool, progressOn(f.Notes)
+	f.Options = o
 	f.stopNotes = f.Notes.KeepAlive()
 	if f.File, err = backup.Open(source); err != nil {
 		f.Close()
@@ -76,14 +87,11 @@ func progressOn(notes *terminal.Notes) backup.Progress {
 func (f *Source) spool(pipe io.Reader) (*io.SectionReader, error) {
 	const failed = "copying the backup to a temporary file in $TMPDIR: %w"
 	f.Notes.Doing("copying the backup to a temporary file")
-	temporary, err := os.CreateTemp("", "rpp-backup-")
+	temporary, err := tempfile.Unnamed(os.TempDir())
 	if err != nil {
 		return nil, fmt.Errorf(failed, err)
 	}
 	f.files = append(f.files, temporary)
-	if err := os.Remove(temporary.Name()); err != nil {
-		return nil, fmt.Errorf(failed, err)
-	}
 	size, err := io.Copy(temporary, pipe)
 	if err != nil {
 		return nil, fmt.Errorf(failed, err)

@@ -35,7 +35,7 @@ func (c *BackupCmd) runStale(e *cli.Env) error {
 	}
 	// A voter's directory may have no valid operator, and none can be admitted without a leader.
 	return c.ReadOnly().CallMany(func(ctx context.Context, to *caller.Caller) error {
-		draft, err := backupClient(&c.Flags, to).BeginStale(ctx, voter, c.Proofs)
+		draft, err := c.client(to).BeginStale(ctx, voter)
 		const remedy = "stop the voter, and run 'rpp-node cluster backup --stale' on its machine, with its data directory in --data"
 		switch {
 		case fault.Is(err, fault.CodeVersion):
@@ -60,7 +60,7 @@ func (c *BackupCmd) fromStopped(e *cli.Env) error {
 	if voter.Unreadable != nil {
 		_ = output.Line(e.Err, 0, "warning: cannot read all files of voter %s: %v", voter.Name, voter.Unreadable)
 	}
-	draft, err := voter.Begin(c.Proofs)
+	draft, err := voter.Begin(!c.WithoutProofs)
 	if err != nil {
 		return err
 	}
@@ -72,7 +72,7 @@ func suggestStale(err error) error {
 	if !fault.Is(err, fault.CodeNoLeader) && !fault.Is(err, fault.CodeNoQuorum) && !fault.Is(err, fault.CodeUnreachable) {
 		return err
 	}
-	return withRemedy(err, fault.Of(err).Remedy+"; if a majority of the voters is lost, add --stale --proofs "+
+	return withRemedy(err, fault.Of(err).Remedy+"; if a majority of the voters is lost, add --stale "+
 		"to write the copy of one running or stopped voter")
 }
 
@@ -96,9 +96,6 @@ func (r *staleResult) print(w io.Writer) {
 	_ = output.Line(w, 0, "this is the copy of voter %s as of %s, up to log term %d, index %d", r.Voter, r.Taken.Format(time.RFC3339), r.Term, r.Index)
 	fmt.Fprintln(w, "it may lack whatever the other voters accepted after that, and may contain changes that were never confirmed")
 	fmt.Fprintln(w, "if several voters survive, recover from the copy with the highest term, and among those the highest index")
-	if r.LeftOut > 0 {
-		fmt.Fprintf(w, "it leaves out %s: add --proofs before you give up this voter\n", output.Count(r.LeftOut, "released proof"))
-	}
 	if len(r.Unfinished) == 0 {
 		return
 	}

@@ -15,15 +15,16 @@ import (
 type VerifyCmd struct {
 	File string `arg:"" help:"Backup file, written by 'cluster backup', or - for standard input." type:"path"`
 	requirements
+	completeness
 	JSON bool `help:"Print the result as JSON."`
 }
 
 func (c *VerifyCmd) Help() string {
 	return "The command needs no cluster and no identity. It checks the state and its invariants, compares every proof and " +
 		"circuit with its digest in the state, and lists the files that are damaged or missing. It exits with 2 if the backup " +
-		"is damaged. 'cluster restore' and 'rpp-node recover' run the same check.\n\nA backup from a pipe is first copied to a " +
+		"is damaged, or was made without proofs. 'cluster restore' and 'rpp-node recover' run the same check.\n\nA backup from a pipe is first copied to a " +
 		"temporary file in $TMPDIR.\n\nExamples:\n  rpp-node cluster verify-backup cluster.backup\n" +
-		"  rpp-node cluster verify-backup cluster.backup --proofs --digest 5a1e... --json"
+		"  rpp-node cluster verify-backup cluster.backup --digest 5a1e... --json"
 }
 
 // verifyResult is what the command prints if the state is intact.
@@ -45,7 +46,7 @@ type verifyResult struct {
 }
 
 func (c *VerifyCmd) Run(e *cli.Env) error {
-	f, err := c.open(e, c.File)
+	f, err := c.open(e, c.File, backup.Options{WithoutProofs: c.WithoutProofs})
 	if err != nil {
 		return err
 	}
@@ -78,7 +79,7 @@ func (r *verifyResult) print(w io.Writer) error {
 		output.Count(r.Jobs, "job"), output.Count(r.Proofs, "intact proof"), output.Count(r.CircuitFiles, "intact circuit file"))
 	fmt.Fprintf(w, "its root key is %s, and it ends at log term %d, index %d\n", cmp.Or(r.Root, "not recorded"), r.Term, r.Index)
 	if r.LeftOut > 0 {
-		fmt.Fprintf(w, "it leaves out %s, as a backup without --proofs does\n", output.Count(r.LeftOut, "released proof"))
+		fmt.Fprintf(w, "it leaves out %s\n", output.Count(r.LeftOut, "released proof"))
 	}
 	if !r.OK {
 		return nil

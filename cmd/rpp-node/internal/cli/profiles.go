@@ -10,14 +10,16 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/prover/memory"
 )
 
 // ProfileFlags makes a command that embeds it write profiles, with the flags that 'go test' has for them.
 type ProfileFlags struct {
-	CPUProfile string `name:"cpuprofile" help:"Write a CPU profile of this process to this file, for 'go tool pprof'." type:"output"`
-	MemProfile string `name:"memprofile" help:"Write a profile of this process's allocations on the Go heap to this file, for 'go tool pprof'." type:"output"`
+	CPUProfile string `name:"cpuprofile" help:"Write a CPU profile of this process to this file, for 'go tool pprof'." type:"output" replaces:"profile"`
+	MemProfile string `name:"memprofile" help:"Write a profile of this process's allocations on the Go heap to this file, for 'go tool pprof'." type:"output" replaces:"profile"`
+	overwrite.Flag
 }
 
 // profiled is a command that can write profiles.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"sync"
 	"time"
@@ -25,6 +24,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/validator"
 	"rpp-node/cmd/rpp-node/internal/webconsole"
 	"rpp-node/prover/circuit"
+	"rpp-node/store/tempfile"
 )
 
 // Cmd runs a cluster through its life on one machine.
@@ -75,11 +75,11 @@ func (c *Cmd) Run(e *cli.Env) error {
 	if c.Local {
 		return c.runLocal(e)
 	}
-	dir, err := os.MkdirTemp("", "rpp-demo-")
+	dir, remove, err := tempfile.Dir("demo")
 	if err != nil {
 		return exit.StartUpError(err)
 	}
-	defer os.RemoveAll(dir)
+	defer remove()
 	ctx, stop := cli.SignalContext()
 	defer stop()
 	return c.run(ctx, e, dir)

@@ -8,15 +8,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"syscall"
-
-	"github.com/google/renameio/v2"
 
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/prover/plaintext"
+	"rpp-node/store/tempfile"
 )
 
 // Input is an open file whose first bytes are known before the rest is read.
@@ -137,109 +135,114 @@ func ReadText(name string, limit int64) ([]byte, error) {
 // Write writes a file, or standard output if name is -. It replaces a regular file atomically, even
 // behind a symbolic link, and writes directly to a device or a pipe.
 func Write(name string, b []byte) error {
-	return WriteStream(name, func(w io.Writer) error {
-		_, err := w.Write(b)
-		return err
-	})
+	return WriteStream(name, writing(b))
 }
 
 // WriteStream is like Write, for data that may not fit in memory. It may call write more than once.
 func WriteStream(name string, write func(io.Writer) error) error {
-	return writeAs(name, 0o644, write)
+	return output{write: write}.to(name)
 }
 
-// WritePrivate is like WriteStream, but only the owner can read a file that it creates.
-func WritePrivate(name string, write func(io.Writer) error) error {
-	return writeAs(name, 0o600, write)
+// WritePrivate is like Write, for secrets and tenants' data. Only the owner can read the file, whatever mode it had.
+func WritePrivate(name string, b []byte) error { return WritePrivateStream(name, writing(b)) }
+
+// WritePrivateStream is WritePrivate for data that may not fit in memory.
+func WritePrivateStream(name string, write func(io.Writer) error) error {
+	return output{write: write, private: true}.to(name)
 }
 
-func writeAs(name string, mode fs.FileMode, write func(io.Writer) error) error {
-	err := put(name, mode, write)
-	if err != nil {
+func writing(b []byte) func(io.Writer) error {
+	return func(w io.Writer) error {
+		_, err := w.Write(b)
+		return err
+	}
+}
+
+const privateMode, publicMode = 0o600, 0o644
+
+// output is the contents of a file that is about to be written.
+type output struct {
+	write   func(io.Writer) error
+	private bool
+}
+
+func (o output) to(name string) error {
+	if err := o.put(name); err != nil {
 		return fmt.Errorf("writing %s: %w", name, err)
 	}
 	return nil
 }
 
-func put(name string, mode fs.FileMode, write func(io.Writer) error) error {
-	if fd, ok := Descriptor(name); ok {
+func (o output) put(name string) error {
+	if fd, ok := overwrite.Descriptor(name); ok {
 		own, err := syscall.Dup(fd) // whoever has the other goes on with it
 		if err != nil {
 			return err
 		}
-		return writeInto(os.NewFile(uintptr(own), name), write)
+		f := os.NewFile(uintptr(own), name)
+		_ = o.restrict(f) // The file may belong to another user, who has opened it for this output.
+		return errors.Join(o.write(f), f.Close())
 	}
-	info, err := os.Stat(name)
-	if err == nil && info.IsDir() {
+	old, err := os.Stat(name)
+	if err == nil && old.IsDir() {
 		return exit.UsageError(errors.New("is a directory, not a file"))
 	}
-	if err == nil && !info.Mode().IsRegular() {
-		return open(name, 0, write)
+	if err == nil && !old.Mode().IsRegular() {
+		return o.writeInPlace(name, false)
 	}
-	there := err == nil
 	if name, err = overwrite.BehindLinks(name); err != nil {
 		return err
 	}
-	err = replace(name, mode, write)
-	if there && (errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EBUSY)) {
+	err = o.replace(name, old)
+	if old != nil && (errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EBUSY)) {
 		// The file may be written though its directory may not, or is a mount of its own, as
 		// containers have them: it cannot be replaced.
-		return open(name, os.O_TRUNC, write)
+		return o.writeInPlace(name, true)
 	}
 	return err
 }
 
-// replace puts a new file in place of what lies at a path.
-func replace(name string, mode fs.FileMode, write func(io.Writer) error) error {
-	f, err := renameio.NewPendingFile(name, renameio.WithTempDir(filepath.Dir(name)), renameio.WithPermissions(mode), renameio.WithExistingPermissions())
-	if err != nil {
-		return err
+// replace puts a new file in place of old, which is nil if there is none.
+func (o output) replace(name string, old fs.FileInfo) error {
+	if o.private {
+		return tempfile.Replace(name, privateMode, func(f *os.File) error { return o.write(f) })
 	}
-	defer f.Cleanup()
-	if err := write(f); err != nil {
-		return err
-	}
-	return f.CloseAtomicallyReplace()
-}
-
-// open writes into what lies at a path.
-func open(name string, flags int, write func(io.Writer) error) error {
-	f, err := os.OpenFile(name, os.O_WRONLY|flags, 0)
-	if err != nil {
-		return err
-	}
-	return writeInto(f, write)
-}
-
-func writeInto(f *os.File, write func(io.Writer) error) error {
-	return errors.Join(write(f), f.Close())
-}
-
-// StdoutFD is the descriptor that - stands for.
-const StdoutFD = 1
-
-// Descriptor returns the open file descriptor that a name refers to. Opening such a file by name
-// would replace a file that the shell is appending to.
-func Descriptor(name string) (fd int, ok bool) {
-	switch name {
-	case "-", "/dev/stdout":
-		return StdoutFD, true
-	case "/dev/stderr":
-		return StdoutFD + 1, true
-	}
-	for _, dir := range []string{"/dev/fd/", "/proc/self/fd/"} {
-		if digits, ok := strings.CutPrefix(name, dir); ok {
-			n, err := strconv.ParseUint(digits, 10, 31)
-			return int(n), err == nil
+	return tempfile.Replace(name, publicMode, func(f *os.File) error {
+		if old != nil {
+			_ = f.Chmod(old.Mode().Perm()) // It fails only on a file system without modes.
 		}
+		return o.write(f)
+	})
+}
+
+// writeInPlace writes into what lies at a path.
+func (o output) writeInPlace(name string, truncate bool) error {
+	f, err := os.OpenFile(name, os.O_WRONLY, 0)
+	if err != nil {
+		return err
 	}
-	return 0, false
+	if err = o.restrict(f); err == nil && truncate {
+		err = f.Truncate(0)
+	}
+	if err == nil {
+		err = o.write(f)
+	}
+	return errors.Join(err, f.Close())
+}
+
+// restrict takes the permissions of other users from a regular file that gets private contents.
+func (o output) restrict(f *os.File) error {
+	info, err := f.Stat()
+	if err != nil || !o.private || !info.Mode().IsRegular() || info.Mode().Perm() == privateMode {
+		return err
+	}
+	return f.Chmod(privateMode)
 }
 
 // CheckOutput checks that a file can be written, so that a command can fail before it does minutes
 // of work.
 func CheckOutput(name string) error {
-	if _, ok := Descriptor(name); ok {
+	if _, ok := overwrite.Descriptor(name); ok {
 		return nil
 	}
 	info, err := os.Stat(name)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -21,7 +22,8 @@ import (
 type ManCmd struct {
 	Command  []string `arg:"" optional:"" help:"Command whose manual page is printed. Default: the page of rpp-node itself."`
 	All      string   `help:"Write the pages of all commands into this directory instead. The directory is created if necessary." placeholder:"DIR" type:"path"`
-	Markdown string   `help:"Write the reference of all commands to this Markdown file instead." placeholder:"FILE" type:"output"`
+	Markdown string   `help:"Write the reference of all commands to this Markdown file instead." placeholder:"FILE" type:"output" replaces:"reference"`
+	overwrite.Flag
 }
 
 func (c *ManCmd) Help() string {
@@ -45,7 +47,7 @@ func (c *ManCmd) Run(e *cli.Env, app *kong.Kong) error {
 		if err := os.MkdirAll(c.All, 0o755); err != nil {
 			return err
 		}
-		return writePages(c.All, at)
+		return c.writePages(at)
 	}
 	for _, word := range c.Command {
 		child := childNamed(at, word)
@@ -60,15 +62,19 @@ func (c *ManCmd) Run(e *cli.Env, app *kong.Kong) error {
 }
 
 // writePages writes the pages of a command and of all below it.
-func writePages(dir string, at *kong.Node) error {
+func (c *ManCmd) writePages(at *kong.Node) error {
 	if at.Hidden {
 		return nil
 	}
-	if err := fileio.Write(filepath.Join(dir, pageName(at)+".1"), manPage(at)); err != nil {
+	page := overwrite.File{Role: "--all", Path: filepath.Join(c.All, pageName(at)+".1"), Kind: fileio.Kinds["manual-page"]}
+	if err := c.CheckExisting(page); err != nil {
+		return exit.UsageError(err)
+	}
+	if err := fileio.Write(page.Path, manPage(at)); err != nil {
 		return err
 	}
 	for _, child := range at.Children {
-		if err := writePages(dir, child); err != nil {
+		if err := c.writePages(child); err != nil {
 			return err
 		}
 	}

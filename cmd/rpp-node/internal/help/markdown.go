@@ -22,6 +22,7 @@ Each command prints its section with the flag --help, and a summary with -h. A c
 Every command accepts "ls" for "list", "view" for "show", and "rm" for "delete" or "remove".
 [Errors](errors.md) explains the exit codes and the error codes.
 An output file must differ from the other outputs and from the inputs. An unsealed aggregate may replace the aggregate that it extends.
+Without --overwrite, a command replaces only [an earlier result of the same kind](reference/written-files.md).
 `
 
 // sharedFlagCommands is how many commands must have a flag for it to be listed under "Shared flags".

@@ -11,6 +11,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -19,10 +20,11 @@ import (
 
 type diagProfileCmd struct {
 	Target   string        `arg:"" help:"Name or ID of a node, such as w1, or the name of a device, such as w1/0." type:"id"`
-	Out      string        `short:"o" required:"" help:"File to write the profile to." type:"output"`
+	Out      string        `short:"o" required:"" help:"File to write the profile to." type:"output" replaces:"profile"`
 	Heap     bool          `help:"Fetch a profile of the Go heap instead of a CPU profile."`
 	Duration time.Duration `help:"How long to record the CPU profile, at most 5m. Default: 30s." default:"30s"`
 	remote.Flags
+	overwrite.Flag
 }
 
 func (c *diagProfileCmd) Help() string {

@@ -39,8 +39,9 @@ type EvidenceCmd struct {
 
 type evidenceCollectCmd struct {
 	remote.Flags
-	Out   string   `short:"o" required:"" help:"File to write the bundle to, in tar.gz format." type:"output"`
+	Out   string   `short:"o" required:"" help:"File to write the bundle to, in tar.gz format." type:"output" replaces:"evidence"`
 	Paths []string `arg:"" optional:"" name:"path" help:"Extra files and directories to include, such as test logs, summaries and dashboards."`
+	overwrite.Flag
 }
 
 func (c *evidenceCollectCmd) Help() string {
@@ -67,17 +68,15 @@ func (c *evidenceCollectCmd) Run(e *cli.Env) error {
 	})
 }
 
-// DeclareFiles adds the extra files. A bundle may replace an earlier archive among them, which it then contains.
+// DeclareFiles adds the extra files. A bundle may replace an earlier bundle among them, which it then contains.
 func (c *evidenceCollectCmd) DeclareFiles(f *overwrite.Files) {
-	const role, gzipMagic = "<path>", "\x1f\x8b"
+	const role = "<path>"
 	for _, path := range c.Paths {
 		if path, err := cli.ExpandHome(path); err == nil { // Run reports the error.
 			f.Inputs = append(f.Inputs, overwrite.File{Role: role, Path: path, Tree: true})
 		}
 	}
-	f.MayReplace = func(out, in overwrite.File) bool {
-		return in.Role == role && bytes.HasPrefix(out.Head(), []byte(gzipMagic))
-	}
+	f.MayReplace = func(out, in overwrite.File) bool { return in.Role == role && out.HasOwnKind() }
 }
 
 // errorSuffix ends the name of a file that says why a voter's part is missing or incomplete.
@@ -96,7 +95,7 @@ func (m *Manifest) missingParts() []string {
 
 // pack signs and writes a bundle.
 func pack(e *cli.Env, to *caller.Caller, m *Manifest, out string, asJSON bool) error {
-	if err := fileio.WriteStream(out, func(w io.Writer) error { return m.Write(w, to.Sign) }); err != nil {
+	if err := fileio.WritePrivateStream(out, func(w io.Writer) error { return m.Write(w, to.Sign) }); err != nil {
 		return err
 	}
 	missing := m.missingParts()

@@ -15,6 +15,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -29,8 +30,9 @@ type incidentExportCmd struct {
 	ID   string   `name:"id" required:"" help:"ID of the incident, as shown by 'incident list'." placeholder:"NAME"`
 	From cli.Time `help:"Start of the period to export: a duration before now (such as 24h) or a timestamp. Default: the --since time of the incident." placeholder:"24h|TIME"`
 	To   cli.Time `help:"End of the period, in the same format as --from. Default: the time when the incident was lifted, or now if it is still open." placeholder:"1h|TIME"`
-	Out  string   `short:"o" required:"" help:"File to write the signed archive to, in tar.gz format." type:"output"`
+	Out  string   `short:"o" required:"" help:"File to write the signed archive to, in tar.gz format." type:"output" replaces:"evidence"`
 	Logs []string `help:"Log files to include. Only their lines from the exported period are copied." type:"existingfile" placeholder:"FILE,..."`
+	overwrite.Flag
 }
 
 func (c *incidentExportCmd) Help() string {
@@ -170,7 +172,8 @@ func addTables(m *Manifest) error {
 type incidentReportCmd struct {
 	remote.Flags
 	ID  string `arg:"" name:"id" help:"ID of the incident, as shown by 'incident list'."`
-	Out string `short:"o" default:"-" help:"File to write the report to. Default: - (standard output)." type:"output"`
+	Out string `short:"o" default:"-" help:"File to write the report to. Default: - (standard output)." type:"output" replaces:"checked-later"`
+	overwrite.Flag
 }
 
 func (c *incidentReportCmd) Help() string {
@@ -196,6 +199,9 @@ func (c *incidentReportCmd) Run(e *cli.Env) error {
 				return output.WriteJSON(w, map[string]any{"incident": output.ProtoJSON(i), "report": string(text)})
 			})
 		}
-		return fileio.Write(c.Out, text)
+		if err := cli.CheckNothingLost(c.Flag, c.Out, text); err != nil {
+			return err
+		}
+		return fileio.WritePrivate(c.Out, text)
 	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zeebo/blake3"
 
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -145,7 +146,8 @@ func (m *keyManifest) difference(old *keyManifest) string {
 
 // keysManifestCmd prints the manifest, or updates a file.
 type keysManifestCmd struct {
-	Update string `help:"Write the manifest to this file instead of printing it. The command fails if a circuit listed in the file has changed without a new version number." type:"output"`
+	Update string `help:"Write the manifest to this file instead of printing it. The command fails if a circuit listed in the file has changed without a new version number." type:"output" replaces:"manifest"`
+	overwrite.Flag
 }
 
 func (c *keysManifestCmd) Help() string {

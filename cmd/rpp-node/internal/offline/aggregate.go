@@ -20,13 +20,13 @@ import (
 // AggregateCmd aggregates files.
 type AggregateCmd struct {
 	Files   []string `arg:"" name:"file" help:"Proof files, bundles and earlier aggregates, in order. Proofs must have the profile production and the hash poseidon2."`
-	Out     string   `short:"o" required:"" help:"Aggregate file to write." type:"output"`
+	Out     string   `short:"o" required:"" help:"Aggregate file to write." type:"output" replaces:"aggregate"`
 	ChainID uint64   `name:"chain-id" help:"ID of the chain that every input must be bound to. Default: 0, which is for development." default:"0"`
 	Loose   bool     `help:"Do not require that a proof file begins where the previous proof of its family ends. Such proofs are counted and listed among the items, but do not move the first or last root. Bundles and aggregates stay linked."`
 	Seal    bool     `help:"Add a last step that halves the size. A sealed aggregate cannot be extended, so keep an unsealed aggregate of a history."`
 	Hash    string   `help:"With --seal: the hash function for the Merkle trees and the transcript of the last step, poseidon2 or keccak. Default: poseidon2." default:"poseidon2"`
 	ItemsOutFlags
-	Upstream string       `name:"upstream-out" help:"Also write the proof to this file in Plonky3's own encoding. The circuit and the instance, which 'interop verify' needs, are written to the same path with the suffixes .circuit.json and .instance.json." type:"output"`
+	Upstream string       `name:"upstream-out" help:"Also write the proof to this file in Plonky3's own encoding. The circuit and the instance, which 'interop verify' needs, are written to the same path with the suffixes .circuit.json and .instance.json." type:"output" replaces:"proof"`
 	Threads  int          `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
 	Memory   cli.ByteSize `name:"memory-limit" help:"Keep the memory below this size, such as 300MiB. The command switches to frugal mode if that is necessary, and refuses an aggregate that still does not fit. Default: no limit."`
 	JSON     bool         `help:"Print the result as JSON."`
@@ -37,9 +37,10 @@ type AggregateCmd struct {
 func (c *AggregateCmd) DeclareFiles(f *overwrite.Files) {
 	f.Inputs = append(f.Inputs, overwrite.List("<file>", c.Files...)...)
 	if c.Upstream != "" {
-		f.Outputs = append(f.Outputs, overwrite.List("--upstream-out", c.Upstream+".circuit.json", c.Upstream+".instance.json")...)
+		circuit := overwrite.File{Role: "--upstream-out", Path: c.Upstream + ".circuit.json", Kind: fileio.Kinds["aggregate-circuit"]}
+		f.Outputs = append(f.Outputs, circuit, upstreamInstance(c.Upstream))
 	}
-	f.MayReplace = func(out, _ overwrite.File) bool { return out.Role == "--out" && !c.Seal && aggregate.Is(out.Head()) }
+	f.MayReplace = func(out, _ overwrite.File) bool { return out.Role == "--out" && !c.Seal && out.HasOwnKind() }
 }
 
 func (c *AggregateCmd) Help() string {

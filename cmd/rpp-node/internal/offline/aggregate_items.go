@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -101,8 +102,9 @@ func itemsFilesAt(path string) (names []string, err error) {
 
 // ItemsOutFlags are the flags of every command that makes an aggregate.
 type ItemsOutFlags struct {
-	ItemsOut string `name:"items-out" help:"Also write the statements of the aggregate's inputs to this file, which 'verify --items' checks. The file lacks the leaves of earlier aggregates, so use --items-dir for a history." placeholder:"FILE" type:"output"`
+	ItemsOut string `name:"items-out" help:"Also write the statements of the aggregate's inputs to this file, which 'verify --items' checks. The file lacks the leaves of earlier aggregates, so use --items-dir for a history." placeholder:"FILE" type:"output" replaces:"items"`
 	ItemsDir string `name:"items-dir" help:"Like --items-out, but add the file to this directory, which is created if necessary. If every step of a history uses the directory, it shows all leaves of the head." placeholder:"DIR" type:"path"`
+	overwrite.Flag
 }
 
 // PrepareItems creates the directory, so that a command fails before it proves or submits anything.

@@ -12,6 +12,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"rpp-node/cluster/caller"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/largecircuit"
@@ -178,7 +179,7 @@ func (n Name) meansFile(notes io.Writer, isInput func(head []byte) bool) bool {
 
 // isStream reports whether a path is anything but a regular file that can be read twice.
 func isStream(path string) bool {
-	_, isDescriptor := fileio.Descriptor(path)
+	_, isDescriptor := overwrite.Descriptor(path)
 	info, err := os.Stat(path)
 	return err != nil || !info.Mode().IsRegular() || isDescriptor || path == "/dev/stdin"
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -80,11 +81,12 @@ func PrintBuiltInCircuits(w io.Writer) {
 
 type circuitsExportCmd struct {
 	Name    string `arg:"" help:"Circuit to export: a family, family/variant, or a benchmark circuit. 'rpp-node circuits list' shows the names."`
-	Out     string `short:"o" help:"Circuit file to write. Required." required:"" type:"output"`
+	Out     string `short:"o" help:"Circuit file to write. Required." required:"" type:"output" replaces:"checked-later"`
 	Profile string `help:"Profile (set of proof parameters): production, production-fast, or the development profiles fast and bench. Default: production." default:"production"`
 	Hash    string `help:"Hash function for the Merkle trees and the transcript: poseidon2 or keccak. Default: poseidon2." default:"poseidon2"`
 	ChainID uint64 `name:"chain-id" help:"ID of the chain whose seed is written into the exported circuit. Applies only to families. Default: 0." default:"0"`
 	JSON    bool   `help:"Print the result as JSON."`
+	overwrite.Flag
 }
 
 func (c *circuitsExportCmd) Help() string {
@@ -135,6 +137,9 @@ func (c *circuitsExportCmd) Run(e *cli.Env, line *kong.Context) error {
 	}
 	b, err := interop.EncodeCircuit(s)
 	if err != nil {
+		return err
+	}
+	if err := cli.CheckNothingLost(c.Flag, c.Out, b); err != nil {
 		return err
 	}
 	if err := fileio.Write(c.Out, b); err != nil {

@@ -3,6 +3,7 @@ package offline
 import (
 	"fmt"
 	"io"
+	"os"
 
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -23,13 +24,14 @@ import (
 
 // circuitsSampleCmd writes files that stand in for a user's own circuit.
 type circuitsSampleCmd struct {
-	Name    string `arg:"" help:"Name for the three files, which get the endings .circuit, .statement and .traces. Existing files are replaced." type:"path"`
+	Name    string `arg:"" help:"Name for the three files, which get the endings .circuit, .statement and .traces. An earlier sample with this name is replaced." type:"path"`
 	LogRows int    `name:"log-rows" help:"Base-2 logarithm of the number of rows, from 1 to 22. Default: 10." default:"10"`
 	Columns int    `help:"Number of columns, an even number from 2 to 2048. Each pair of columns holds a copy of the sequence. Default: 2." default:"2"`
 	Seed    uint64 `help:"First number of the sequence. Default: 1." default:"1"`
 	Field   string `help:"Field of the circuit: koalabear or babybear. Default: koalabear." enum:"koalabear,babybear" default:"koalabear"`
 	Hiding  bool   `help:"Write a circuit whose proofs hide the witness. It needs --log-rows from 8 to 21."`
 	JSON    bool   `help:"Print the names of the files as JSON."`
+	overwrite.Flag
 }
 
 // maxSampleLogRows is the tallest table whose extension fits the sample's field.
@@ -50,10 +52,15 @@ const (
 	maxSampleCells   = 1 << 30
 )
 
-// DeclareFiles lists the three files that the name stands for.
+// DeclareFiles lists the three files that the name stands for. They may replace only the files of an earlier sample.
 func (c *circuitsSampleCmd) DeclareFiles(f *overwrite.Files) {
 	files := CircuitFilesAt(c.Name)
 	f.Inputs, f.Outputs = nil, overwrite.List("<name>", files.Circuit, files.Statement, files.Traces)
+	if earlier := files.readSample(); earlier != nil {
+		for i, write := range earlier.writers() {
+			f.Outputs[i].Kind = overwrite.WrittenBy(write)
+		}
+	}
 }
 
 func (c *circuitsSampleCmd) Help() string {
@@ -77,7 +84,7 @@ func (c *circuitsSampleCmd) Run(e *cli.Env) error {
 		return err
 	}
 	f := CircuitFilesAt(c.Name)
-	if err := f.writeSample(s, c.LogRows, c.Seed); err != nil {
+	if err := f.write(&sample{s, c.LogRows, s.Ext.Base.FromUint(c.Seed)}); err != nil {
 		return err
 	}
 	if c.LogRows < minSecureSampleLogRows {
@@ -97,27 +104,95 @@ func (f CircuitFiles) WriteSample(logRows, columns int, seed uint64) error {
 	if err != nil {
 		return err
 	}
-	return f.writeSample(s, logRows, seed)
+	return f.write(&sample{s, logRows, s.Ext.Base.FromUint(seed)})
 }
 
-// writeSample is WriteSample for any result of sampleSystem.
-func (f CircuitFiles) writeSample(s *system.System, logRows int, seed uint64) error {
-	base, columns := s.Ext.Base, s.Circuit.Tables[0].Width
-	trace := matrix.Matrix{Values: make([]field.Elem, 0, columns<<logRows), Width: columns}
-	for a, b := base.FromUint(seed), base.FromUint(1); len(trace.Values) < columns<<logRows; a, b = b, base.Add(a, b) {
+// sample determines the three files of a sample.
+type sample struct {
+	system  *system.System // from sampleSystem
+	logRows int
+	first   field.Elem
+}
+
+func (f CircuitFiles) write(s *sample) error {
+	write := s.writers()
+	if err := fileio.WriteStream(f.Circuit, write[0]); err != nil {
+		return err
+	}
+	if err := fileio.WriteStream(f.Statement, write[1]); err != nil {
+		return err
+	}
+	// A program that writes its own witness into this file keeps the mode.
+	return fileio.WritePrivateStream(f.Traces, write[2])
+}
+
+// writers returns the functions that write the circuit, the statement and the traces.
+func (s *sample) writers() [3]func(io.Writer) error {
+	return [3]func(io.Writer) error{s.writeCircuit, s.writeStatement, s.writeTraces}
+}
+
+func (s *sample) writeCircuit(w io.Writer) error {
+	_, err := w.Write(definition.Encode(s.system))
+	return err
+}
+
+func (s *sample) writeStatement(w io.Writer) error {
+	var last field.Elem
+	for _, last = range s.rows {
+	}
+	_, err := w.Write(definition.EncodeStatement(&verifier.Statement{LogHeights: []int{s.logRows}, Publics: [][]field.Elem{{s.first, last}}}))
+	return err
+}
+
+func (s *sample) writeTraces(w io.Writer) error {
+	columns := s.system.Circuit.Tables[0].Width
+	trace := matrix.Matrix{Values: make([]field.Elem, 0, columns<<s.logRows), Width: columns}
+	for a, b := range s.rows {
 		for range columns / 2 {
 			trace.Values = append(trace.Values, a, b)
 		}
 	}
-	first, last := trace.Values[0], trace.Values[len(trace.Values)-1]
-	st := &verifier.Statement{LogHeights: []int{logRows}, Publics: [][]field.Elem{{first, last}}}
-	if err := fileio.Write(f.Circuit, definition.Encode(s)); err != nil {
-		return err
+	return definition.WriteTraces(w, []matrix.Matrix{trace})
+}
+
+// rows yields the two numbers of each row.
+func (s *sample) rows(yield func(a, b field.Elem) bool) {
+	base := s.system.Ext.Base
+	a, b := s.first, base.FromUint(1)
+	for row := 0; row < 1<<s.logRows && yield(a, b); row++ {
+		a, b = b, base.Add(a, b)
 	}
-	if err := fileio.Write(f.Statement, definition.EncodeStatement(st)); err != nil {
-		return err
+}
+
+// readSample returns the sample that the existing circuit and statement would belong to, or nil if there is none.
+func (f CircuitFiles) readSample() *sample {
+	found, err := definition.Decode(readSmallFile(f.Circuit))
+	if err != nil || len(found.Circuit.Tables) != 1 {
+		return nil
 	}
-	return fileio.WriteStream(f.Traces, func(w io.Writer) error { return definition.WriteTraces(w, []matrix.Matrix{trace}) })
+	columns := found.Circuit.Tables[0].Width
+	if columns < 2 || columns > maxSampleColumns || columns%2 != 0 {
+		return nil
+	}
+	s, err := sampleSystem(found.Ext.Base, columns, found.Protocol().Hiding != system.Hiding{})
+	if err != nil {
+		return nil
+	}
+	st, err := definition.DecodeStatement(readSmallFile(f.Statement), s)
+	if err != nil || st.LogHeights[0] > maxSampleLogRows || columns<<st.LogHeights[0] > maxSampleCells {
+		return &sample{system: s} // The circuit can still be recognised.
+	}
+	return &sample{s, st.LogHeights[0], st.Publics[0][0]}
+}
+
+// readSmallFile returns nothing unless the path is a regular file that is small enough for a sample's circuit.
+func readSmallFile(path string) []byte {
+	const maxBytes = 4 << 20
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return nil
+	}
+	b, _ := fileio.Read(path, maxBytes)
+	return b
 }
 
 // sampleSystem has parameters that pass the default floors of a cluster and of 'rpp-node verify', from minSecureSampleLogRows on.

@@ -95,12 +95,13 @@ func (r *interopResult) print(e *cli.Env, asJSON bool) error {
 type interopProveCmd struct {
 	interopFiles `embed:""`
 	Force        bool `help:"Prove even if the traces violate a constraint. Verifiers will reject the proof."`
+	overwrite.Flag
 }
 
 // DeclareFiles makes the proof an output. Its tag is shared with 'interop verify', which reads it.
 func (c *interopProveCmd) DeclareFiles(f *overwrite.Files) {
 	f.Inputs = []overwrite.File{{Role: "<circuit>", Path: c.Circuit}, {Role: "<instance>", Path: c.Instance}}
-	f.Outputs = overwrite.List("<proof>", c.Proof)
+	f.Outputs = []overwrite.File{{Role: "<proof>", Path: c.Proof, Kind: fileio.Kinds["proof"]}}
 }
 
 func (c *interopProveCmd) Help() string {

@@ -40,8 +40,8 @@ type ProveCmd struct {
 
 	Family   string       `help:"Circuit family of the witness; see 'rpp-node circuits list'. Default: the family named in the witness file."`
 	Witness  string       `help:"Witness file (the input of the proof), JSON or binary. Required unless the argument or --circuit is given." type:"path"`
-	Out      string       `short:"o" help:"Proof file to write. Default: NAME.proof. Required without the argument." type:"output"`
-	Upstream string       `name:"upstream-out" help:"Also write the proof to this file in Plonky3's own encoding. The instance, which 'interop verify' needs, is written to the same path with the suffix .instance.json." type:"output"`
+	Out      string       `short:"o" help:"Proof file to write. Default: NAME.proof. Required without the argument." type:"output" replaces:"proof"`
+	Upstream string       `name:"upstream-out" help:"Also write the proof to this file in Plonky3's own encoding. The instance, which 'interop verify' needs, is written to the same path with the suffix .instance.json." type:"output" replaces:"proof"`
 	Bare     bool         `help:"Write only the proof, in Plonky3's encoding, without the names and the statement that a proof file has. A proof of your own circuit is always written in this way."`
 	Profile  string       `help:"Profile (set of proof parameters): production, production-fast, or the development profiles fast and bench. Default: production." default:"production"`
 	Hash     string       `help:"Hash function for the Merkle trees and the transcript: poseidon2 or keccak. Default: poseidon2." default:"poseidon2"`
@@ -81,8 +81,12 @@ func (c *ProveCmd) ExpandArgument(ctx *kong.Context) error {
 // DeclareFiles adds the instance file of --upstream-out.
 func (c *ProveCmd) DeclareFiles(f *overwrite.Files) {
 	if c.Upstream != "" {
-		f.Outputs = append(f.Outputs, overwrite.List("--upstream-out", c.Upstream+".instance.json")...)
+		f.Outputs = append(f.Outputs, upstreamInstance(c.Upstream))
 	}
+}
+
+func upstreamInstance(proof string) overwrite.File {
+	return overwrite.File{Role: "--upstream-out", Path: proof + ".instance.json", Kind: fileio.Kinds["instance"]}
 }
 
 func (c *ProveCmd) Help() string {

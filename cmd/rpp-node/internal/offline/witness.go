@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -27,8 +28,9 @@ type witnessSampleCmd struct {
 	Seed    uint64  `help:"Random seed. The same seed gives the same witness. Required." required:""`
 	Chain   *uint64 `name:"chain-id" placeholder:"ID" help:"Chain ID to put in the statement, for families whose statement contains one. The proof must be bound to the same chain. Default: an ID derived from the seed, which is for development."`
 	Bundle  int     `help:"Number of chained witnesses to write, each starting where the previous one ends. Their names get the suffixes -001, -002 and so on. Default: a single witness." placeholder:"N"`
-	Out     string  `short:"o" help:"Witness file to write: binary if the name ends in .bin, otherwise JSON. Required." required:"" type:"output"`
+	Out     string  `short:"o" help:"Witness file to write: binary if the name ends in .bin, otherwise JSON. Required." required:"" type:"output" replaces:"checked-later"`
 	JSON    bool    `help:"Print the result as JSON."`
+	overwrite.Flag
 }
 
 func (c *witnessSampleCmd) Help() string {
@@ -72,7 +74,7 @@ func (c *witnessSampleCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return exit.UsageError(fmt.Errorf("--size: %w", err))
 	}
-	n, err := writeWitness(c.Out, w)
+	n, err := c.write(c.Out, w)
 	if err != nil {
 		return err
 	}
@@ -81,7 +83,7 @@ func (c *witnessSampleCmd) Run(e *cli.Env) error {
 
 // chain writes the witnesses of a bundle.
 func (c *witnessSampleCmd) chain(e *cli.Env, f *circuit.Family, o circuit.SampleOptions) error {
-	if _, open := fileio.Descriptor(c.Out); open || c.Bundle < 1 || c.Bundle > bundle.MaxChildren {
+	if _, open := overwrite.Descriptor(c.Out); open || c.Bundle < 1 || c.Bundle > bundle.MaxChildren {
 		return exit.UsageError(fmt.Errorf("--bundle: %d, but it must be from 1 to %d, and --out must name a file", c.Bundle, bundle.MaxChildren))
 	}
 	if f.SampleChain == nil {
@@ -94,7 +96,7 @@ func (c *witnessSampleCmd) chain(e *cli.Env, f *circuit.Family, o circuit.Sample
 	r := &witnessResult{"sampled", f.Name, all[0].Variant(), fmt.Sprintf("%d witnesses, the first with %s", len(all), all[0].Summary()), 0}
 	ending := filepath.Ext(c.Out)
 	for i, w := range all {
-		n, err := writeWitness(fmt.Sprintf("%s-%03d%s", strings.TrimSuffix(c.Out, ending), i+1, ending), w)
+		n, err := c.write(fmt.Sprintf("%s-%03d%s", strings.TrimSuffix(c.Out, ending), i+1, ending), w)
 		if r.Bytes += n; err != nil {
 			return err
 		}
@@ -102,13 +104,16 @@ func (c *witnessSampleCmd) chain(e *cli.Env, f *circuit.Family, o circuit.Sample
 	return r.print(e, c.JSON)
 }
 
-func writeWitness(name string, w circuit.Witness) (size int, err error) {
+func (c *witnessSampleCmd) write(name string, w circuit.Witness) (size int, err error) {
 	encode := w.JSON
 	if strings.HasSuffix(name, ".bin") {
 		encode = w.Binary
 	}
 	b := encode()
-	return len(b), fileio.Write(name, b)
+	if err := cli.CheckNothingLost(c.Flag, name, b); err != nil {
+		return 0, err
+	}
+	return len(b), fileio.WritePrivate(name, b)
 }
 
 // SampleSize is the size of a sample, by the flags --variant and --size.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/capacity"
 	"rpp-node/cmd/rpp-node/internal/capacitypage"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -16,12 +17,13 @@ import (
 
 // answerFlags are those of every command that simulates.
 type answerFlags struct {
-	HTML  string `name:"html" help:"Also write the result to this file as an HTML page with plots." placeholder:"FILE" type:"output"`
+	HTML  string `name:"html" help:"Also write the result to this file as an HTML page with plots." placeholder:"FILE" type:"output" replaces:"plots"`
 	Seeds int    `help:"Number of simulation runs from which each figure is computed, from 9 to 1000. Default: 20." default:"20"`
 	Seed  uint64 `help:"Random seed of the simulation. Default: 1." default:"1"`
 	LoadSource
 
 	Verbose bool `help:"Print all tables, not only the answer. The page of --html always has them."`
+	overwrite.Flag
 }
 
 func (f *answerFlags) chance() capacity.Chance { return capacity.Chance{Seed: f.Seed, Seeds: f.Seeds} }

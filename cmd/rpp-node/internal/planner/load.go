@@ -17,6 +17,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/load"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/capacity"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -162,8 +163,9 @@ func (f *questionFlags) recordings(withLoad bool) (jobs, rates *load.Recording, 
 }
 
 type capacityRecordCmd struct {
-	Output string `short:"o" help:"File to write the recording to, or - for standard output. Required." required:"" placeholder:"FILE" type:"output"`
+	Output string `short:"o" help:"File to write the recording to, or - for standard output. Required." required:"" placeholder:"FILE" type:"output" replaces:"recording"`
 	LoadSource
+	overwrite.Flag
 }
 
 func (c *capacityRecordCmd) Help() string {

@@ -34,9 +34,10 @@ const (
 
 type capacityMeasureCmd struct {
 	Circuits []string `arg:"" optional:"" help:"Circuits to measure: a NAME, which stands for NAME.circuit, NAME.statement and NAME.traces, or a built-in family or family/variant. Default: the default variant of every built-in family."`
-	Output   string   `short:"o" help:"File to write the measured proving times to, or - for standard output. Required." required:"" placeholder:"FILE" type:"output"`
+	Output   string   `short:"o" help:"File to write the measured proving times to, or - for standard output. Required." required:"" placeholder:"FILE" type:"output" replaces:"recording"`
 	Threads  int      `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
 	JSON     bool     `help:"Print the result as JSON."`
+	overwrite.Flag
 }
 
 func (c *capacityMeasureCmd) Help() string {

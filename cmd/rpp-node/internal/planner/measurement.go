@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/load"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/capacity"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/scheduler"
@@ -73,7 +74,7 @@ func (m *measurement) finish() error {
 }
 
 func (m *measurement) isStream() bool {
-	_, isDescriptor := fileio.Descriptor(m.file)
+	_, isDescriptor := overwrite.Descriptor(m.file)
 	info, err := os.Stat(m.file)
 	return isDescriptor || err == nil && !info.Mode().IsRegular()
 }

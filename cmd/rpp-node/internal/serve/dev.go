@@ -26,6 +26,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/cmd/rpp-node/internal/webconsole"
 	"rpp-node/prover/plaintext"
+	"rpp-node/store/tempfile"
 )
 
 // DevCmd runs a cluster in one process.
@@ -90,11 +91,11 @@ func (c *DevCmd) Run(e *cli.Env) error {
 	defer announcement.withdraw()
 	dir := c.Data
 	if dir == "" {
-		temporary, err := os.MkdirTemp("", "rpp-dev-")
+		temporary, remove, err := tempfile.Dir("dev")
 		if err != nil {
 			return exit.StartUpError(err)
 		}
-		defer os.RemoveAll(temporary)
+		defer remove()
 		dir = temporary
 	}
 	ctx, stop := cli.SignalContext()

@@ -28,6 +28,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/store/tempfile"
 )
 
 // PreflightCmd is 'rpp-node preflight', which checks that a node can start on this machine.
@@ -213,11 +214,11 @@ func checkDisk(k config.Config) []check {
 
 // dirWritable tries to make a file.
 func dirWritable(dir string) error {
-	f, err := os.CreateTemp(dir, ".preflight-*")
+	f, err := tempfile.Unnamed(dir)
 	if err != nil {
 		return err
 	}
-	return errors.Join(f.Close(), os.Remove(f.Name()))
+	return f.Close()
 }
 
 // checkMemory compares what devices and caches may take with what the machine has.

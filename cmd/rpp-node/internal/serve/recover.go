@@ -41,8 +41,8 @@ type RecoverCmd struct {
 
 func (c *RecoverCmd) Help() string {
 	return "Use this command only if a majority of the voters is lost for good, or with --drill. If you can still start a " +
-		"majority, do that instead. If a voter survives, stop it, write its data with 'rpp-node cluster backup --stale " +
-		"--proofs', and name its directory with --survivor.\n\nThe command creates a voter in the data directory. This voter continues the " +
+		"majority, do that instead. If a voter survives, stop it, write its data with 'rpp-node cluster backup " +
+		"--stale', and name its directory with --survivor.\n\nThe command creates a voter in the data directory. This voter continues the " +
 		"same cluster, with the same name, root CA, members, keys and jobs. The workers, validators and operators " +
 		"in the backup can connect again, including any that were removed after the backup was made. The lost " +
 		"voters, the operators in their data directories, and members that joined after the backup, cannot connect. " +
@@ -180,7 +180,7 @@ func warnOfSurvivors(w io.Writer, got *bootstrap.Recovered) {
 	}
 	for _, v := range got.Later {
 		_ = output.Line(w, 0, "warning: the survivor %s is newer than the backup, so the recovered cluster lacks %s, %s and %s of it. To keep them, "+
-			"run 'rpp-node cluster backup --stale --proofs -o last.backup --data %s', and recover from that file into an empty directory.",
+			"run 'rpp-node cluster backup --stale -o last.backup --data %s', and recover from that file into an empty directory.",
 			v.Dir, output.Count(v.Jobs, "job"), output.Count(v.Proofs, "proof"), output.Count(v.Circuits, "registered circuit"), cli.ShellQuote(v.Dir))
 	}
 }

@@ -15,6 +15,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/offline"
@@ -240,8 +241,9 @@ func (c *aggregationsCancelCmd) Run(e *cli.Env) error {
 
 type aggregationsFetchCmd struct {
 	aggregationFlags
-	Out string `short:"o" help:"Aggregate file to write. Required." required:"" type:"output"`
+	Out string `short:"o" help:"Aggregate file to write. Required." required:"" type:"output" replaces:"aggregate"`
 	offline.ItemsFlags
+	overwrite.Flag
 }
 
 func (c *aggregationsFetchCmd) Help() string {

@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/prover/plaintext"
 )
@@ -21,9 +22,14 @@ func (c *proofsAggregateCmd) DeclareFiles(f *overwrite.Files) {
 	f.MayReplace = func(out, in overwrite.File) bool { return out.Role == "--out" && in.Role == "--onto" && !c.Seal }
 }
 
-// DeclareFiles adds the witnesses of a bundle.
+// DeclareFiles adds the witnesses of a bundle. With --aggregate, the output is an aggregate instead of a proof.
 func (c *proofsSubmitCmd) DeclareFiles(f *overwrite.Files) {
 	f.Inputs = append(f.Inputs, overwrite.List("--bundle", c.Children...)...)
+	for i, out := range f.Outputs {
+		if c.Aggregate && out.Role == "--out" {
+			f.Outputs[i].Kind = fileio.Kinds["aggregate"]
+		}
+	}
 }
 
 // ExpandArgument sets the flags that a single argument stands for. The arguments of --bundle stay as they are.

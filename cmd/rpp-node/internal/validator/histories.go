@@ -10,6 +10,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -108,8 +109,9 @@ func (c *historiesGetCmd) Run(e *cli.Env) error {
 type historiesFetchCmd struct {
 	historyFlags
 	sealFlags
-	Out string `short:"o" help:"Aggregate file to write. Required." required:"" type:"output"`
+	Out string `short:"o" help:"Aggregate file to write. Required." required:"" type:"output" replaces:"aggregate"`
 	offline.ItemsFlags
+	overwrite.Flag
 }
 
 func (c *historiesFetchCmd) Help() string {

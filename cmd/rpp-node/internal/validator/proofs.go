@@ -14,6 +14,7 @@ import (
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/jobspec"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -205,9 +206,10 @@ func (c *proofsDeleteCmd) Run(e *cli.Env) error {
 type proofsFetchCmd struct {
 	remote.Flags
 	jobFlags
-	Out     string `short:"o" help:"Proof file to write. Required." required:"" type:"output"`
+	Out     string `short:"o" help:"Proof file to write. Required." required:"" type:"output" replaces:"proof"`
 	Bare    bool   `help:"Write only the proof, in Plonky3's encoding, without the names and the statement that a proof file has."`
 	Circuit string `help:"For a job of your own circuit: the definition file with which to verify the proof. Default: the definition that is registered in the cluster." placeholder:"FILE" type:"path"`
+	overwrite.Flag
 }
 
 func (c *proofsFetchCmd) Help() string {

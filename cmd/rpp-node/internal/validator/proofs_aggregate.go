@@ -52,7 +52,7 @@ type proofsAggregateCmd struct {
 	Tenant string `help:"For operators: the tenant on whose behalf the aggregation is submitted." placeholder:"TENANT"`
 	Retry  bool   `help:"If the cluster is overloaded, wait for the time that it suggests and try again. Default: fail with an error that says when to retry."`
 	Wait   bool   `help:"Wait until the aggregate is released."`
-	Out    string `short:"o" help:"Aggregate file to write. Implies --wait." placeholder:"FILE" type:"output"`
+	Out    string `short:"o" help:"Aggregate file to write. Implies --wait." placeholder:"FILE" type:"output" replaces:"aggregate"`
 	offline.ItemsOutFlags
 }
 

@@ -15,6 +15,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/jobspec"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -27,7 +28,8 @@ type proofsGetCmd struct {
 	jobFlags
 	Verbose  bool   `help:"Also show digests, exact times and the scheduler's latest decision. 'validator proofs get' always shows them."`
 	Timeline bool   `help:"Show which device ran each step of the job, and when. With this flag or --trace, --json prints both the job and the timeline."`
-	Trace    string `help:"Write the timeline to this file as a Chrome trace, which you can open in Perfetto or chrome://tracing." placeholder:"FILE" type:"output"`
+	Trace    string `help:"Write the timeline to this file as a Chrome trace, which you can open in Perfetto or chrome://tracing." placeholder:"FILE" type:"output" replaces:"timeline"`
+	overwrite.Flag
 }
 
 func (c *proofsGetCmd) Help() string {

@@ -37,7 +37,7 @@ type proofsSubmitCmd struct {
 	Tenant   string   `help:"For operators: the tenant on whose behalf the job is submitted." placeholder:"TENANT"`
 	Retry    bool     `help:"If the cluster is overloaded or has no device for the job, wait for the time that it suggests and try again. Default: fail with an error that says when to retry."`
 	Wait     bool     `help:"Wait until the proof is released."`
-	Out      string   `short:"o" help:"Proof file to write. Implies --wait. Default: NAME.proof if there is one argument, and otherwise no file." placeholder:"FILE" type:"output"`
+	Out      string   `short:"o" help:"Proof file to write. Implies --wait. Default: NAME.proof if there is one argument, and otherwise no file." placeholder:"FILE" type:"output" replaces:"proof"`
 	Detach   bool     `help:"Return as soon as the cluster has accepted the job, and write no file. This is the default without an argument."`
 	Verbose  bool     `help:"Also show the scheduler's reasons while the command waits, and all details of the finished job."`
 	urgencyFlags

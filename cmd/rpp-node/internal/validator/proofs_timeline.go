@@ -32,7 +32,7 @@ func (c *proofsGetCmd) withTimeline(ctx context.Context, e *cli.Env, from *calle
 	if c.Trace != "" && m.Timeline != nil {
 		b, err := ChromeTrace(m.Timeline)
 		if err == nil {
-			err = fileio.Write(c.Trace, b)
+			err = fileio.WritePrivate(c.Trace, b)
 		}
 		if err != nil {
 			return err

@@ -16,6 +16,7 @@ import (
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -173,7 +174,8 @@ func (c *vrfInspectCmd) Run(e *cli.Env) error {
 
 type vrfExportCmd struct {
 	remote.Flags
-	Out string `short:"o" help:"File to write. Default: standard output." placeholder:"FILE" type:"output"`
+	Out string `short:"o" help:"File to write. Default: standard output." placeholder:"FILE" type:"output" replaces:"voting-keys"`
+	overwrite.Flag
 }
 
 func (c *vrfExportCmd) Help() string {

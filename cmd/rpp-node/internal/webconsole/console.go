@@ -1,7 +1,6 @@
 package webconsole
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -18,6 +17,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/store/tempfile"
 )
 
 // ConsoleCmd serves the console to one browser of this machine.
@@ -55,8 +55,11 @@ func (c *ConsoleCmd) Run(e *cli.Env) error {
 		return err
 	}
 	if !c.NoBrowser {
-		file, err := openBrowser(address)
-		defer os.Remove(file)
+		dir, remove, err := tempfile.Dir("console")
+		if err == nil {
+			defer remove()
+			err = openBrowser(address, filepath.Join(dir, "console.html"))
+		}
 		if err != nil {
 			fmt.Fprintf(e.Err, "cannot start a browser, so open the link yourself: %v\n", err)
 		}
@@ -99,19 +102,18 @@ func ServeLocal(ctx context.Context, e *cli.Env, dir string, voters []string) (a
 }
 
 // openBrowser hands the address over in a file of the user's own: a command line is everybody's to read.
-func openBrowser(address string) (file string, err error) {
-	f, err := os.CreateTemp("", "rpp-console-*.html")
-	if err != nil {
-		return "", err
+func openBrowser(address, file string) error {
+	page := fmt.Appendf(nil, `<!doctype html><meta http-equiv="refresh" content="0; url=%s">`, address)
+	if err := os.WriteFile(file, page, 0o600); err != nil {
+		return err
 	}
-	_, err = fmt.Fprintf(f, `<!doctype html><meta http-equiv="refresh" content="0; url=%s">`, address)
-	opener := exec.Command("xdg-open", f.Name())
+	opener := exec.Command("xdg-open", file)
 	if runtime.GOOS == "darwin" {
-		opener = exec.Command("open", f.Name())
+		opener = exec.Command("open", file)
 	}
-	if err = cmp.Or(err, f.Close()); err == nil {
-		err = opener.Start()
-		go opener.Wait()
+	if err := opener.Start(); err != nil {
+		return err
 	}
-	return f.Name(), err
+	go opener.Wait()
+	return nil
 }

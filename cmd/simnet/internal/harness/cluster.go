@@ -17,6 +17,7 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/local"
 	"rpp-node/cluster/worker"
+	"rpp-node/store/tempfile"
 )
 
 // tenant is whose jobs simnet's are.
@@ -65,13 +66,13 @@ func (r *Run) open(ctx context.Context) (*cluster, error) {
 // found starts a cluster in a temporary directory.
 func (r *Run) found(ctx context.Context) (_ *cluster, err error) {
 	c := &cluster{}
-	dir, err := os.MkdirTemp("", "rpp-simnet-")
+	dir, removeDir, err := tempfile.Dir("simnet")
 	if err != nil {
 		return nil, err
 	}
 	logFile, err := os.Create(filepath.Join(r.Artifacts, logName))
 	if err != nil {
-		os.RemoveAll(dir)
+		removeDir()
 		return nil, err
 	}
 	c.end = func() (err error) {
@@ -83,7 +84,7 @@ func (r *Run) found(ctx context.Context) (_ *cluster, err error) {
 			err = c.local.Close()
 		}
 		logFile.Close()
-		os.RemoveAll(dir)
+		removeDir()
 		return err
 	}
 	defer func() {

@@ -1,9 +1,11 @@
 package harness
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -329,10 +331,15 @@ func (r *Run) tableName() string {
 // Outputs lists the files that the run writes.
 func (r *Run) Outputs() []overwrite.File {
 	return []overwrite.File{
-		{Role: "the log", Path: r.path(logName)},
-		{Role: "consensus.summary_path", Path: r.path(r.summaryName())},
-		{Role: "consensus.csv_path", Path: r.path(r.tableName())},
+		{Role: "the log", Path: r.path(logName), Kind: overwrite.Beginning("time=")},
+		{Role: "consensus.summary_path", Path: r.path(r.summaryName()), Kind: isSummary},
+		{Role: "consensus.csv_path", Path: r.path(r.tableName()), Kind: overwrite.Beginning(summary.CSVHeader)},
 	}
+}
+
+func isSummary(old *io.SectionReader) bool {
+	head := overwrite.Head(old)
+	return bytes.HasPrefix(head, []byte("{\n  \"kind\": ")) && bytes.Contains(head, []byte(`"summary_path": `))
 }
 
 // path is where a file of the run lies.

@@ -119,10 +119,13 @@ func (c *Consensus) Fill(runs []Run) {
 	c.ProofBytes = of(func(r *Run) float64 { return float64(r.ProofBytes) })
 }
 
+// CSVHeader is the first line of the table of runs.
+const CSVHeader = "run,prove_ms,verify_ms,proof_bytes\n"
+
 // CSV is the runs as a table.
 func CSV(runs []Run) []byte {
 	var b strings.Builder
-	b.WriteString("run,prove_ms,verify_ms,proof_bytes\n")
+	b.WriteString(CSVHeader)
 	for _, r := range runs {
 		fmt.Fprintf(&b, "%d,%.3f,%.3f,%d\n", r.Run, r.ProveMS, r.VerifyMS, r.ProofBytes)
 	}
