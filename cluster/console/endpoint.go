@@ -13,6 +13,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/redact"
 	"rpp-node/prover/circuit"
 )
 
@@ -40,16 +41,21 @@ func WithHistory(history func(context.Context, *rppv1.HistoryQuery) (*rppv1.Hist
 	return func(d *Endpoint) { d.Calls["Console/History"] = Answer(history) }
 }
 
-// NodeEndpoint serves the console beside a node's other pages. Its streams end with ctx.
+// NodeEndpoint serves the console beside a node's other pages. It asks for no identity, so it has the view of a tenant
+// without jobs. Its streams end with ctx.
 func NodeEndpoint(ctx context.Context, status Status, others http.Handler, options ...func(*Endpoint)) http.Handler {
 	d := Endpoint{Calls: map[string]Call{}, Status: func(ctx context.Context) (*rppv1.StatusResponse, error) {
 		s, err := status(ctx)
+		if err != nil {
+			return nil, err
+		}
+		s = redact.Message(redact.Reader{}, s)
 		for _, m := range s.GetMembers() {
 			for _, d := range m.Devices {
 				d.Running = nil
 			}
 		}
-		return s, err
+		return s, nil
 	}}
 	for _, apply := range options {
 		apply(&d)

@@ -171,7 +171,7 @@ func TestOnlyTheClustersRefusalsCount(t *testing.T) {
 
 // Probes keep a voter in service while the cluster has no worker, and its page tells both.
 func TestVoterStaysReadyWithoutWorkers(t *testing.T) {
-	f := newFixture(Loopback)
+	f := newFixture(asOperator)
 	s := leaderStatus(f.at)
 	closeFor(s, fault.CodeNoDevice, "state", "pruning")
 	f.monitor.Assess(s, f.at)

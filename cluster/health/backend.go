@@ -1,8 +1,11 @@
 package health
 
 import (
+	"slices"
 	"strings"
 	"time"
+
+	"rpp-node/cluster/internal/redact"
 )
 
 // Backend is backend_health.plonky3 of /status/node.
@@ -165,6 +168,24 @@ func (t *Tracker) report(facts BackendFacts) Backend {
 		b.GPU.Devices = []GPUDevice{}
 	}
 	return b
+}
+
+// hideJobs removes from a report what a tenant without jobs may not see. The errors of devices can quote a job's ID.
+func (b *Backend) hideJobs() {
+	var reader redact.Reader
+	if e := b.Prover.LastError; e != nil {
+		e.Message = reader.Text(e.Message)
+	}
+	for i, r := range b.Recovery {
+		b.Recovery[i].Detail = "" // A repaired artifact is named by its digest.
+		if r.What == "prover" {
+			b.Recovery[i].Detail = reader.Text(r.Detail)
+		}
+	}
+	b.GPU.Devices = slices.Clone(b.GPU.Devices)
+	for i, d := range b.GPU.Devices {
+		b.GPU.Devices[i].SetAside = reader.Text(d.SetAside)
+	}
 }
 
 func sla(who string, s summary, rate float64, latency time.Duration) SLA {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -38,7 +39,7 @@ type Cluster interface {
 }
 
 // Authorise decides whether a caller may see a page; with a scope short of All, what
-// names jobs is left out. Errors are *fault.Error.
+// names jobs or tenants is left out. Errors are *fault.Error.
 type Authorise func(r *http.Request, action identity.Action) (identity.Scope, error)
 
 // ByRights asks the table of rights about whoever peer says is calling: for the port that
@@ -54,8 +55,10 @@ func ByRights(peer func(context.Context) identity.Identity) Authorise {
 	}
 }
 
-// Loopback lets everyone see everything: for a listener that only this machine reaches.
-func Loopback(*http.Request, identity.Action) (identity.Scope, error) { return identity.All, nil }
+// Anonymous is for a listener that asks for no identity. It gives everyone the view of a tenant that has no jobs.
+func Anonymous(*http.Request, identity.Action) (identity.Scope, error) {
+	return identity.OwnTenant, nil
+}
 
 // Sources are what the pages are made from.
 type Sources struct {
@@ -71,28 +74,47 @@ type Sources struct {
 // Handler serves the pages.
 func Handler(s Sources, authorise Authorise) http.Handler {
 	p := pages{Sources: s, authorise: authorise}
-	metrics := promhttp.HandlerFor(redactedGatherer{s.Metrics}, promhttp.HandlerOpts{MaxRequestsInFlight: 4, Timeout: stretch.Timeout(statusTimeout)})
+	options := promhttp.HandlerOpts{MaxRequestsInFlight: 4, Timeout: stretch.Timeout(statusTimeout)}
+	all := promhttp.HandlerFor(redactedGatherer{Gatherer: s.Metrics, tenants: true}, options)
+	withoutTenants := promhttp.HandlerFor(redactedGatherer{Gatherer: s.Metrics}, options)
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /status/node", p.page(identity.HTTPStatusNode, p.node))
 	mux.HandleFunc("GET /status/cluster", p.page(identity.HTTPStatusCluster, p.cluster))
 	mux.HandleFunc("GET /health", p.page(identity.HTTPHealth, p.health))
 	mux.HandleFunc("GET /health/live", p.page(identity.HTTPHealth, p.live))
 	mux.HandleFunc("GET /health/ready", p.page(identity.HTTPHealth, p.ready))
-	mux.HandleFunc("GET /metrics", p.page(identity.HTTPMetrics, func(w http.ResponseWriter, r *http.Request, _ identity.Scope) {
-		metrics.ServeHTTP(w, r)
+	mux.HandleFunc("GET /metrics", p.page(identity.HTTPMetrics, func(w http.ResponseWriter, r *http.Request, scope identity.Scope) {
+		if scope == identity.All {
+			all.ServeHTTP(w, r)
+		} else {
+			withoutTenants.ServeHTTP(w, r)
+		}
 	}))
 	return mux
 }
 
 // redactedGatherer redacts the error for a collector's panic, which becomes the body of the response.
-type redactedGatherer struct{ prometheus.Gatherer }
+type redactedGatherer struct {
+	prometheus.Gatherer
+	tenants bool // whether the reader may see the metrics that name tenants
+}
 
 func (g redactedGatherer) Gather() ([]*dto.MetricFamily, error) {
 	families, err := g.Gatherer.Gather()
 	if err != nil && crash.HasStack(err.Error()) {
 		err = errors.New(crash.Redact(err))
 	}
+	if !g.tenants {
+		families = slices.DeleteFunc(families, namesTenants)
+	}
 	return families, err
+}
+
+// namesTenants judges a metric by its labels, so that a new metric needs no entry in a list.
+func namesTenants(family *dto.MetricFamily) bool {
+	return slices.ContainsFunc(family.Metric, func(m *dto.Metric) bool {
+		return slices.ContainsFunc(m.Label, func(l *dto.LabelPair) bool { return l.GetName() == "tenant" })
+	})
 }
 
 type pages struct {
@@ -125,11 +147,7 @@ func (p pages) node(w http.ResponseWriter, _ *http.Request, scope identity.Scope
 		for i := range facts.Devices {
 			facts.Devices[i].Running = ""
 		}
-		for i, r := range backend.Recovery {
-			if r.What != "prover" { // A repaired artifact is named by its digest, and may be another tenant's.
-				backend.Recovery[i].Detail = ""
-			}
-		}
+		backend.hideJobs()
 	}
 	write(w, http.StatusOK, NodeStatus{
 		Node:    facts,
@@ -179,8 +197,11 @@ func (p pages) live(w http.ResponseWriter, _ *http.Request, _ identity.Scope) {
 	}{true})
 }
 
-func (p pages) ready(w http.ResponseWriter, _ *http.Request, _ identity.Scope) {
-	reasons := p.Node.Ready()
+func (p pages) ready(w http.ResponseWriter, _ *http.Request, scope identity.Scope) {
+	var reasons []string
+	for _, reason := range p.Node.Ready() {
+		reasons = append(reasons, readerOf(scope).Text(reason))
+	}
 	status := http.StatusOK
 	if len(reasons) > 0 {
 		status = http.StatusServiceUnavailable

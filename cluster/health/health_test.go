@@ -23,6 +23,8 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
+func asOperator(*http.Request, identity.Action) (identity.Scope, error) { return identity.All, nil }
+
 // clock is a time that tests move.
 type clock struct{ at time.Time }
 
@@ -115,7 +117,7 @@ func full(f *fixture) {
 
 // The field names are an interface: the golden files are what dashboards read.
 func TestPages(t *testing.T) {
-	f := newFixture(Loopback)
+	f := newFixture(asOperator)
 	full(f)
 	for path, file := range map[string]string{
 		"/status/node": "status_node.json", "/status/cluster": "status_cluster.json",
@@ -137,7 +139,7 @@ func TestPages(t *testing.T) {
 
 // A node about which nothing is known yet has the same fields, empty lists not null.
 func TestEmptyPages(t *testing.T) {
-	f := newFixture(Loopback)
+	f := newFixture(asOperator)
 	f.status = &rppv1.StatusResponse{}
 	Assess(f.status, f.at)
 	_, node := f.get("/status/node")
@@ -148,7 +150,7 @@ func TestEmptyPages(t *testing.T) {
 
 // The status page has every promised field.
 func TestPromisedFields(t *testing.T) {
-	f := newFixture(Loopback)
+	f := newFixture(asOperator)
 	full(f)
 	_, body := f.get("/status/node")
 	var page map[string]any
@@ -212,7 +214,7 @@ func TestLevels(t *testing.T) {
 		{"verifier at its latency", func(f *fixture) { verdicts(f, 100, 0, 8*time.Second) }, Healthy, 200, 200},
 		{"verifier over its latency", func(f *fixture) { verdicts(f, 100, 0, 8*time.Second+time.Millisecond) }, Degraded, 200, 200},
 	} {
-		f := newFixture(Loopback)
+		f := newFixture(asOperator)
 		c.set(f)
 		health, body := f.get("/health")
 		ready, _ := f.get("/health/ready")
@@ -249,7 +251,7 @@ func verdicts(f *fixture, accepted, rejected int, took time.Duration) {
 }
 
 func TestTrackerIsBounded(t *testing.T) {
-	f := newFixture(Loopback)
+	f := newFixture(asOperator)
 	outcomes(f, 3*windowCount, 0)
 	outcomes(f, 0, windowCount/2)
 	for range 2 * recoveryCount {
@@ -270,7 +272,7 @@ func TestTrackerIsBounded(t *testing.T) {
 
 // A success after a failure is a recovery, once.
 func TestRecovery(t *testing.T) {
-	f := newFixture(Loopback)
+	f := newFixture(asOperator)
 	f.tracker.Proved("pruning", 1, 1)
 	f.at = f.at.Add(1)
 	f.tracker.ProofFailed("pruning", "crashed", "boom")
@@ -415,7 +417,7 @@ func TestClusterThatCannotAnswer(t *testing.T) {
 		fault.New(fault.CodeStarting, "x"): 503,
 		errors.New("x"):                    500,
 	} {
-		f := newFixture(Loopback)
+		f := newFixture(asOperator)
 		f.err = err
 		if status, body := f.get("/status/cluster"); status != want || !strings.Contains(body, `"code"`) {
 			t.Errorf("%v: status %d: %s", err, status, body)

@@ -19,7 +19,7 @@ func TestPanicOfACollectorShowsNoValues(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(panickingCollector(cell))
 	w := httptest.NewRecorder()
-	Handler(Sources{Metrics: registry}, Loopback).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "http://127.0.0.1/metrics", nil))
+	Handler(Sources{Metrics: registry}, asOperator).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "http://127.0.0.1/metrics", nil))
 	if body := w.Body.String(); !strings.Contains(body, "panic_test.go:") || strings.Contains(body, cell) || strings.Contains(body, "0x") {
 		t.Errorf("the response is %d: %s", w.Code, body)
 	}

@@ -8,7 +8,7 @@ import (
 // A tenant chooses how slow or large its own circuit is, and the names in its errors are private.
 func TestRegisteredCircuitsUseNoBudget(t *testing.T) {
 	for family, judged := range map[string]bool{"registered": false, "pruning": true} {
-		tracker := newFixture(Loopback).tracker
+		tracker := newFixture(asOperator).tracker
 		for range windowCountMin {
 			tracker.ProofFailed(family, "out-of-memory", `table "private"`)
 			tracker.Verified(family, time.Hour, "")

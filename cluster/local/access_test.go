@@ -368,7 +368,8 @@ func TestMetricsEverywhere(t *testing.T) {
 	}
 	counted := map[string]bool{}
 	for _, name := range w.names {
-		for _, m := range regexp.MustCompile(`(?m)^# TYPE (\S+)`).FindAllStringSubmatch(get(t, "http://"+w.Node(name).HTTPAddress()+"/metrics"), -1) {
+		page := must(w.op.Page(t.Context(), w.Node(name).APIAddress(), "/metrics"))(t)
+		for _, m := range regexp.MustCompile(`(?m)^# TYPE (\S+)`).FindAllStringSubmatch(string(page), -1) {
 			counted[m[1]] = true
 		}
 	}

@@ -146,10 +146,11 @@ func (c *circuitWorld) everyCall(ctx context.Context, t *testing.T) {
 		}
 	}
 	for _, name := range c.names {
-		// The local port has no authentication. Its metrics name tenants, but neither their circuits nor their jobs.
-		local := "http://" + c.Node(name).HTTPAddress()
-		scan(name+"'s metrics", get(t, local+"/metrics"), secrets[1:])
-		scan(name+"'s console", firstEvent(ctx, t, local+"/events"), secrets[1:])
+		local := "http://" + c.Node(name).HTTPAddress() // It asks for no identity.
+		for _, path := range []string{"/status/node", "/status/cluster", "/health", "/metrics"} {
+			scan(name+path, get(t, local+path), secrets)
+		}
+		scan(name+"'s console", firstEvent(ctx, t, local+"/events"), secrets)
 	}
 
 	var allowed []apiCall

@@ -39,6 +39,7 @@ type isolation struct {
 	ctx      context.Context
 	dice     *rand.Rand
 	users    []*tenantUser
+	stranger *tenantUser // has no identity
 	watchers sync.WaitGroup
 	crashes  chan string // makes a task that has paused another task crash, with this reason
 }
@@ -46,6 +47,7 @@ type isolation struct {
 func startIsolation(t *testing.T, seed uint64) *isolation {
 	ctx, w := start(t, 3, 0, func(c *config.Config) { c.Limits.SplitCells = 1 })
 	s := &isolation{world: w, ctx: ctx, dice: rand.New(rand.NewPCG(seed, 0)), crashes: make(chan string, 1)}
+	s.stranger = &tenantUser{w: w, name: "a caller without an identity", read: map[string][]byte{}}
 	w.setRule(s.runTask)
 	for _, name := range []string{"worker-1", "worker-2"} {
 		w.device = pausingDevice{standIn{w, name + "/0"}}
@@ -111,7 +113,8 @@ func (s *isolation) submitCircuit(u *tenantUser) []byte {
 	return s.submit(u, &rppv1.SubmitRequest{CircuitFingerprint: u.circuit, Statement: s.file(u, ".statement"), Traces: s.file(u, ".traces")})
 }
 
-// look lets both tenants read everything at the leader, and at a follower that the seed chooses.
+// look lets both tenants read everything at the leader, and at a follower that the seed chooses. The stranger reads
+// the status port of every node.
 func (s *isolation) look(destroy bool) {
 	leader := s.leader().Name()
 	followers := slices.DeleteFunc(slices.Clone(s.names), func(name string) bool {
@@ -121,6 +124,7 @@ func (s *isolation) look(destroy bool) {
 		u.readAll(s.ctx, followers[s.dice.IntN(len(followers))], destroy)
 		u.readAll(s.ctx, leader, destroy)
 	}
+	s.readStatusPorts()
 }
 
 // hasSpan reports whether an operator finds a span in a job's timeline.
@@ -208,6 +212,7 @@ func TestTenantReadsNothingOfAnotherTenant(t *testing.T) {
 				s.cancelAll()
 				s.look(false) // The timelines now come from the disk.
 				s.look(true)
+				s.checkStranger()
 				checkReadings(t, host, preemptor, "split over 2 devices", "paused for another job")
 				checkReadings(t, preemptor, host, "user circuit: another job is paused for this job", "a buffer of another job is damaged")
 			})

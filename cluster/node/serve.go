@@ -146,13 +146,18 @@ func (n *Node) openPages() error {
 		return fmt.Errorf("listen.http: %w", err)
 	}
 	n.httpAddress = l.Addr().String()
-	pages := health.Handler(n.pageSources(), health.Loopback)
 	n.serve("http", &http.Server{
-		Handler:           console.NodeEndpoint(n.tasks.Context(), n.ClusterStatus, pages, console.WithHistory(n.services.status.RecentHistory)),
+		Handler:           n.localPages(),
 		ReadHeaderTimeout: 10 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: time.Minute,
 		MaxHeaderBytes: 16 << 10, ErrorLog: crash.ServerLog(n.self.Log, slog.LevelWarn),
 	}, l)
 	return nil
+}
+
+// localPages returns all that the local HTTP port serves. Every user of the machine can read it.
+func (n *Node) localPages() http.Handler {
+	pages := health.Handler(n.pageSources(), health.Anonymous)
+	return console.NodeEndpoint(n.tasks.Context(), n.ClusterStatus, pages, console.WithHistory(n.services.status.RecentHistory))
 }
 
 func (n *Node) pageSources() health.Sources {

@@ -7,11 +7,12 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
-// The causes of package health whose findings quote an error, which can concern any tenant.
+// The causes of package health whose findings quote an error or describe a job, which can concern any tenant.
 const (
 	causeRefusals = "refusals"
 	causeStopping = "stopping"
 	causeNodeDown = "node-down"
+	causeStranded = "jobs-stranded"
 )
 
 // operatorsOnly replaces such an error.
@@ -25,10 +26,13 @@ func (r Reader) Finding(cause, subject, reason string) string {
 		return reason
 	case cause == causeRefusals:
 		return "submissions were recently refused with " + subject + ": " + operatorsOnly
+	case cause == causeStranded:
+		count, _, _ := strings.Cut(reason, ": ")
+		return count + ": " + operatorsOnly
 	case stopped:
 		return cmp.Or(subject, "the node") + " has stopped on a fault: " + operatorsOnly
 	}
-	return r.text(reason, nil)
+	return r.Text(reason)
 }
 
 // findings filters findings, and the list of reasons that repeats them.
@@ -46,6 +50,9 @@ func (r Reader) findings(findings []*rppv1.HealthFinding, reasons []string) {
 
 func (r Reader) status(s *rppv1.StatusResponse) {
 	r.findings(s.Findings, s.Reasons)
+	if s.Queue.GetStrandedReason() != "" {
+		s.Queue.StrandedReason = operatorsOnly
+	}
 	for _, refusal := range s.Admission.GetRecent() {
 		refusal.Reason = operatorsOnly
 	}

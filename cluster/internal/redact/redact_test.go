@@ -93,6 +93,7 @@ func TestStatusQuotesNoErrorToATenant(t *testing.T) {
 		{Cause: string(health.RecentRefusals), Subject: "C301-queue-full", Reason: "submissions were refused: " + secret},
 		{Cause: string(health.Stopping), Reason: secret},
 		{Cause: string(health.NodeDown), Subject: "w1", Reason: "w1 has stopped on a fault: " + secret},
+		{Cause: string(health.JobsStranded), Reason: "no device can prove 1 of the accepted jobs: " + secret},
 		{Cause: string(health.NodeDown), Subject: "w2", Reason: "w2 is dead"},
 	}
 	member := &rppv1.Member{Fault: secret}

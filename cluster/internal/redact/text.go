@@ -31,6 +31,9 @@ func (r Reader) maySee(id []byte) bool {
 // node or the UUID of a GPU can also consist of hexadecimal digits.
 var reference = regexp.MustCompile(`\b(job|circuit|aggregation|spec) ([0-9a-f]{8,64})\b`)
 
+// Text removes the IDs that the reader may not see from a text that is not part of a message.
+func (r Reader) Text(text string) string { return r.text(text, nil) }
+
 // text removes the IDs that the reader may not see. shown has the IDs that the answer's typed fields give the reader.
 func (r Reader) text(text string, shown [][]byte) string {
 	if r.All {

@@ -5,9 +5,7 @@ package process
 import (
 	"errors"
 	"fmt"
-	"io"
 	"math"
-	"net/http"
 	"os"
 	"regexp"
 	"slices"
@@ -29,8 +27,8 @@ type reading struct {
 	log    string
 }
 
-// read reads a node. A node that has ended has no series.
-func (p *instance) read() (r reading, err error) {
+// read reads a node. Only an identity gets the metrics of tenants. A node that has ended has no series.
+func (w *watched) read(p *instance) (r reading, err error) {
 	log, err := os.ReadFile(p.data + ".log")
 	if r.log = string(log); err != nil {
 		return r, err
@@ -40,12 +38,7 @@ func (p *instance) read() (r reading, err error) {
 		return r, nil
 	default:
 	}
-	resp, err := (&http.Client{Timeout: time.Minute}).Get("http://" + p.listen.HTTP + "/metrics")
-	if err != nil {
-		return r, err
-	}
-	defer resp.Body.Close()
-	page, err := io.ReadAll(resp.Body)
+	page, err := w.operator.Page(w.ctx, p.listen.API, "/metrics")
 	if err != nil {
 		return r, err
 	}
@@ -78,7 +71,7 @@ type readings = map[*instance]reading
 func (w *watched) readAll() (readings, error) {
 	all := readings{}
 	for _, p := range w.nodes() {
-		r, err := p.read()
+		r, err := w.read(p)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", p.name, err)
 		}

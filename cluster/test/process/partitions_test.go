@@ -3,7 +3,9 @@
 package process
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"time"
 
 	"connectrpc.com/connect"
@@ -11,6 +13,7 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/health"
 	"rpp-node/cluster/test/process/netlab"
 )
 
@@ -129,10 +132,13 @@ func partitionWorker(r *rig) {
 		p := r.busy()
 		r.isolate(p)
 		time.Sleep(lease + time.Second)
+		// Only an identity sees the jobs, and only the worker's own host reaches it now.
+		local := r.callFrom(p.host, "operator", p.address())
 		last := map[string]string{} // what each device ran when the leases had expired
 		if err := r.await("the end of the isolated worker's last proof", func() bool {
-			s, err := p.status()
-			if err != nil {
+			var s health.NodeStatus
+			page, err := local.Page(r.t.Context(), p.address(), "/status/node")
+			if err = cmp.Or(err, json.Unmarshal(page, &s)); err != nil {
 				r.t.Fatalf("%s: %v", p.name, err)
 			}
 			idle := true
