@@ -70,7 +70,6 @@ type Cluster interface {
 	Finalise(context.Context, Caller, *rppv1.FinaliseRequest) (*rppv1.FinaliseResponse, error)
 	SetMinVersion(context.Context, Caller, *rppv1.SetMinVersionRequest) (*rppv1.SetMinVersionResponse, error)
 	SetSetting(context.Context, Caller, *rppv1.SetSettingRequest) (*rppv1.SetSettingResponse, error)
-	ApplySettings(context.Context, Caller, *rppv1.ApplySettingsRequest) (*rppv1.ApplySettingsResponse, error)
 	// RequestIssuer and TakeIssuer replace the certificate of the issuer, which is the cluster's intermediate CA.
 	RequestIssuer(context.Context, Caller, *rppv1.RequestIssuerRequest) (*rppv1.RequestIssuerResponse, error)
 	TakeIssuer(context.Context, Caller, *rppv1.TakeIssuerRequest) (*rppv1.TakeIssuerResponse, error)

@@ -125,7 +125,7 @@ func checkReport(r *internalv1.ReportRequest) error {
 		checkInstance(r.Instance),
 		checkCount("settings.values", len(r.Settings.GetValues()), settingsMax),
 		checkCount("settings.unproposed", len(r.Settings.GetUnproposed()), settingsMax),
-		checkEach("settings.edited", r.Settings.GetEdited(), settingsMax, checkName),
+		checkEach("settings.omitted", r.Settings.GetOmitted(), settingsMax, checkName),
 		checkCount("status", len(r.Status), statusBytesMax),
 	)
 }

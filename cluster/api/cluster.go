@@ -136,10 +136,6 @@ func (c clusterService) SetSetting(ctx context.Context, req *connect.Request[rpp
 	return handleUnary(ctx, c.s, req, checkSetSetting, c.s.Cluster.SetSetting)
 }
 
-func (c clusterService) ApplySettings(ctx context.Context, req *connect.Request[rppv1.ApplySettingsRequest]) (*connect.Response[rppv1.ApplySettingsResponse], error) {
-	return handleUnary(ctx, c.s, req, noCheck[rppv1.ApplySettingsRequest], c.s.Cluster.ApplySettings)
-}
-
 func (c clusterService) SetMinVersion(ctx context.Context, req *connect.Request[rppv1.SetMinVersionRequest]) (*connect.Response[rppv1.SetMinVersionResponse], error) {
 	return handleUnary(ctx, c.s, req, noCheck[rppv1.SetMinVersionRequest], c.s.Cluster.SetMinVersion)
 }

@@ -184,10 +184,6 @@ func (d *fakeBackend) SetSetting(ctx context.Context, c Caller, r *rppv1.SetSett
 	return note(ctx, d, c, r, &rppv1.SetSettingResponse{Setting: &rppv1.Setting{Key: r.Key, Value: r.Value}})
 }
 
-func (d *fakeBackend) ApplySettings(ctx context.Context, c Caller, r *rppv1.ApplySettingsRequest) (*rppv1.ApplySettingsResponse, error) {
-	return note(ctx, d, c, r, &rppv1.ApplySettingsResponse{Settings: []*rppv1.Setting{{Key: "store.keep_proofs", Value: "1h0m0s"}}})
-}
-
 func (d *fakeBackend) SetMinVersion(ctx context.Context, c Caller, r *rppv1.SetMinVersionRequest) (*rppv1.SetMinVersionResponse, error) {
 	return note(ctx, d, c, r, &rppv1.SetMinVersionResponse{Version: 2, Former: 1})
 }

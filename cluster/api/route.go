@@ -143,7 +143,6 @@ var routes = routesByPath(map[identity.Action]route{
 	identity.ClusterLiftQuarantine:     shortRoute(leaderForwarded, dedupedByRequestID),
 	identity.ClusterFinalise:           shortRoute(leaderForwarded, idempotent),
 	identity.ClusterSetSetting:         shortRoute(leaderForwarded, idempotent),
-	identity.ClusterApplySettings:      shortRoute(leaderForwarded, idempotent),
 	identity.ClusterSetMinVersion:      shortRoute(leaderForwarded, idempotent),
 	identity.ClusterRequestIssuer:      shortRoute(leaderForwarded, sideEffectFree),
 	identity.ClusterTakeIssuer:         shortRoute(leaderForwarded, dedupedByContent),

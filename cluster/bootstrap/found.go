@@ -52,9 +52,6 @@ func Found(f Founding) (sealed []byte, err error) {
 	if err := foundVoter(f, root, root.Chain()); err != nil {
 		return nil, err
 	}
-	if err := f.inheritFloor(); err != nil {
-		return nil, err
-	}
 	if f.HandOver != nil {
 		if err := f.HandOver(sealed); err != nil {
 			return nil, err

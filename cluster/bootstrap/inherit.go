@@ -1,6 +1,7 @@
 package bootstrap
 
 import (
+	"maps"
 	"math"
 
 	"rpp-node/cluster/config"
@@ -10,34 +11,33 @@ import (
 	"rpp-node/cluster/internal/settings"
 )
 
-const inheritedHeader = "# The cluster's settings when this voter was created. They apply to the keys that its configuration file lacks.\n"
-
-// inherit writes the cluster settings that differ from the defaults into a new voter's data directory.
-func inherit(disk identity.FS, dir datadir.Dir, cluster settings.Values) error {
-	text := cluster.TOML()
-	if len(text) == 0 {
+// inherit gives a new voter the cluster's settings, which it needs before it hears from a leader.
+func inherit(disk identity.FS, dir datadir.Dir, cluster settings.Applied) error {
+	if len(cluster.Values) == 0 {
 		return nil
 	}
-	return disk.WriteAtomic(dir.InheritedFile(), append([]byte(inheritedHeader), text...), 0o600)
+	return cluster.Save(disk, dir)
 }
 
-// inheritFloor keeps a floor from the command line, so that a file without that key does not seem to ask for the default.
-func (f Founding) inheritFloor() error {
-	floor := settings.Values{settings.SecurityFloor: math.Float64bits(f.Config.Cluster.SecurityFloor)}
-	return inherit(f.Disk, datadir.Dir(f.Config.Node.Data), floor)
+// WithClusterSettings returns a new node's configuration with the cluster's values, so that a file written from it asks
+// for no other values.
+func WithClusterSettings(disk identity.FS, c config.Config) config.Config {
+	known, _ := settings.LoadApplied(disk, datadir.Dir(c.Node.Data)) // A worker has none.
+	values := known.Inheritable()
+	maps.DeleteFunc(values, func(key string, _ uint64) bool { return settings.Named(key).Elsewhere != "" })
+	return values.Over(c)
 }
 
 // takeFixedSettings takes the chain ID and the security floor from a backup, unless the operator has given other values.
-// A backup from before fsm.SettingsVersion has neither. A floor that was set with a command outranks the file.
+// A backup from before fsm.SettingsVersion has neither. Only a flag replaces the floor of a backup, never a file.
 func (r *Recovery) takeFixedSettings(cluster settings.Applied) {
 	own, stored := &r.Config.Cluster, cluster.Values.Over(r.Config).Cluster
 	if _, known := cluster.Values[settings.ChainID]; known && r.ChainID == nil && own.ChainID == 0 {
 		r.ChainID = &stored.ChainID
 	}
+	own.SecurityFloor = stored.SecurityFloor
 	if r.SecurityFloor != nil {
 		own.SecurityFloor = *r.SecurityFloor
-	} else if own.SecurityFloor == config.Default().Cluster.SecurityFloor || cluster.IsOverridden(settings.SecurityFloor) {
-		own.SecurityFloor = stored.SecurityFloor
 	}
 }
 
@@ -64,14 +64,11 @@ func (r *Recovery) storeFixedSettings(state *fsm.State) error {
 	return nil
 }
 
-// inheritSettings also records the voter's own values, so that its retention does not count as an edit at its first start.
+// inheritSettings gives the voter the backup's settings, with the recovery's chain ID and security floor.
 func (r *Recovery) inheritSettings(dir datadir.Dir, cluster settings.Applied) error {
-	values := cluster.Inheritable()
-	if !cluster.IsOverridden(settings.SecurityFloor) {
-		values[settings.SecurityFloor] = math.Float64bits(r.Config.Cluster.SecurityFloor)
+	own := settings.Of(r.Config)
+	for _, key := range []string{settings.ChainID, settings.SecurityFloor} {
+		cluster.Values[key] = own[key]
 	}
-	if err := inherit(r.Disk, dir, values); err != nil {
-		return err
-	}
-	return settings.FirstRecord(settings.Of(r.Config)).Save(r.Disk, dir)
+	return inherit(r.Disk, dir, cluster)
 }

@@ -98,7 +98,7 @@ func Join(ctx context.Context, j Joining) (*datadir.Membership, error) {
 			return nil, err
 		}
 	}
-	if err := inherit(j.Disk, datadir.Dir(j.Data), settings.Values(resp.Settings).Valid()); err != nil {
+	if err := inherit(j.Disk, datadir.Dir(j.Data), settings.Applied{Values: settings.Values(resp.Settings).Valid()}); err != nil {
 		return nil, err
 	}
 	if len(j.Peers) > 0 && role != identity.Voter {

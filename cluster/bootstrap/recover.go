@@ -41,11 +41,10 @@ type Recovery struct {
 	// KeepOperators keeps the operators whose keys are in the lost voters' data directories.
 	KeepOperators bool
 	ChainID       *uint64 // if nil, the chain of the jobs in the backup, or else of the configuration
-	// SecurityFloor replaces the cluster's floor. If it is nil, a floor in the configuration that is not the default does that.
+	// SecurityFloor replaces the cluster's floor. If it is nil, the configuration counts only for a backup without a floor.
 	SecurityFloor *float64
 	Log           *slog.Logger
-	// Keep saves the configuration, after the cluster's chain ID and security floor have been set in it. The data
-	// directory then has the inherited settings.
+	// Keep saves the configuration, after the cluster's settings have been set in it.
 	Keep func(config.Config) error
 }
 
@@ -130,7 +129,7 @@ func Recover(r Recovery) (*Recovered, error) {
 	if err := r.inheritSettings(l, cluster); err != nil {
 		return nil, err
 	}
-	if err := r.Keep(r.Config); err != nil {
+	if err := r.Keep(WithClusterSettings(r.Disk, r.Config)); err != nil {
 		return nil, err
 	}
 	m := r.membership()

@@ -1,7 +1,6 @@
 package bootstrap
 
 import (
-	"maps"
 	"math"
 	"time"
 
@@ -11,17 +10,17 @@ import (
 	"rpp-node/cluster/internal/settings"
 )
 
-// Unapplied describes the cluster settings in a node's configuration that will not apply, as far as its data directory tells.
-func Unapplied(disk identity.FS, c config.Config) []string {
-	return settings.Unapplied(c, knownSettings(disk, datadir.Dir(c.Node.Data)))
+// Unapplied describes the cluster settings in a node's configuration file that will not apply, as far as its data
+// directory tells. omitted lists the keys that the file lacks.
+func Unapplied(disk identity.FS, c config.Config, omitted []string) []string {
+	return settings.Unapplied(c, omitted, knownSettings(disk, datadir.Dir(c.Node.Data)))
 }
 
-// Retention returns the retention that a voter can expect with a configuration. It ignores an edit that shortens it.
+// Retention returns the retention that a voter can expect: the cluster's, or that of its configuration if it knows none.
 func Retention(disk identity.FS, c config.Config) time.Duration {
-	known := knownSettings(disk, datadir.Dir(c.Node.Data))
-	retention := known.Values[settings.KeepProofs]
-	if !known.IsOverridden(settings.KeepProofs) {
-		retention = max(retention, settings.Of(c)[settings.KeepProofs])
+	retention, known := knownSettings(disk, datadir.Dir(c.Node.Data)).Values[settings.KeepProofs]
+	if !known {
+		retention = settings.Of(c)[settings.KeepProofs]
 	}
 	return time.Duration(retention)
 }
@@ -34,11 +33,9 @@ func knownSettings(disk identity.FS, dir datadir.Dir) settings.Applied {
 	}
 	known, err := settings.LoadApplied(disk, dir)
 	if err != nil { // The node has not heard from a leader yet, or has run an earlier release.
-		record, _ := settings.LoadRecord(disk, dir)
 		known.Values = settings.Values{settings.ChainID: m.ChainID, settings.SecurityFloor: math.Float64bits(m.SecurityFloor)}
-		maps.Copy(known.Values, record.Configured)
 	}
-	if m.Role == identity.Worker.String() { // A worker proposes nothing, so only an override replaces one of its values.
+	if m.Role == identity.Worker.String() { // Only an override replaces a worker's own limits, and it uses no other value of its file.
 		known.Values = known.Overrides()
 	}
 	return known

@@ -13,11 +13,11 @@ type Config struct {
 	Listen   Listen   `toml:"listen" comment:"The addresses that this node listens on, and the addresses at which other nodes reach it."`
 	Cluster  Cluster  `toml:"cluster" comment:"Values with which the first node founds the cluster. Later edits of chain_id, security_floor and min_version have no effect."`
 	Devices  Devices  `toml:"devices" comment:"The processes that make proofs on this node."`
-	Limits   Limits   `toml:"limits" comment:"Limits on accepting and scheduling jobs. Except for request_bytes, they apply to the whole cluster: change them with 'rpp-node cluster settings set'."`
+	Limits   Limits   `toml:"limits" comment:"Limits on accepting and scheduling jobs. Except for request_bytes, they are the first values of a new cluster: later, use 'rpp-node cluster settings set'."`
 	Store    Store    `toml:"store" comment:"Disk and memory use of the node's store."`
 	Health   Health   `toml:"health" comment:"Thresholds above which /health reports the node as degraded."`
 	Log      Log      `toml:"log" comment:"Logging and tracing."`
-	Advanced Advanced `toml:"advanced" comment:"Timings. The defaults suit a local network."`
+	Advanced Advanced `toml:"advanced" comment:"Timings. The defaults suit a local network. For a running cluster, change lease and heartbeat with 'rpp-node cluster settings set'."`
 }
 
 // Node holds the node's name and data directory.
@@ -32,7 +32,7 @@ type Listen struct {
 	AdvertiseAPI    string `toml:"advertise_api" comment:"host:port at which other nodes reach the API. Empty means the value of api, which must then name a host."`
 	Gossip          string `toml:"gossip" comment:"host:port for gossip, over both UDP and TCP."`
 	AdvertiseGossip string `toml:"advertise_gossip" comment:"host:port at which other nodes reach gossip. Empty means the value of gossip."`
-	HTTP            string `toml:"http" comment:"host:port for status, health and metrics over plain HTTP. It must be a loopback address; empty disables it. The TLS port serves the same paths to authorised certificates."`
+	HTTP            string `toml:"http" comment:"host:port for status, health and metrics over plain HTTP. It must be a loopback address; empty disables it. It shows no jobs or tenants. The TLS port serves the same paths in full to operators and auditors."`
 }
 
 // Cluster holds the settings that are the same on all nodes.
@@ -87,8 +87,8 @@ type Store struct {
 	Ballast       Bytes    `toml:"ballast" comment:"Size of a reserve file. The node deletes it when the disk is full, so that it can finish writes and compact the store."`
 	Cache         Bytes    `toml:"cache" comment:"Size of the store's block cache in memory."`
 	KeyCache      Bytes    `toml:"key_cache" comment:"Size of the cache of expanded proving keys in each device process."`
-	KeepWitnesses Duration `toml:"keep_witnesses" comment:"How long a witness is kept after its job has ended."`
-	KeepProofs    Duration `toml:"keep_proofs" comment:"How long a released proof is kept, at most 366d. Change it with 'rpp-node cluster settings set'."`
+	KeepWitnesses Duration `toml:"keep_witnesses" comment:"How long a new cluster keeps a witness after its job has ended. Later, use 'rpp-node cluster settings set'."`
+	KeepProofs    Duration `toml:"keep_proofs" comment:"How long a new cluster keeps a released proof, at most 366d. Later, use 'rpp-node cluster settings set'."`
 	KeepAudit     Duration `toml:"keep_audit" comment:"How long this node keeps the records of its audit log, such as 400d. 0s keeps every record."`
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -186,4 +187,11 @@ func FuzzRead(f *testing.F) {
 			t.Fatalf("written and read again: %v, %+v, want %+v", err, again, c)
 		}
 	})
+}
+
+func TestKeysInAFile(t *testing.T) {
+	keys := KeysIn([]byte("limits.Tenant_Jobs = 5\n[store]\n# quota = '1GiB'\nkeep_proofs = '30d'\n"))
+	if slices.Sort(keys); !slices.Equal(keys, []string{"limits.tenant_jobs", "store.keep_proofs"}) {
+		t.Errorf("the keys are %v", keys)
+	}
 }

@@ -53,6 +53,18 @@ func ReadOver(c Config, r io.Reader) (Config, error) {
 	return c, c.Check()
 }
 
+// KeysIn lists the keys that a valid configuration file has, such as store.keep_proofs.
+func KeysIn(file []byte) (keys []string) {
+	var sections map[string]map[string]any
+	_ = Decode(file, &sections, "") // Read reports an invalid file.
+	for name, section := range sections {
+		for key := range section {
+			keys = append(keys, strings.ToLower(name+"."+key)) // The decoder ignores the case too.
+		}
+	}
+	return keys
+}
+
 // Decode reads any TOML that a person has written. keys says where the known keys are listed.
 func Decode(b []byte, to any, keys string) error {
 	b, err := plaintext.UTF8(b)

@@ -23,13 +23,13 @@ func (l Dir) MembershipFile() string { return filepath.Join(string(l), "member.j
 // PeersFile returns the file that lists the addresses through which a worker or a user joined.
 func (l Dir) PeersFile() string { return filepath.Join(string(l), "peers.txt") }
 
-// SettingsFile returns the file in which a voter records which cluster settings were edited.
+// SettingsFile returns the file in which a voter of an earlier release has recorded which cluster settings were edited.
 func (l Dir) SettingsFile() string { return filepath.Join(string(l), "settings.json") }
 
 // AppliedFile returns the file with the cluster settings that a node last knew to apply.
 func (l Dir) AppliedFile() string { return filepath.Join(string(l), "applied.json") }
 
-// InheritedFile returns the file with the cluster settings that a voter received when it joined or recovered its cluster.
+// InheritedFile returns the file with the cluster settings that a voter of an earlier release received when it joined.
 func (l Dir) InheritedFile() string { return filepath.Join(string(l), "inherited.toml") }
 
 // GossipKeysFile returns the file of the gossip keys.

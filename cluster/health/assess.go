@@ -30,7 +30,7 @@ func Assess(s *rppv1.StatusResponse, now time.Time) {
 		a.admission()
 		a.leader()
 		a.pools()
-		a.settings(now)
+		a.settings()
 	}
 	for _, m := range s.Members {
 		a.member(m, now)

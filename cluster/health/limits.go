@@ -26,9 +26,6 @@ const (
 	// refusalSpan is how long a refused submission keeps the cluster degraded.
 	refusalSpan = 30 * time.Second
 
-	// disagreementGracePeriod is how long the voters may disagree about the retention before that degrades the cluster.
-	disagreementGracePeriod = time.Hour
-
 	// reportedMax bounds the findings that a node reports about itself.
 	reportedMax = 12
 

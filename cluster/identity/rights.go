@@ -40,7 +40,6 @@ const (
 	ClusterLiftQuarantine     Action = "/rpp.v1.ClusterService/LiftQuarantine"
 	ClusterFinalise           Action = "/rpp.v1.ClusterService/Finalise"
 	ClusterSetSetting         Action = "/rpp.v1.ClusterService/SetSetting"
-	ClusterApplySettings      Action = "/rpp.v1.ClusterService/ApplySettings"
 	ClusterSetMinVersion      Action = "/rpp.v1.ClusterService/SetMinVersion"
 	ClusterRequestIssuer      Action = "/rpp.v1.ClusterService/RequestIssuer"
 	ClusterTakeIssuer         Action = "/rpp.v1.ClusterService/TakeIssuer"
@@ -201,7 +200,6 @@ var rights = map[Action]map[Role]Scope{
 	ClusterTransferLeadership: {Operator: All},
 	ClusterFinalise:           {Operator: All},
 	ClusterSetSetting:         {Operator: All},
-	ClusterApplySettings:      {Operator: All},
 	ClusterSetMinVersion:      {Operator: All},
 	ClusterRequestIssuer:      {Operator: All},
 	ClusterTakeIssuer:         {Operator: All},

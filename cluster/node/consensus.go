@@ -46,6 +46,7 @@ func (n *Node) openPolicy() error {
 	n.policy = &policy.Keeper{Self: n.self, Machine: n.machine, Reports: &reporting.Table{}, Commit: n.commit, Recorder: n.recorder}
 	n.policy.Own = policy.OpenOwn(n.self)
 	n.policy.Replica = n.replica
+	n.commit.FirstSettings = n.policy.FirstCommands
 	n.replica.Policy = n.policy.Storage
 	if n.self.Role == identity.Voter {
 		n.stores.SetQuota(n.policy.Own.Config().Store.Quota)

@@ -57,7 +57,7 @@ func (s *story) diskFails() {
 func (s *story) fileDamaged() {
 	name := pick(s, s.voters())
 	s.kill(name)
-	file := filepath.Join(s.data(name), pick(s, []string{"identity/trust.bin", "settings.json"}))
+	file := filepath.Join(s.data(name), pick(s, []string{"identity/trust.bin", "applied.json"}))
 	content, err := os.ReadFile(file)
 	check(s.t, err)
 	content[s.random.IntN(len(content))] ^= 1 << s.random.IntN(8)

@@ -102,13 +102,14 @@ func (s *story) set(c choice) {
 	}
 }
 
-// resetSetting sets and resets a key on which all files agree, so the founder's value applies again.
+// resetSetting sets and resets a key, which then has its default.
 func (s *story) resetSetting() {
 	c := pick(s, agreedChoices)
 	s.set(c)
 	s.checkSettings()
 	s.requestSetting(&rppv1.SetSettingRequest{Key: c.key, ToDefault: true})
-	delete(s.overrides, c.key)
+	setting := settings.Named(c.key)
+	s.overrides[c.key] = setting.Text(setting.Default())
 }
 
 func (s *story) requestSetting(request *rppv1.SetSettingRequest) {
@@ -150,7 +151,7 @@ func (s *story) misconfiguredStarts() {
 func withoutFile(c *Config) {
 	defaults := config.Default()
 	c.Config.Store.KeepProofs, c.Config.Limits = defaults.Store.KeepProofs, defaults.Limits
-	c.ConfigSource = config.NoFile
+	c.OmittedKeys = []string{retentionKey, limitOnJobs.key}
 }
 
 func minuteForMonth(c *Config) { c.Config.Store.KeepProofs = config.Duration(time.Minute) }

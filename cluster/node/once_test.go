@@ -141,7 +141,6 @@ func (s *losses) membership() {
 	lost(s, c.Remove, &rppv1.RemoveRequest{Node: user}, "node.remove")
 	lost(s, c.Drain, &rppv1.DrainRequest{Node: "voter-3"}, "node.drain")
 	lost(s, c.Finalise, &rppv1.FinaliseRequest{})
-	lost(s, c.ApplySettings, &rppv1.ApplySettingsRequest{})
 	s.want("the former value", lost(s, c.SetSetting, &rppv1.SetSettingRequest{Key: "limits.split_max", Value: "3"}, "settings.change").Former, "16")
 	s.want("the former value", lost(s, c.SetSetting, &rppv1.SetSettingRequest{Key: "limits.split_max", ToDefault: true}, "settings.change").Former, "3")
 	s.want("the gossip key", lost(s, c.RotateGossipKey, &rppv1.RotateGossipKeyRequest{}, "gossip.rotate").Version, 1)

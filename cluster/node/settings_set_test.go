@@ -38,7 +38,7 @@ func (w *world) wantSetting(key, value, origin string) {
 	}
 }
 
-func TestSetValueOutranksEveryFileUntilItIsReset(t *testing.T) {
+func TestSetValueLastsUntilAResetGivesTheDefault(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const key = "limits.tenant_jobs"
 		var f files
@@ -60,12 +60,12 @@ func TestSetValueOutranksEveryFileUntilItIsReset(t *testing.T) {
 		check(t, err)
 		f.edit(w, func(c *config.Config) { c.Limits.TenantJobs = 7 }, "voter-1", "voter-2", "voter-3")
 		w.wantSetting(key, "1", settings.FromCommand)
-		w.wantFinding(health.SettingsDiffer, health.Healthy, "voter-2 has 7", "settings reset "+key)
+		w.wantFinding(health.SettingsDiffer, health.Healthy, "voter-2 has 7", "settings set "+key+" 7")
 		wantCode(t, "a second job after the restarts", another("second"), fault.CodeTenantQuota)
 
 		check(t, w.trySetting(&rppv1.SetSettingRequest{Key: key, ToDefault: true}))
 		check(t, another("second"))
-		w.wantSetting(key, "7", settings.FromFile)
+		w.wantSetting(key, "1000", settings.FromDefault)
 	})
 }
 
@@ -77,7 +77,7 @@ func TestSetDeletesProofsOnlyAfterAConfirmation(t *testing.T) {
 		w.mustSet(settings.KeepProofs, "2d")
 		for want, req := range map[string]*rppv1.SetSettingRequest{
 			"1 proof within an hour": {Key: settings.KeepProofs, Value: "30m"},
-			"1 proof at once":        {Key: settings.KeepProofs, ToDefault: true},
+			"1 proof at once":        {Key: settings.KeepProofs, Value: "1m"},
 		} {
 			if err := w.trySetting(req); !fault.Is(err, fault.CodeUnconfirmed) || !strings.Contains(err.Error(), want) {
 				t.Errorf("%v gives %v, want %q", req, err, want)
@@ -87,7 +87,7 @@ func TestSetDeletesProofsOnlyAfterAConfirmation(t *testing.T) {
 		if !kept() {
 			t.Fatal("a refusal or a dry run has deleted a proof")
 		}
-		check(t, w.trySetting(&rppv1.SetSettingRequest{Key: settings.KeepProofs, ToDefault: true, Confirm: true}))
+		check(t, w.trySetting(&rppv1.SetSettingRequest{Key: settings.KeepProofs, Value: "1m", Confirm: true}))
 		if kept() {
 			t.Error("the confirmed retention deletes nothing")
 		}

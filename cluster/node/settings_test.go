@@ -77,54 +77,29 @@ func (w *world) keptProof(ctx context.Context) (kept func() bool) {
 	}
 }
 
-func TestEditedRetentionDeletesProofsOnlyAfterAConfirmation(t *testing.T) {
+func TestEditedFilesChangeNoSetting(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var f files
 		ctx, w := start(t, 3, 1, f.read)
 		kept := w.keptProof(ctx)
-		f.edit(w, keepProofs(time.Minute), "voter-2", "voter-3")
+		f.edit(w, keepProofs(90*24*time.Hour), "voter-2")
+		w.wantFinding(health.SettingsDiffer, health.Healthy, "is 720h0m0s", "voter-2 has 2160h0m0s", "settings set store.keep_proofs 2160h0m0s")
+		f.edit(w, keepProofs(time.Minute), "voter-1", "voter-2", "voter-3")
 		w.lead(ctx, "voter-2")
-		if !kept() {
-			t.Fatal("an election has deleted a proof")
-		}
-		w.wantFinding(health.SettingsDiffer, health.Healthy, settings.KeepProofs, "720h0m0s applies", "voter-2 has 1m0s")
-		w.stop("voter-1")
-		if !kept() {
-			t.Fatal("a voter's absence has deleted a proof")
-		}
-		w.ahead.Add(int64(time.Hour))
-		time.Sleep(5 * time.Second)
-		w.wantFinding(health.SettingsDiffer, health.Degraded, "voter-1 is unknown")
-
-		f.edit(w, keepProofs(time.Minute), "voter-1")
-		w.wantFinding(health.SettingsDiffer, health.Degraded, "would delete 1 of its proofs", "settings set store.keep_proofs 1m0s")
-		_, err := w.op.Cluster.ApplySettings(ctx, connect.NewRequest(&rppv1.ApplySettingsRequest{}))
-		wantCode(t, "a call without a confirmation", err, fault.CodeUnconfirmed)
 		if !kept() {
 			t.Fatal("an edit has deleted a proof")
 		}
-		_, err = w.op.Cluster.ApplySettings(ctx, connect.NewRequest(&rppv1.ApplySettingsRequest{Confirm: true}))
-		check(t, err)
+		w.wantSetting(settings.KeepProofs, "720h0m0s", settings.FromDefault)
+		w.wantFinding(health.SettingsDiffer, health.Healthy, "settings set store.keep_proofs 1m0s")
+
+		check(t, w.trySetting(&rppv1.SetSettingRequest{Key: settings.KeepProofs, Value: "1m0s", Confirm: true}))
 		if kept() || w.finding(health.SettingsDiffer) != nil {
-			t.Errorf("the edited retention does not apply: %v", w.status().Settings[0])
+			t.Errorf("the command of the note does not apply: %v", w.status().Settings[0])
 		}
 		for _, name := range w.names[:3] {
 			if count := w.audited(w.node(name), "settings.change"); count != 1 {
 				t.Errorf("%s has audited %d changes, want 1", name, count)
 			}
-		}
-	})
-}
-
-func TestEditedRetentionAppliesIfItDeletesNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var f files
-		ctx, w := start(t, 1, 1, f.read)
-		kept := w.keptProof(ctx)
-		f.edit(w, keepProofs(48*time.Hour), "voter-1")
-		w.wantSetting(settings.KeepProofs, "48h0m0s", settings.FromFile)
-		if !kept() {
-			t.Error("the proof is gone")
 		}
 	})
 }
@@ -145,11 +120,6 @@ func TestRemovalOfAVoterShortensNothing(t *testing.T) {
 			t.Fatal("the removal of the voter with the longest retention has deleted a proof")
 		}
 		w.wantFinding(health.SettingsDiffer, health.Healthy, "cluster settings set store.keep_proofs 1m0s")
-		_, err = w.op.Cluster.ApplySettings(ctx, connect.NewRequest(&rppv1.ApplySettingsRequest{Confirm: true}))
-		check(t, err)
-		if kept() {
-			t.Error("the applied retention deletes nothing")
-		}
 	})
 }
 
@@ -195,10 +165,9 @@ func TestElectionKeepsEverySetting(t *testing.T) {
 	})
 }
 
-func TestRunningLeaderTakesASaferValue(t *testing.T) {
+func TestRunningLeaderAppliesACommand(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var f files
-		ctx, w := start(t, 3, 1, func(c *config.Config) { c.Limits.TenantJobs = 1 }, f.read)
+		ctx, w := start(t, 3, 1, func(c *config.Config) { c.Limits.TenantJobs = 1 })
 		defer w.held()()
 		w.validator("acme").Close()
 		tenant := w.callAt(w.data("acme"), w.node("voter-1").APIAddress())
@@ -209,9 +178,9 @@ func TestRunningLeaderTakesASaferValue(t *testing.T) {
 			t.Fatal("the limit of one job does not apply")
 		}
 		term := w.status().Term
-		f.edit(w, func(c *config.Config) {
-			c.Limits.TenantJobs, c.Advanced.Heartbeat = 2, config.Duration(200*time.Millisecond)
-		}, "voter-3")
+		w.mustSet("limits.tenant_jobs", "2")
+		w.mustSet("advanced.heartbeat", "200ms")
+		time.Sleep(5 * time.Second)
 		if _, err := submit(ctx, tenant, second, "second"); err != nil || w.status().Term != term {
 			t.Errorf("the higher limit needs an election: %v", err)
 		}

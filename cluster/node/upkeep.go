@@ -25,8 +25,8 @@ func (n *Node) upkeep(ctx context.Context) {
 		n.stores.SetQuota(n.policy.Own.Config().Store.Quota)
 		if n.view.Leading() {
 			n.services.members.UpdateMembers(ctx, now)
-			if err := n.policy.Agree(ctx); err != nil {
-				n.self.Log.Debug("failed to commit the cluster settings", "error", err)
+			if err := n.policy.Apply(ctx); err != nil {
+				n.self.Log.Debug("failed to apply the cluster settings", "error", err)
 			}
 			n.services.members.UpdateVoters(ctx, now)
 			if now.Sub(expired) >= expirePause || n.deadlinePassed(now) {

@@ -8,18 +8,28 @@ import (
 	"rpp-node/cluster/fsm"
 )
 
-// FinaliseFounding enables this software's log version in a cluster that has no members yet, and so cannot have a
-// voter with older software. It also sets the cluster's first minimum circuit version. It returns false if the call must be repeated.
+// FinaliseFounding enables this software's log version in a new cluster that has no members yet, and so cannot have a
+// voter with older software. It also stores the cluster's first settings, so that they precede every member and job. It
+// returns false if the call must be repeated.
 func (l *Log) FinaliseFounding(ctx context.Context) bool {
-	members := 0
-	l.Machine.View(func(s *fsm.State) { members = len(s.Members()) })
-	if members > 0 {
+	var founded bool // A recovery may have removed every member.
+	l.Machine.View(func(s *fsm.State) { founded = len(s.Members()) > 0 || s.RecoveredMS() != 0 })
+	if founded {
 		return true
 	}
-	if l.Try(ctx, &fsm.Finalise{Version: fsm.CommandVersion}) == nil {
-		return false
+	commands := []fsm.Command{&fsm.Finalise{Version: fsm.CommandVersion}}
+	if l.FirstMinVersion > 1 {
+		commands = append(commands, &fsm.SetMinVersion{Version: l.FirstMinVersion})
 	}
-	return l.FirstMinVersion <= 1 || l.Try(ctx, &fsm.SetMinVersion{Version: l.FirstMinVersion}) != nil
+	if l.FirstSettings != nil {
+		commands = append(commands, l.FirstSettings()...)
+	}
+	for _, c := range commands {
+		if l.Try(ctx, c) == nil {
+			return false
+		}
+	}
+	return true
 }
 
 // Founded returns an error until the founding is finalised. Call it before adding a member: a cluster that has

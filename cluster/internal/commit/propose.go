@@ -25,6 +25,8 @@ type Log struct {
 
 	// FirstMinVersion is the minimum circuit version of a cluster that this node founds.
 	FirstMinVersion uint32
+	// FirstSettings returns the commands that store the other first settings of such a cluster. It may be nil.
+	FirstSettings func() []fsm.Command
 
 	Raft  Raft
 	Audit Audit

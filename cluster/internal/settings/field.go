@@ -72,12 +72,3 @@ func (s *Setting) Text(value uint64) string {
 	}
 	return strconv.FormatUint(value, 10)
 }
-
-// hasUnit reports whether the values are durations or sizes, which need quotation marks in a file.
-func (s *Setting) hasUnit() bool {
-	switch s.typed(0).(type) {
-	case config.Duration, config.Bytes:
-		return true
-	}
-	return false
-}

@@ -4,46 +4,53 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 )
 
 const maxFileBytes = 64 << 10
 
-// checkedFile is a pointer to the contents of a JSON file that has a format and a digest.
-type checkedFile interface {
-	// header returns the stated format, and whether the stated digest is right.
-	header() (format string, intact bool)
+const appliedFormat = "rpp-applied-1"
+
+// appliedFile is a node's copy of the settings. See docs/formats/member.md.
+type appliedFile struct {
+	Format string `json:"format"`
+	Applied
+	Digest string `json:"digest"`
 }
 
-// load reads a file. The error wraps fs.ErrNotExist if there is none.
-func load(disk identity.FS, path, wantFormat string, into checkedFile) error {
+func (a Applied) file() appliedFile {
+	f := appliedFile{Format: appliedFormat, Applied: a}
+	encoded, _ := json.Marshal(f) // Texts and numbers always have an encoding.
+	f.Digest = fsm.DigestOf(encoded).String()
+	return f
+}
+
+// LoadApplied reads the values that a node last knew to apply. The error wraps fs.ErrNotExist if it has none.
+func LoadApplied(disk identity.FS, dir datadir.Dir) (Applied, error) {
+	path := dir.AppliedFile()
 	b, _, err := disk.Read(path, maxFileBytes)
 	if err != nil {
-		return err
+		return Applied{}, err
 	}
-	if err := json.Unmarshal(b, into); err != nil {
-		return fmt.Errorf("%s: %w", path, err)
+	var f appliedFile
+	switch err := json.Unmarshal(b, &f); {
+	case err != nil:
+		return Applied{}, fmt.Errorf("%s: %w", path, err)
+	case f.Format != appliedFormat:
+		return Applied{}, fmt.Errorf("%s has the format %q, but this program reads %q", path, f.Format, appliedFormat)
+	case f.Digest != f.file().Digest:
+		return Applied{}, fmt.Errorf("%s: checksum mismatch", path)
 	}
-	switch format, intact := into.header(); {
-	case format != wantFormat:
-		return fmt.Errorf("%s has the format %q, but this program reads %q", path, format, wantFormat)
-	case !intact:
-		return fmt.Errorf("%s: checksum mismatch", path)
-	}
-	return nil
+	return Applied{Values: f.Values.Valid(), Overridden: f.Overridden}, nil
 }
 
-// save writes a file atomically and durably.
-func save(disk identity.FS, path string, contents any) error {
-	b, err := json.MarshalIndent(contents, "", "  ")
+// Save writes the node's copy of the settings atomically and durably.
+func (a Applied) Save(disk identity.FS, dir datadir.Dir) error {
+	b, err := json.MarshalIndent(a.file(), "", "  ")
 	if err != nil {
 		return err
 	}
-	return disk.WriteAtomic(path, append(b, '\n'), 0o600)
-}
-
-func digestOf(contents any) string {
-	encoded, _ := json.Marshal(contents) // Texts and numbers always have an encoding.
-	return fsm.DigestOf(encoded).String()
+	return disk.WriteAtomic(dir.AppliedFile(), append(b, '\n'), 0o600)
 }

@@ -73,13 +73,14 @@ func TestStoppedNodeNamesTheValuesThatWillNotApply(t *testing.T) {
 	c := config.Default()
 	known := Applied{Values: Of(c), Overridden: []string{tenantJobs, queueJobs}}
 	known.Values[tenantJobs], known.Values[queueJobs], known.Values[ChainID] = 7, 7, 7
-	if got := Unapplied(c, known); len(got) > 0 {
+	known.Values[KeepProofs] = 8000 * hour
+	if got := Unapplied(c, []string{KeepProofs}, known); len(got) > 0 {
 		t.Errorf("a file of defaults gives %q", got)
 	}
 	c.Store.KeepProofs, c.Limits.TenantJobs = config.Duration(time.Hour), 5
 	c.Advanced.Lease, c.Cluster.SecurityFloor = config.Duration(2*time.Hour), 120
-	got := Unapplied(c, known)
-	for i, want := range []string{"keeps 720h0m0s if", "7 applies", "at most 1h0m0s", "set cluster.security_floor 120"} {
+	got := Unapplied(c, nil, known)
+	for i, want := range []string{"set store.keep_proofs 1h0m0s", "the cluster has 7", "at most 1h0m0s", "set cluster.security_floor 120"} {
 		if len(got) != 4 || !strings.Contains(got[i], want) {
 			t.Fatalf("the warnings are %q, want %q", got, want)
 		}
@@ -88,13 +89,9 @@ func TestStoppedNodeNamesTheValuesThatWillNotApply(t *testing.T) {
 
 func TestManualListsEverySetting(t *testing.T) {
 	var table strings.Builder
-	table.WriteString("| key | default | safer value |\n|---|---|---|\n")
+	table.WriteString("| key | default |\n|---|---|\n")
 	for _, s := range All {
-		safer := s.safer.text
-		if s.Founding {
-			safer = "a file counts only at `init`"
-		}
-		fmt.Fprintf(&table, "| `%s` | `%s` | %s |\n", s.Key, s.Text(s.Default()), safer)
+		fmt.Fprintf(&table, "| `%s` | `%s` |\n", s.Key, s.Text(s.Default()))
 	}
 	if !strings.Contains(string(readFile(t, "../../../docs/configuration.md")), table.String()) {
 		t.Errorf("docs/configuration.md must have this table:\n%s", table.String())

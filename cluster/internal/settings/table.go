@@ -40,7 +40,7 @@ type Setting struct {
 	partner string
 	// PerNode says that each node also applies the value in its own file to itself, unless the setting is overridden.
 	PerNode bool
-	// Founding says that a file decides only when the cluster is founded.
+	// Founding says that a member has had the cluster's value since it joined, so no migration reads it from a file.
 	Founding bool
 	// Guarded says that a less safe value needs approval under dual control.
 	Guarded bool
@@ -50,23 +50,23 @@ type Setting struct {
 
 // All lists the cluster settings.
 var All = []Setting{
-	{Key: KeepProofs, safer: longer, Max: uint64(fsm.MaxRetention), Guarded: true},
-	{Key: KeepWitnesses, safer: longer, PerNode: true},
+	{Key: KeepProofs, safer: larger, Max: uint64(fsm.MaxRetention), Guarded: true},
+	{Key: KeepWitnesses, safer: larger},
 	{Key: Quota, safer: higherLimit, PerNode: true},
 	{Key: queueJobs, safer: larger, partner: tenantJobs},
 	{Key: tenantJobs, safer: larger, partner: queueJobs},
-	{Key: "limits.queue_wait", safer: longer},
-	{Key: "limits.key_grace", safer: longer},
+	{Key: "limits.queue_wait", safer: larger},
+	{Key: "limits.key_grace", safer: larger},
 	{Key: "limits.split_max", safer: larger},
 	{Key: "limits.split_cells", safer: neither},
 	{Key: "limits.split_network_mbit", safer: neither},
 	{Key: "limits.gpu_repeat_every", safer: moreOften},
 	{Key: "limits.wait_for_worker", safer: longerWait},
-	{Key: "limits.pool_worker_timeout", safer: longer},
-	{Key: "devices.time_limit", safer: longer, PerNode: true},
+	{Key: "limits.pool_worker_timeout", safer: larger},
+	{Key: "devices.time_limit", safer: larger, PerNode: true},
 	{Key: "devices.circuit_time_limit", safer: longerCircuits, PerNode: true},
-	{Key: lease, safer: longer, Max: uint64(leaseMax), partner: heartbeat},
-	{Key: heartbeat, safer: shorter, Max: uint64(heartbeatMax), partner: lease},
+	{Key: lease, safer: larger, Max: uint64(leaseMax), partner: heartbeat},
+	{Key: heartbeat, safer: smaller, Max: uint64(heartbeatMax), partner: lease},
 	{Key: MinVersion, safer: larger, Founding: true, Elsewhere: "use 'rpp-node cluster min-version'"},
 	{Key: ChainID, safer: neither, Founding: true, Elsewhere: "create another cluster with 'rpp-node init --chain-id', because proofs are bound to their chain"},
 	{Key: SecurityFloor, safer: larger, Founding: true, Guarded: true},
@@ -81,31 +81,26 @@ func Named(key string) *Setting {
 }
 
 // Safer reports whether a is safer than b. Two different values may both be no safer than the other.
-func (s *Setting) Safer(a, b uint64) bool { return s.safer.than(a, b) }
+func (s *Setting) Safer(a, b uint64) bool { return s.safer(a, b) }
 
-// order says which of two values is safer.
-type order struct {
-	text string // for the manual
-	than func(a, b uint64) bool
+// order reports whether a is safer than b.
+type order func(a, b uint64) bool
+
+func larger(a, b uint64) bool  { return a > b }
+func smaller(a, b uint64) bool { return a < b }
+func neither(_, _ uint64) bool { return false }
+
+// For these two orders, 0 means no limit and never.
+func higherLimit(a, b uint64) bool { return b != 0 && (a == 0 || a > b) }
+func moreOften(a, b uint64) bool   { return a != 0 && (b == 0 || a < b) }
+
+// A wait of 0 refuses new jobs, but never fails an accepted job, so it is neither safer nor less safe than another value.
+func longerWait(a, b uint64) bool { return a > b && b != 0 }
+
+// A time limit of 0 means an hour, or more for a long proof.
+func longerCircuits(a, b uint64) bool {
+	if a == 0 {
+		return b != 0 && time.Duration(b) <= config.Default().Devices.UsualCircuitTime()
+	}
+	return longerWait(a, b)
 }
-
-var (
-	larger  = order{"larger", func(a, b uint64) bool { return a > b }}
-	longer  = order{"longer", larger.than}
-	shorter = order{"shorter", func(a, b uint64) bool { return a < b }}
-	neither = order{"none", func(_, _ uint64) bool { return false }}
-
-	higherLimit = order{"larger, or `0`", func(a, b uint64) bool { return b != 0 && (a == 0 || a > b) }}
-	moreOften   = order{"more frequent", func(a, b uint64) bool { return a != 0 && (b == 0 || a < b) }}
-
-	// A wait of 0 refuses new jobs, but never fails an accepted job, so it is neither safer nor less safe than another value.
-	longerWait = order{"longer, except from or to `0s`", func(a, b uint64) bool { return a > b && b != 0 }}
-
-	// A time limit of 0 means an hour, or more for a long proof.
-	longerCircuits = order{"longer, or `0s` in place of up to an hour", func(a, b uint64) bool {
-		if a == 0 {
-			return b != 0 && time.Duration(b) <= config.Default().Devices.UsualCircuitTime()
-		}
-		return longerWait.than(a, b)
-	}}
-)

@@ -2,6 +2,7 @@ package settings
 
 import (
 	"fmt"
+	"slices"
 
 	"rpp-node/cluster/config"
 )
@@ -26,26 +27,24 @@ func (s *Setting) Remedy(value string) string {
 	return fmt.Sprintf("run 'rpp-node cluster settings set %s %s'", s.Key, value)
 }
 
-// Unapplied describes the values in a node's configuration that will not apply, as far as the node can know while it is
-// stopped. known has the values that the node last knew to apply, and may lack any key.
-func Unapplied(c config.Config, known Applied) (warnings []string) {
+// Unapplied describes the values in a node's configuration file that will not apply, as far as the node can know while
+// it is stopped. omitted lists the keys that the file lacks. known has the values that the node last knew to apply, and
+// may lack any key.
+func Unapplied(c config.Config, omitted []string, known Applied) (warnings []string) {
 	for _, s := range All {
 		inFile := s.In(c)
 		applied, isKnown := known.Values[s.Key]
+		outrankedDefault := known.IsOverridden(s.Key) && inFile == s.Default() // A new node's file lists every key.
 		var why string
-		switch overridden := known.IsOverridden(s.Key); {
+		switch {
+		case slices.Contains(omitted, s.Key):
+			continue
 		case s.Exceeds(inFile):
 			why = "a cluster supports at most " + s.MaxText()
-		case !isKnown || !s.Contradicts(inFile, applied) || overridden && inFile == s.Default():
+		case !isKnown || !s.Contradicts(inFile, applied) || outrankedDefault:
 			continue
-		case overridden:
-			why = s.Text(applied) + " applies, because an operator has set it with 'rpp-node cluster settings set'"
-		case s.Founding:
-			why = fmt.Sprintf("the cluster has %s, and a file does not change it; to change it, %s", s.Text(applied), s.Remedy(s.Text(inFile)))
-		case s.Key == KeepProofs && inFile < applied:
-			why = fmt.Sprintf("the cluster keeps %s if the change would delete a proof or another voter disagrees; to change it anyway, %s", s.Text(applied), s.Remedy(s.Text(inFile)))
 		default:
-			continue
+			why = fmt.Sprintf("the cluster has %s, and a file does not change it; to change it, %s", s.Text(applied), s.Remedy(s.Text(inFile)))
 		}
 		warnings = append(warnings, fmt.Sprintf("%s is %s in the configuration, but %s", s.Key, s.Text(inFile), why))
 	}

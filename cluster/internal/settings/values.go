@@ -2,7 +2,6 @@ package settings
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"rpp-node/cluster/config"
@@ -71,22 +70,6 @@ func (v Values) Valid() Values {
 	return valid
 }
 
-// TOML returns the values that a new voter inherits as a configuration file. It omits the values that are defaults.
-func (v Values) TOML() []byte {
-	var text strings.Builder
-	for _, s := range All {
-		value, ok := v[s.Key]
-		switch {
-		case !ok || s.Elsewhere != "" || value == s.Default():
-		case s.hasUnit():
-			fmt.Fprintf(&text, "%s = '%s'\n", s.Key, s.Text(value))
-		default:
-			fmt.Fprintf(&text, "%s = %s\n", s.Key, s.Text(value))
-		}
-	}
-	return []byte(text.String())
-}
-
 // Stored returns the values in a replicated state. Every log version stores the retention and the limits on the number
 // of jobs. Most other values are absent before fsm.SettingsVersion.
 func Stored(state *fsm.State) Values {
@@ -107,14 +90,28 @@ func Stored(state *fsm.State) Values {
 	return v
 }
 
-// Command returns the command that stores a value from the voters' files in a replicated state, or nil if the state's
-// log version cannot store that setting.
-func Command(s *fsm.State, key string, value uint64) fsm.Command {
-	if c, isField := s.Configuration().With(key, value); isField {
-		return &fsm.Configure{Configuration: c}
+// Commands returns the commands that store values in a replicated state, in the order in which to commit them. The
+// state must have fsm.SettingsVersion, unless the values are all fields of its Configuration. The minimum version is left
+// out, because it has its own command.
+func (v Values) Commands(state *fsm.State) (commands []fsm.Command) {
+	fields := state.Configuration()
+	var others []fsm.Setting
+	for _, s := range All {
+		value, known := v[s.Key]
+		if !known || s.Key == MinVersion {
+			continue
+		}
+		if next, isField := fields.With(s.Key, value); isField {
+			fields = next
+		} else {
+			others = append(others, fsm.Setting{Key: s.Key, Value: value})
+		}
 	}
-	if s.LogVersion() >= fsm.SettingsVersion {
-		return &fsm.PutSettings{Settings: []fsm.Setting{{Key: key, Value: value}}}
+	if fields != state.Configuration() {
+		commands = append(commands, &fsm.Configure{Configuration: fields})
 	}
-	return nil
+	if len(others) > 0 { // It comes last, because it settles the fields too.
+		commands = append(commands, &fsm.PutSettings{Settings: others})
+	}
+	return commands
 }

@@ -2,6 +2,7 @@ package settings
 
 import (
 	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -16,38 +17,29 @@ func apply(t *testing.T, s *fsm.State, c fsm.Command) {
 	}
 }
 
-func TestCommandStoresOnlyItsOwnSetting(t *testing.T) {
-	for _, version := range []uint32{fsm.SettingsVersion - 1, fsm.SettingsVersion} {
-		s := fsm.New("test")
-		fsm.SetVoters(s, 1, []fsm.NodeID{{1}})
-		apply(t, s, &fsm.Finalise{Version: version})
-		want := Stored(s)
-		for key, value := range (Values{KeepProofs: 5 * hour, queueJobs: 77, tenantJobs: 33, "advanced.lease": 2 * minute}) {
-			c := Command(s, key, value)
-			if storable := version >= fsm.SettingsVersion || key != "advanced.lease"; storable != (c != nil) {
-				t.Fatalf("version %d, %s: the command is %v", version, key, c)
-			}
-			if c != nil {
-				apply(t, s, c)
-				want[key] = value
-			}
-			if got := Stored(s); !maps.Equal(got, want) {
-				t.Errorf("version %d, after %s: the state has %v, want %v", version, key, got, want)
-			}
-		}
-		if c := s.Configuration(); c.RetentionMS != 5*time.Hour.Milliseconds() || c.LiveJobsMax != 77 || c.JobsPerTenantMax != 33 {
-			t.Errorf("version %d: the state machine works with %+v", version, c)
-		}
-		if version >= fsm.SettingsVersion {
-			apply(t, s, &fsm.PutSettings{Settings: []fsm.Setting{{Key: "limits.split_max", Value: 1 << 40}, {Key: "a.later_key", Value: 1}}})
-			if got := Stored(s); !maps.Equal(got, want) {
-				t.Errorf("an invalid value applies: %v", got)
-			}
-		}
+func TestCommandsStoreAndSettleEveryValue(t *testing.T) {
+	s, want := fsm.New("test"), Of(config.Default())
+	fsm.SetVoters(s, 1, []fsm.NodeID{{1}})
+	apply(t, s, &fsm.Finalise{Version: fsm.CommandVersion})
+	apply(t, s, &fsm.OverrideSetting{Setting: fsm.Setting{Key: queueJobs, Value: 77}})
+	apply(t, s, &fsm.OverrideSetting{Setting: fsm.Setting{Key: lease, Value: minute}})
+	if keys := Unsettled(s); !slices.Contains(keys, KeepProofs) || slices.Contains(keys, queueJobs) || slices.Contains(keys, lease) {
+		t.Errorf("after two commands, the unsettled keys are %v", keys)
+	}
+	maps.Copy(want, Values{KeepProofs: 5 * hour, queueJobs: 77, tenantJobs: 33, lease: minute, Quota: 1 << 30})
+	for _, c := range want.Commands(s) {
+		apply(t, s, c)
+	}
+	if got := Stored(s); !maps.Equal(got, want) || len(Unsettled(s)) > 0 {
+		t.Errorf("the state has %v, want %v; unsettled: %v", got, want, Unsettled(s))
+	}
+	apply(t, s, &fsm.PutSettings{Settings: []fsm.Setting{{Key: "limits.split_max", Value: 1 << 40}, {Key: "a.later_key", Value: 1}}})
+	if delete(want, "limits.split_max"); !maps.Equal(Stored(s), want) {
+		t.Errorf("an invalid value applies: %v", Stored(s))
 	}
 }
 
-// The leader would otherwise propose the same change forever, or ignore the voter's value.
+// The founding would otherwise fail, and a migration would ignore the voter's value.
 func TestConfiguredValuesAreThoseThatAClusterCanStore(t *testing.T) {
 	for _, keep := range []time.Duration{time.Hour + time.Microsecond, 100_000 * time.Hour} {
 		c, s := config.Default(), fsm.New("test")
@@ -55,17 +47,10 @@ func TestConfiguredValuesAreThoseThatAClusterCanStore(t *testing.T) {
 		c.Advanced.Heartbeat, c.Advanced.Lease = config.Duration(time.Hour), config.Duration(9*time.Hour)
 		c.Limits.QueueJobs, c.Limits.TenantJobs = 1, 1
 		v := Of(c)
-		apply(t, s, Command(s, KeepProofs, v[KeepProofs]))
+		apply(t, s, Values{KeepProofs: v[KeepProofs]}.Commands(s)[0])
 		if got := Stored(s)[KeepProofs]; got != v[KeepProofs] || !maps.Equal(v.Valid(), v) {
 			t.Errorf("the state has a retention of %v, and the valid part of %v is %v", time.Duration(got), v, v.Valid())
 		}
-	}
-}
-
-func TestInheritedFileOmitsDefaultUnknownAndFixedValues(t *testing.T) {
-	v := Values{KeepProofs: Of(config.Default())[KeepProofs], ChainID: 99, tenantJobs: 7}
-	if got, want := string(v.TOML()), "limits.tenant_jobs = 7\n"; got != want {
-		t.Errorf("the file is %q, want %q", got, want)
 	}
 }
 
@@ -79,25 +64,13 @@ func TestEachSettingHasItsSafeDirection(t *testing.T) {
 		if !listed {
 			ascending = []uint64{minute, hour}
 		}
-		ordered := s.Key != "limits.split_cells" && s.Key != "limits.split_network_mbit"
+		ordered := s.Key != "limits.split_cells" && s.Key != "limits.split_network_mbit" && s.Key != ChainID
 		for i, present := range ascending {
 			for j, proposed := range ascending {
-				want := present
-				if !s.Founding && ordered && j > i {
-					want = proposed
-				}
-				if got := Decide(Applied{Values: Values{s.Key: present}}, []Proposal{{Values: Values{s.Key: proposed}}, {}})[s.Key]; got != want {
-					t.Errorf("%s: one voter with %d changes %d to %d, want %d", s.Key, proposed, present, got, want)
+				if got, want := s.Safer(proposed, present), ordered && j > i; got != want {
+					t.Errorf("%s: %d is safer than %d: %v", s.Key, proposed, present, got)
 				}
 			}
 		}
-	}
-}
-
-func TestSilentVoterAgreesToNoValue(t *testing.T) {
-	const key = "limits.gpu_repeat_every"
-	proposals := []Proposal{{Values: Values{key: 0}, Edited: []string{key}}, {}}
-	if got := Decide(Applied{Values: Values{key: 10}}, proposals)[key]; got != 10 {
-		t.Errorf("the value is %d", got)
 	}
 }

@@ -77,19 +77,18 @@ done
 "$RPP" cluster restore files/proofs.backup --yes
 
 # A fourth voter has an operator in its data directory, and both are removed. A copy of that operator is kept.
-# The voter's safer settings apply to the whole cluster, and remain in the replicated state after its removal.
-printf '[store]\nkeep_proofs = "2160h"\n[limits]\nkey_grace = "100h"\n' > ../retired.toml
 "$RPP" join "$(token voter)" --data ../retired --name retired --listen "127.0.0.1:$port"
-"$RPP" start --data ../retired --config ../retired.toml --listen "127.0.0.1:$port" & retired=$!
+"$RPP" start --data ../retired --listen "127.0.0.1:$port" & retired=$!
 until "$RPP" cluster members | grep -q '^retired .*follower'; do kill -0 "$retired"; sleep .2; done
 "$RPP" cluster token list --data ../retired --api "127.0.0.1:$port"
 sleep 5 # The voter reports its operator to the leader.
-until "$RPP" cluster settings | grep -q '^limits.key_grace  *100h'; do kill -0 "$retired"; sleep .2; done
 cp -r ../retired/operator retired-operator
 "$RPP" cluster remove retired
 stop "$retired"
 
-# An operator changes a setting on the running cluster.
+# An operator changes settings on the running cluster.
+"$RPP" cluster settings set store.keep_proofs 2160h
+"$RPP" cluster settings set limits.key_grace 100h
 "$RPP" cluster settings set limits.tenant_jobs 777
 
 # A request with a known ID sets a tenant's weight, which then changes again.

@@ -14,6 +14,7 @@ import (
 // function that checks that no value has changed since.
 func (r *roll) editSettings(old string) (wantUnchanged func(program string)) {
 	for _, name := range []string{"a", "b", "c"} {
+		r.editKey(name, "keep_proofs", "'365d'")
 		r.editKey(name, "tenant_jobs", "500")
 		r.editKey(name, "security_floor", "120.0")
 	}
@@ -27,7 +28,7 @@ func (r *roll) editSettings(old string) (wantUnchanged func(program string)) {
 	}
 	var before map[string]string
 	poll.Until(r.t.Context(), r.t, "the edits apply", poll.DefaultLimit, func() (err error) {
-		if before, err = r.settings(old); err == nil && (before["limits.tenant_jobs"] != "500" || before["limits.key_grace"] != "2h0m0s") {
+		if before, err = r.settings(old); err == nil && (before["store.keep_proofs"] != "8760h0m0s" || before["limits.tenant_jobs"] != "500" || before["limits.key_grace"] != "2h0m0s") {
 			err = fmt.Errorf("the settings are %v", before)
 		}
 		return err
@@ -43,6 +44,14 @@ func (r *roll) editSettings(old string) (wantUnchanged func(program string)) {
 				r.t.Errorf("%s has changed from %s to %s", key, value, now[key])
 			}
 		}
+	}
+}
+
+// loseRetention gives every voter's file the default retention, as a template would. No release may take that for an
+// edit, not even after a downgrade.
+func (r *roll) loseRetention() {
+	for _, name := range []string{"a", "b", "c"} {
+		r.editKey(name, "keep_proofs", "'30d'")
 	}
 }
 

@@ -104,7 +104,9 @@ func TestUpgradeGate(t *testing.T) {
 				r.refused(today, code, remedy, register)
 			}
 		}
-		if round == 0 { // The release must be able to use the issuers that today's program stores.
+		if round == 0 {
+			r.loseRetention()
+			// The release must be able to use the issuers that today's program stores.
 			r.run(old, "root", "sign", "d/root.sealed", "--passphrase-file", "passphrase", "--data", "a")
 		}
 	}

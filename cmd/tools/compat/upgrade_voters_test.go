@@ -63,7 +63,7 @@ func (r *roll) wantRetentionKept(program string) {
 	r.stop("b")
 	r.start(program, "b")
 	r.whole(program)
-	kept := regexp.MustCompile(`(?m)^store.keep_proofs +720h0m0s .* b: 1m0s`)
+	kept := regexp.MustCompile(`(?m)^store.keep_proofs +8760h0m0s .* b: 1m0s`)
 	poll.Until(r.t.Context(), r.t, "the new leader keeps the retention", poll.DefaultLimit, func() error {
 		if b, err := r.command(program, "cluster", "transfer", "b", "--data", "a").CombinedOutput(); err != nil {
 			return fmt.Errorf("%w: %s", err, b)

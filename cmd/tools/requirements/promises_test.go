@@ -8,7 +8,7 @@ var promises = map[string][]string{
 		"make gate-bubble",
 		"make gate-process",
 		"cluster/node.TestLife",
-		"cluster/node.TestEditedRetentionDeletesProofsOnlyAfterAConfirmation",
+		"cluster/node.TestEditedFilesChangeNoSetting",
 		"cluster/node.TestRemovalOfAVoterShortensNothing",
 	},
 	"A job has one result": {"cluster/fsm", "make gate-bubble"},

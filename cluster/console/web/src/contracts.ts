@@ -17,7 +17,6 @@ export interface Calls {
   "Circuit/Register": [RegisterCircuitRequest, RegisterCircuitResponse];
   "Circuit/Remove": [RemoveCircuitRequest, RemoveCircuitResponse];
   "Circuit/StorePiece": [StorePieceRequest, StorePieceResponse];
-  "Cluster/ApplySettings": [ApplySettingsRequest, ApplySettingsResponse];
   "Cluster/CreateToken": [CreateTokenRequest, CreateTokenResponse];
   "Cluster/Drain": [DrainRequest, DrainResponse];
   "Cluster/Finalise": [FinaliseRequest, FinaliseResponse];
@@ -89,8 +88,6 @@ export type Admission = { families: string[]; closed: Refusal[]; recent: Refusal
 export type AggregateHistory = { tenant: string; name: string; head?: Job | null; leaves: number; updatedMs: string; appending: string; heads: HistoryHead[]; };
 export type Aggregation = { id: string; tenant: string; state: JobState; code: string; reason: string; remedy: string; failedJob: string; acceptedMs: string; finishedMs: string; set: string; seal: string; history: string; root: string; inputs: number; inputsReleased: number; nodes: number; nodesReleased: number; leaves: number; held: string; };
 export type AggregationInput = { job: string; loose: boolean; head?: ExpectedHead | null; };
-export type ApplySettingsRequest = { confirm: boolean; };
-export type ApplySettingsResponse = { settings: Setting[]; };
 export type Approval = { id: string; act: string; by: string; untilMs: string; consents: string[]; root: boolean; approved: boolean; };
 export type ApproveRequest = { id: string; rootSignature: string; };
 export type ApproveResponse = { request?: Approval | null; };
@@ -242,7 +239,7 @@ export type SetSettingRequest = { key: string; value: string; toDefault: boolean
 export type SetSettingResponse = { setting?: Setting | null; former: string; deletedProofs: number; deletedJobs: number; };
 export type SetTenantRequest = { tenant: string; weight?: number | null; jobs?: number | null; devices?: number | null; storedBytes?: string | null; };
 export type SetTenantResponse = { tenant?: Tenant | null; unknown: boolean; };
-export type Setting = { key: string; value: string; differing: Record<string, string>; unreported: string[]; proposed: string; older: string[]; defaultValue: string; origin: string; setBy: string; setMs: string; excessive: Record<string, string>; maximum: string; shortfall: string; proposedDeletedProofs: number; };
+export type Setting = { key: string; value: string; differing: Record<string, string>; unreported: string[]; older: string[]; defaultValue: string; origin: string; setBy: string; setMs: string; excessive: Record<string, string>; maximum: string; shortfall: string; };
 export type SnapshotRequest = { };
 export type SnapshotResponse = { node: string; index: string; bytes: string; };
 export type Span = { kind: string; name: string; device: string; startUs: string; durationUs: string; reason: string; outcome: string; shards: number[]; sentBytes: string; receivedBytes: string; cpuUs: string; peakBytes: string; rowsExtended: string; leavesHashed: string; rowsKept: string; leavesKept: string; unfinished: boolean; plannedShards: number; joined: boolean; otherJob: string; };

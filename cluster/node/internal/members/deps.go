@@ -35,7 +35,7 @@ type Leadership interface {
 // Policy is the part of policy.Keeper that this package uses.
 type Policy interface {
 	self.Policy
-	Agree(ctx context.Context) error
+	Apply(ctx context.Context) error
 	Applied() settings.Applied
 }
 

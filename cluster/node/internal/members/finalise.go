@@ -38,7 +38,7 @@ func (mgr *Manager) Finalise(ctx context.Context, caller api.Caller, req *rppv1.
 			return nil, err
 		}
 		// The new version may store more settings, and a backup that follows at once must have them.
-		if err := mgr.Policy.Agree(ctx); err != nil {
+		if err := mgr.Policy.Apply(ctx); err != nil {
 			mgr.Self.Log.Debug("the cluster settings will be committed later", "error", err)
 		}
 	}

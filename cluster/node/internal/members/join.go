@@ -56,11 +56,6 @@ func (adm *Admission) Join(ctx context.Context, _ api.Caller, req *internalv1.Jo
 	if err := adm.Commit.Founded(ctx); err != nil {
 		return nil, err
 	}
-	if role == identity.Voter { // Pending edits apply first, because a new member's silence would hold them back.
-		if err := adm.Policy.Agree(ctx); err != nil {
-			return nil, err
-		}
-	}
 	who := "rpp://" + adm.Self.Cluster + "/newcomer/" + c.id.String()
 	if c.token.Pool == "" {
 		if _, err := adm.Commit.ProposeAs(ctx, who, &fsm.SpendToken{ID: c.token.ID, SecretHash: c.token.SecretHash, Node: c.id}); err != nil {

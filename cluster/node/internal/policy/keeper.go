@@ -1,9 +1,9 @@
 package policy
 
 import (
+	"context"
 	"maps"
 	"math"
-	"slices"
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
@@ -16,8 +16,8 @@ import (
 	"rpp-node/cluster/node/internal/self"
 )
 
-// Keeper gives the cluster settings on every node. On the leader it also decides them, and implements the calls of
-// ClusterService that change them.
+// Keeper gives the cluster settings on every node. On the leader it also applies them, and implements the call of
+// ClusterService that changes them.
 type Keeper struct {
 	Self     *self.Self
 	Machine  *fsm.Machine // nil on a worker
@@ -42,10 +42,40 @@ func (k *Keeper) Applied() (a settings.Applied) {
 	return a
 }
 
-// Config returns this voter's configuration with the cluster's values in place of its own. It anticipates the next
-// call of Agree, so that a leader that has just started with edited values does not begin with the former values.
-func (k *Keeper) Config() config.Config {
-	return k.decide(k.Applied(), k.proposals()).Over(k.Self.Config)
+// Config returns this voter's configuration with the cluster's values in place of its own.
+func (k *Keeper) Config() config.Config { return k.Applied().Values.Over(k.Self.Config) }
+
+// FirstCommands returns the commands that give a new cluster the values of this voter's file.
+func (k *Keeper) FirstCommands() (commands []fsm.Command) {
+	k.Machine.View(func(s *fsm.State) {
+		if len(settings.Unsettled(s)) > 0 {
+			commands = k.Own.configured.Commands(s)
+		}
+	})
+	return commands
+}
+
+// Apply gives the cluster's values to the scheduler and to the answers to reports. Only the leader may call it.
+func (k *Keeper) Apply(ctx context.Context) error {
+	release, err := k.deciding.Acquire(ctx)
+	if err != nil {
+		return err
+	}
+	defer release()
+	return k.apply(ctx)
+}
+
+func (k *Keeper) apply(ctx context.Context) error {
+	if err := k.Commit.Founded(ctx); err != nil { // An empty state would look like that of an older release.
+		return err
+	}
+	if err := k.migrate(ctx); err != nil {
+		return err
+	}
+	applied := k.Applied()
+	k.Own.Learn(applied)
+	c := applied.Values.Over(k.Self.Config)
+	return k.Leader.Configure(ctx, SchedulerConfig(c, k.Self.Build), Heartbeat(c))
 }
 
 // value returns one value that applies. Unlike Config, it is cheap enough for every request.
@@ -92,58 +122,21 @@ func (k *Keeper) Storage() replica.Policy {
 	return p
 }
 
-// proposals lists this voter first, and then every other voter that is a member, with or without a vote.
-func (k *Keeper) proposals() []settings.Proposal {
+// reports lists this voter first, and then every other voter that is a member, with or without a vote.
+func (k *Keeper) reports() []settings.Report {
 	var members []*fsm.Member
 	k.Machine.View(func(s *fsm.State) { members = s.Members() })
-	list := []settings.Proposal{k.proposalOf(k.Self.Name, k.Own.Proposal())}
+	list := []settings.Report{reportOf(k.Self.Name, k.Own.Proposal())}
 	for _, m := range members {
 		if m.Role == fsm.RoleVoter && m.ID != k.Self.ID {
-			p := k.proposalOf(m.Name, k.Reports.FreshOf(m.ID, k.Self.Now()).Settings)
-			p.Older = m.CommandVersion != 0 && m.CommandVersion < fsm.SettingsVersion
-			list = append(list, p)
+			r := reportOf(m.Name, k.Reports.FreshOf(m.ID, k.Self.Now()).Settings)
+			r.Older = m.CommandVersion != 0 && m.CommandVersion < fsm.SettingsVersion
+			list = append(list, r)
 		}
-	}
-	if len(list) == 1 && k.founding() { // A new cluster takes all its values from its founder.
-		list[0].Edited = slices.Collect(maps.Keys(list[0].Values))
 	}
 	return list
 }
 
-// proposalOf ignores an edit of the retention that is older than the latest removal of a member. That member may have
-// been the voter that held the edit back, and its removal must not shorten the retention.
-func (k *Keeper) proposalOf(voter string, said *internalv1.SettingsProposal) settings.Proposal {
-	p := settings.Proposal{Voter: voter, Values: said.GetValues(), Unproposed: said.GetUnproposed()}
-	p.Edited = slices.DeleteFunc(slices.Clone(said.GetEdited()), func(key string) bool { return key == settings.KeepProofs })
-	retentionEdited := said.GetRetentionEdited() || slices.Contains(said.GetEdited(), settings.KeepProofs)
-	if retentionEdited && !k.removedSince(said.GetRetentionEditedMs()) {
-		p.Edited = append(p.Edited, settings.KeepProofs)
-	}
-	return p
-}
-
-func (k *Keeper) removedSince(ms int64) (removed bool) {
-	k.Machine.View(func(s *fsm.State) {
-		removed = slices.ContainsFunc(s.Revocations(), func(r fsm.Revocation) bool { return r.AtMS > ms })
-	})
-	return removed
-}
-
-// decide returns the values that follow from the voters' files. Nobody has confirmed an edit, so it deletes no proof.
-func (k *Keeper) decide(present settings.Applied, proposals []settings.Proposal) settings.Values {
-	next := settings.Decide(present, proposals)
-	former := present.Values[settings.KeepProofs]
-	if k.planChange(settings.Named(settings.KeepProofs), former, next[settings.KeepProofs]).proofs > 0 {
-		next[settings.KeepProofs] = former
-	}
-	return next
-}
-
-// founding reports whether the cluster has neither stored its first settings nor any job.
-func (k *Keeper) founding() (isNew bool) {
-	k.Machine.View(func(s *fsm.State) {
-		jobs := s.Counters()
-		isNew = s.LogVersion() >= fsm.SettingsVersion && len(s.Settings()) == 0 && jobs.Live+jobs.Finished == 0
-	})
-	return isNew
+func reportOf(voter string, said *internalv1.SettingsProposal) settings.Report {
+	return settings.Report{Voter: voter, Values: said.GetValues(), Unproposed: said.GetUnproposed(), Omitted: said.GetOmitted()}
 }

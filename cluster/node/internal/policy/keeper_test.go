@@ -14,6 +14,7 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/settings"
 	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/node/internal/self"
@@ -40,7 +41,7 @@ func (d memoryDisk) WriteAtomic(path string, data []byte, _ fs.FileMode) error {
 	return nil
 }
 
-// cluster has voters that share a state machine and a clock. Its first voter leads.
+// cluster has voters that share a state machine and a clock. The voter with the index leader leads.
 type cluster struct {
 	self.Committer
 	self.Recorder
@@ -49,6 +50,7 @@ type cluster struct {
 	index   uint64
 	now     time.Time
 	voters  []*Keeper
+	leader  int
 	reports reporting.Table
 
 	refusal error // of the log
@@ -56,15 +58,22 @@ type cluster struct {
 	lease   time.Duration // of the scheduler
 }
 
-// newCluster founds a cluster that keeps proofs for a week, and lets further voters join.
-func newCluster(t *testing.T, version uint32, voters int) *cluster {
+// newCluster makes a cluster of a log version with a voter for each file. From fsm.SettingsVersion on, the first voter has
+// founded it. Before that version, the last leader has put its own retention into the state, which is that of the first voter.
+func newCluster(t *testing.T, version uint32, files ...config.Config) *cluster {
 	c := &cluster{t: t, now: time.UnixMilli(1000), index: 1}
 	c.machine = fsm.NewMachine("cluster", c.check)
 	c.machine.SetVoters(1, []fsm.NodeID{{1}})
 	c.commit(&fsm.Finalise{Version: version})
-	for range voters {
-		c.join(keeping(7 * day))
-		c.agree()
+	for _, file := range files {
+		c.join(file)
+	}
+	commands := c.voters[0].FirstCommands()
+	if version < fsm.SettingsVersion {
+		commands = commands[:len(commands)-1]
+	}
+	for _, command := range commands {
+		c.commit(command)
 	}
 	return c
 }
@@ -107,6 +116,7 @@ func (c *cluster) StepAs(ctx context.Context, who string, command fsm.Command, _
 
 func (c *cluster) RecordAs(_, _, _ string, _ ...string) { c.audited++ }
 func (c *cluster) UsedBytes() uint64                    { return 0 }
+func (c *cluster) Founded(context.Context) error        { return nil }
 func (c *cluster) Linearize(context.Context) error      { return nil }
 
 func (c *cluster) RequireApproval(context.Context, api.Caller, string, ...any) error { return nil }
@@ -127,7 +137,7 @@ func (c *cluster) addMember(name string, role fsm.Role) fsm.NodeID {
 func (c *cluster) join(configured config.Config) {
 	name := string(rune('a' + len(c.voters)))
 	node := &self.Self{
-		Name: name, ID: c.addMember(name, fsm.RoleVoter), Disk: memoryDisk{}, Log: slog.New(slog.DiscardHandler),
+		Name: name, Role: identity.Voter, ID: c.addMember(name, fsm.RoleVoter), Disk: memoryDisk{}, Log: slog.New(slog.DiscardHandler),
 		Now: func() time.Time { return c.now }, ChainID: configured.Cluster.ChainID, SecurityFloor: configured.Cluster.SecurityFloor,
 	}
 	c.voters = append(c.voters, &Keeper{Self: node, Machine: c.machine, Reports: &c.reports, Access: c, Commit: c, Leader: c, Recorder: c, Replica: c})
@@ -141,13 +151,7 @@ func (c *cluster) restart(configured config.Config, voters ...int) {
 		k := c.voters[i]
 		k.Self.Config = configured
 		k.Own = OpenOwn(k.Self)
-		c.reports.Put(k.Self.ID, reporting.Report{At: c.now, Settings: k.Own.Proposal()})
 	}
-}
-
-func (c *cluster) remove(id fsm.NodeID) {
-	c.now = c.now.Add(time.Second)
-	c.commit(&fsm.RemoveMember{NodeID: id})
 }
 
 // agree lets the voters report, the leader decide, and the voters learn the result. The silent voters take no part.
@@ -155,14 +159,14 @@ func (c *cluster) agree(silent ...int) {
 	c.t.Helper()
 	var followers []*Keeper
 	for i, k := range c.voters {
-		if i > 0 && !slices.Contains(silent, i) {
+		if i != c.leader && !slices.Contains(silent, i) {
 			followers = append(followers, k)
 			c.reports.Put(k.Self.ID, reporting.Report{At: c.now, Settings: k.Own.Proposal()})
 		}
 	}
-	c.check(c.voters[0].Agree(c.t.Context()))
+	c.check(c.voters[c.leader].Apply(c.t.Context()))
 	for _, k := range followers {
-		k.Own.Learn(c.voters[0].Applied())
+		k.Own.Learn(c.voters[c.leader].Applied())
 	}
 }
 
@@ -176,246 +180,109 @@ func (c *cluster) wantRetention(when string, want time.Duration) {
 	}
 }
 
-// The state lists the removed members by their IDs, so each voter in turn is the latest removal.
-func TestRemovalsNeverShortenTheRetention(t *testing.T) {
-	for _, holder := range []int{2, 3, 4} {
-		c := newCluster(t, fsm.CommandVersion, 5)
-		for i := 2; i <= 4; i++ {
-			if i != holder {
-				c.remove(c.voters[i].Self.ID)
+func (c *cluster) stored() (values settings.Values) {
+	c.machine.View(func(s *fsm.State) { values = settings.Stored(s) })
+	return values
+}
+
+// finalise enables the newest log version.
+func (c *cluster) finalise() {
+	for _, k := range c.voters {
+		c.commit(&fsm.AnnounceVersion{NodeID: k.Self.ID, CommandVersion: fsm.CommandVersion})
+	}
+	c.index++
+	c.machine.SetVoters(c.index, []fsm.NodeID{c.voters[0].Self.ID})
+	c.commit(&fsm.Finalise{Version: fsm.CommandVersion})
+}
+
+func TestNoFileChangesAFoundedCluster(t *testing.T) {
+	for _, version := range []uint32{fsm.SettingsVersion, fsm.OverridesVersion, fsm.CommandVersion} {
+		c := newCluster(t, version, keeping(7*day), keeping(40*day), keeping(day))
+		founded, index := c.stored(), c.index
+		for _, retention := range []time.Duration{day, 90 * day} {
+			edited := keeping(retention)
+			edited.Advanced.Lease, edited.Limits.TenantJobs = config.Duration(time.Hour), 5
+			c.restart(edited, 0, 1, 2)
+			for c.leader = range c.voters {
+				c.agree()
+				if got := c.voters[c.leader].Applied().Values; !maps.Equal(got, founded) || c.index != index || c.lease == time.Hour {
+					t.Errorf("version %d: %v applies, want %v", version, got, founded)
+				}
 			}
 		}
-		c.restart(keeping(day), 0, 1)
-		c.agree()
-		c.wantRetention("one voter holds the edit back", 7*day)
-		c.remove(c.voters[holder].Self.ID)
-		c.agree()
-		c.wantRetention("that voter is removed", 7*day)
-		c.restart(keeping(day), 0, 1)
-		c.agree()
-		c.wantRetention("the others restart", 7*day)
-		c.restart(keeping(2*day), 0, 1)
-		c.agree()
-		c.wantRetention("the others are edited again", 2*day)
+		c.wantRetention("after the edits", 7*day)
 	}
 }
 
-func TestShorterRetentionNeedsEveryVoter(t *testing.T) {
-	for _, version := range []uint32{fsm.SettingsVersion - 1, fsm.CommandVersion} {
-		c := newCluster(t, version, 3)
-		c.restart(keeping(40*day), 2)
+func TestMigrationStoresTheSafestValuesOnce(t *testing.T) {
+	longLease := keeping(day)
+	longLease.Advanced.Lease = config.Duration(time.Hour)
+	for leader := range 3 {
+		c := newCluster(t, fsm.SettingsVersion-1, keeping(7*day), keeping(90*day), longLease)
+		c.leader = leader
 		c.agree()
-		c.wantRetention("one voter has a longer retention", 40*day)
-		c.addMember("worker", fsm.RoleWorker)
-		c.restart(keeping(day), 0, 1)
-		c.agree()
-		c.wantRetention("two voters have a shorter retention", 40*day)
-		c.restart(keeping(day), 2)
-		c.now = c.now.Add(reporting.MaxAge + time.Millisecond)
-		c.agree(2)
-		c.wantRetention("the report of the third voter has expired", 40*day)
-		c.agree()
-		c.wantRetention("all voters have it", day)
-	}
-}
-
-func TestEditThatHasAppliedCountsNoMore(t *testing.T) {
-	c := newCluster(t, fsm.CommandVersion, 2)
-	c.restart(keeping(day), 0, 1)
-	c.agree()
-	c.restart(keeping(day), 0, 1)
-	c.commit(settingsCommand(c, 30*day)) // as after the restore of a backup
-	c.agree()
-	c.wantRetention("after a restore", 30*day)
-	if described := c.voters[0].Describe()[0]; described.Proposed != day.String() || len(described.Differing) != 2 {
-		t.Errorf("the status shows %v", described)
-	}
-	_, err := c.voters[0].ApplySettings(t.Context(), api.Caller{}, nil)
-	c.check(err)
-	c.wantRetention("an operator applies the voters' values", day)
-}
-
-func settingsCommand(c *cluster, retention time.Duration) (command fsm.Command) {
-	c.machine.View(func(s *fsm.State) { command = settings.Command(s, settings.KeepProofs, uint64(retention)) })
-	return command
-}
-
-func TestOperatorCannotApplyValuesOnWhichVotersDiffer(t *testing.T) {
-	c := newCluster(t, fsm.CommandVersion, 2)
-	c.restart(keeping(day), 0)
-	_, err := c.voters[0].ApplySettings(t.Context(), api.Caller{}, nil)
-	c.check(err)
-	c.wantRetention("one of two voters has a shorter retention", 7*day)
-	if c.audited != 0 {
-		t.Errorf("%d changes were audited", c.audited)
-	}
-}
-
-func TestOnlyANewClusterTakesTheRetentionOfItsSoleVoter(t *testing.T) {
-	founded := newCluster(t, fsm.CommandVersion, 1)
-	founded.wantRetention("after the founding", 7*day)
-	founded.voters[0].Self.Disk = memoryDisk{}
-	founded.restart(keeping(day), 0)
-	founded.agree()
-	founded.wantRetention("after a recovery", 7*day)
-
-	variant := fsm.VariantID{Family: "pruning", Variant: "v", Profile: "fast", Hash: "keccak"}
-	submit := func(c *cluster) {
-		c.commit(&fsm.PutKey{VariantID: variant, Build: "build"})
-		c.commit(&fsm.SubmitJob{Tenant: "t", IdempotencyKey: "key", Statement: fsm.Statement{Spec: []byte("spec"), VariantID: variant, WitnessDigest: fsm.Digest{1}, WitnessBytes: 1}})
-	}
-	for name, prepare := range map[string]func(*cluster){
-		"an earlier log version": func(*cluster) {},
-		"a second voter":         func(c *cluster) { c.join(keeping(day)) },
-		"a live job":             submit,
-		"a finished job": func(c *cluster) {
-			submit(c)
-			c.commit(&fsm.CancelJob{Tenant: "t", Job: fsm.JobIDOf([]byte("spec"))})
-		},
-	} {
-		version := uint32(fsm.CommandVersion)
-		if name == "an earlier log version" {
-			version = fsm.SettingsVersion - 1
+		c.wantRetention("before the cluster is finalised", 90*day)
+		if c.lease != time.Hour || c.audited == 0 {
+			t.Errorf("leader %d: the scheduler has a lease of %v after %d audited changes", leader, c.lease, c.audited)
 		}
-		c := newCluster(t, version, 0)
-		c.commit(settingsCommand(c, 7*day))
-		c.join(keeping(day))
-		prepare(c)
+		c.finalise()
 		c.agree()
-		c.wantRetention(name, 7*day)
+		if stored := c.stored(); stored[leaseKey] != uint64(time.Hour) || !maps.Equal(stored, c.voters[leader].Applied().Values) {
+			t.Errorf("leader %d: the state has %v", leader, stored)
+		}
+		c.restart(keeping(200*day), 0, 1, 2)
+		c.agree()
+		c.wantRetention("after the migration", 90*day)
 	}
 }
 
-func TestChangeIsCommittedAuditedAndApplied(t *testing.T) {
-	for _, version := range []uint32{fsm.SettingsVersion - 1, fsm.CommandVersion} {
-		c := newCluster(t, version, 2)
-		leader, before := c.voters[0], c.audited
-		edited := keeping(7 * day)
-		edited.Advanced.Lease = config.Duration(time.Hour)
-		c.restart(edited, 1)
-		if got := leader.Config().Advanced.Lease; got != edited.Advanced.Lease {
-			t.Errorf("version %d: the leader anticipates a lease of %v", version, got)
-		}
-		c.agree()
-		c.restart(keeping(7*day), 0)
-		c.agree()
-		if c.lease != time.Hour || leader.Applied().Values[leaseKey] != uint64(time.Hour) || c.audited == before {
-			t.Errorf("version %d: the scheduler has a lease of %v after %d audited changes", version, c.lease, c.audited-before)
-		}
-		var stored settings.Values
-		c.machine.View(func(s *fsm.State) { stored = settings.Stored(s) })
-		if version >= fsm.SettingsVersion && !maps.Equal(stored, leader.Applied().Values) {
-			t.Errorf("the state has %v, but %v applies", stored, leader.Applied().Values)
-		}
+func TestMigrationWaitsForEveryVoter(t *testing.T) {
+	late := keeping(90 * day)
+	late.Store.KeepWitnesses = config.Duration(day)
+	c := newCluster(t, fsm.SettingsVersion-1, keeping(7*day), keeping(40*day), late)
+	c.finalise()
+	c.agree(2)
+	c.wantRetention("one voter is silent", 40*day)
+	if _, settled := c.stored()[settings.KeepWitnesses]; settled {
+		t.Error("the values are stored without the report of a voter")
 	}
-}
-
-func TestEditSurvivesAFailedCommit(t *testing.T) {
-	c := newCluster(t, fsm.CommandVersion, 1)
-	c.restart(keeping(day), 0)
 	c.refusal = errors.New("no quorum")
-	if err := c.voters[0].Agree(t.Context()); !errors.Is(err, c.refusal) {
-		t.Errorf("the decision gives %v", err)
-	}
-	if _, err := c.voters[0].ApplySettings(t.Context(), api.Caller{}, nil); !errors.Is(err, c.refusal) {
-		t.Errorf("the operator's call gives %v", err)
+	c.reports.Put(c.voters[2].Self.ID, reporting.Report{At: c.now, Settings: c.voters[2].Own.Proposal()})
+	if err := c.voters[0].Apply(t.Context()); !errors.Is(err, c.refusal) {
+		t.Errorf("the migration gives %v", err)
 	}
 	c.refusal = nil
 	c.agree()
-	c.wantRetention("the next decision", day)
-}
-
-// A voter that joins has no earlier configuration, so each value that is not the default counts as edited.
-func TestFirstStartEditsEverythingButTheRetention(t *testing.T) {
-	c := newCluster(t, fsm.CommandVersion, 1)
-	configured := keeping(day)
-	configured.Limits.TenantJobs = 5
-	configured.Cluster.ChainID = 98
-	c.voters[0].Self.Disk = memoryDisk{}
-	c.restart(configured, 0)
-	c.agree()
-	c.wantRetention("after the first start", 7*day)
-	if got := c.voters[0].Config(); got.Limits.TenantJobs != 5 || got.Cluster.ChainID != 0 {
-		t.Errorf("the cluster has %d jobs for each tenant, and the chain %d", got.Limits.TenantJobs, got.Cluster.ChainID)
+	c.wantRetention("all voters have reported", 90*day)
+	if got := c.stored()[settings.KeepWitnesses]; got != uint64(day) {
+		t.Errorf("witnesses are kept for %v", time.Duration(got))
 	}
 }
 
-func TestFounderSetsARetentionBelowTheInitialValue(t *testing.T) {
-	c := newCluster(t, fsm.CommandVersion, 0)
-	c.join(keeping(time.Hour))
+// A log version that cannot store the values leaves them in the voters' memory and in their copies on disk.
+func TestVotersRememberWhatTheLogCannotStore(t *testing.T) {
+	longLease := keeping(7 * day)
+	longLease.Advanced.Lease = config.Duration(time.Hour)
+	c := newCluster(t, fsm.SettingsVersion-1, keeping(7*day), longLease)
 	c.agree()
-	c.wantRetention("after the founding", time.Hour)
-	index := c.index
+	c.restart(keeping(day), 0, 1)
 	c.agree()
-	if c.audited > 0 || c.index != index {
-		t.Errorf("%d changes were audited, and a second decision has committed %d commands", c.audited, c.index-index)
-	}
-	c.restart(keeping(2*time.Hour), 0)
-	c.agree()
-	if c.audited != 1 {
-		t.Errorf("%d changes were audited after one edit", c.audited)
+	c.wantRetention("after a restart with other files", 7*day)
+	if c.lease != time.Hour {
+		t.Errorf("the lease is %v", c.lease)
 	}
 }
 
-// The voter that held the edit back cannot have been removed before the edit.
-func TestRemovalBeforeAnEditDoesNotDelayIt(t *testing.T) {
-	c := newCluster(t, fsm.CommandVersion, 2)
-	c.remove(c.voters[1].Self.ID)
-	c.now = c.now.Add(-time.Second) // The restart is in the same millisecond.
-	c.restart(keeping(day), 0)
-	c.agree()
-	c.wantRetention("after the edit", day)
-}
-
-// An edit that changes nothing must not wait for a time at which it would.
-func TestEditToThePresentValueIsSettled(t *testing.T) {
-	c := newCluster(t, fsm.CommandVersion, 1)
-	c.commit(settingsCommand(c, 9*day))
-	c.restart(keeping(9*day), 0)
-	c.agree()
-	c.commit(settingsCommand(c, 30*day))
-	c.agree()
-	c.wantRetention("after a restore", 30*day)
-}
-
-func TestVoterRemembersWhatTheLogCannotStore(t *testing.T) {
-	c := newCluster(t, fsm.SettingsVersion-1, 2)
-	leader, edited := c.voters[0], keeping(7*day)
-	edited.Advanced.Lease = config.Duration(time.Hour)
-	c.restart(edited, 1)
-	_, err := leader.ApplySettings(t.Context(), api.Caller{}, nil)
-	c.check(err)
-	c.agree()
-	leader.Own.Learn(settings.Applied{}) // from a leader of an older release
-	if got := leader.Applied().Values[leaseKey]; got != uint64(time.Hour) {
-		t.Errorf("the lease is %v", time.Duration(got))
-	}
-	edited.Advanced.Lease = config.Duration(time.Minute)
-	c.restart(edited, 0, 1)
-	leader.Own.Learn(settings.Applied{Values: settings.Values{leaseKey: uint64(time.Hour)}})
-	_, err = leader.ApplySettings(t.Context(), api.Caller{}, nil)
-	c.check(err)
-	if got := leader.Applied().Values[leaseKey]; got != uint64(time.Minute) {
-		t.Errorf("after the operator's call, the lease is %v", time.Duration(got))
-	}
-}
-
-func TestStatusNamesTheVotersThatHoldAChangeBack(t *testing.T) {
-	c := newCluster(t, fsm.SettingsVersion-1, 4)
+func TestStatusNamesTheFilesThatAskForAnotherValue(t *testing.T) {
+	c := newCluster(t, fsm.SettingsVersion-1, keeping(7*day), keeping(7*day), keeping(day), keeping(7*day))
 	c.commit(&fsm.AnnounceVersion{NodeID: c.voters[1].Self.ID, CommandVersion: fsm.SettingsVersion - 1})
-	c.commit(&fsm.AnnounceVersion{NodeID: c.voters[2].Self.ID, CommandVersion: fsm.SettingsVersion})
-	if got := c.voters[0].Describe()[0]; got.Proposed != "" || len(got.Differing) > 0 {
-		t.Errorf("voters that agree are described as %v", got)
-	}
-	c.restart(keeping(day), 2)
-	c.now = c.now.Add(reporting.MaxAge + time.Millisecond)
+	c.agree(1)
+	c.voters[3].Self.OmittedKeys = []string{settings.KeepProofs}
+	c.restart(config.Default(), 3)
 	c.agree(1)
 	got := c.voters[0].Describe()[0]
 	if !slices.Equal(got.Older, []string{"b"}) || !slices.Equal(got.Unreported, []string{"b"}) ||
-		!maps.Equal(got.Differing, map[string]string{"c": day.String()}) || got.Proposed != "" {
+		!maps.Equal(got.Differing, map[string]string{"c": day.String()}) || got.Value != (7*day).String() {
 		t.Errorf("the retention is described as %v", got)
-	}
-	if got := votersWith(c.voters[0].proposals(), settings.KeepProofs, uint64(7*day)); got != "a d" {
-		t.Errorf("the audit record would name the voters %q", got)
 	}
 }

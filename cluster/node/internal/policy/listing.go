@@ -13,13 +13,13 @@ import (
 type listing struct {
 	applied   settings.Applied
 	overrides []fsm.Override
-	proposals []settings.Proposal
+	reports   []settings.Report
 	outlook   fsm.RetentionOutlook
 	usedBytes uint64 // of store.quota
 }
 
 func (k *Keeper) listing() listing {
-	l := listing{applied: k.Applied(), proposals: k.proposals(), usedBytes: k.Replica.UsedBytes()}
+	l := listing{applied: k.Applied(), reports: k.reports(), usedBytes: k.Replica.UsedBytes()}
 	k.Machine.View(func(s *fsm.State) {
 		l.overrides = s.Overrides()
 		l.outlook = s.RetentionOutlook(k.Self.Now().UnixMilli())
@@ -31,12 +31,7 @@ func (k *Keeper) listing() listing {
 func (k *Keeper) Describe() (list []*rppv1.Setting) {
 	l := k.listing()
 	for _, s := range settings.All {
-		d := l.describe(&s)
-		if value, ok := proposed(&s, l.applied, l.proposals); ok {
-			d.Proposed = s.Text(value)
-			d.ProposedDeletedProofs = uint32(k.planChange(&s, l.applied.Values[s.Key], value).proofs)
-		}
-		list = append(list, d)
+		list = append(list, l.describe(&s))
 	}
 	return list
 }
@@ -69,7 +64,7 @@ func (l listing) describe(s *settings.Setting) *rppv1.Setting {
 
 func (l listing) origin(s *settings.Setting) string {
 	value := l.applied.Values[s.Key]
-	inAFile := slices.ContainsFunc(l.proposals, func(p settings.Proposal) bool { return p.Values[s.Key] == value })
+	inAFile := slices.ContainsFunc(l.reports, func(r settings.Report) bool { return r.Values[s.Key] == value })
 	switch {
 	case l.applied.IsOverridden(s.Key):
 		return settings.FromCommand
@@ -84,17 +79,18 @@ func (l listing) origin(s *settings.Setting) string {
 // describeFiles adds the voters whose files have another value than the cluster, or an unknown value.
 func (l listing) describeFiles(s *settings.Setting, d *rppv1.Setting) {
 	d.Differing, d.Excessive = map[string]string{}, map[string]string{}
-	for _, p := range l.proposals {
-		if p.Older {
-			d.Older = append(d.Older, p.Voter)
+	for _, r := range l.reports {
+		if r.Older {
+			d.Older = append(d.Older, r.Voter)
 		}
-		switch inFile, known := p.InFile(s.Key); {
-		case !known:
-			d.Unreported = append(d.Unreported, p.Voter)
+		switch inFile, asks := r.InFile(s.Key); {
+		case !r.Knows(s.Key):
+			d.Unreported = append(d.Unreported, r.Voter)
+		case !asks:
 		case s.Exceeds(inFile):
-			d.Excessive[p.Voter], d.Maximum = s.Text(inFile), s.MaxText()
+			d.Excessive[r.Voter], d.Maximum = s.Text(inFile), s.MaxText()
 		case s.Contradicts(inFile, l.applied.Values[s.Key]):
-			d.Differing[p.Voter] = s.Text(inFile)
+			d.Differing[r.Voter] = s.Text(inFile)
 		}
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"rpp-node/cluster/internal/settings"
 )
 
-// SetSetting overrides a setting, or ends its override.
+// SetSetting gives a setting an operator's value, or its default.
 func (k *Keeper) SetSetting(ctx context.Context, caller api.Caller, req *rppv1.SetSettingRequest) (*rppv1.SetSettingResponse, error) {
 	s, err := settings.Settable(req.Key)
 	if err != nil {
@@ -26,7 +26,7 @@ func (k *Keeper) SetSetting(ctx context.Context, caller api.Caller, req *rppv1.S
 		return nil, err
 	}
 	defer release()
-	if err := k.agree(ctx); err != nil { // A new cluster first takes its founder's values.
+	if err := k.migrate(ctx); err != nil { // The former value must be that of the migration.
 		return nil, err
 	}
 	l := k.listing()
@@ -76,7 +76,7 @@ func (k *Keeper) awaitOverrides(ctx context.Context) error {
 // requested returns the value that a request asks for, if it is valid.
 func (l listing) requested(s *settings.Setting, req *rppv1.SetSettingRequest) (value uint64, err error) {
 	if req.ToDefault {
-		value = s.AfterReset(l.proposals)
+		value = s.Default()
 	} else if value, err = s.Parse(req.Value); err != nil {
 		return 0, err
 	}
@@ -101,7 +101,7 @@ func (k *Keeper) override(ctx context.Context, caller api.Caller, c *fsm.Overrid
 		return err
 	}
 	k.logChange(c.Key, resp.Setting.Value, resp.Former)
-	if err := k.agree(ctx); err != nil {
+	if err := k.apply(ctx); err != nil {
 		k.Self.Log.Debug("the leader will apply the setting later", "error", err)
 	}
 	return nil

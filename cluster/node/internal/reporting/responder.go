@@ -45,10 +45,7 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 		rep.Held[fsm.Digest(k)] = true
 	}
 	if p := req.Settings; p != nil {
-		rep.Settings = &internalv1.SettingsProposal{
-			Values: settings.Values(p.Values).Valid(), Unproposed: p.Unproposed, Edited: p.Edited,
-			RetentionEdited: p.RetentionEdited, RetentionEditedMs: p.RetentionEditedMs,
-		}
+		rep.Settings = &internalv1.SettingsProposal{Values: settings.Values(p.Values).Valid(), Unproposed: p.Unproposed, Omitted: p.Omitted}
 	}
 	if len(req.AuditHead) == 32 {
 		rep.AuditHead = fsm.Digest(req.AuditHead)

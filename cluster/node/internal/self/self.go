@@ -36,8 +36,8 @@ type Self struct {
 	Disk    identity.FS
 	Stores  store.FS // nil for the operating system's file system
 	Dial    func(ctx context.Context, address string) (net.Conn, error)
-	// ConfigSource says which file Config was read from.
-	ConfigSource config.Source
+	// OmittedKeys lists the keys that the file of Config lacks.
+	OmittedKeys []string
 	// Peers are addresses of voters from the command line. Load adds a worker's stored peers.
 	Peers []string
 

@@ -77,7 +77,7 @@ func (cl *Cluster) setRetentionGauges(m *metrics.Metrics) {
 	wanted := time.Duration(cl.Self.Config.Store.KeepProofs)
 	cl.Machine.View(func(s *fsm.State) {
 		applied := time.Duration(s.Configuration().RetentionMS) * time.Millisecond
-		if s.IsOverridden(fsm.RetentionKey) {
+		if s.IsOverridden(fsm.RetentionKey) || slices.Contains(cl.Self.OmittedKeys, fsm.RetentionKey) {
 			wanted = applied
 		}
 		o := s.RetentionOutlook(cl.Self.Now().UnixMilli())

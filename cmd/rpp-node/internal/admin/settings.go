@@ -13,9 +13,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
@@ -23,8 +21,8 @@ import (
 // settingsCmd is 'rpp-node cluster settings'.
 type settingsCmd struct {
 	List  settingsListCmd  `cmd:"" default:"withargs" help:"List the settings with their defaults and origins, and the voters whose files have other values."`
-	Set   settingsSetCmd   `cmd:"" help:"Change a setting on the running cluster. The value outranks all configuration files."`
-	Reset settingsResetCmd `cmd:"" help:"Withdraw a value that was set, so that the voters' files or the default apply again."`
+	Set   settingsSetCmd   `cmd:"" help:"Change a setting on the running cluster. No configuration file does that."`
+	Reset settingsResetCmd `cmd:"" help:"Give a setting its default."`
 }
 
 func (c *settingsCmd) Help() string {
@@ -33,62 +31,30 @@ func (c *settingsCmd) Help() string {
 		"  rpp-node cluster settings reset store.keep_proofs --data a"
 }
 
-type settingsListCmd struct {
-	remote.Flags
-	Apply bool `help:"First apply every value that all voters have in their files, and that waits for a confirmation."`
-	Yes   bool `help:"With --apply: confirm a change that deletes proofs."`
-}
+type settingsListCmd struct{ remote.Flags }
 
 func (c *settingsListCmd) Help() string {
-	return "The origin is 'command' if an operator has set the value, 'file' if it has come from a configuration file, and " +
-		"otherwise 'default'.\n\nExamples:\n  rpp-node cluster settings --data a\n  rpp-node cluster settings --apply --data a --json"
+	return "The origin is 'command' if an operator has set the value, 'file' if the cluster has taken it from a configuration file " +
+		"when it was founded or upgraded, and otherwise 'default'.\n\nExamples:\n" +
+		"  rpp-node cluster settings --data a\n  rpp-node cluster settings --data a --json"
 }
 
 func (c *settingsListCmd) Run(e *cli.Env) error {
-	if c.Yes && !c.Apply {
-		return exit.UsageError(errors.New("--yes needs --apply"))
-	}
-	if !c.Apply {
-		c.ReadOnly()
-	}
+	c.ReadOnly()
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		list, err := c.settings(ctx, to)
+		list, err := listSettings(ctx, to)
 		if err != nil {
 			return err
 		}
-		if c.JSON {
-			return output.WriteJSON(e.Out, output.ProtoJSON(&rppv1.ApplySettingsResponse{Settings: list}))
+		if !c.JSON {
+			return printSettings(e.Out, list)
 		}
-		return printSettings(e.Out, list)
+		var plain []any
+		for _, s := range list {
+			plain = append(plain, output.ProtoJSON(s))
+		}
+		return output.WriteJSON(e.Out, map[string]any{"settings": plain})
 	})
-}
-
-func (c *settingsListCmd) settings(ctx context.Context, to *caller.Caller) ([]*rppv1.Setting, error) {
-	if !c.Apply {
-		return listSettings(ctx, to)
-	}
-	if !c.Yes {
-		if err := checkOlderLeader(ctx, to); err != nil {
-			return nil, err
-		}
-	}
-	resp, err := to.Cluster.ApplySettings(ctx, connect.NewRequest(&rppv1.ApplySettingsRequest{Confirm: c.Yes}))
-	if err != nil {
-		return nil, err
-	}
-	return resp.Msg.Settings, nil
-}
-
-// checkOlderLeader refuses a shorter retention under a leader of release 0.7.0, which asks for no confirmation itself.
-// Such a leader lists no origins. If no listing is available, the call that follows reports the reason.
-func checkOlderLeader(ctx context.Context, to *caller.Caller) error {
-	list, _ := listSettings(ctx, to)
-	for _, s := range list {
-		if s.Key == fsm.RetentionKey && s.Proposed != "" && s.Origin == "" {
-			return fault.New(fault.CodeUnconfirmed, "changing %s from %s to %s may delete proofs, and the leader's release cannot count them", s.Key, s.Value, s.Proposed)
-		}
-	}
-	return nil
 }
 
 func listSettings(ctx context.Context, to *caller.Caller) ([]*rppv1.Setting, error) {

@@ -41,8 +41,7 @@ func (c *settingsSetCmd) Run(e *cli.Env) error {
 type settingsResetCmd struct{ settingChange }
 
 func (c *settingsResetCmd) Help() string {
-	return "The setting gets the value of the voters' configuration files, which is the default unless a file has another value. " +
-		"If the files differ, it gets the value that deletes and refuses least. Confirmation and approval are as for 'set'.\n\n" +
+	return "The setting gets its default, whatever the configuration files have. Confirmation and approval are as for 'set'.\n\n" +
 		"Example:\n  rpp-node cluster settings reset limits.tenant_jobs --data a"
 }
 

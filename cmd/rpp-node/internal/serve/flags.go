@@ -79,7 +79,8 @@ func (f *nodeFlags) load() (config.Config, error) {
 	return c, c.Check()
 }
 
-// withInherited reads the configuration again, if the node has inherited cluster settings for the keys that its file lacks.
+// withInherited reads the configuration again, if an earlier release has left cluster settings for the keys that the
+// file lacks. The migration of such a cluster must not take the defaults for those keys.
 func (f *nodeFlags) withInherited(c config.Config, data string) (config.Config, error) {
 	file := datadir.Dir(data).InheritedFile()
 	text, _, err := identity.OS.Read(file, config.MaxBytes)

@@ -191,14 +191,7 @@ func (f *nodeFlags) keep(c config.Config, disk identity.FS) (file string, err er
 	if err := c.Write(&b); err != nil {
 		return "", err
 	}
-	if err := disk.WriteAtomic(file, b.Bytes(), 0o600); err != nil {
-		return file, err
-	}
-	// The file now has the inherited values, and a key that an operator deletes from it must return to its default.
-	if err := os.Remove(datadir.Dir(c.Node.Data).InheritedFile()); !errors.Is(err, fs.ErrNotExist) {
-		return file, err
-	}
-	return file, nil
+	return file, disk.WriteAtomic(file, b.Bytes(), 0o600)
 }
 
 // configPlace returns the node's configuration file, and whether that file is the user's own, which must not be rewritten.

@@ -158,10 +158,7 @@ func (f *nodeFlags) joinNode(ctx context.Context, t identity.Token, load func() 
 	if err != nil {
 		return nil, err
 	}
-	if k, err = load(); err != nil {
-		return nil, err
-	}
-	_, err = f.keep(k, identity.OS)
+	_, err = f.keep(bootstrap.WithClusterSettings(identity.OS, k), identity.OS)
 	return m, err
 }
 

@@ -120,13 +120,8 @@ func (c *RecoverCmd) Run(e *cli.Env) error {
 		Founding: bootstrap.Founding{Config: k, Disk: identity.OS, Now: time.Now, Rand: rand.Reader},
 		Root:     root, Backup: f.File, Check: f.Options, KeepOperators: c.KeepOperator, ChainID: c.ChainID, Log: slog.New(slog.DiscardHandler),
 		SecurityFloor: c.Floor, Survivors: c.Survivor, Drill: c.Drill,
-		Keep: func(recovered config.Config) error {
-			k, err := c.load() // It now has the inherited settings.
-			if err != nil {
-				return err
-			}
-			k.Cluster = recovered.Cluster
-			r.Config, err = c.keep(k, identity.OS)
+		Keep: func(recovered config.Config) (err error) {
+			r.Config, err = c.keep(recovered, identity.OS)
 			return err
 		},
 	})

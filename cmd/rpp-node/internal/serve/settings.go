@@ -1,10 +1,10 @@
 package serve
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
-	"io/fs"
 	"os"
+	"slices"
 	"time"
 
 	"rpp-node/cluster/bootstrap"
@@ -14,23 +14,16 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// source says where the configuration is read from.
-func (f *nodeFlags) source() config.Source {
-	if f.Config != "" {
-		return config.NamedFile
-	}
-	if _, err := os.Stat(f.ownFile()); errors.Is(err, fs.ErrNotExist) {
-		return config.NoFile
-	}
-	return config.OwnFile
+// omittedKeys lists the keys that the configuration file lacks, which are all keys if there is no file.
+func (f *nodeFlags) omittedKeys() []string {
+	text, _ := os.ReadFile(cmp.Or(f.Config, f.ownFile())) // load has refused a file that is unreadable or too large.
+	present := config.KeysIn(text)
+	return slices.DeleteFunc(configKeys(), func(key string) bool { return slices.Contains(present, key) })
 }
 
 // unapplied describes the values in the configuration file that the cluster will not apply.
 func (f *nodeFlags) unapplied(k config.Config) []string {
-	if f.source() == config.NoFile {
-		return nil
-	}
-	return bootstrap.Unapplied(identity.OS, k)
+	return bootstrap.Unapplied(identity.OS, k, f.omittedKeys())
 }
 
 // checkSettings reports the values that will not apply, and how many jobs the retention has capacity for.

@@ -125,7 +125,7 @@ func (f *runFlags) prepare(ctx context.Context, e *cli.Env, start *supervisor, r
 	if err := f.belong(ctx, e, start, role, load); err != nil {
 		return config.Config{}, err
 	}
-	k, err := load() // A voter that has just joined has inherited settings.
+	k, err := load() // A node that has just joined has a new file.
 	if err != nil {
 		return k, err
 	}
@@ -220,7 +220,7 @@ func runNode(e *cli.Env, k config.Config, f *runFlags, signals *signals, start *
 	var n *node.Node
 	start.begin("reading the data directory", stallTimeout)
 	err = start.run(func(ctx context.Context) (err error) {
-		n, err = openNode(ctx, e, start, k, f.source(), peers)
+		n, err = openNode(ctx, e, start, k, f.omittedKeys(), peers)
 		return err
 	})
 	if errors.Is(err, errAborted) { // This is a clean stop, unlike an interrupted join.
@@ -264,7 +264,7 @@ func closeNode(stop *supervisor, n *node.Node, election time.Duration) error {
 const raftStopFactor = 5
 
 // openNode starts a node.
-func openNode(ctx context.Context, e *cli.Env, start *supervisor, k config.Config, source config.Source, peers []string) (*node.Node, error) {
+func openNode(ctx context.Context, e *cli.Env, start *supervisor, k config.Config, omittedKeys, peers []string) (*node.Node, error) {
 	cli.DefaultGCPercent(100) // a node holds little that is live, and makes no proofs itself
 	m, err := datadir.ReadMembership(identity.OS, k.Node.Data)
 	if err != nil {
@@ -285,7 +285,7 @@ func openNode(ctx context.Context, e *cli.Env, start *supervisor, k config.Confi
 	n, err := node.Open(ctx, node.Config{
 		Config: k, Version: buildinfo.Version, Build: buildinfo.ID(), Log: log, Now: time.Now, Rand: rand.Reader, Disk: identity.OS,
 		Starting: func(step string) { start.begin(step, stallTimeout) }, Progress: start.noteProgress,
-		Listen: hosts.Listen, Dial: transport.TCP, ConfigSource: source,
+		Listen: hosts.Listen, Dial: transport.TCP, OmittedKeys: omittedKeys,
 		Device:      func(ctx context.Context, i int) (worker.Device, error) { return layout.Open(ctx, i, log) },
 		Reference:   func(ctx context.Context) (worker.Device, error) { return devices.OpenReference(ctx, log) },
 		MemoryBytes: host.TotalMemory(),

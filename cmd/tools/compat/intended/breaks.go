@@ -12,7 +12,9 @@ type change struct {
 }
 
 // changes is emptied when a release is recorded.
-var changes = []change{}
+var changes = []change{
+	{"`cluster settings --apply`", `(?i)apply_?settings|cluster settings( list)? --(apply|yes)\b|settingsListCmd|Setting\b.*proposed|SettingsProposal.*edited`},
+}
 
 // Break reports whether a difference from the last release is deliberate.
 func Break(difference string) bool {

@@ -2709,15 +2709,10 @@ type SettingsProposal struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// By key: a count, a duration in nanoseconds, or the bits of a float.
 	Values map[string]uint64 `protobuf:"bytes,1,rep,name=values,proto3" json:"values,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
-	// The keys that an operator has changed on this voter, and whose values the cluster has not taken yet.
-	Edited []string `protobuf:"bytes,2,rep,name=edited,proto3" json:"edited,omitempty"`
-	// When the voter first ran with its present store.keep_proofs, if that was an edit.
-	RetentionEditedMs int64 `protobuf:"varint,3,opt,name=retention_edited_ms,json=retentionEditedMs,proto3" json:"retention_edited_ms,omitempty"`
-	// An operator has changed store.keep_proofs. That key is not in edited, because a leader of release 0.7.0 would
-	// then delete proofs without a confirmation.
-	RetentionEdited bool `protobuf:"varint,4,opt,name=retention_edited,json=retentionEdited,proto3" json:"retention_edited,omitempty"`
 	// The values in the voter's file that it does not propose, such as a value above the maximum.
-	Unproposed    map[string]uint64 `protobuf:"bytes,5,rep,name=unproposed,proto3" json:"unproposed,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	Unproposed map[string]uint64 `protobuf:"bytes,5,rep,name=unproposed,proto3" json:"unproposed,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	// The keys that the voter's file lacks. For these, values has what the voter knew to apply at its start, or the default.
+	Omitted       []string `protobuf:"bytes,6,rep,name=omitted,proto3" json:"omitted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2759,30 +2754,16 @@ func (x *SettingsProposal) GetValues() map[string]uint64 {
 	return nil
 }
 
-func (x *SettingsProposal) GetEdited() []string {
+func (x *SettingsProposal) GetUnproposed() map[string]uint64 {
 	if x != nil {
-		return x.Edited
+		return x.Unproposed
 	}
 	return nil
 }
 
-func (x *SettingsProposal) GetRetentionEditedMs() int64 {
+func (x *SettingsProposal) GetOmitted() []string {
 	if x != nil {
-		return x.RetentionEditedMs
-	}
-	return 0
-}
-
-func (x *SettingsProposal) GetRetentionEdited() bool {
-	if x != nil {
-		return x.RetentionEdited
-	}
-	return false
-}
-
-func (x *SettingsProposal) GetUnproposed() map[string]uint64 {
-	if x != nil {
-		return x.Unproposed
+		return x.Omitted
 	}
 	return nil
 }
@@ -6439,21 +6420,19 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\n" +
 	"room_bytes\x18\x1b \x01(\x04R\troomBytes\x12=\n" +
 	"\bsettings\x18( \x01(\v2!.rpp.internal.v1.SettingsProposalR\bsettings\x12%\n" +
-	"\x0ecapacity_bytes\x18) \x01(\x04R\rcapacityBytes\"\x99\x03\n" +
+	"\x0ecapacity_bytes\x18) \x01(\x04R\rcapacityBytes\"\xc6\x02\n" +
 	"\x10SettingsProposal\x12E\n" +
-	"\x06values\x18\x01 \x03(\v2-.rpp.internal.v1.SettingsProposal.ValuesEntryR\x06values\x12\x16\n" +
-	"\x06edited\x18\x02 \x03(\tR\x06edited\x12.\n" +
-	"\x13retention_edited_ms\x18\x03 \x01(\x03R\x11retentionEditedMs\x12)\n" +
-	"\x10retention_edited\x18\x04 \x01(\bR\x0fretentionEdited\x12Q\n" +
+	"\x06values\x18\x01 \x03(\v2-.rpp.internal.v1.SettingsProposal.ValuesEntryR\x06values\x12Q\n" +
 	"\n" +
 	"unproposed\x18\x05 \x03(\v21.rpp.internal.v1.SettingsProposal.UnproposedEntryR\n" +
-	"unproposed\x1a9\n" +
+	"unproposed\x12\x18\n" +
+	"\aomitted\x18\x06 \x03(\tR\aomitted\x1a9\n" +
 	"\vValuesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\x1a=\n" +
 	"\x0fUnproposedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\"\x93\x01\n" +
+	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01J\x04\b\x02\x10\x05\"\x93\x01\n" +
 	"\rDevicesReport\x12!\n" +
 	"\fpreloaded_ms\x18\x01 \x01(\x03R\vpreloadedMs\x121\n" +
 	"\x04keys\x18\x02 \x03(\v2\x1d.rpp.internal.v1.KeyInDevicesR\x04keys\x12,\n" +

@@ -357,14 +357,12 @@ type Setting struct {
 	Differing map[string]string `protobuf:"bytes,3,rep,name=differing,proto3" json:"differing,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// The voters that have not reported their value, because they are down or run an older version.
 	Unreported []string `protobuf:"bytes,4,rep,name=unreported,proto3" json:"unreported,omitempty"`
-	// Set if every voter has this value, but the cluster keeps another value until ApplySettings is called.
-	Proposed string `protobuf:"bytes,5,opt,name=proposed,proto3" json:"proposed,omitempty"`
 	// The unreported voters that run an older version. Such a voter applies its own value when it leads.
 	Older []string `protobuf:"bytes,6,rep,name=older,proto3" json:"older,omitempty"`
 	// The following fields are empty in the response of an older leader.
 	DefaultValue string `protobuf:"bytes,7,opt,name=default_value,json=defaultValue,proto3" json:"default_value,omitempty"`
 	// "command" if an operator has set the value with a command. Otherwise "default" if the value is the default, and
-	// "file" if it has come from a configuration file.
+	// "file" if it has come from a configuration file when the cluster was founded or upgraded.
 	Origin string `protobuf:"bytes,8,opt,name=origin,proto3" json:"origin,omitempty"`
 	// The operator who has set the value with SetSetting, and the time.
 	SetBy string `protobuf:"bytes,9,opt,name=set_by,json=setBy,proto3" json:"set_by,omitempty"`
@@ -375,11 +373,9 @@ type Setting struct {
 	Maximum string `protobuf:"bytes,12,opt,name=maximum,proto3" json:"maximum,omitempty"`
 	// Why the cluster may not be able to keep the value, such as a retention that the limit on finished jobs cuts short.
 	// For a quota or a security floor, it says which jobs the value refuses.
-	Shortfall string `protobuf:"bytes,13,opt,name=shortfall,proto3" json:"shortfall,omitempty"`
-	// The proofs that the proposed value would delete at once or within an hour.
-	ProposedDeletedProofs uint32 `protobuf:"varint,14,opt,name=proposed_deleted_proofs,json=proposedDeletedProofs,proto3" json:"proposed_deleted_proofs,omitempty"`
-	unknownFields         protoimpl.UnknownFields
-	sizeCache             protoimpl.SizeCache
+	Shortfall     string `protobuf:"bytes,13,opt,name=shortfall,proto3" json:"shortfall,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Setting) Reset() {
@@ -440,13 +436,6 @@ func (x *Setting) GetUnreported() []string {
 	return nil
 }
 
-func (x *Setting) GetProposed() string {
-	if x != nil {
-		return x.Proposed
-	}
-	return ""
-}
-
 func (x *Setting) GetOlder() []string {
 	if x != nil {
 		return x.Older
@@ -503,20 +492,13 @@ func (x *Setting) GetShortfall() string {
 	return ""
 }
 
-func (x *Setting) GetProposedDeletedProofs() uint32 {
-	if x != nil {
-		return x.ProposedDeletedProofs
-	}
-	return 0
-}
-
 type SetSettingRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// For example, store.keep_proofs.
 	Key string `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
 	// As in the configuration file, such as 90d. It must be empty with to_default.
 	Value string `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
-	// Withdraw the value that was set. The voters' files then decide again, and without them the default.
+	// Give the setting its default.
 	ToDefault bool `protobuf:"varint,3,opt,name=to_default,json=toDefault,proto3" json:"to_default,omitempty"`
 	// Allow a change that deletes proofs at once or within an hour. Otherwise it fails with C212-unconfirmed.
 	Confirm bool `protobuf:"varint,4,opt,name=confirm,proto3" json:"confirm,omitempty"`
@@ -662,95 +644,6 @@ func (x *SetSettingResponse) GetDeletedJobs() uint32 {
 	return 0
 }
 
-type ApplySettingsRequest struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// As in SetSettingRequest.
-	Confirm       bool `protobuf:"varint,1,opt,name=confirm,proto3" json:"confirm,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *ApplySettingsRequest) Reset() {
-	*x = ApplySettingsRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[5]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *ApplySettingsRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*ApplySettingsRequest) ProtoMessage() {}
-
-func (x *ApplySettingsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[5]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use ApplySettingsRequest.ProtoReflect.Descriptor instead.
-func (*ApplySettingsRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{5}
-}
-
-func (x *ApplySettingsRequest) GetConfirm() bool {
-	if x != nil {
-		return x.Confirm
-	}
-	return false
-}
-
-type ApplySettingsResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Settings      []*Setting             `protobuf:"bytes,1,rep,name=settings,proto3" json:"settings,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *ApplySettingsResponse) Reset() {
-	*x = ApplySettingsResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[6]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *ApplySettingsResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*ApplySettingsResponse) ProtoMessage() {}
-
-func (x *ApplySettingsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[6]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use ApplySettingsResponse.ProtoReflect.Descriptor instead.
-func (*ApplySettingsResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{6}
-}
-
-func (x *ApplySettingsResponse) GetSettings() []*Setting {
-	if x != nil {
-		return x.Settings
-	}
-	return nil
-}
-
 // Quorum counts the voters that have a vote.
 type Quorum struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
@@ -768,7 +661,7 @@ type Quorum struct {
 
 func (x *Quorum) Reset() {
 	*x = Quorum{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[7]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -780,7 +673,7 @@ func (x *Quorum) String() string {
 func (*Quorum) ProtoMessage() {}
 
 func (x *Quorum) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[7]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -793,7 +686,7 @@ func (x *Quorum) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quorum.ProtoReflect.Descriptor instead.
 func (*Quorum) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{7}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Quorum) GetVoters() uint32 {
@@ -843,7 +736,7 @@ type HealthFinding struct {
 
 func (x *HealthFinding) Reset() {
 	*x = HealthFinding{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[8]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -855,7 +748,7 @@ func (x *HealthFinding) String() string {
 func (*HealthFinding) ProtoMessage() {}
 
 func (x *HealthFinding) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[8]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -868,7 +761,7 @@ func (x *HealthFinding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HealthFinding.ProtoReflect.Descriptor instead.
 func (*HealthFinding) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{8}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *HealthFinding) GetLevel() string {
@@ -928,7 +821,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -940,7 +833,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -953,7 +846,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{9}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Admission) GetFamilies() []string {
@@ -993,7 +886,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1005,7 +898,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1018,7 +911,7 @@ func (x *Refusal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refusal.ProtoReflect.Descriptor instead.
 func (*Refusal) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{10}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Refusal) GetCode() string {
@@ -1064,7 +957,7 @@ type RequestIssuerRequest struct {
 
 func (x *RequestIssuerRequest) Reset() {
 	*x = RequestIssuerRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1076,7 +969,7 @@ func (x *RequestIssuerRequest) String() string {
 func (*RequestIssuerRequest) ProtoMessage() {}
 
 func (x *RequestIssuerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1089,7 +982,7 @@ func (x *RequestIssuerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestIssuerRequest.ProtoReflect.Descriptor instead.
 func (*RequestIssuerRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{11}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{9}
 }
 
 type RequestIssuerResponse struct {
@@ -1105,7 +998,7 @@ type RequestIssuerResponse struct {
 
 func (x *RequestIssuerResponse) Reset() {
 	*x = RequestIssuerResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1117,7 +1010,7 @@ func (x *RequestIssuerResponse) String() string {
 func (*RequestIssuerResponse) ProtoMessage() {}
 
 func (x *RequestIssuerResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1130,7 +1023,7 @@ func (x *RequestIssuerResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestIssuerResponse.ProtoReflect.Descriptor instead.
 func (*RequestIssuerResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{12}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *RequestIssuerResponse) GetNode() string {
@@ -1166,7 +1059,7 @@ type TakeIssuerRequest struct {
 
 func (x *TakeIssuerRequest) Reset() {
 	*x = TakeIssuerRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1178,7 +1071,7 @@ func (x *TakeIssuerRequest) String() string {
 func (*TakeIssuerRequest) ProtoMessage() {}
 
 func (x *TakeIssuerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1191,7 +1084,7 @@ func (x *TakeIssuerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeIssuerRequest.ProtoReflect.Descriptor instead.
 func (*TakeIssuerRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{13}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *TakeIssuerRequest) GetChain() [][]byte {
@@ -1223,7 +1116,7 @@ type TakeIssuerResponse struct {
 
 func (x *TakeIssuerResponse) Reset() {
 	*x = TakeIssuerResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1235,7 +1128,7 @@ func (x *TakeIssuerResponse) String() string {
 func (*TakeIssuerResponse) ProtoMessage() {}
 
 func (x *TakeIssuerResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1248,7 +1141,7 @@ func (x *TakeIssuerResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TakeIssuerResponse.ProtoReflect.Descriptor instead.
 func (*TakeIssuerResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{14}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *TakeIssuerResponse) GetNode() string {
@@ -1289,7 +1182,7 @@ type SetMinVersionRequest struct {
 
 func (x *SetMinVersionRequest) Reset() {
 	*x = SetMinVersionRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1301,7 +1194,7 @@ func (x *SetMinVersionRequest) String() string {
 func (*SetMinVersionRequest) ProtoMessage() {}
 
 func (x *SetMinVersionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1314,7 +1207,7 @@ func (x *SetMinVersionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetMinVersionRequest.ProtoReflect.Descriptor instead.
 func (*SetMinVersionRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{15}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *SetMinVersionRequest) GetVersion() uint32 {
@@ -1334,7 +1227,7 @@ type SetMinVersionResponse struct {
 
 func (x *SetMinVersionResponse) Reset() {
 	*x = SetMinVersionResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1346,7 +1239,7 @@ func (x *SetMinVersionResponse) String() string {
 func (*SetMinVersionResponse) ProtoMessage() {}
 
 func (x *SetMinVersionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1359,7 +1252,7 @@ func (x *SetMinVersionResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetMinVersionResponse.ProtoReflect.Descriptor instead.
 func (*SetMinVersionResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{16}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *SetMinVersionResponse) GetVersion() uint32 {
@@ -1387,7 +1280,7 @@ type FinaliseRequest struct {
 
 func (x *FinaliseRequest) Reset() {
 	*x = FinaliseRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1399,7 +1292,7 @@ func (x *FinaliseRequest) String() string {
 func (*FinaliseRequest) ProtoMessage() {}
 
 func (x *FinaliseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1412,7 +1305,7 @@ func (x *FinaliseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FinaliseRequest.ProtoReflect.Descriptor instead.
 func (*FinaliseRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{17}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *FinaliseRequest) GetForce() bool {
@@ -1433,7 +1326,7 @@ type FinaliseResponse struct {
 
 func (x *FinaliseResponse) Reset() {
 	*x = FinaliseResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1445,7 +1338,7 @@ func (x *FinaliseResponse) String() string {
 func (*FinaliseResponse) ProtoMessage() {}
 
 func (x *FinaliseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1458,7 +1351,7 @@ func (x *FinaliseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FinaliseResponse.ProtoReflect.Descriptor instead.
 func (*FinaliseResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{18}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *FinaliseResponse) GetLogVersion() uint32 {
@@ -1502,7 +1395,7 @@ type Queue struct {
 
 func (x *Queue) Reset() {
 	*x = Queue{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1514,7 +1407,7 @@ func (x *Queue) String() string {
 func (*Queue) ProtoMessage() {}
 
 func (x *Queue) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1527,7 +1420,7 @@ func (x *Queue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Queue.ProtoReflect.Descriptor instead.
 func (*Queue) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{19}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Queue) GetWaiting() uint32 {
@@ -1634,7 +1527,7 @@ type ClassQueue struct {
 
 func (x *ClassQueue) Reset() {
 	*x = ClassQueue{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1646,7 +1539,7 @@ func (x *ClassQueue) String() string {
 func (*ClassQueue) ProtoMessage() {}
 
 func (x *ClassQueue) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1659,7 +1552,7 @@ func (x *ClassQueue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClassQueue.ProtoReflect.Descriptor instead.
 func (*ClassQueue) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{20}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ClassQueue) GetClass() string {
@@ -1716,7 +1609,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1728,7 +1621,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1741,7 +1634,7 @@ func (x *Decision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Decision.ProtoReflect.Descriptor instead.
 func (*Decision) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{21}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Decision) GetAtMs() int64 {
@@ -1861,7 +1754,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1873,7 +1766,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1886,7 +1779,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{22}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Member) GetId() string {
@@ -2129,7 +2022,7 @@ type ProverReport struct {
 
 func (x *ProverReport) Reset() {
 	*x = ProverReport{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2141,7 +2034,7 @@ func (x *ProverReport) String() string {
 func (*ProverReport) ProtoMessage() {}
 
 func (x *ProverReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2154,7 +2047,7 @@ func (x *ProverReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProverReport.ProtoReflect.Descriptor instead.
 func (*ProverReport) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{23}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ProverReport) GetAtMs() int64 {
@@ -2270,7 +2163,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2282,7 +2175,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2295,7 +2188,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{24}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Device) GetName() string {
@@ -2397,7 +2290,7 @@ type MembersRequest struct {
 
 func (x *MembersRequest) Reset() {
 	*x = MembersRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2409,7 +2302,7 @@ func (x *MembersRequest) String() string {
 func (*MembersRequest) ProtoMessage() {}
 
 func (x *MembersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2422,7 +2315,7 @@ func (x *MembersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersRequest.ProtoReflect.Descriptor instead.
 func (*MembersRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{25}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{23}
 }
 
 type MembersResponse struct {
@@ -2436,7 +2329,7 @@ type MembersResponse struct {
 
 func (x *MembersResponse) Reset() {
 	*x = MembersResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2448,7 +2341,7 @@ func (x *MembersResponse) String() string {
 func (*MembersResponse) ProtoMessage() {}
 
 func (x *MembersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2461,7 +2354,7 @@ func (x *MembersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersResponse.ProtoReflect.Descriptor instead.
 func (*MembersResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{26}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *MembersResponse) GetMembers() []*Member {
@@ -2497,7 +2390,7 @@ type CreateTokenRequest struct {
 
 func (x *CreateTokenRequest) Reset() {
 	*x = CreateTokenRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2509,7 +2402,7 @@ func (x *CreateTokenRequest) String() string {
 func (*CreateTokenRequest) ProtoMessage() {}
 
 func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2522,7 +2415,7 @@ func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenRequest.ProtoReflect.Descriptor instead.
 func (*CreateTokenRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{27}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *CreateTokenRequest) GetRole() string {
@@ -2574,7 +2467,7 @@ type CreateTokenResponse struct {
 
 func (x *CreateTokenResponse) Reset() {
 	*x = CreateTokenResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2586,7 +2479,7 @@ func (x *CreateTokenResponse) String() string {
 func (*CreateTokenResponse) ProtoMessage() {}
 
 func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2599,7 +2492,7 @@ func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenResponse.ProtoReflect.Descriptor instead.
 func (*CreateTokenResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{28}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *CreateTokenResponse) GetToken() string {
@@ -2638,7 +2531,7 @@ type ListTokensRequest struct {
 
 func (x *ListTokensRequest) Reset() {
 	*x = ListTokensRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2650,7 +2543,7 @@ func (x *ListTokensRequest) String() string {
 func (*ListTokensRequest) ProtoMessage() {}
 
 func (x *ListTokensRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2663,7 +2556,7 @@ func (x *ListTokensRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTokensRequest.ProtoReflect.Descriptor instead.
 func (*ListTokensRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{29}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{27}
 }
 
 type ListTokensResponse struct {
@@ -2675,7 +2568,7 @@ type ListTokensResponse struct {
 
 func (x *ListTokensResponse) Reset() {
 	*x = ListTokensResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2687,7 +2580,7 @@ func (x *ListTokensResponse) String() string {
 func (*ListTokensResponse) ProtoMessage() {}
 
 func (x *ListTokensResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2700,7 +2593,7 @@ func (x *ListTokensResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTokensResponse.ProtoReflect.Descriptor instead.
 func (*ListTokensResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{30}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ListTokensResponse) GetTokens() []*Token {
@@ -2728,7 +2621,7 @@ type Token struct {
 
 func (x *Token) Reset() {
 	*x = Token{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2740,7 +2633,7 @@ func (x *Token) String() string {
 func (*Token) ProtoMessage() {}
 
 func (x *Token) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2753,7 +2646,7 @@ func (x *Token) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Token.ProtoReflect.Descriptor instead.
 func (*Token) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{31}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Token) GetId() string {
@@ -2828,7 +2721,7 @@ type RevokeTokenRequest struct {
 
 func (x *RevokeTokenRequest) Reset() {
 	*x = RevokeTokenRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2840,7 +2733,7 @@ func (x *RevokeTokenRequest) String() string {
 func (*RevokeTokenRequest) ProtoMessage() {}
 
 func (x *RevokeTokenRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2853,7 +2746,7 @@ func (x *RevokeTokenRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeTokenRequest.ProtoReflect.Descriptor instead.
 func (*RevokeTokenRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{32}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *RevokeTokenRequest) GetId() string {
@@ -2871,7 +2764,7 @@ type RevokeTokenResponse struct {
 
 func (x *RevokeTokenResponse) Reset() {
 	*x = RevokeTokenResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2883,7 +2776,7 @@ func (x *RevokeTokenResponse) String() string {
 func (*RevokeTokenResponse) ProtoMessage() {}
 
 func (x *RevokeTokenResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2896,7 +2789,7 @@ func (x *RevokeTokenResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeTokenResponse.ProtoReflect.Descriptor instead.
 func (*RevokeTokenResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{33}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{31}
 }
 
 type DrainRequest struct {
@@ -2909,7 +2802,7 @@ type DrainRequest struct {
 
 func (x *DrainRequest) Reset() {
 	*x = DrainRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2921,7 +2814,7 @@ func (x *DrainRequest) String() string {
 func (*DrainRequest) ProtoMessage() {}
 
 func (x *DrainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2934,7 +2827,7 @@ func (x *DrainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainRequest.ProtoReflect.Descriptor instead.
 func (*DrainRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{34}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *DrainRequest) GetNode() string {
@@ -2963,7 +2856,7 @@ type DrainResponse struct {
 
 func (x *DrainResponse) Reset() {
 	*x = DrainResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2975,7 +2868,7 @@ func (x *DrainResponse) String() string {
 func (*DrainResponse) ProtoMessage() {}
 
 func (x *DrainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2988,7 +2881,7 @@ func (x *DrainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainResponse.ProtoReflect.Descriptor instead.
 func (*DrainResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{35}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *DrainResponse) GetRunning() uint32 {
@@ -3028,7 +2921,7 @@ type RemoveRequest struct {
 
 func (x *RemoveRequest) Reset() {
 	*x = RemoveRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3040,7 +2933,7 @@ func (x *RemoveRequest) String() string {
 func (*RemoveRequest) ProtoMessage() {}
 
 func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3053,7 +2946,7 @@ func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveRequest.ProtoReflect.Descriptor instead.
 func (*RemoveRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{36}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *RemoveRequest) GetNode() string {
@@ -3100,7 +2993,7 @@ type RemoveResponse struct {
 
 func (x *RemoveResponse) Reset() {
 	*x = RemoveResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3112,7 +3005,7 @@ func (x *RemoveResponse) String() string {
 func (*RemoveResponse) ProtoMessage() {}
 
 func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3125,7 +3018,7 @@ func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveResponse.ProtoReflect.Descriptor instead.
 func (*RemoveResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{37}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *RemoveResponse) GetRevokedTokens() []string {
@@ -3168,7 +3061,7 @@ type TransferLeadershipRequest struct {
 
 func (x *TransferLeadershipRequest) Reset() {
 	*x = TransferLeadershipRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3180,7 +3073,7 @@ func (x *TransferLeadershipRequest) String() string {
 func (*TransferLeadershipRequest) ProtoMessage() {}
 
 func (x *TransferLeadershipRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3193,7 +3086,7 @@ func (x *TransferLeadershipRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeadershipRequest.ProtoReflect.Descriptor instead.
 func (*TransferLeadershipRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{38}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *TransferLeadershipRequest) GetNode() string {
@@ -3219,7 +3112,7 @@ type TransferLeadershipResponse struct {
 
 func (x *TransferLeadershipResponse) Reset() {
 	*x = TransferLeadershipResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3231,7 +3124,7 @@ func (x *TransferLeadershipResponse) String() string {
 func (*TransferLeadershipResponse) ProtoMessage() {}
 
 func (x *TransferLeadershipResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3244,7 +3137,7 @@ func (x *TransferLeadershipResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeadershipResponse.ProtoReflect.Descriptor instead.
 func (*TransferLeadershipResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{39}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *TransferLeadershipResponse) GetLeader() string {
@@ -3262,7 +3155,7 @@ type SnapshotRequest struct {
 
 func (x *SnapshotRequest) Reset() {
 	*x = SnapshotRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3274,7 +3167,7 @@ func (x *SnapshotRequest) String() string {
 func (*SnapshotRequest) ProtoMessage() {}
 
 func (x *SnapshotRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3287,7 +3180,7 @@ func (x *SnapshotRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotRequest.ProtoReflect.Descriptor instead.
 func (*SnapshotRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{40}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{38}
 }
 
 type SnapshotResponse struct {
@@ -3301,7 +3194,7 @@ type SnapshotResponse struct {
 
 func (x *SnapshotResponse) Reset() {
 	*x = SnapshotResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3313,7 +3206,7 @@ func (x *SnapshotResponse) String() string {
 func (*SnapshotResponse) ProtoMessage() {}
 
 func (x *SnapshotResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3326,7 +3219,7 @@ func (x *SnapshotResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotResponse.ProtoReflect.Descriptor instead.
 func (*SnapshotResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{41}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *SnapshotResponse) GetNode() string {
@@ -3366,7 +3259,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3378,7 +3271,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3391,7 +3284,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{42}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *BackupRequest) GetCircuitBlob() []byte {
@@ -3428,7 +3321,7 @@ type BackupResponse struct {
 
 func (x *BackupResponse) Reset() {
 	*x = BackupResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3440,7 +3333,7 @@ func (x *BackupResponse) String() string {
 func (*BackupResponse) ProtoMessage() {}
 
 func (x *BackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3453,7 +3346,7 @@ func (x *BackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupResponse.ProtoReflect.Descriptor instead.
 func (*BackupResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{43}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *BackupResponse) GetData() []byte {
@@ -3491,7 +3384,7 @@ type BackupVoterRequest struct {
 
 func (x *BackupVoterRequest) Reset() {
 	*x = BackupVoterRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3503,7 +3396,7 @@ func (x *BackupVoterRequest) String() string {
 func (*BackupVoterRequest) ProtoMessage() {}
 
 func (x *BackupVoterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3516,7 +3409,7 @@ func (x *BackupVoterRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupVoterRequest.ProtoReflect.Descriptor instead.
 func (*BackupVoterRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{44}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *BackupVoterRequest) GetVoter() string {
@@ -3553,7 +3446,7 @@ type BackupVoterResponse struct {
 
 func (x *BackupVoterResponse) Reset() {
 	*x = BackupVoterResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3565,7 +3458,7 @@ func (x *BackupVoterResponse) String() string {
 func (*BackupVoterResponse) ProtoMessage() {}
 
 func (x *BackupVoterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3578,7 +3471,7 @@ func (x *BackupVoterResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupVoterResponse.ProtoReflect.Descriptor instead.
 func (*BackupVoterResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{45}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *BackupVoterResponse) GetData() []byte {
@@ -3614,7 +3507,7 @@ type RecordBackupRequest struct {
 
 func (x *RecordBackupRequest) Reset() {
 	*x = RecordBackupRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3626,7 +3519,7 @@ func (x *RecordBackupRequest) String() string {
 func (*RecordBackupRequest) ProtoMessage() {}
 
 func (x *RecordBackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3639,7 +3532,7 @@ func (x *RecordBackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordBackupRequest.ProtoReflect.Descriptor instead.
 func (*RecordBackupRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{46}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *RecordBackupRequest) GetTakenMs() int64 {
@@ -3664,7 +3557,7 @@ type RecordBackupResponse struct {
 
 func (x *RecordBackupResponse) Reset() {
 	*x = RecordBackupResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3676,7 +3569,7 @@ func (x *RecordBackupResponse) String() string {
 func (*RecordBackupResponse) ProtoMessage() {}
 
 func (x *RecordBackupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3689,7 +3582,7 @@ func (x *RecordBackupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordBackupResponse.ProtoReflect.Descriptor instead.
 func (*RecordBackupResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{47}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{45}
 }
 
 type RestoreRequest struct {
@@ -3706,7 +3599,7 @@ type RestoreRequest struct {
 
 func (x *RestoreRequest) Reset() {
 	*x = RestoreRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3718,7 +3611,7 @@ func (x *RestoreRequest) String() string {
 func (*RestoreRequest) ProtoMessage() {}
 
 func (x *RestoreRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3731,7 +3624,7 @@ func (x *RestoreRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreRequest.ProtoReflect.Descriptor instead.
 func (*RestoreRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{48}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *RestoreRequest) GetDigest() []byte {
@@ -3774,7 +3667,7 @@ type RestoreResponse struct {
 
 func (x *RestoreResponse) Reset() {
 	*x = RestoreResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3786,7 +3679,7 @@ func (x *RestoreResponse) String() string {
 func (*RestoreResponse) ProtoMessage() {}
 
 func (x *RestoreResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3799,7 +3692,7 @@ func (x *RestoreResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreResponse.ProtoReflect.Descriptor instead.
 func (*RestoreResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{49}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *RestoreResponse) GetIndex() uint64 {
@@ -3837,7 +3730,7 @@ type RestoreProofRequest struct {
 
 func (x *RestoreProofRequest) Reset() {
 	*x = RestoreProofRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3849,7 +3742,7 @@ func (x *RestoreProofRequest) String() string {
 func (*RestoreProofRequest) ProtoMessage() {}
 
 func (x *RestoreProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3862,7 +3755,7 @@ func (x *RestoreProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreProofRequest.ProtoReflect.Descriptor instead.
 func (*RestoreProofRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{50}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *RestoreProofRequest) GetDigest() []byte {
@@ -3895,7 +3788,7 @@ type RestoreProofResponse struct {
 
 func (x *RestoreProofResponse) Reset() {
 	*x = RestoreProofResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3907,7 +3800,7 @@ func (x *RestoreProofResponse) String() string {
 func (*RestoreProofResponse) ProtoMessage() {}
 
 func (x *RestoreProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3920,7 +3813,7 @@ func (x *RestoreProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreProofResponse.ProtoReflect.Descriptor instead.
 func (*RestoreProofResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{51}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *RestoreProofResponse) GetStored() bool {
@@ -3938,7 +3831,7 @@ type RotateGossipKeyRequest struct {
 
 func (x *RotateGossipKeyRequest) Reset() {
 	*x = RotateGossipKeyRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3950,7 +3843,7 @@ func (x *RotateGossipKeyRequest) String() string {
 func (*RotateGossipKeyRequest) ProtoMessage() {}
 
 func (x *RotateGossipKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3963,7 +3856,7 @@ func (x *RotateGossipKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipKeyRequest.ProtoReflect.Descriptor instead.
 func (*RotateGossipKeyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{52}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{50}
 }
 
 type RotateGossipKeyResponse struct {
@@ -3976,7 +3869,7 @@ type RotateGossipKeyResponse struct {
 
 func (x *RotateGossipKeyResponse) Reset() {
 	*x = RotateGossipKeyResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3988,7 +3881,7 @@ func (x *RotateGossipKeyResponse) String() string {
 func (*RotateGossipKeyResponse) ProtoMessage() {}
 
 func (x *RotateGossipKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4001,7 +3894,7 @@ func (x *RotateGossipKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipKeyResponse.ProtoReflect.Descriptor instead.
 func (*RotateGossipKeyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{53}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *RotateGossipKeyResponse) GetVersion() uint64 {
@@ -4026,7 +3919,7 @@ type ListQuarantineRequest struct {
 
 func (x *ListQuarantineRequest) Reset() {
 	*x = ListQuarantineRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4038,7 +3931,7 @@ func (x *ListQuarantineRequest) String() string {
 func (*ListQuarantineRequest) ProtoMessage() {}
 
 func (x *ListQuarantineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4051,7 +3944,7 @@ func (x *ListQuarantineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuarantineRequest.ProtoReflect.Descriptor instead.
 func (*ListQuarantineRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{54}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{52}
 }
 
 type ListQuarantineResponse struct {
@@ -4063,7 +3956,7 @@ type ListQuarantineResponse struct {
 
 func (x *ListQuarantineResponse) Reset() {
 	*x = ListQuarantineResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4075,7 +3968,7 @@ func (x *ListQuarantineResponse) String() string {
 func (*ListQuarantineResponse) ProtoMessage() {}
 
 func (x *ListQuarantineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4088,7 +3981,7 @@ func (x *ListQuarantineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListQuarantineResponse.ProtoReflect.Descriptor instead.
 func (*ListQuarantineResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{55}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *ListQuarantineResponse) GetEntries() []*QuarantineEntry {
@@ -4114,7 +4007,7 @@ type QuarantineEntry struct {
 
 func (x *QuarantineEntry) Reset() {
 	*x = QuarantineEntry{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4126,7 +4019,7 @@ func (x *QuarantineEntry) String() string {
 func (*QuarantineEntry) ProtoMessage() {}
 
 func (x *QuarantineEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4139,7 +4032,7 @@ func (x *QuarantineEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuarantineEntry.ProtoReflect.Descriptor instead.
 func (*QuarantineEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{56}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *QuarantineEntry) GetKind() string {
@@ -4202,7 +4095,7 @@ type LiftQuarantineRequest struct {
 
 func (x *LiftQuarantineRequest) Reset() {
 	*x = LiftQuarantineRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4214,7 +4107,7 @@ func (x *LiftQuarantineRequest) String() string {
 func (*LiftQuarantineRequest) ProtoMessage() {}
 
 func (x *LiftQuarantineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4227,7 +4120,7 @@ func (x *LiftQuarantineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LiftQuarantineRequest.ProtoReflect.Descriptor instead.
 func (*LiftQuarantineRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{57}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *LiftQuarantineRequest) GetKind() string {
@@ -4259,7 +4152,7 @@ type LiftQuarantineResponse struct {
 
 func (x *LiftQuarantineResponse) Reset() {
 	*x = LiftQuarantineResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4271,7 +4164,7 @@ func (x *LiftQuarantineResponse) String() string {
 func (*LiftQuarantineResponse) ProtoMessage() {}
 
 func (x *LiftQuarantineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4284,7 +4177,7 @@ func (x *LiftQuarantineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LiftQuarantineResponse.ProtoReflect.Descriptor instead.
 func (*LiftQuarantineResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{58}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{56}
 }
 
 type PreloadRequest struct {
@@ -4299,7 +4192,7 @@ type PreloadRequest struct {
 
 func (x *PreloadRequest) Reset() {
 	*x = PreloadRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4311,7 +4204,7 @@ func (x *PreloadRequest) String() string {
 func (*PreloadRequest) ProtoMessage() {}
 
 func (x *PreloadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4324,7 +4217,7 @@ func (x *PreloadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreloadRequest.ProtoReflect.Descriptor instead.
 func (*PreloadRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{59}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *PreloadRequest) GetFamilies() []string {
@@ -4354,7 +4247,7 @@ type PreloadResponse struct {
 
 func (x *PreloadResponse) Reset() {
 	*x = PreloadResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4366,7 +4259,7 @@ func (x *PreloadResponse) String() string {
 func (*PreloadResponse) ProtoMessage() {}
 
 func (x *PreloadResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4379,7 +4272,7 @@ func (x *PreloadResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreloadResponse.ProtoReflect.Descriptor instead.
 func (*PreloadResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{60}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *PreloadResponse) GetKeys() []*KeyCoverage {
@@ -4418,7 +4311,7 @@ type CoverageRequest struct {
 
 func (x *CoverageRequest) Reset() {
 	*x = CoverageRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4430,7 +4323,7 @@ func (x *CoverageRequest) String() string {
 func (*CoverageRequest) ProtoMessage() {}
 
 func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4443,7 +4336,7 @@ func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRequest.ProtoReflect.Descriptor instead.
 func (*CoverageRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{61}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{59}
 }
 
 type CoverageResponse struct {
@@ -4458,7 +4351,7 @@ type CoverageResponse struct {
 
 func (x *CoverageResponse) Reset() {
 	*x = CoverageResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4470,7 +4363,7 @@ func (x *CoverageResponse) String() string {
 func (*CoverageResponse) ProtoMessage() {}
 
 func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4483,7 +4376,7 @@ func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageResponse.ProtoReflect.Descriptor instead.
 func (*CoverageResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{62}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *CoverageResponse) GetKeys() []*KeyCoverage {
@@ -4520,7 +4413,7 @@ type FamilyKeys struct {
 
 func (x *FamilyKeys) Reset() {
 	*x = FamilyKeys{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[63]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4532,7 +4425,7 @@ func (x *FamilyKeys) String() string {
 func (*FamilyKeys) ProtoMessage() {}
 
 func (x *FamilyKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[63]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4545,7 +4438,7 @@ func (x *FamilyKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FamilyKeys.ProtoReflect.Descriptor instead.
 func (*FamilyKeys) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{63}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *FamilyKeys) GetFamily() string {
@@ -4595,7 +4488,7 @@ type KeyCoverage struct {
 
 func (x *KeyCoverage) Reset() {
 	*x = KeyCoverage{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[64]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4607,7 +4500,7 @@ func (x *KeyCoverage) String() string {
 func (*KeyCoverage) ProtoMessage() {}
 
 func (x *KeyCoverage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[64]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4620,7 +4513,7 @@ func (x *KeyCoverage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyCoverage.ProtoReflect.Descriptor instead.
 func (*KeyCoverage) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{64}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *KeyCoverage) GetFamily() string {
@@ -4730,7 +4623,7 @@ type KeyLoad struct {
 
 func (x *KeyLoad) Reset() {
 	*x = KeyLoad{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[65]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4742,7 +4635,7 @@ func (x *KeyLoad) String() string {
 func (*KeyLoad) ProtoMessage() {}
 
 func (x *KeyLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[65]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4755,7 +4648,7 @@ func (x *KeyLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyLoad.ProtoReflect.Descriptor instead.
 func (*KeyLoad) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{65}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *KeyLoad) GetNode() string {
@@ -4800,7 +4693,7 @@ type RotateRequest struct {
 
 func (x *RotateRequest) Reset() {
 	*x = RotateRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[66]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4812,7 +4705,7 @@ func (x *RotateRequest) String() string {
 func (*RotateRequest) ProtoMessage() {}
 
 func (x *RotateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[66]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4825,7 +4718,7 @@ func (x *RotateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateRequest.ProtoReflect.Descriptor instead.
 func (*RotateRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{66}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *RotateRequest) GetFamily() string {
@@ -4860,7 +4753,7 @@ type RotateResponse struct {
 
 func (x *RotateResponse) Reset() {
 	*x = RotateResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[67]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4872,7 +4765,7 @@ func (x *RotateResponse) String() string {
 func (*RotateResponse) ProtoMessage() {}
 
 func (x *RotateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[67]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4885,7 +4778,7 @@ func (x *RotateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateResponse.ProtoReflect.Descriptor instead.
 func (*RotateResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{67}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *RotateResponse) GetEpoch() uint64 {
@@ -4927,7 +4820,7 @@ type RegisterValidatorRequest struct {
 
 func (x *RegisterValidatorRequest) Reset() {
 	*x = RegisterValidatorRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[68]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4939,7 +4832,7 @@ func (x *RegisterValidatorRequest) String() string {
 func (*RegisterValidatorRequest) ProtoMessage() {}
 
 func (x *RegisterValidatorRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[68]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4952,7 +4845,7 @@ func (x *RegisterValidatorRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegisterValidatorRequest.ProtoReflect.Descriptor instead.
 func (*RegisterValidatorRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{68}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *RegisterValidatorRequest) GetPublicKey() []byte {
@@ -5000,7 +4893,7 @@ type RegisterValidatorResponse struct {
 
 func (x *RegisterValidatorResponse) Reset() {
 	*x = RegisterValidatorResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[69]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5012,7 +4905,7 @@ func (x *RegisterValidatorResponse) String() string {
 func (*RegisterValidatorResponse) ProtoMessage() {}
 
 func (x *RegisterValidatorResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[69]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5025,7 +4918,7 @@ func (x *RegisterValidatorResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegisterValidatorResponse.ProtoReflect.Descriptor instead.
 func (*RegisterValidatorResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{69}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *RegisterValidatorResponse) GetKeys() *ValidatorKeys {
@@ -5052,7 +4945,7 @@ type SpendLeafRequest struct {
 
 func (x *SpendLeafRequest) Reset() {
 	*x = SpendLeafRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[70]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5064,7 +4957,7 @@ func (x *SpendLeafRequest) String() string {
 func (*SpendLeafRequest) ProtoMessage() {}
 
 func (x *SpendLeafRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[70]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5077,7 +4970,7 @@ func (x *SpendLeafRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpendLeafRequest.ProtoReflect.Descriptor instead.
 func (*SpendLeafRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{70}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *SpendLeafRequest) GetPublicKey() []byte {
@@ -5102,7 +4995,7 @@ type SpendLeafResponse struct {
 
 func (x *SpendLeafResponse) Reset() {
 	*x = SpendLeafResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[71]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5114,7 +5007,7 @@ func (x *SpendLeafResponse) String() string {
 func (*SpendLeafResponse) ProtoMessage() {}
 
 func (x *SpendLeafResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[71]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5127,7 +5020,7 @@ func (x *SpendLeafResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SpendLeafResponse.ProtoReflect.Descriptor instead.
 func (*SpendLeafResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{71}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{69}
 }
 
 type ListValidatorsRequest struct {
@@ -5140,7 +5033,7 @@ type ListValidatorsRequest struct {
 
 func (x *ListValidatorsRequest) Reset() {
 	*x = ListValidatorsRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[72]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5152,7 +5045,7 @@ func (x *ListValidatorsRequest) String() string {
 func (*ListValidatorsRequest) ProtoMessage() {}
 
 func (x *ListValidatorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[72]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5165,7 +5058,7 @@ func (x *ListValidatorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListValidatorsRequest.ProtoReflect.Descriptor instead.
 func (*ListValidatorsRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{72}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ListValidatorsRequest) GetOwn() bool {
@@ -5184,7 +5077,7 @@ type ListValidatorsResponse struct {
 
 func (x *ListValidatorsResponse) Reset() {
 	*x = ListValidatorsResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[73]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5196,7 +5089,7 @@ func (x *ListValidatorsResponse) String() string {
 func (*ListValidatorsResponse) ProtoMessage() {}
 
 func (x *ListValidatorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[73]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5209,7 +5102,7 @@ func (x *ListValidatorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListValidatorsResponse.ProtoReflect.Descriptor instead.
 func (*ListValidatorsResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{73}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *ListValidatorsResponse) GetValidators() []*ValidatorKeys {
@@ -5238,7 +5131,7 @@ type ValidatorKeys struct {
 
 func (x *ValidatorKeys) Reset() {
 	*x = ValidatorKeys{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[74]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5250,7 +5143,7 @@ func (x *ValidatorKeys) String() string {
 func (*ValidatorKeys) ProtoMessage() {}
 
 func (x *ValidatorKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[74]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5263,7 +5156,7 @@ func (x *ValidatorKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ValidatorKeys.ProtoReflect.Descriptor instead.
 func (*ValidatorKeys) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{74}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ValidatorKeys) GetValidator() []byte {
@@ -5343,7 +5236,7 @@ type ProfileRequest struct {
 
 func (x *ProfileRequest) Reset() {
 	*x = ProfileRequest{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[75]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5355,7 +5248,7 @@ func (x *ProfileRequest) String() string {
 func (*ProfileRequest) ProtoMessage() {}
 
 func (x *ProfileRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[75]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5368,7 +5261,7 @@ func (x *ProfileRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileRequest.ProtoReflect.Descriptor instead.
 func (*ProfileRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{75}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ProfileRequest) GetTarget() string {
@@ -5402,7 +5295,7 @@ type ProfileResponse struct {
 
 func (x *ProfileResponse) Reset() {
 	*x = ProfileResponse{}
-	mi := &file_rpp_v1_cluster_proto_msgTypes[76]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5414,7 +5307,7 @@ func (x *ProfileResponse) String() string {
 func (*ProfileResponse) ProtoMessage() {}
 
 func (x *ProfileResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_cluster_proto_msgTypes[76]
+	mi := &file_rpp_v1_cluster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5427,7 +5320,7 @@ func (x *ProfileResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileResponse.ProtoReflect.Descriptor instead.
 func (*ProfileResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{76}
+	return file_rpp_v1_cluster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ProfileResponse) GetProfile() []byte {
@@ -5484,15 +5377,14 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\x1a:\n" +
 	"\fUnknownEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xd6\x04\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x8e\x04\n" +
 	"\aSetting\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\x12<\n" +
 	"\tdiffering\x18\x03 \x03(\v2\x1e.rpp.v1.Setting.DifferingEntryR\tdiffering\x12\x1e\n" +
 	"\n" +
 	"unreported\x18\x04 \x03(\tR\n" +
-	"unreported\x12\x1a\n" +
-	"\bproposed\x18\x05 \x01(\tR\bproposed\x12\x14\n" +
+	"unreported\x12\x14\n" +
 	"\x05older\x18\x06 \x03(\tR\x05older\x12#\n" +
 	"\rdefault_value\x18\a \x01(\tR\fdefaultValue\x12\x16\n" +
 	"\x06origin\x18\b \x01(\tR\x06origin\x12\x15\n" +
@@ -5501,14 +5393,13 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	" \x01(\x03R\x05setMs\x12<\n" +
 	"\texcessive\x18\v \x03(\v2\x1e.rpp.v1.Setting.ExcessiveEntryR\texcessive\x12\x18\n" +
 	"\amaximum\x18\f \x01(\tR\amaximum\x12\x1c\n" +
-	"\tshortfall\x18\r \x01(\tR\tshortfall\x126\n" +
-	"\x17proposed_deleted_proofs\x18\x0e \x01(\rR\x15proposedDeletedProofs\x1a<\n" +
+	"\tshortfall\x18\r \x01(\tR\tshortfall\x1a<\n" +
 	"\x0eDifferingEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a<\n" +
 	"\x0eExcessiveEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x8d\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01J\x04\b\x05\x10\x06J\x04\b\x0e\x10\x0f\"\x8d\x01\n" +
 	"\x11SetSettingRequest\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\x12\x1d\n" +
@@ -5520,11 +5411,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\asetting\x18\x01 \x01(\v2\x0f.rpp.v1.SettingR\asetting\x12\x16\n" +
 	"\x06former\x18\x02 \x01(\tR\x06former\x12%\n" +
 	"\x0edeleted_proofs\x18\x03 \x01(\rR\rdeletedProofs\x12!\n" +
-	"\fdeleted_jobs\x18\x04 \x01(\rR\vdeletedJobs\"0\n" +
-	"\x14ApplySettingsRequest\x12\x18\n" +
-	"\aconfirm\x18\x01 \x01(\bR\aconfirm\"D\n" +
-	"\x15ApplySettingsResponse\x12+\n" +
-	"\bsettings\x18\x01 \x03(\v2\x0f.rpp.v1.SettingR\bsettings\"\x8d\x01\n" +
+	"\fdeleted_jobs\x18\x04 \x01(\rR\vdeletedJobs\"\x8d\x01\n" +
 	"\x06Quorum\x12\x16\n" +
 	"\x06voters\x18\x01 \x01(\rR\x06voters\x12\x1c\n" +
 	"\treachable\x18\x02 \x01(\rR\treachable\x12 \n" +
@@ -5898,7 +5785,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\vduration_ms\x18\x03 \x01(\x03R\n" +
 	"durationMs\"+\n" +
 	"\x0fProfileResponse\x12\x18\n" +
-	"\aprofile\x18\x01 \x01(\fR\aprofile2\xbc\r\n" +
+	"\aprofile\x18\x01 \x01(\fR\aprofile2\xee\f\n" +
 	"\x0eClusterService\x12<\n" +
 	"\x06Status\x12\x15.rpp.v1.StatusRequest\x1a\x16.rpp.v1.StatusResponse\"\x03\x90\x02\x01\x12?\n" +
 	"\aMembers\x12\x16.rpp.v1.MembersRequest\x1a\x17.rpp.v1.MembersResponse\"\x03\x90\x02\x01\x12F\n" +
@@ -5921,8 +5808,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\bFinalise\x12\x17.rpp.v1.FinaliseRequest\x1a\x18.rpp.v1.FinaliseResponse\x12L\n" +
 	"\rSetMinVersion\x12\x1c.rpp.v1.SetMinVersionRequest\x1a\x1d.rpp.v1.SetMinVersionResponse\x12C\n" +
 	"\n" +
-	"SetSetting\x12\x19.rpp.v1.SetSettingRequest\x1a\x1a.rpp.v1.SetSettingResponse\x12L\n" +
-	"\rApplySettings\x12\x1c.rpp.v1.ApplySettingsRequest\x1a\x1d.rpp.v1.ApplySettingsResponse\x12Q\n" +
+	"SetSetting\x12\x19.rpp.v1.SetSettingRequest\x1a\x1a.rpp.v1.SetSettingResponse\x12Q\n" +
 	"\rRequestIssuer\x12\x1c.rpp.v1.RequestIssuerRequest\x1a\x1d.rpp.v1.RequestIssuerResponse\"\x03\x90\x02\x01\x12C\n" +
 	"\n" +
 	"TakeIssuer\x12\x19.rpp.v1.TakeIssuerRequest\x1a\x1a.rpp.v1.TakeIssuerResponse\x12:\n" +
@@ -5948,203 +5834,198 @@ func file_rpp_v1_cluster_proto_rawDescGZIP() []byte {
 	return file_rpp_v1_cluster_proto_rawDescData
 }
 
-var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 86)
+var file_rpp_v1_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 84)
 var file_rpp_v1_cluster_proto_goTypes = []any{
 	(*StatusRequest)(nil),              // 0: rpp.v1.StatusRequest
 	(*StatusResponse)(nil),             // 1: rpp.v1.StatusResponse
 	(*Setting)(nil),                    // 2: rpp.v1.Setting
 	(*SetSettingRequest)(nil),          // 3: rpp.v1.SetSettingRequest
 	(*SetSettingResponse)(nil),         // 4: rpp.v1.SetSettingResponse
-	(*ApplySettingsRequest)(nil),       // 5: rpp.v1.ApplySettingsRequest
-	(*ApplySettingsResponse)(nil),      // 6: rpp.v1.ApplySettingsResponse
-	(*Quorum)(nil),                     // 7: rpp.v1.Quorum
-	(*HealthFinding)(nil),              // 8: rpp.v1.HealthFinding
-	(*Admission)(nil),                  // 9: rpp.v1.Admission
-	(*Refusal)(nil),                    // 10: rpp.v1.Refusal
-	(*RequestIssuerRequest)(nil),       // 11: rpp.v1.RequestIssuerRequest
-	(*RequestIssuerResponse)(nil),      // 12: rpp.v1.RequestIssuerResponse
-	(*TakeIssuerRequest)(nil),          // 13: rpp.v1.TakeIssuerRequest
-	(*TakeIssuerResponse)(nil),         // 14: rpp.v1.TakeIssuerResponse
-	(*SetMinVersionRequest)(nil),       // 15: rpp.v1.SetMinVersionRequest
-	(*SetMinVersionResponse)(nil),      // 16: rpp.v1.SetMinVersionResponse
-	(*FinaliseRequest)(nil),            // 17: rpp.v1.FinaliseRequest
-	(*FinaliseResponse)(nil),           // 18: rpp.v1.FinaliseResponse
-	(*Queue)(nil),                      // 19: rpp.v1.Queue
-	(*ClassQueue)(nil),                 // 20: rpp.v1.ClassQueue
-	(*Decision)(nil),                   // 21: rpp.v1.Decision
-	(*Member)(nil),                     // 22: rpp.v1.Member
-	(*ProverReport)(nil),               // 23: rpp.v1.ProverReport
-	(*Device)(nil),                     // 24: rpp.v1.Device
-	(*MembersRequest)(nil),             // 25: rpp.v1.MembersRequest
-	(*MembersResponse)(nil),            // 26: rpp.v1.MembersResponse
-	(*CreateTokenRequest)(nil),         // 27: rpp.v1.CreateTokenRequest
-	(*CreateTokenResponse)(nil),        // 28: rpp.v1.CreateTokenResponse
-	(*ListTokensRequest)(nil),          // 29: rpp.v1.ListTokensRequest
-	(*ListTokensResponse)(nil),         // 30: rpp.v1.ListTokensResponse
-	(*Token)(nil),                      // 31: rpp.v1.Token
-	(*RevokeTokenRequest)(nil),         // 32: rpp.v1.RevokeTokenRequest
-	(*RevokeTokenResponse)(nil),        // 33: rpp.v1.RevokeTokenResponse
-	(*DrainRequest)(nil),               // 34: rpp.v1.DrainRequest
-	(*DrainResponse)(nil),              // 35: rpp.v1.DrainResponse
-	(*RemoveRequest)(nil),              // 36: rpp.v1.RemoveRequest
-	(*RemoveResponse)(nil),             // 37: rpp.v1.RemoveResponse
-	(*TransferLeadershipRequest)(nil),  // 38: rpp.v1.TransferLeadershipRequest
-	(*TransferLeadershipResponse)(nil), // 39: rpp.v1.TransferLeadershipResponse
-	(*SnapshotRequest)(nil),            // 40: rpp.v1.SnapshotRequest
-	(*SnapshotResponse)(nil),           // 41: rpp.v1.SnapshotResponse
-	(*BackupRequest)(nil),              // 42: rpp.v1.BackupRequest
-	(*BackupResponse)(nil),             // 43: rpp.v1.BackupResponse
-	(*BackupVoterRequest)(nil),         // 44: rpp.v1.BackupVoterRequest
-	(*BackupVoterResponse)(nil),        // 45: rpp.v1.BackupVoterResponse
-	(*RecordBackupRequest)(nil),        // 46: rpp.v1.RecordBackupRequest
-	(*RecordBackupResponse)(nil),       // 47: rpp.v1.RecordBackupResponse
-	(*RestoreRequest)(nil),             // 48: rpp.v1.RestoreRequest
-	(*RestoreResponse)(nil),            // 49: rpp.v1.RestoreResponse
-	(*RestoreProofRequest)(nil),        // 50: rpp.v1.RestoreProofRequest
-	(*RestoreProofResponse)(nil),       // 51: rpp.v1.RestoreProofResponse
-	(*RotateGossipKeyRequest)(nil),     // 52: rpp.v1.RotateGossipKeyRequest
-	(*RotateGossipKeyResponse)(nil),    // 53: rpp.v1.RotateGossipKeyResponse
-	(*ListQuarantineRequest)(nil),      // 54: rpp.v1.ListQuarantineRequest
-	(*ListQuarantineResponse)(nil),     // 55: rpp.v1.ListQuarantineResponse
-	(*QuarantineEntry)(nil),            // 56: rpp.v1.QuarantineEntry
-	(*LiftQuarantineRequest)(nil),      // 57: rpp.v1.LiftQuarantineRequest
-	(*LiftQuarantineResponse)(nil),     // 58: rpp.v1.LiftQuarantineResponse
-	(*PreloadRequest)(nil),             // 59: rpp.v1.PreloadRequest
-	(*PreloadResponse)(nil),            // 60: rpp.v1.PreloadResponse
-	(*CoverageRequest)(nil),            // 61: rpp.v1.CoverageRequest
-	(*CoverageResponse)(nil),           // 62: rpp.v1.CoverageResponse
-	(*FamilyKeys)(nil),                 // 63: rpp.v1.FamilyKeys
-	(*KeyCoverage)(nil),                // 64: rpp.v1.KeyCoverage
-	(*KeyLoad)(nil),                    // 65: rpp.v1.KeyLoad
-	(*RotateRequest)(nil),              // 66: rpp.v1.RotateRequest
-	(*RotateResponse)(nil),             // 67: rpp.v1.RotateResponse
-	(*RegisterValidatorRequest)(nil),   // 68: rpp.v1.RegisterValidatorRequest
-	(*RegisterValidatorResponse)(nil),  // 69: rpp.v1.RegisterValidatorResponse
-	(*SpendLeafRequest)(nil),           // 70: rpp.v1.SpendLeafRequest
-	(*SpendLeafResponse)(nil),          // 71: rpp.v1.SpendLeafResponse
-	(*ListValidatorsRequest)(nil),      // 72: rpp.v1.ListValidatorsRequest
-	(*ListValidatorsResponse)(nil),     // 73: rpp.v1.ListValidatorsResponse
-	(*ValidatorKeys)(nil),              // 74: rpp.v1.ValidatorKeys
-	(*ProfileRequest)(nil),             // 75: rpp.v1.ProfileRequest
-	(*ProfileResponse)(nil),            // 76: rpp.v1.ProfileResponse
-	nil,                                // 77: rpp.v1.StatusResponse.FrozenSinceMsEntry
-	nil,                                // 78: rpp.v1.StatusResponse.ExpiringPoolsMsEntry
-	nil,                                // 79: rpp.v1.StatusResponse.UnknownEntry
-	nil,                                // 80: rpp.v1.Setting.DifferingEntry
-	nil,                                // 81: rpp.v1.Setting.ExcessiveEntry
-	nil,                                // 82: rpp.v1.Device.RatesEntry
-	nil,                                // 83: rpp.v1.Device.SustainedRatesEntry
-	nil,                                // 84: rpp.v1.CoverageResponse.PreloadedMsEntry
-	nil,                                // 85: rpp.v1.KeyCoverage.NodesEntry
-	(*HistoryQuery)(nil),               // 86: rpp.v1.HistoryQuery
-	(*Capacity)(nil),                   // 87: rpp.v1.Capacity
-	(*History)(nil),                    // 88: rpp.v1.History
-	(*Machine)(nil),                    // 89: rpp.v1.Machine
+	(*Quorum)(nil),                     // 5: rpp.v1.Quorum
+	(*HealthFinding)(nil),              // 6: rpp.v1.HealthFinding
+	(*Admission)(nil),                  // 7: rpp.v1.Admission
+	(*Refusal)(nil),                    // 8: rpp.v1.Refusal
+	(*RequestIssuerRequest)(nil),       // 9: rpp.v1.RequestIssuerRequest
+	(*RequestIssuerResponse)(nil),      // 10: rpp.v1.RequestIssuerResponse
+	(*TakeIssuerRequest)(nil),          // 11: rpp.v1.TakeIssuerRequest
+	(*TakeIssuerResponse)(nil),         // 12: rpp.v1.TakeIssuerResponse
+	(*SetMinVersionRequest)(nil),       // 13: rpp.v1.SetMinVersionRequest
+	(*SetMinVersionResponse)(nil),      // 14: rpp.v1.SetMinVersionResponse
+	(*FinaliseRequest)(nil),            // 15: rpp.v1.FinaliseRequest
+	(*FinaliseResponse)(nil),           // 16: rpp.v1.FinaliseResponse
+	(*Queue)(nil),                      // 17: rpp.v1.Queue
+	(*ClassQueue)(nil),                 // 18: rpp.v1.ClassQueue
+	(*Decision)(nil),                   // 19: rpp.v1.Decision
+	(*Member)(nil),                     // 20: rpp.v1.Member
+	(*ProverReport)(nil),               // 21: rpp.v1.ProverReport
+	(*Device)(nil),                     // 22: rpp.v1.Device
+	(*MembersRequest)(nil),             // 23: rpp.v1.MembersRequest
+	(*MembersResponse)(nil),            // 24: rpp.v1.MembersResponse
+	(*CreateTokenRequest)(nil),         // 25: rpp.v1.CreateTokenRequest
+	(*CreateTokenResponse)(nil),        // 26: rpp.v1.CreateTokenResponse
+	(*ListTokensRequest)(nil),          // 27: rpp.v1.ListTokensRequest
+	(*ListTokensResponse)(nil),         // 28: rpp.v1.ListTokensResponse
+	(*Token)(nil),                      // 29: rpp.v1.Token
+	(*RevokeTokenRequest)(nil),         // 30: rpp.v1.RevokeTokenRequest
+	(*RevokeTokenResponse)(nil),        // 31: rpp.v1.RevokeTokenResponse
+	(*DrainRequest)(nil),               // 32: rpp.v1.DrainRequest
+	(*DrainResponse)(nil),              // 33: rpp.v1.DrainResponse
+	(*RemoveRequest)(nil),              // 34: rpp.v1.RemoveRequest
+	(*RemoveResponse)(nil),             // 35: rpp.v1.RemoveResponse
+	(*TransferLeadershipRequest)(nil),  // 36: rpp.v1.TransferLeadershipRequest
+	(*TransferLeadershipResponse)(nil), // 37: rpp.v1.TransferLeadershipResponse
+	(*SnapshotRequest)(nil),            // 38: rpp.v1.SnapshotRequest
+	(*SnapshotResponse)(nil),           // 39: rpp.v1.SnapshotResponse
+	(*BackupRequest)(nil),              // 40: rpp.v1.BackupRequest
+	(*BackupResponse)(nil),             // 41: rpp.v1.BackupResponse
+	(*BackupVoterRequest)(nil),         // 42: rpp.v1.BackupVoterRequest
+	(*BackupVoterResponse)(nil),        // 43: rpp.v1.BackupVoterResponse
+	(*RecordBackupRequest)(nil),        // 44: rpp.v1.RecordBackupRequest
+	(*RecordBackupResponse)(nil),       // 45: rpp.v1.RecordBackupResponse
+	(*RestoreRequest)(nil),             // 46: rpp.v1.RestoreRequest
+	(*RestoreResponse)(nil),            // 47: rpp.v1.RestoreResponse
+	(*RestoreProofRequest)(nil),        // 48: rpp.v1.RestoreProofRequest
+	(*RestoreProofResponse)(nil),       // 49: rpp.v1.RestoreProofResponse
+	(*RotateGossipKeyRequest)(nil),     // 50: rpp.v1.RotateGossipKeyRequest
+	(*RotateGossipKeyResponse)(nil),    // 51: rpp.v1.RotateGossipKeyResponse
+	(*ListQuarantineRequest)(nil),      // 52: rpp.v1.ListQuarantineRequest
+	(*ListQuarantineResponse)(nil),     // 53: rpp.v1.ListQuarantineResponse
+	(*QuarantineEntry)(nil),            // 54: rpp.v1.QuarantineEntry
+	(*LiftQuarantineRequest)(nil),      // 55: rpp.v1.LiftQuarantineRequest
+	(*LiftQuarantineResponse)(nil),     // 56: rpp.v1.LiftQuarantineResponse
+	(*PreloadRequest)(nil),             // 57: rpp.v1.PreloadRequest
+	(*PreloadResponse)(nil),            // 58: rpp.v1.PreloadResponse
+	(*CoverageRequest)(nil),            // 59: rpp.v1.CoverageRequest
+	(*CoverageResponse)(nil),           // 60: rpp.v1.CoverageResponse
+	(*FamilyKeys)(nil),                 // 61: rpp.v1.FamilyKeys
+	(*KeyCoverage)(nil),                // 62: rpp.v1.KeyCoverage
+	(*KeyLoad)(nil),                    // 63: rpp.v1.KeyLoad
+	(*RotateRequest)(nil),              // 64: rpp.v1.RotateRequest
+	(*RotateResponse)(nil),             // 65: rpp.v1.RotateResponse
+	(*RegisterValidatorRequest)(nil),   // 66: rpp.v1.RegisterValidatorRequest
+	(*RegisterValidatorResponse)(nil),  // 67: rpp.v1.RegisterValidatorResponse
+	(*SpendLeafRequest)(nil),           // 68: rpp.v1.SpendLeafRequest
+	(*SpendLeafResponse)(nil),          // 69: rpp.v1.SpendLeafResponse
+	(*ListValidatorsRequest)(nil),      // 70: rpp.v1.ListValidatorsRequest
+	(*ListValidatorsResponse)(nil),     // 71: rpp.v1.ListValidatorsResponse
+	(*ValidatorKeys)(nil),              // 72: rpp.v1.ValidatorKeys
+	(*ProfileRequest)(nil),             // 73: rpp.v1.ProfileRequest
+	(*ProfileResponse)(nil),            // 74: rpp.v1.ProfileResponse
+	nil,                                // 75: rpp.v1.StatusResponse.FrozenSinceMsEntry
+	nil,                                // 76: rpp.v1.StatusResponse.ExpiringPoolsMsEntry
+	nil,                                // 77: rpp.v1.StatusResponse.UnknownEntry
+	nil,                                // 78: rpp.v1.Setting.DifferingEntry
+	nil,                                // 79: rpp.v1.Setting.ExcessiveEntry
+	nil,                                // 80: rpp.v1.Device.RatesEntry
+	nil,                                // 81: rpp.v1.Device.SustainedRatesEntry
+	nil,                                // 82: rpp.v1.CoverageResponse.PreloadedMsEntry
+	nil,                                // 83: rpp.v1.KeyCoverage.NodesEntry
+	(*HistoryQuery)(nil),               // 84: rpp.v1.HistoryQuery
+	(*Capacity)(nil),                   // 85: rpp.v1.Capacity
+	(*History)(nil),                    // 86: rpp.v1.History
+	(*Machine)(nil),                    // 87: rpp.v1.Machine
 }
 var file_rpp_v1_cluster_proto_depIdxs = []int32{
-	86, // 0: rpp.v1.StatusRequest.history:type_name -> rpp.v1.HistoryQuery
-	22, // 1: rpp.v1.StatusResponse.members:type_name -> rpp.v1.Member
-	19, // 2: rpp.v1.StatusResponse.queue:type_name -> rpp.v1.Queue
-	21, // 3: rpp.v1.StatusResponse.decisions:type_name -> rpp.v1.Decision
-	64, // 4: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
-	87, // 5: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
-	8,  // 6: rpp.v1.StatusResponse.findings:type_name -> rpp.v1.HealthFinding
-	77, // 7: rpp.v1.StatusResponse.frozen_since_ms:type_name -> rpp.v1.StatusResponse.FrozenSinceMsEntry
-	9,  // 8: rpp.v1.StatusResponse.admission:type_name -> rpp.v1.Admission
-	88, // 9: rpp.v1.StatusResponse.history:type_name -> rpp.v1.History
-	78, // 10: rpp.v1.StatusResponse.expiring_pools_ms:type_name -> rpp.v1.StatusResponse.ExpiringPoolsMsEntry
-	79, // 11: rpp.v1.StatusResponse.unknown:type_name -> rpp.v1.StatusResponse.UnknownEntry
-	7,  // 12: rpp.v1.StatusResponse.quorum:type_name -> rpp.v1.Quorum
+	84, // 0: rpp.v1.StatusRequest.history:type_name -> rpp.v1.HistoryQuery
+	20, // 1: rpp.v1.StatusResponse.members:type_name -> rpp.v1.Member
+	17, // 2: rpp.v1.StatusResponse.queue:type_name -> rpp.v1.Queue
+	19, // 3: rpp.v1.StatusResponse.decisions:type_name -> rpp.v1.Decision
+	62, // 4: rpp.v1.StatusResponse.keys:type_name -> rpp.v1.KeyCoverage
+	85, // 5: rpp.v1.StatusResponse.capacity:type_name -> rpp.v1.Capacity
+	6,  // 6: rpp.v1.StatusResponse.findings:type_name -> rpp.v1.HealthFinding
+	75, // 7: rpp.v1.StatusResponse.frozen_since_ms:type_name -> rpp.v1.StatusResponse.FrozenSinceMsEntry
+	7,  // 8: rpp.v1.StatusResponse.admission:type_name -> rpp.v1.Admission
+	86, // 9: rpp.v1.StatusResponse.history:type_name -> rpp.v1.History
+	76, // 10: rpp.v1.StatusResponse.expiring_pools_ms:type_name -> rpp.v1.StatusResponse.ExpiringPoolsMsEntry
+	77, // 11: rpp.v1.StatusResponse.unknown:type_name -> rpp.v1.StatusResponse.UnknownEntry
+	5,  // 12: rpp.v1.StatusResponse.quorum:type_name -> rpp.v1.Quorum
 	2,  // 13: rpp.v1.StatusResponse.settings:type_name -> rpp.v1.Setting
-	80, // 14: rpp.v1.Setting.differing:type_name -> rpp.v1.Setting.DifferingEntry
-	81, // 15: rpp.v1.Setting.excessive:type_name -> rpp.v1.Setting.ExcessiveEntry
+	78, // 14: rpp.v1.Setting.differing:type_name -> rpp.v1.Setting.DifferingEntry
+	79, // 15: rpp.v1.Setting.excessive:type_name -> rpp.v1.Setting.ExcessiveEntry
 	2,  // 16: rpp.v1.SetSettingResponse.setting:type_name -> rpp.v1.Setting
-	2,  // 17: rpp.v1.ApplySettingsResponse.settings:type_name -> rpp.v1.Setting
-	10, // 18: rpp.v1.Admission.closed:type_name -> rpp.v1.Refusal
-	10, // 19: rpp.v1.Admission.recent:type_name -> rpp.v1.Refusal
-	20, // 20: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
-	24, // 21: rpp.v1.Member.devices:type_name -> rpp.v1.Device
-	89, // 22: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
-	8,  // 23: rpp.v1.Member.findings:type_name -> rpp.v1.HealthFinding
-	23, // 24: rpp.v1.Member.prover:type_name -> rpp.v1.ProverReport
-	82, // 25: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
-	83, // 26: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
-	22, // 27: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
-	31, // 28: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
-	56, // 29: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
-	64, // 30: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
-	64, // 31: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
-	63, // 32: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
-	84, // 33: rpp.v1.CoverageResponse.preloaded_ms:type_name -> rpp.v1.CoverageResponse.PreloadedMsEntry
-	85, // 34: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
-	65, // 35: rpp.v1.KeyCoverage.loads:type_name -> rpp.v1.KeyLoad
-	74, // 36: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
-	74, // 37: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
-	0,  // 38: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
-	25, // 39: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
-	27, // 40: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
-	29, // 41: rpp.v1.ClusterService.ListTokens:input_type -> rpp.v1.ListTokensRequest
-	32, // 42: rpp.v1.ClusterService.RevokeToken:input_type -> rpp.v1.RevokeTokenRequest
-	34, // 43: rpp.v1.ClusterService.Drain:input_type -> rpp.v1.DrainRequest
-	36, // 44: rpp.v1.ClusterService.Remove:input_type -> rpp.v1.RemoveRequest
-	38, // 45: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
-	40, // 46: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
-	42, // 47: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
-	44, // 48: rpp.v1.ClusterService.BackupVoter:input_type -> rpp.v1.BackupVoterRequest
-	46, // 49: rpp.v1.ClusterService.RecordBackup:input_type -> rpp.v1.RecordBackupRequest
-	48, // 50: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
-	50, // 51: rpp.v1.ClusterService.RestoreProof:input_type -> rpp.v1.RestoreProofRequest
-	52, // 52: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
-	54, // 53: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
-	57, // 54: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
-	17, // 55: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
-	15, // 56: rpp.v1.ClusterService.SetMinVersion:input_type -> rpp.v1.SetMinVersionRequest
-	3,  // 57: rpp.v1.ClusterService.SetSetting:input_type -> rpp.v1.SetSettingRequest
-	5,  // 58: rpp.v1.ClusterService.ApplySettings:input_type -> rpp.v1.ApplySettingsRequest
-	11, // 59: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
-	13, // 60: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
-	75, // 61: rpp.v1.ClusterService.Profile:input_type -> rpp.v1.ProfileRequest
-	59, // 62: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
-	61, // 63: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
-	66, // 64: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
-	68, // 65: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
-	70, // 66: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
-	72, // 67: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
-	1,  // 68: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
-	26, // 69: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
-	28, // 70: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
-	30, // 71: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
-	33, // 72: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
-	35, // 73: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
-	37, // 74: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
-	39, // 75: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
-	41, // 76: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
-	43, // 77: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
-	45, // 78: rpp.v1.ClusterService.BackupVoter:output_type -> rpp.v1.BackupVoterResponse
-	47, // 79: rpp.v1.ClusterService.RecordBackup:output_type -> rpp.v1.RecordBackupResponse
-	49, // 80: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
-	51, // 81: rpp.v1.ClusterService.RestoreProof:output_type -> rpp.v1.RestoreProofResponse
-	53, // 82: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
-	55, // 83: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
-	58, // 84: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
-	18, // 85: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
-	16, // 86: rpp.v1.ClusterService.SetMinVersion:output_type -> rpp.v1.SetMinVersionResponse
-	4,  // 87: rpp.v1.ClusterService.SetSetting:output_type -> rpp.v1.SetSettingResponse
-	6,  // 88: rpp.v1.ClusterService.ApplySettings:output_type -> rpp.v1.ApplySettingsResponse
-	12, // 89: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
-	14, // 90: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
-	76, // 91: rpp.v1.ClusterService.Profile:output_type -> rpp.v1.ProfileResponse
-	60, // 92: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
-	62, // 93: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
-	67, // 94: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
-	69, // 95: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
-	71, // 96: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
-	73, // 97: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
-	68, // [68:98] is the sub-list for method output_type
-	38, // [38:68] is the sub-list for method input_type
-	38, // [38:38] is the sub-list for extension type_name
-	38, // [38:38] is the sub-list for extension extendee
-	0,  // [0:38] is the sub-list for field type_name
+	8,  // 17: rpp.v1.Admission.closed:type_name -> rpp.v1.Refusal
+	8,  // 18: rpp.v1.Admission.recent:type_name -> rpp.v1.Refusal
+	18, // 19: rpp.v1.Queue.classes:type_name -> rpp.v1.ClassQueue
+	22, // 20: rpp.v1.Member.devices:type_name -> rpp.v1.Device
+	87, // 21: rpp.v1.Member.machine:type_name -> rpp.v1.Machine
+	6,  // 22: rpp.v1.Member.findings:type_name -> rpp.v1.HealthFinding
+	21, // 23: rpp.v1.Member.prover:type_name -> rpp.v1.ProverReport
+	80, // 24: rpp.v1.Device.rates:type_name -> rpp.v1.Device.RatesEntry
+	81, // 25: rpp.v1.Device.sustained_rates:type_name -> rpp.v1.Device.SustainedRatesEntry
+	20, // 26: rpp.v1.MembersResponse.members:type_name -> rpp.v1.Member
+	29, // 27: rpp.v1.ListTokensResponse.tokens:type_name -> rpp.v1.Token
+	54, // 28: rpp.v1.ListQuarantineResponse.entries:type_name -> rpp.v1.QuarantineEntry
+	62, // 29: rpp.v1.PreloadResponse.keys:type_name -> rpp.v1.KeyCoverage
+	62, // 30: rpp.v1.CoverageResponse.keys:type_name -> rpp.v1.KeyCoverage
+	61, // 31: rpp.v1.CoverageResponse.families:type_name -> rpp.v1.FamilyKeys
+	82, // 32: rpp.v1.CoverageResponse.preloaded_ms:type_name -> rpp.v1.CoverageResponse.PreloadedMsEntry
+	83, // 33: rpp.v1.KeyCoverage.nodes:type_name -> rpp.v1.KeyCoverage.NodesEntry
+	63, // 34: rpp.v1.KeyCoverage.loads:type_name -> rpp.v1.KeyLoad
+	72, // 35: rpp.v1.RegisterValidatorResponse.keys:type_name -> rpp.v1.ValidatorKeys
+	72, // 36: rpp.v1.ListValidatorsResponse.validators:type_name -> rpp.v1.ValidatorKeys
+	0,  // 37: rpp.v1.ClusterService.Status:input_type -> rpp.v1.StatusRequest
+	23, // 38: rpp.v1.ClusterService.Members:input_type -> rpp.v1.MembersRequest
+	25, // 39: rpp.v1.ClusterService.CreateToken:input_type -> rpp.v1.CreateTokenRequest
+	27, // 40: rpp.v1.ClusterService.ListTokens:input_type -> rpp.v1.ListTokensRequest
+	30, // 41: rpp.v1.ClusterService.RevokeToken:input_type -> rpp.v1.RevokeTokenRequest
+	32, // 42: rpp.v1.ClusterService.Drain:input_type -> rpp.v1.DrainRequest
+	34, // 43: rpp.v1.ClusterService.Remove:input_type -> rpp.v1.RemoveRequest
+	36, // 44: rpp.v1.ClusterService.TransferLeadership:input_type -> rpp.v1.TransferLeadershipRequest
+	38, // 45: rpp.v1.ClusterService.Snapshot:input_type -> rpp.v1.SnapshotRequest
+	40, // 46: rpp.v1.ClusterService.Backup:input_type -> rpp.v1.BackupRequest
+	42, // 47: rpp.v1.ClusterService.BackupVoter:input_type -> rpp.v1.BackupVoterRequest
+	44, // 48: rpp.v1.ClusterService.RecordBackup:input_type -> rpp.v1.RecordBackupRequest
+	46, // 49: rpp.v1.ClusterService.Restore:input_type -> rpp.v1.RestoreRequest
+	48, // 50: rpp.v1.ClusterService.RestoreProof:input_type -> rpp.v1.RestoreProofRequest
+	50, // 51: rpp.v1.ClusterService.RotateGossipKey:input_type -> rpp.v1.RotateGossipKeyRequest
+	52, // 52: rpp.v1.ClusterService.ListQuarantine:input_type -> rpp.v1.ListQuarantineRequest
+	55, // 53: rpp.v1.ClusterService.LiftQuarantine:input_type -> rpp.v1.LiftQuarantineRequest
+	15, // 54: rpp.v1.ClusterService.Finalise:input_type -> rpp.v1.FinaliseRequest
+	13, // 55: rpp.v1.ClusterService.SetMinVersion:input_type -> rpp.v1.SetMinVersionRequest
+	3,  // 56: rpp.v1.ClusterService.SetSetting:input_type -> rpp.v1.SetSettingRequest
+	9,  // 57: rpp.v1.ClusterService.RequestIssuer:input_type -> rpp.v1.RequestIssuerRequest
+	11, // 58: rpp.v1.ClusterService.TakeIssuer:input_type -> rpp.v1.TakeIssuerRequest
+	73, // 59: rpp.v1.ClusterService.Profile:input_type -> rpp.v1.ProfileRequest
+	57, // 60: rpp.v1.KeyService.Preload:input_type -> rpp.v1.PreloadRequest
+	59, // 61: rpp.v1.KeyService.Coverage:input_type -> rpp.v1.CoverageRequest
+	64, // 62: rpp.v1.KeyService.Rotate:input_type -> rpp.v1.RotateRequest
+	66, // 63: rpp.v1.KeyService.RegisterValidator:input_type -> rpp.v1.RegisterValidatorRequest
+	68, // 64: rpp.v1.KeyService.SpendLeaf:input_type -> rpp.v1.SpendLeafRequest
+	70, // 65: rpp.v1.KeyService.ListValidators:input_type -> rpp.v1.ListValidatorsRequest
+	1,  // 66: rpp.v1.ClusterService.Status:output_type -> rpp.v1.StatusResponse
+	24, // 67: rpp.v1.ClusterService.Members:output_type -> rpp.v1.MembersResponse
+	26, // 68: rpp.v1.ClusterService.CreateToken:output_type -> rpp.v1.CreateTokenResponse
+	28, // 69: rpp.v1.ClusterService.ListTokens:output_type -> rpp.v1.ListTokensResponse
+	31, // 70: rpp.v1.ClusterService.RevokeToken:output_type -> rpp.v1.RevokeTokenResponse
+	33, // 71: rpp.v1.ClusterService.Drain:output_type -> rpp.v1.DrainResponse
+	35, // 72: rpp.v1.ClusterService.Remove:output_type -> rpp.v1.RemoveResponse
+	37, // 73: rpp.v1.ClusterService.TransferLeadership:output_type -> rpp.v1.TransferLeadershipResponse
+	39, // 74: rpp.v1.ClusterService.Snapshot:output_type -> rpp.v1.SnapshotResponse
+	41, // 75: rpp.v1.ClusterService.Backup:output_type -> rpp.v1.BackupResponse
+	43, // 76: rpp.v1.ClusterService.BackupVoter:output_type -> rpp.v1.BackupVoterResponse
+	45, // 77: rpp.v1.ClusterService.RecordBackup:output_type -> rpp.v1.RecordBackupResponse
+	47, // 78: rpp.v1.ClusterService.Restore:output_type -> rpp.v1.RestoreResponse
+	49, // 79: rpp.v1.ClusterService.RestoreProof:output_type -> rpp.v1.RestoreProofResponse
+	51, // 80: rpp.v1.ClusterService.RotateGossipKey:output_type -> rpp.v1.RotateGossipKeyResponse
+	53, // 81: rpp.v1.ClusterService.ListQuarantine:output_type -> rpp.v1.ListQuarantineResponse
+	56, // 82: rpp.v1.ClusterService.LiftQuarantine:output_type -> rpp.v1.LiftQuarantineResponse
+	16, // 83: rpp.v1.ClusterService.Finalise:output_type -> rpp.v1.FinaliseResponse
+	14, // 84: rpp.v1.ClusterService.SetMinVersion:output_type -> rpp.v1.SetMinVersionResponse
+	4,  // 85: rpp.v1.ClusterService.SetSetting:output_type -> rpp.v1.SetSettingResponse
+	10, // 86: rpp.v1.ClusterService.RequestIssuer:output_type -> rpp.v1.RequestIssuerResponse
+	12, // 87: rpp.v1.ClusterService.TakeIssuer:output_type -> rpp.v1.TakeIssuerResponse
+	74, // 88: rpp.v1.ClusterService.Profile:output_type -> rpp.v1.ProfileResponse
+	58, // 89: rpp.v1.KeyService.Preload:output_type -> rpp.v1.PreloadResponse
+	60, // 90: rpp.v1.KeyService.Coverage:output_type -> rpp.v1.CoverageResponse
+	65, // 91: rpp.v1.KeyService.Rotate:output_type -> rpp.v1.RotateResponse
+	67, // 92: rpp.v1.KeyService.RegisterValidator:output_type -> rpp.v1.RegisterValidatorResponse
+	69, // 93: rpp.v1.KeyService.SpendLeaf:output_type -> rpp.v1.SpendLeafResponse
+	71, // 94: rpp.v1.KeyService.ListValidators:output_type -> rpp.v1.ListValidatorsResponse
+	66, // [66:95] is the sub-list for method output_type
+	37, // [37:66] is the sub-list for method input_type
+	37, // [37:37] is the sub-list for extension type_name
+	37, // [37:37] is the sub-list for extension extendee
+	0,  // [0:37] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_cluster_proto_init() }
@@ -6153,15 +6034,15 @@ func file_rpp_v1_cluster_proto_init() {
 		return
 	}
 	file_rpp_v1_capacity_proto_init()
-	file_rpp_v1_cluster_proto_msgTypes[7].OneofWrappers = []any{}
-	file_rpp_v1_cluster_proto_msgTypes[66].OneofWrappers = []any{}
+	file_rpp_v1_cluster_proto_msgTypes[5].OneofWrappers = []any{}
+	file_rpp_v1_cluster_proto_msgTypes[64].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_cluster_proto_rawDesc), len(file_rpp_v1_cluster_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   86,
+			NumMessages:   84,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

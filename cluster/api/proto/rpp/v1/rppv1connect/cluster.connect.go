@@ -87,9 +87,6 @@ const (
 	// ClusterServiceSetSettingProcedure is the fully-qualified name of the ClusterService's SetSetting
 	// RPC.
 	ClusterServiceSetSettingProcedure = "/rpp.v1.ClusterService/SetSetting"
-	// ClusterServiceApplySettingsProcedure is the fully-qualified name of the ClusterService's
-	// ApplySettings RPC.
-	ClusterServiceApplySettingsProcedure = "/rpp.v1.ClusterService/ApplySettings"
 	// ClusterServiceRequestIssuerProcedure is the fully-qualified name of the ClusterService's
 	// RequestIssuer RPC.
 	ClusterServiceRequestIssuerProcedure = "/rpp.v1.ClusterService/RequestIssuer"
@@ -147,10 +144,8 @@ type ClusterServiceClient interface {
 	Finalise(context.Context, *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error)
 	// SetMinVersion makes the cluster refuse to prove or verify superseded circuit versions below a minimum.
 	SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error)
-	// SetSetting changes one cluster setting at once. The value outranks the configuration files until it is reset.
+	// SetSetting changes one cluster setting at once. No configuration file changes it.
 	SetSetting(context.Context, *connect.Request[v1.SetSettingRequest]) (*connect.Response[v1.SetSettingResponse], error)
-	// ApplySettings applies each value that every voter has in its configuration file, and that Setting.proposed shows.
-	ApplySettings(context.Context, *connect.Request[v1.ApplySettingsRequest]) (*connect.Response[v1.ApplySettingsResponse], error)
 	// RequestIssuer returns a certificate request for the leader's intermediate CA key. The holder of the root
 	// key signs the request, and TakeIssuer installs the certificate.
 	RequestIssuer(context.Context, *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error)
@@ -295,12 +290,6 @@ func NewClusterServiceClient(httpClient connect.HTTPClient, baseURL string, opts
 			connect.WithSchema(clusterServiceMethods.ByName("SetSetting")),
 			connect.WithClientOptions(opts...),
 		),
-		applySettings: connect.NewClient[v1.ApplySettingsRequest, v1.ApplySettingsResponse](
-			httpClient,
-			baseURL+ClusterServiceApplySettingsProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("ApplySettings")),
-			connect.WithClientOptions(opts...),
-		),
 		requestIssuer: connect.NewClient[v1.RequestIssuerRequest, v1.RequestIssuerResponse](
 			httpClient,
 			baseURL+ClusterServiceRequestIssuerProcedure,
@@ -345,7 +334,6 @@ type clusterServiceClient struct {
 	finalise           *connect.Client[v1.FinaliseRequest, v1.FinaliseResponse]
 	setMinVersion      *connect.Client[v1.SetMinVersionRequest, v1.SetMinVersionResponse]
 	setSetting         *connect.Client[v1.SetSettingRequest, v1.SetSettingResponse]
-	applySettings      *connect.Client[v1.ApplySettingsRequest, v1.ApplySettingsResponse]
 	requestIssuer      *connect.Client[v1.RequestIssuerRequest, v1.RequestIssuerResponse]
 	takeIssuer         *connect.Client[v1.TakeIssuerRequest, v1.TakeIssuerResponse]
 	profile            *connect.Client[v1.ProfileRequest, v1.ProfileResponse]
@@ -451,11 +439,6 @@ func (c *clusterServiceClient) SetSetting(ctx context.Context, req *connect.Requ
 	return c.setSetting.CallUnary(ctx, req)
 }
 
-// ApplySettings calls rpp.v1.ClusterService.ApplySettings.
-func (c *clusterServiceClient) ApplySettings(ctx context.Context, req *connect.Request[v1.ApplySettingsRequest]) (*connect.Response[v1.ApplySettingsResponse], error) {
-	return c.applySettings.CallUnary(ctx, req)
-}
-
 // RequestIssuer calls rpp.v1.ClusterService.RequestIssuer.
 func (c *clusterServiceClient) RequestIssuer(ctx context.Context, req *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error) {
 	return c.requestIssuer.CallUnary(ctx, req)
@@ -504,10 +487,8 @@ type ClusterServiceHandler interface {
 	Finalise(context.Context, *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error)
 	// SetMinVersion makes the cluster refuse to prove or verify superseded circuit versions below a minimum.
 	SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error)
-	// SetSetting changes one cluster setting at once. The value outranks the configuration files until it is reset.
+	// SetSetting changes one cluster setting at once. No configuration file changes it.
 	SetSetting(context.Context, *connect.Request[v1.SetSettingRequest]) (*connect.Response[v1.SetSettingResponse], error)
-	// ApplySettings applies each value that every voter has in its configuration file, and that Setting.proposed shows.
-	ApplySettings(context.Context, *connect.Request[v1.ApplySettingsRequest]) (*connect.Response[v1.ApplySettingsResponse], error)
 	// RequestIssuer returns a certificate request for the leader's intermediate CA key. The holder of the root
 	// key signs the request, and TakeIssuer installs the certificate.
 	RequestIssuer(context.Context, *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error)
@@ -648,12 +629,6 @@ func NewClusterServiceHandler(svc ClusterServiceHandler, opts ...connect.Handler
 		connect.WithSchema(clusterServiceMethods.ByName("SetSetting")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceApplySettingsHandler := connect.NewUnaryHandler(
-		ClusterServiceApplySettingsProcedure,
-		svc.ApplySettings,
-		connect.WithSchema(clusterServiceMethods.ByName("ApplySettings")),
-		connect.WithHandlerOptions(opts...),
-	)
 	clusterServiceRequestIssuerHandler := connect.NewUnaryHandler(
 		ClusterServiceRequestIssuerProcedure,
 		svc.RequestIssuer,
@@ -715,8 +690,6 @@ func NewClusterServiceHandler(svc ClusterServiceHandler, opts ...connect.Handler
 			clusterServiceSetMinVersionHandler.ServeHTTP(w, r)
 		case ClusterServiceSetSettingProcedure:
 			clusterServiceSetSettingHandler.ServeHTTP(w, r)
-		case ClusterServiceApplySettingsProcedure:
-			clusterServiceApplySettingsHandler.ServeHTTP(w, r)
 		case ClusterServiceRequestIssuerProcedure:
 			clusterServiceRequestIssuerHandler.ServeHTTP(w, r)
 		case ClusterServiceTakeIssuerProcedure:
@@ -810,10 +783,6 @@ func (UnimplementedClusterServiceHandler) SetMinVersion(context.Context, *connec
 
 func (UnimplementedClusterServiceHandler) SetSetting(context.Context, *connect.Request[v1.SetSettingRequest]) (*connect.Response[v1.SetSettingResponse], error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.SetSetting is not implemented"))
-}
-
-func (UnimplementedClusterServiceHandler) ApplySettings(context.Context, *connect.Request[v1.ApplySettingsRequest]) (*connect.Response[v1.ApplySettingsResponse], error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.ApplySettings is not implemented"))
 }
 
 func (UnimplementedClusterServiceHandler) RequestIssuer(context.Context, *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error) {

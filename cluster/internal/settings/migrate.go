@@ -1,0 +1,62 @@
+package settings
+
+import (
+	"errors"
+	"io/fs"
+	"maps"
+	"slices"
+
+	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/identity"
+)
+
+// Unsettled lists the keys whose values a state has not taken from the voters' files yet. It is empty for a cluster
+// that this release has founded, and after the migration.
+//
+// Before fsm.SettingsVersion, each leader has put its own retention and limits on jobs into the state, so those values
+// are unsettled too. The chain ID marks the end of that time: no command sets it, and it is stored with the other values.
+func Unsettled(state *fsm.State) (keys []string) {
+	stored := Stored(state)
+	_, migrated := stored[ChainID]
+	for _, s := range All {
+		_, isStored := stored[s.Key]
+		_, isField := state.Configuration().Setting(s.Key)
+		fromALeader := isField && !migrated && !state.IsOverridden(s.Key)
+		if !isStored || fromALeader {
+			keys = append(keys, s.Key)
+		}
+	}
+	return keys
+}
+
+// Migrate returns the present values, in which each unsettled key has the safest value that a voter has reported.
+// complete says that every voter has reported all those keys, so that the result may be stored for good.
+func Migrate(present Values, unsettled []string, reports []Report) (next Values, complete bool) {
+	next, complete = maps.Clone(present), true
+	for _, s := range All {
+		if !slices.Contains(unsettled, s.Key) || s.Founding {
+			continue
+		}
+		for _, r := range reports {
+			switch value := r.Values[s.Key]; {
+			case !r.Knows(s.Key):
+				complete = false
+			case s.Safer(value, next[s.Key]) && s.Check(value, next) == nil:
+				next[s.Key] = value
+			}
+		}
+	}
+	return next, complete
+}
+
+// ForgetEdits empties the file with which a voter of an earlier release has detected edits of its configuration.
+// After a downgrade, that release would take every change since its last start for an edit, even a deleted line. With
+// an empty file it takes nothing for an edit, which is not so if the file is missing.
+func ForgetEdits(disk identity.FS, dir datadir.Dir) error {
+	record, _, err := disk.Read(dir.SettingsFile(), maxFileBytes)
+	if errors.Is(err, fs.ErrNotExist) || err == nil && len(record) == 0 {
+		return nil
+	}
+	return disk.WriteAtomic(dir.SettingsFile(), nil, 0o600)
+}
