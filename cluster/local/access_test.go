@@ -367,9 +367,15 @@ func TestMetricsEverywhere(t *testing.T) {
 		named[m[1]] = true
 	}
 	counted := map[string]bool{}
+	var pages []string
 	for _, name := range w.names {
-		page := must(w.op.Page(t.Context(), w.Node(name).APIAddress(), "/metrics"))(t)
-		for _, m := range regexp.MustCompile(`(?m)^# TYPE (\S+)`).FindAllStringSubmatch(string(page), -1) {
+		pages = append(pages, get(t, "http://"+w.Node(name).HTTPAddress()+"/metrics"))
+	}
+	for _, voter := range w.Addresses() { // Only an identity gets the metrics of tenants.
+		pages = append(pages, string(must(w.op.Page(ctx, voter, "/metrics"))(t)))
+	}
+	for _, page := range pages {
+		for _, m := range regexp.MustCompile(`(?m)^# TYPE (\S+)`).FindAllStringSubmatch(page, -1) {
 			counted[m[1]] = true
 		}
 	}

@@ -1,7 +1,9 @@
 package local
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -18,7 +20,7 @@ import (
 )
 
 // The three voters that release 0.6.0 has left behind start with different retentions in their files. The longest applies
-// whichever voter leads first, and no file changes it after the cluster is finalised.
+// whichever voter leads, and no file changes it after the cluster is finalised.
 func TestUpgradeKeepsTheLongestRetention(t *testing.T) {
 	t.Parallel()
 	testenv.FullOnly(t, "starts a cluster")
@@ -44,9 +46,6 @@ func TestUpgradeKeepsTheLongestRetention(t *testing.T) {
 					if edited.Load() {
 						c.Store.KeepProofs = 366 * day
 					}
-					if name != leader { // The wanted leader calls the first election.
-						c.Advanced.Election *= 3
-					}
 				}
 			}))(t)
 			defer w.end()
@@ -54,7 +53,15 @@ func TestUpgradeKeepsTheLongestRetention(t *testing.T) {
 				return s.Value == retentions["voter-2"].String() && len(s.Unreported) == 0
 			}
 			w.awaitRetention(ctx, t, "the longest retention applies", longest)
-			t.Logf("%s leads", w.leaderName(ctx, t))
+			w.endsDualControl(ctx, t)
+			poll.Until(ctx, t, leader+" leads", poll.DefaultLimit, func() error {
+				if w.leaderName(ctx, t) == leader {
+					return nil
+				}
+				_, err := w.op.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{Node: leader}))
+				return cmp.Or(err, errors.New("another voter has led"))
+			})
+			w.awaitRetention(ctx, t, "the new leader keeps it", longest)
 
 			poll.Until(ctx, t, "the cluster is finalised", poll.DefaultLimit, func() error {
 				_, err := w.op.Cluster.Finalise(ctx, connect.NewRequest(&rppv1.FinaliseRequest{}))

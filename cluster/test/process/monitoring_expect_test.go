@@ -5,7 +5,9 @@ package process
 import (
 	"errors"
 	"fmt"
+	"io"
 	"math"
+	"net/http"
 	"os"
 	"regexp"
 	"slices"
@@ -27,7 +29,7 @@ type reading struct {
 	log    string
 }
 
-// read reads a node. Only an identity gets the metrics of tenants. A node that has ended has no series.
+// read reads a node. A node that has ended has no series.
 func (w *watched) read(p *instance) (r reading, err error) {
 	log, err := os.ReadFile(p.data + ".log")
 	if r.log = string(log); err != nil {
@@ -38,7 +40,7 @@ func (w *watched) read(p *instance) (r reading, err error) {
 		return r, nil
 	default:
 	}
-	page, err := w.operator.Page(w.ctx, p.listen.API, "/metrics")
+	page, err := w.metricsOf(p)
 	if err != nil {
 		return r, err
 	}
@@ -51,6 +53,19 @@ func (w *watched) read(p *instance) (r reading, err error) {
 		}
 	}
 	return r, nil
+}
+
+// metricsOf asks a voter as an operator, because its status port omits the metrics of tenants.
+func (w *watched) metricsOf(p *instance) ([]byte, error) {
+	if strings.HasPrefix(p.name, "voter") {
+		return w.operator.Page(w.ctx, p.listen.API, "/metrics")
+	}
+	resp, err := (&http.Client{Timeout: time.Minute}).Get("http://" + p.listen.HTTP + "/metrics")
+	if err != nil {
+		return nil, err
+	}
+	defer resp.Body.Close()
+	return io.ReadAll(resp.Body)
 }
 
 // sum adds the series that a selector such as name{label="value"} matches.

@@ -3,15 +3,21 @@
 package process
 
 import (
-	"cmp"
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
 	"time"
 
 	"connectrpc.com/connect"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/test/process/netlab"
@@ -125,6 +131,35 @@ func partitionMinority(r *rig) {
 	}
 }
 
+// statusWithJobs asks a node as an operator, because its status port names no jobs. It connects from the node's own
+// host, which no partition prevents.
+func (r *rig) statusWithJobs(p *process) (s health.NodeStatus, err error) {
+	dir := datadir.Dir(r.people["operator"]).Identity()
+	certificate, err := tls.LoadX509KeyPair(filepath.Join(dir, "node.crt"), filepath.Join(dir, "node.key"))
+	if err != nil {
+		return s, err
+	}
+	roots := x509.NewCertPool()
+	pem, err := os.ReadFile(filepath.Join(dir, "ca.crt"))
+	if err != nil {
+		return s, err
+	}
+	roots.AppendCertsFromPEM(pem)
+	client := newPages(p.host)
+	client.Transport.(*http.Transport).ForceAttemptHTTP2 = true
+	client.Transport.(*http.Transport).TLSClientConfig = &tls.Config{Certificates: []tls.Certificate{certificate}, RootCAs: roots, ServerName: "lab.rpp.internal"}
+	resp, err := client.Get("https://" + p.address() + "/status/node")
+	if err != nil {
+		return s, err
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return s, fmt.Errorf("/status/node: %s", resp.Status)
+	}
+	err = json.NewDecoder(resp.Body).Decode(&s)
+	return s, err
+}
+
 // partitionWorker cuts workers off while they prove: they start nothing after their leases have expired.
 func partitionWorker(r *rig) {
 	r.startSize(8, 512)
@@ -132,13 +167,10 @@ func partitionWorker(r *rig) {
 		p := r.busy()
 		r.isolate(p)
 		time.Sleep(lease + time.Second)
-		// Only an identity sees the jobs, and only the worker's own host reaches it now.
-		local := r.callFrom(p.host, "operator", p.address())
 		last := map[string]string{} // what each device ran when the leases had expired
 		if err := r.await("the end of the isolated worker's last proof", func() bool {
-			var s health.NodeStatus
-			page, err := local.Page(r.t.Context(), p.address(), "/status/node")
-			if err = cmp.Or(err, json.Unmarshal(page, &s)); err != nil {
+			s, err := r.statusWithJobs(p)
+			if err != nil {
 				r.t.Fatalf("%s: %v", p.name, err)
 			}
 			idle := true

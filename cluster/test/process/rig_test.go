@@ -245,14 +245,9 @@ func (r *rig) addresses(first int) []string {
 
 // callAt opens a person's access through these nodes.
 func (r *rig) callAt(person string, addresses ...string) *caller.Caller {
-	return r.callFrom(r.client, person, addresses...)
-}
-
-// callFrom opens a person's access on a host.
-func (r *rig) callFrom(host *netlab.Host, person string, addresses ...string) *caller.Caller {
 	c, err := caller.Open(caller.Options{
 		Dir: r.people[person], Addresses: addresses, Disk: identity.OS, Now: time.Now, Rand: rand.Reader,
-		Dial: func(ctx context.Context, address string) (net.Conn, error) { return host.Dial(ctx, "tcp", address) },
+		Dial: func(ctx context.Context, address string) (net.Conn, error) { return r.client.Dial(ctx, "tcp", address) },
 	})
 	if err != nil {
 		r.t.Fatal(err)
