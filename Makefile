@@ -235,7 +235,7 @@ gate-shards: ## share proofs among workers while shards move, rows are corrupted
 		join ./cluster/test/process TestJoinGate \
 		large-key ./cluster/test/process TestLargeKeyGate \
 		shared-key ./cluster/test/process TestSharedKeyGate \
-		handle ./cluster/test/process TestHandleGate \
+		rust-key ./cluster/test/process TestRustKeyGate \
 		random-splits ./prover/driver TestRandomSplitsGiveTheWholeProof \
 		random-takeovers ./prover/driver TestRandomTakeoversGiveTheWholeProof \
 		random-joins ./prover/decode TestHelpersThatJoinAndLeaveGiveTheWholeProof

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Compares the proofs of the crate rpp-p3 with those of the oldest releases of Plonky3 that it allows:
 #   scripts/oldest_test.sh
-# Cargo.lock has the newest release for each module, so no other test compiles 0.6.1 or 0.9.0-rc.1.
+# Cargo.lock has the newest release for each module, so no other test compiles 0.9.0-rc.1.
 # RPP_NODE names the engine, bin/rpp-node by default. The script needs jq and perl.
 # CARGO_TARGET_DIR may name a folder that keeps the compiled dependencies between runs.
 set -euo pipefail

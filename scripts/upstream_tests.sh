@@ -28,7 +28,9 @@ if ! RPP_NODE=$(command -v "${RPP_NODE:-$root/bin/rpp-node}"); then
   exit 2
 fi
 RPP_NODE=$(realpath -- "$RPP_NODE")
-export RPP_NODE RPP_FALLBACK=unsupported
+# Some of the hiding tests have buses without blinding, or trees without salts.
+export RPP_NODE RPP_FALLBACK=unsupported RPP_ACCEPT_WEAKNESS=revealed-bus,short-salt
+expected=$crate/conformance/expected-fallbacks.txt
 
 # Each line holds the name and the folder of a downloaded crate of this version.
 downloaded=$(cargo metadata --locked --format-version 1 --manifest-path "$crate/Cargo.toml" |
@@ -122,12 +124,14 @@ EOF
 
 # Runs each test in a process of its own, and writes one line for each proof to $calls.
 run_tests() {
-  local program=$1 test passed=0 failed=0
+  local program=$1 test engine passed=0 failed=0
   : > "$calls"
   for test in $(comm -23 <("$program" --list | sed -n 's/: test$//p' | sort) \
     <("$program" --list --ignored | sed -n 's/: test$//p' | sort)); do
     : > "$project/report"
-    if RPP_REPORT=$project/report "$program" --exact "$test" > "$project/log" 2>&1; then
+    engine=on
+    if grep -qxF "$test disabled" "$expected"; then engine=off; fi
+    if RPP_ENGINE=$engine RPP_REPORT=$project/report "$program" --exact "$test" > "$project/log" 2>&1; then
       passed=$((passed + 1))
     else
       failed=$((failed + 1))
@@ -146,14 +150,14 @@ report() {
     $2 == "engine" { engine++; next }
     {
       others++
-      verdict = (($1, $3) in expected) ? "expected" : "UNEXPECTED"
+      verdict = (($1, $2 == "fallback" ? $3 : $2) in expected) ? "expected" : "UNEXPECTED"
       if (verdict != "expected") unexpected++
       if (!seen[$0]++) printf "%s %s in %s (%s): %s\n", verdict, $2, $1, $3, $4
     }
     END {
       printf "The engine made %d proofs. %d calls fell back, %d of them unexpectedly.\n", engine, others, unexpected
       exit (unexpected > 0 || engine == 0)
-    }' "$crate/conformance/expected-fallbacks.txt" "$calls"
+    }' "$expected" "$calls"
 }
 
 write_tests

@@ -25,11 +25,11 @@ func throughputCell(column string) cell { return cellOf("throughput", "pruning/`
 // These are the rows of the tables about the caller.
 const (
 	plonky3Row    = "Plonky3's set-up"
-	lightRow      = "light set-up, which saves a handle of 2 KiB"
-	firstRow      = "a first proof with that handle, which sends the values"
-	laterRow      = "a later proof with that handle"
+	lightRow      = "light set-up, which saves a key of 2 KiB"
+	firstRow      = "a first proof with that key, which sends the values"
+	laterRow      = "a later proof with that key"
 	plainRow      = "a proof of the same circuit without preprocessed columns"
-	laterRatioRow = "a later proof with a handle ÷ a proof without preprocessed columns"
+	laterRatioRow = "a later proof with a key ÷ a proof without preprocessed columns"
 )
 
 var proverMeasurements = []measurement{
@@ -129,8 +129,8 @@ var clusterMeasurements = []measurement{
 		},
 	},
 	{
-		Name: "handle", About: "the light set-up and later calls of a Rust program",
-		Package: processTests, Test: "TestMeasureHandle", Needs: []string{needLinux, "cargo"},
+		Name: "key", About: "the light set-up and later calls of a Rust program",
+		Package: processTests, Test: "TestMeasureKey", Needs: []string{needLinux, "cargo"},
 		Figures: []figure{
 			{Name: "set-up", About: "CPU time of the light set-up ÷ Plonky3's set-up", Cell: cellOf("caller-ratios", "light set-up ÷ Plonky3's set-up", "ratio of CPU times")},
 			{Name: "call", About: "CPU time of a later proof ÷ a proof without preprocessed columns", Cell: cellOf("caller-ratios", laterRatioRow, "ratio of CPU times")},
@@ -144,18 +144,6 @@ var clusterMeasurements = []measurement{
 			{Name: "first-peak", About: "peak memory of a first proof", Unit: mebibytes, Worse: neither, Cell: cellOf("caller", firstRow, "peak memory")},
 			{Name: "later-peak", About: "peak memory of a later proof", Unit: mebibytes, Cell: cellOf("caller", laterRow, "peak memory")},
 			{Name: "plain-peak", About: "peak memory of a proof without preprocessed columns", Unit: mebibytes, Cell: cellOf("caller", plainRow, "peak memory")},
-		},
-	},
-	{
-		Name: "key", About: "the key of a Rust program against the handle of a light set-up",
-		Package: processTests, Test: "TestMeasureKey", Needs: []string{needLinux, "cargo"},
-		Figures: []figure{
-			{Name: "set-up", About: "CPU time of a key's set-up ÷ a handle's set-up", Limit: 1.1},
-			{Name: "call", About: "CPU time of a later proof with a key ÷ with a handle", Limit: 1.1},
-			{Name: "key-peak", About: "peak memory of a key's set-up", Unit: mebibytes, Worse: neither},
-			{Name: "handle-peak", About: "peak memory of a handle's set-up", Unit: mebibytes, Worse: neither},
-			{Name: "key-call-peak", About: "peak memory of a later proof with a key", Unit: mebibytes, Worse: neither},
-			{Name: "handle-call-peak", About: "peak memory of a later proof with a handle", Unit: mebibytes, Worse: neither},
 		},
 	},
 	{

@@ -21,6 +21,3 @@ mod symbolic;
 
 pub use body::calls::public::*;
 pub use symbolic::QuotientAir;
-
-/// Whether the hiding PCS holds a lock across parallel work.
-const CAN_DEADLOCK: bool = true;

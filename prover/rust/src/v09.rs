@@ -17,6 +17,3 @@ mod p3;
 mod symbolic;
 
 pub use body::calls::public::*;
-
-/// Whether the hiding PCS holds a lock across parallel work.
-const CAN_DEADLOCK: bool = false;

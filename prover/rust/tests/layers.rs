@@ -5,10 +5,11 @@ use std::fs;
 use std::path::Path;
 
 /// The directories of `src` and of `src/release`, from the lowest layer to the highest.
-const LAYERS: [&str; 7] = [
+const LAYERS: [&str; 8] = [
     "base",
     "format",
     "estimate",
+    "weakness",
     "export",
     "transport",
     "set_up",

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use super::weakness::Weakness;
+
 /// The reason for which the engine made no proof.
 ///
 /// The text of an error is its cause. [`code`](Self::code) identifies the kind of error for
@@ -37,6 +39,16 @@ pub enum Error {
         /// The name of the unbalanced bus. A local lookup has the name of its table.
         bus: Option<String>,
         /// The same facts as a sentence.
+        reason: String,
+        /// What the user can do.
+        remedy: String,
+    },
+    /// The circuit or its configuration has a [known weakness](crate#weaknesses) that the caller has not accepted.
+    #[non_exhaustive]
+    Weak {
+        /// The kind of weakness.
+        weakness: Weakness,
+        /// Its place and its cause.
         reason: String,
         /// What the user can do.
         remedy: String,
@@ -95,13 +107,14 @@ pub enum Error {
 impl Error {
     /// Returns a code for the kind of error, which stays the same in all versions of the crate.
     ///
-    /// The codes are `unsupported`, `invalid`, `unsatisfied`, `too-large`, `unavailable`,
+    /// The codes are `unsupported`, `invalid`, `unsatisfied`, `weak`, `too-large`, `unavailable`,
     /// `refused`, `engine`, `rejected`, `timed-out` and `cancelled`.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Unsupported { .. } => "unsupported",
             Self::Invalid { .. } => "invalid",
             Self::Unsatisfied { .. } => "unsatisfied",
+            Self::Weak { .. } => "weak",
             Self::TooLarge { .. } => "too-large",
             Self::Unavailable { .. } => "unavailable",
             Self::Refused { .. } => "refused",
@@ -118,6 +131,7 @@ impl Error {
             Self::Unsupported { remedy, .. }
             | Self::Invalid { remedy, .. }
             | Self::Unsatisfied { remedy, .. }
+            | Self::Weak { remedy, .. }
             | Self::TooLarge { remedy, .. }
             | Self::Unavailable { remedy, .. }
             | Self::Refused { remedy, .. } => remedy,
@@ -133,6 +147,11 @@ impl Error {
                  the files that RPP_DUMP=DIR writes, which contain the witness."
             }
         }
+    }
+
+    /// Returns the cause, the code and the remedy, for a warning or a panic.
+    pub(crate) fn in_full(&self) -> String {
+        format!("{self} [{}]. {}", self.code(), self.remedy())
     }
 
     /// Reports whether the prover has found that the preprocessed values do not give their commitment.
@@ -154,6 +173,30 @@ impl Error {
         Self::Invalid {
             reason: reason.into(),
             remedy: "Correct the arguments of the call.".into(),
+        }
+    }
+
+    /// Refuses a weakness. The remedy says how to remove it, and this function adds how to accept it.
+    pub(crate) fn weak(weakness: Weakness, problem: &str, remedy: &str) -> Self {
+        let accept = format!("Prover::accept_weakness(Weakness::{weakness:?})");
+        let (risk, consent) = match weakness {
+            Weakness::LowSecurity => (
+                "a false statement could have a valid proof",
+                "call Prover::with_security_floor".to_owned(),
+            ),
+            _ if weakness.leaks() => (
+                "the proof could reveal the witness",
+                format!("set RPP_ACCEPT_WEAKNESS={weakness}, or call {accept}"),
+            ),
+            _ => (
+                "a false statement could have a valid proof",
+                format!("call {accept}"),
+            ),
+        };
+        Self::Weak {
+            weakness,
+            reason: format!("{risk}: {problem} ({weakness})"),
+            remedy: format!("{remedy} To accept the risk, {consent}."),
         }
     }
 
@@ -189,6 +232,7 @@ impl fmt::Display for Error {
         let (Self::Unsupported { reason, .. }
         | Self::Invalid { reason, .. }
         | Self::Unsatisfied { reason, .. }
+        | Self::Weak { reason, .. }
         | Self::TooLarge { reason, .. }
         | Self::Unavailable { reason, .. }
         | Self::Refused { reason, .. }

@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
 use std::time::{Duration, Instant};
 
 use super::settings;
+use super::weakness::Accepted;
 use crate::Error;
 
 /// Counts the calls of `stop_engine`.
@@ -50,6 +51,8 @@ pub(crate) struct Limits {
     pub priority: i32,
     /// The most workers of a cluster that may share a proof, or 0 for no limit.
     pub max_workers: u8,
+    /// The weaknesses that the program has accepted.
+    pub accepted: Accepted,
 }
 
 impl Limits {
@@ -87,6 +90,11 @@ impl Deadline {
         let limits = [self.limits.max_workers, settings::max_workers()];
         let workers = limits.into_iter().filter(|&limit| limit != 0).min();
         (left, self.limits.priority, workers.unwrap_or(0).into())
+    }
+
+    /// Returns the weaknesses despite which this call makes a proof, including those of `RPP_ACCEPT_WEAKNESS`.
+    pub(crate) fn accepted(&self) -> Accepted {
+        self.limits.accepted.union(settings::accepted_weaknesses())
     }
 
     /// Returns an error if the call must end. After one error, every later check fails too.

@@ -5,6 +5,7 @@ use std::num::NonZero;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
+use super::weakness::{Accepted, Weakness};
 use super::{host, warning};
 
 /// Returns a variable without the spaces and quotes around it, unless nothing else remains.
@@ -107,6 +108,24 @@ pub(crate) fn max_workers() -> u8 {
         let workers = value.to_str().and_then(|text| text.parse().ok());
         workers.unwrap_or(1)
     })
+}
+
+/// Returns the weaknesses that `RPP_ACCEPT_WEAKNESS` names. An unknown name accepts nothing.
+pub(crate) fn accepted_weaknesses() -> Accepted {
+    let value = variable("RPP_ACCEPT_WEAKNESS").unwrap_or_default();
+    let value = value.to_string_lossy().to_ascii_lowercase();
+    let mut accepted = Accepted::default();
+    for name in value.split(',').map(str::trim) {
+        match Weakness::named(name) {
+            Some(weakness) => accepted = accepted.with(weakness),
+            None if name.is_empty() => {}
+            None => warning::once(&format!(
+                "RPP_ACCEPT_WEAKNESS has the unknown name {name:?}. The names are {}.",
+                Weakness::ALL.map(Weakness::name).join(", ")
+            )),
+        }
+    }
+    accepted
 }
 
 /// Returns a path that keeps its meaning when the program changes its directory.

@@ -14,11 +14,6 @@ pub(crate) fn air(name: &str) -> String {
     split(&short(name)).0.to_owned()
 }
 
-/// Names a table by its position and by the type of its AIR.
-pub(crate) fn table(position: usize, air_type: &str) -> String {
-    format!("table {position} ({})", air(air_type))
-}
-
 /// Splits the name of a generic type into its head and its arguments.
 pub(crate) fn split(name: &str) -> (&str, Vec<&str>) {
     let Some((head, rest)) = name.split_once('<') else {

@@ -58,9 +58,3 @@ fn write(message: &str) {
     // Unlike `eprintln!`, this does not panic if standard error is closed.
     let _ = std::io::stderr().write_all(format!("rpp-p3: warning: {message}\n").as_bytes());
 }
-
-/// Returns the keys of the warnings about a topic so far.
-#[cfg(test)]
-pub(crate) fn keys(topic: &str) -> BTreeSet<String> {
-    SEEN.lock().unwrap().get(topic).cloned().unwrap_or_default()
-}

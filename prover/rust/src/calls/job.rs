@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::de::DeserializeOwned;
 
-use super::pending::Ticket;
+use super::ticket::Ticket;
 use crate::Error;
 
 /// Upstream's verifier, together with a clone of the key and the public values.
@@ -28,7 +28,7 @@ impl<P> Job<P> {
         Self { ticket, verify }
     }
 
-    /// Returns the ID that `rpp-node validator proofs` shows, or `None` for a local proof.
+    /// Returns the ID that `rpp-node jobs` shows, or `None` for a local proof.
     pub fn id(&self) -> Option<String> {
         self.ticket.job_id()
     }

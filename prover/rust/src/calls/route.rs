@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use serde::de::DeserializeOwned;
 
-use super::pending::{Source, Ticket};
+use super::ticket::{Source, Ticket};
+use super::weaknesses::{self, checked_outline};
 use crate::Error;
 use crate::base::limits::{Deadline, Limits};
 use crate::base::panics::guarded;
@@ -13,9 +14,9 @@ use crate::base::settings;
 use crate::base::statistics::{Outcome, record};
 use crate::export::call::{Call, preprocessed_rows};
 use crate::export::dump::Dump;
+use crate::export::key;
 use crate::export::reading::Accuracy;
-use crate::export::{handle, masking, weakness};
-use crate::format::definition::{Encoded, Outline};
+use crate::format::definition::Encoded;
 use crate::transport::engine;
 use crate::transport::replay::Replay;
 use crate::transport::verdict::{Verifier, accept};
@@ -55,6 +56,13 @@ impl Route {
         }
     }
 
+    /// Returns another route that also accepts the weaknesses of this one.
+    pub(crate) fn moved_to(&self, other: &Self) -> Self {
+        let mut route = other.clone();
+        route.limits.accepted = route.limits.accepted.union(self.limits.accepted);
+        route
+    }
+
     /// Returns the identity of the cluster, if there is one.
     pub(crate) fn identity(&self) -> Option<&Path> {
         match &self.place {
@@ -69,20 +77,18 @@ impl Route {
         call: &dyn Call,
         verify: &Verifier<'_, P>,
     ) -> Result<P, Error> {
-        weakness::warn(call);
+        weaknesses::warn(call, self.limits.begin().accepted());
         self.attempt(call, &mut Dump::write(call), verify)
     }
 
-    /// Hands a call to the cluster. Without a cluster, the engine proves it at once.
+    /// Hands the call of a key to the cluster. Without a cluster, the engine proves it at once.
     pub(crate) fn submit<P>(&self, call: &dyn Call) -> Result<Ticket<P>, Error> {
         let _span = tracing::info_span!("submit to rpp-node").entered();
         self.check_destination(call)?;
         let deadline = &self.limits.begin();
-        // The proof is verified too late for a second attempt.
-        call.reading().require(Accuracy::Exact);
-        weakness::warn(call);
         let dump = Dump::write(call);
-        let (outline, threads) = (checked_outline(call)?, engine_threads(call));
+        let outline = checked_outline(call, deadline.accepted())?;
+        let threads = engine_threads(call);
         let submitted = match self.identity() {
             Some(identity) => {
                 engine::submit(identity, call, &outline, threads, deadline).map(|(id, encoded)| {
@@ -140,22 +146,22 @@ impl Route {
         }
     }
 
-    /// Returns the error of a call, unless a stale handle explains it.
+    /// Returns the error of a call, unless a stale key explains it.
     fn explain(&self, call: &dyn Call, error: Error) -> Error {
-        let Some(handle) = call.reading().handle() else {
+        let Some(state) = call.reading().key() else {
             return error;
         };
-        // This machine's engine has the handle's own values. A cluster may have a damaged copy instead.
+        // This machine's engine has the key's own values. A cluster may have a damaged copy instead.
         if self.place == Place::Local && error.blames_commitment() {
-            return handle::another_commitment();
+            return key::another_commitment();
         }
         if !matches!(error, Error::Unsatisfied { .. }) {
             return error;
         }
         // A prover that has the old values finds a correct trace of the new circuit invalid.
         let values = || preprocessed_rows(call, &call.outline()?);
-        match guarded(|| handle.check_values(handle::words_checksum(&values()?))) {
-            Ok(Err(cause)) if handle::is_stale(&cause) => cause,
+        match guarded(|| state.check_values(key::words_checksum(&values()?))) {
+            Ok(Err(cause)) if key::is_stale(&cause) => cause,
             _ => error,
         }
     }
@@ -189,18 +195,12 @@ fn unverified_proof(
     replay: Option<&Replay>,
     deadline: &Deadline,
 ) -> Result<(Vec<u8>, Encoded), Error> {
-    let (outline, threads) = (checked_outline(call)?, engine_threads(call));
+    let outline = checked_outline(call, deadline.accepted())?;
+    let threads = engine_threads(call);
     match cluster {
         Some(identity) => engine::prove_in_cluster(identity, call, &outline, threads, deadline),
         None => engine::prove(call, &outline, threads, replay, deadline),
     }
-}
-
-/// Returns the outline of a call that keeps the rules of hiding.
-pub(super) fn checked_outline(call: &dyn Call) -> Result<Outline<'_>, Error> {
-    let outline = call.outline()?;
-    masking::check(call, &outline)?;
-    Ok(outline)
 }
 
 pub(super) fn engine_threads(call: &dyn Call) -> usize {

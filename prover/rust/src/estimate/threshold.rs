@@ -2,6 +2,8 @@
 //!
 //! The engine does the same work in less time, but a call also pays for the export, the round trip
 //! and the verification, which hardly shrink with the height. The first call also starts the engine.
+//! The comparison is with upstream's prover alone, although the crate verifies that proof too.
+//! Only the engine makes hiding proofs, so they need no estimate.
 //! The constants have the unit of the module `kernels`, and those for arithmetic hold for AVX2.
 
 pub(crate) mod set_up;
@@ -25,13 +27,8 @@ const TRACE_CELL: f64 = 18.0;
 const MESSAGE: f64 = 160.0;
 /// The hashes for each row of an extended trace besides the cells: Merkle nodes, short leaves and FRI.
 const ROW_HASHES: f64 = 4.0;
-/// The further hashes for each row of a Merkle tree for lookups or for the random polynomial.
+/// The further hashes for each row of a Merkle tree for lookups.
 const TREE_HASHES: f64 = 2.0;
-/// The matrices of a typical table that hiding gives random columns and salts: the trace, the
-/// random polynomial, and eight quotient chunks.
-const MASKED_MATRICES: f64 = 10.0;
-/// Upstream's work on one thread for each cell of a hiding trace, which it copies beside a random cell.
-const MASKED_CELL: f64 = 6.0;
 
 /// The round trip to the engine, and the engine's own start on a proof.
 const ROUND_TRIP: f64 = 1_000_000.0;
@@ -130,8 +127,6 @@ struct Work {
     row_arithmetic: f64,
     hashed_cells: f64,
     node_hashes: f64,
-    /// The cells of the traces, if the proof hides.
-    masked_cells: f64,
     /// The extended cells of the preprocessed columns, which the engine computes at its first proof.
     preprocessed_cells: f64,
     /// The leaves of the Merkle tree over the preprocessed columns.
@@ -145,24 +140,16 @@ impl Work {
     fn of(outline: &Outline<'_>) -> Self {
         let (parameters, mut work) = (&outline.parameters, Self::default());
         let power = |exponent: u32| f64::from(exponent).exp2();
-        let (mask_columns, mask_hashes) = parameters.hiding.map_or((0.0, 0.0), |hiding| {
-            let each = f64::from(hiding.random_codewords) + f64::from(hiding.salt);
-            (MASKED_MATRICES * each, TREE_HASHES)
-        });
         for shape in &outline.shapes {
-            let log_committed = shape.log_height + parameters.log_masking();
-            let log_rows = log_committed.saturating_add(parameters.log_blowup);
+            let log_rows = shape.log_height.saturating_add(parameters.log_blowup);
             let (rows, messages) = (power(log_rows), shape.messages as f64);
-            let width = shape.width as f64 + mask_columns;
+            let width = shape.width as f64;
             let lookup_hashes = if shape.messages > 0 { TREE_HASHES } else { 0.0 };
             work.cell_arithmetic += rows * (EXTENDED_CELL * width + MESSAGE * messages)
-                + power(log_committed) * TRACE_CELL * shape.width as f64;
+                + power(shape.log_height) * TRACE_CELL * shape.width as f64;
             work.row_arithmetic += rows * ROW;
             work.hashed_cells += rows * width;
-            work.node_hashes += rows * (ROW_HASHES + mask_hashes + lookup_hashes);
-            if parameters.hiding.is_some() {
-                work.masked_cells += power(shape.log_height) * shape.width as f64;
-            }
+            work.node_hashes += rows * (ROW_HASHES + lookup_hashes);
             if shape.preprocessed_width > 0 {
                 work.preprocessed_cells += rows * shape.preprocessed_width as f64;
                 work.preprocessed_rows = work.preprocessed_rows.max(rows);
@@ -224,13 +211,6 @@ impl Work {
 /// The engine receives the level of the Merkle tree that is two levels above the leaves. Shorter tables enter above that level.
 fn rehashed_share(outline: &Outline<'_>) -> f64 {
     const UPPER_NODES: f64 = 0.05;
-    if outline
-        .parameters
-        .hiding
-        .is_some_and(|hiding| hiding.salt == 0)
-    {
-        return 1.0; // Such a tree is not read.
-    }
     let shapes = || outline.preprocessed_shapes().map(|(_, shape)| shape);
     let tallest = shapes().map(|shape| shape.log_height).fold(0, u32::max);
     let cells =
@@ -249,7 +229,6 @@ pub(crate) struct Estimate {
     saving: u64,
     /// The further cost of the engine's first proof.
     start: u64,
-    pub large: bool,
 }
 
 impl Estimate {
@@ -266,7 +245,7 @@ impl Estimate {
         ) + work.attempts * transcript.upstream(build.upstream);
         let large = upstream > LARGE_WORK;
         let parallel = upstream / useful_threads(build.upstream_threads);
-        let upstream = (parallel + MASKED_CELL * work.masked_cells) * rust;
+        let upstream = parallel * rust;
 
         let hash = |hash: Hash| hash.engine(build.engine);
         let engine = work.time(parameters, &Arithmetic::engine(build.engine, prime), hash)
@@ -293,7 +272,6 @@ impl Estimate {
         Self {
             saving: saving as u64,
             start: start as u64,
-            large,
         }
     }
 
@@ -326,7 +304,7 @@ static MISSED_SAVINGS: AtomicU64 = AtomicU64::new(0);
 mod tests {
     use super::Set::{Avx2, Avx512, Neon, NeonSha3, Scalar};
     use super::*;
-    use crate::format::scheme::{Challenger, Grinding, Hiding, Kind};
+    use crate::format::scheme::{Challenger, Grinding, Kind};
 
     pub(super) fn parameters(suite: Suite, log_blowup: u32) -> Parameters {
         Parameters {
@@ -380,6 +358,7 @@ mod tests {
             width,
             preprocessed_width,
             messages,
+            opens_next: false,
             rows: &[],
             public_values: Vec::new(),
         });
@@ -395,6 +374,7 @@ mod tests {
             width,
             preprocessed_width: 0,
             messages: 0,
+            opens_next: false,
             rows: &[],
             public_values: Vec::new(),
         }];
@@ -442,26 +422,20 @@ mod tests {
         // The speed program's projects. The last column says whether the engine is faster on one thread and on two threads.
         let (keccak, poseidon2) = (Suite::Keccak, Suite::Poseidon2Width16);
         let cases = [
-            (poseidon2, 2, 50, false, 14, 50, 4, [true, true]),
-            (keccak, 1, 100, false, 13, 164, 0, [true, false]),
-            (keccak, 2, 50, false, 10, 11920, 0, [true, true]),
-            (keccak, 3, 160, true, 9, 3086, 0, [true, true]),
-            (Suite::KeccakBytes, 3, 48, true, 8, 343, 0, [false, false]),
-            (poseidon2, 4, 48, true, 7, 261, 0, [false, false]),
+            (poseidon2, 2, 50, 14, 50, 4, [true, true]),
+            (keccak, 1, 100, 13, 164, 0, [true, false]),
+            (keccak, 2, 50, 10, 11920, 0, [true, true]),
         ];
-        for (suite, log_blowup, queries, hides, log_height, width, messages, faster) in cases {
+        for (suite, log_blowup, queries, log_height, width, messages, faster) in cases {
             let mut parameters = parameters(suite, log_blowup);
             parameters.queries = queries;
             parameters.grinding.query = 16;
-            parameters.hiding = hides.then_some(Hiding {
-                random_codewords: 4,
-                salt: 4,
-            });
             let shapes = vec![Shape {
                 log_height,
                 width,
                 preprocessed_width: 0,
                 messages,
+                opens_next: false,
                 rows: &[],
                 public_values: Vec::new(),
             }];
@@ -520,8 +494,11 @@ mod tests {
                 ..build(Scalar, Scalar)
             };
             let first = first_height(&configured, Suite::Keccak).unwrap();
-            assert!(estimate(&configured, parameters(Suite::Keccak, 1), first, 261).large);
-            assert!(!estimate(&configured, parameters(Suite::Keccak, 1), first - 1, 261).large);
+            let saving = |log_height| {
+                estimate(&configured, parameters(Suite::Keccak, 1), log_height, 261).saving
+            };
+            assert_eq!(saving(first), u64::MAX);
+            assert!(saving(first - 1) < u64::MAX);
         }
     }
 
@@ -593,21 +570,5 @@ mod tests {
         assert!(is_small(Avx2, Avx2));
         assert!(!is_small(Scalar, Avx2));
         assert!(!is_small(Avx512, Avx512));
-    }
-
-    #[test]
-    fn hiding_counts_as_more_work() {
-        let saving = |hiding| {
-            let parameters = Parameters {
-                hiding,
-                ..parameters(Suite::Keccak, 4)
-            };
-            estimate(&build(Avx2, Avx2), parameters, 9, 261).saving
-        };
-        let hiding = Hiding {
-            random_codewords: 4,
-            salt: 4,
-        };
-        assert!(saving(Some(hiding)) > 2 * saving(None));
     }
 }

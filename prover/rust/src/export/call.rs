@@ -4,10 +4,8 @@ use crate::Error;
 use crate::base::checksum::checksum;
 use crate::base::host;
 use crate::base::panics::{air_panicked, guarded};
-use crate::export::exports::Export;
-use crate::export::handle::{stale, words_checksum};
+use crate::export::key::{stale, words_checksum};
 use crate::export::reading::{Accuracy, Reading};
-use crate::export::summary::{LookupWidths, Masking};
 use crate::format::definition::{Circuit, Encoded, Outline, Shape, Table, encode};
 use crate::format::scheme::Hashing;
 
@@ -25,11 +23,11 @@ pub(crate) trait Call {
     /// Returns the encoded commitment to the preprocessed columns, or nothing.
     fn commitment(&self) -> Result<Vec<u8>, Error>;
 
-    /// Describes the call if it hides, whatever its configuration is.
-    fn masking(&self) -> Option<Masking>;
+    /// Reports whether the configuration hides, even if the engine does not support it.
+    fn hides(&self) -> bool;
 
-    /// Describes the lookups, whatever the configuration is.
-    fn lookups(&self) -> Vec<LookupWidths<'_>>;
+    /// Returns the tables with only their lookups and the nodes of those. This evaluates no AIR.
+    fn lookups(&self) -> Vec<Table>;
 
     /// Says why upstream's prover makes no valid proof of this circuit, if only the engine does.
     fn upstream_defect(&self) -> Option<String>;
@@ -68,26 +66,13 @@ pub(crate) fn export(call: &dyn Call, outline: &Outline<'_>) -> Result<Encoded, 
             hashing: call.hashing()?,
             commitment: call.commitment()?,
         };
-        let evaluate = || {
-            let values_checksum = match call.reading().handle() {
-                Some(handle) => handle.record.values,
-                None => values_checksum(call, outline),
-            };
-            Ok(Export {
-                tables: call.tables()?,
-                values_checksum,
-            })
-        };
-        let export = match &call.reading().prepared {
-            Some(prepared) => prepared.get(outline, evaluate)?,
-            None => evaluate()?.into(),
-        };
-        Ok(encode(
-            outline,
-            &circuit,
-            &export.tables,
-            export.values_checksum,
-        ))
+        Ok(match call.reading().key() {
+            Some(key) => encode(outline, &circuit, &key.tables, key.record.values),
+            None => {
+                let values_checksum = values_checksum(call, outline);
+                encode(outline, &circuit, &call.tables()?, values_checksum)
+            }
+        })
     })
     .map_err(air_panicked)?
 }
@@ -141,7 +126,7 @@ pub(crate) fn preprocessed_rows(
         {
             Ok(rows)
         }
-        _ if call.reading().handle().is_some() => Err(stale(format!(
+        _ if call.reading().key().is_some() => Err(stale(format!(
             "the preprocessed columns of table {table} have another size"
         ))),
         _ => Err(Error::unsupported(format!(
@@ -162,9 +147,9 @@ pub(crate) fn preprocessed_values(
     let parameters = &outline.parameters;
     let (words, shapes) = (parameters.prime.words(), outline.preprocessed_shapes());
     let mut values = preprocessed_rows(call, outline)?;
-    if let Some(handle) = call.reading().handle() {
-        handle.check_values(words_checksum(&values))?;
-        values.extend(handle.key.draw_salts());
+    if let Some(key) = call.reading().key() {
+        key.check_values(words_checksum(&values))?;
+        values.extend(key.spec.draw_salts());
     } else if parameters.salt() > 0 {
         // Upstream panics unless the parameters are those of the prover's data.
         call.reading().require(Accuracy::Exact);

@@ -13,8 +13,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use crate::Error;
 use crate::base::debug_text::Fields;
-use crate::export::exports::Exports;
-use crate::export::handle::Handle;
+use crate::export::key::KeyState;
 use crate::export::stand_in::StandIn;
 
 /// A PCS with at most this many cached numbers is read at every call.
@@ -64,8 +63,8 @@ pub(crate) struct Reading {
     pub stand_in: Option<Result<Arc<StandIn>, Error>>,
     /// Why the stand-in may serve the call only on this machine.
     pub not_for_cluster: Option<Error>,
-    /// A call of a prepared circuit takes its tables from here.
-    pub prepared: Option<Arc<Exports>>,
+    /// The call of a key takes its parameters and its tables from here.
+    key: Option<Arc<KeyState>>,
 }
 
 impl Reading {
@@ -76,15 +75,17 @@ impl Reading {
         }
     }
 
-    /// Returns this reading for a call of a prepared circuit.
-    pub(crate) fn of(self, exports: &Arc<Exports>) -> Self {
-        let prepared = Some(exports.clone());
-        Self { prepared, ..self }
+    /// Returns the reading for a call of a key.
+    pub(crate) fn of(key: &Arc<KeyState>) -> Self {
+        Self {
+            key: Some(key.clone()),
+            ..Self::default()
+        }
     }
 
-    /// Returns the handle of a circuit that has a light set-up.
-    pub(crate) fn handle(&self) -> Option<&Handle> {
-        self.prepared.as_ref()?.handle()
+    /// Returns the key that makes the call, if there is one.
+    pub(crate) fn key(&self) -> Option<&KeyState> {
+        self.key.as_deref()
     }
 
     /// Raises the accuracy of the fields that this call gets from now on.

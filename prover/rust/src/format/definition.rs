@@ -1,9 +1,13 @@
 //! Encodes the body of a definition and the statement.
 
-use super::Put;
-use super::graph::{Node, NodeId};
+use super::graph::{Node, NodeId, Operation};
 use super::prime::Prime;
 use super::scheme::{Hashing, Parameters, put_scheme};
+use super::{Put, saturate};
+
+/// The most nodes of a table, and the most bytes of a body, that the engine reads.
+const MAX_NODES: usize = 1 << 22;
+const MAX_BODY_BYTES: usize = 64 << 20;
 
 /// The dimensions and the trace of a table, which are known without evaluating its AIR.
 pub(crate) struct Shape<'a> {
@@ -12,6 +16,8 @@ pub(crate) struct Shape<'a> {
     pub preprocessed_width: usize,
     /// The number of lookup messages in each row.
     pub messages: usize,
+    /// Whether a proof opens the table at a second point, for its next row or its lookups.
+    pub opens_next: bool,
     /// The words of the caller's own trace, whose cells may exceed the modulus.
     pub rows: &'a [u32],
     pub public_values: Vec<u32>,
@@ -93,31 +99,24 @@ pub(crate) struct Encoded {
     pub values_checksum: u64,
 }
 
+/// Encodes a definition that fixes its periodic columns, so that a statement cannot replace them.
+///
+/// Columns that exceed the limits of a definition stay out of it. `rpp-node` then proves the circuit, but does not verify it by default.
 pub(crate) fn encode(
     outline: &Outline<'_>,
     circuit: &Circuit,
     tables: &[Table],
     values_checksum: u64,
 ) -> Encoded {
-    let tables: Vec<_> = outline.shapes.iter().zip(tables).collect();
+    let mut body = encode_body(outline, circuit, tables, Periodic::Fixed);
+    if body.len() > MAX_BODY_BYTES {
+        body = encode_body(outline, circuit, tables, Periodic::Unfixed);
+    }
 
     let prime = outline.parameters.prime;
-    let (body_version, statement_version) = match (prime, outline.parameters.hiding) {
-        (Prime::Goldilocks, _) => (3, 2),
-        (_, Some(_)) => (2, 1),
-        (_, None) => (1, 1),
-    };
-
-    let mut body = b"RPPCIRC".to_vec();
-    body.push(body_version);
-    put_scheme(&mut body, &outline.parameters, &circuit.hashing);
-    body.list(&tables, |out, (shape, table)| {
-        put_table(out, prime, shape, table)
-    });
-    body.bytes(&circuit.commitment);
-
+    let tables: Vec<_> = outline.shapes.iter().zip(tables).collect();
     let mut statement = b"RPPSTMT".to_vec();
-    statement.push(statement_version);
+    statement.push(if prime == Prime::Goldilocks { 2 } else { 1 });
     statement.list(&tables, |out, (shape, table)| {
         out.word(shape.log_height);
         out.elements(prime, &shape.public_values);
@@ -135,6 +134,57 @@ pub(crate) fn encode(
     }
 }
 
+/// Whether a definition has the values of the periodic columns.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Periodic {
+    Fixed,
+    Unfixed,
+}
+
+/// Encodes the body of a definition.
+pub(crate) fn encode_body(
+    outline: &Outline<'_>,
+    circuit: &Circuit,
+    tables: &[Table],
+    periodic: Periodic,
+) -> Vec<u8> {
+    let prime = outline.parameters.prime;
+    let mut body = b"RPPCIRC".to_vec();
+    body.push(match (prime, outline.parameters.hiding) {
+        (Prime::Goldilocks, _) => 3,
+        (_, Some(_)) => 2,
+        (_, None) => 1,
+    });
+    put_scheme(&mut body, &outline.parameters, &circuit.hashing);
+    let tables: Vec<_> = outline.shapes.iter().zip(tables).collect();
+    body.list(&tables, |out, (shape, table)| {
+        let groups = match periodic {
+            Periodic::Fixed => periodic_groups(prime, table),
+            Periodic::Unfixed => Vec::new(),
+        };
+        put_table(out, prime, shape, table, &groups)
+    });
+    body.bytes(&circuit.commitment);
+    body
+}
+
+/// Returns the nodes that fix the periodic columns of a table: each column's node twice, and then its values.
+fn periodic_groups(prime: Prime, table: &Table) -> Vec<Node> {
+    let mut groups = Vec::new();
+    for (index, column) in table.periodic.iter().enumerate() {
+        let values = column.chunks(prime.words());
+        if table.nodes.len() + groups.len() + 2 + values.len() > MAX_NODES {
+            continue;
+        }
+        groups.extend([(Operation::Periodic, saturate(index), 0); 2]);
+        groups.extend(values.map(|words| {
+            let high = words.get(1).copied().unwrap_or(0);
+            (Operation::Constant, words[0], high)
+        }));
+    }
+    groups
+}
+
 /// Encodes the outline of a circuit, whose tables have their widths, but no constraints or preprocessed columns.
 pub(crate) fn encode_outline(outline: &Outline<'_>, hashing: Hashing) -> Encoded {
     let bare_shape = |shape: &Shape<'_>| Shape {
@@ -142,6 +192,7 @@ pub(crate) fn encode_outline(outline: &Outline<'_>, hashing: Hashing) -> Encoded
         width: shape.width,
         preprocessed_width: 0,
         messages: 0,
+        opens_next: false,
         rows: &[],
         public_values: Vec::new(),
     };
@@ -157,7 +208,7 @@ pub(crate) fn encode_outline(outline: &Outline<'_>, hashing: Hashing) -> Encoded
     encode(&bare, &circuit, &tables, 0)
 }
 
-fn put_table(out: &mut Vec<u8>, prime: Prime, shape: &Shape<'_>, table: &Table) {
+fn put_table(out: &mut Vec<u8>, prime: Prime, shape: &Shape<'_>, table: &Table, groups: &[Node]) {
     out.bytes(table.name.as_bytes());
     out.size(shape.width);
     out.size(shape.public_values.len() / prime.words());
@@ -170,11 +221,12 @@ fn put_table(out: &mut Vec<u8>, prime: Prime, shape: &Shape<'_>, table: &Table) 
     });
     out.word(u32::from(table.opens_next_main) | u32::from(table.opens_next_preprocessed) << 1);
     out.size(table.log_chunks);
-    out.list(&table.nodes, |out, &(operation, a, b)| {
+    out.size(table.nodes.len() + groups.len());
+    for &(operation, a, b) in table.nodes.iter().chain(groups) {
         out.word(operation as u32);
         out.word(a);
         out.word(b);
-    });
+    }
     out.words(&table.constraints);
     out.list(&table.lookups, |out, column| {
         out.word(column.kind as u32);

@@ -1,4 +1,4 @@
-//! The saved form of a key or a handle, as `docs/formats/handle.md` of rpp-node specifies it.
+//! The saved form of a key, as `docs/formats/handle.md` of rpp-node specifies it.
 
 use std::hash::Hasher;
 
@@ -85,7 +85,7 @@ mod tests {
     const GOLDEN: &[u8] = include_bytes!("../../tests/data/v1.handle");
 
     #[test]
-    fn a_saved_handle_is_read_only_when_it_is_whole() {
+    fn a_saved_key_is_read_only_when_it_is_whole() {
         let record = Record::decode(GOLDEN).unwrap();
         assert_eq!((record.release, &record.degree_bits[..]), (8, &[6][..]));
         assert_eq!(record.encode(), GOLDEN);

@@ -38,6 +38,18 @@ impl Prime {
         }
     }
 
+    /// Returns the integer that the words of an element stand for. `high` is 0 in a 31-bit field.
+    pub(crate) fn decode(self, low: u32, high: u32) -> u64 {
+        let modulus = self as u64;
+        let value = u64::from(high) << 32 | u64::from(low);
+        // A Montgomery word is the value times 2^32.
+        let halve = |x: u64| (x + (x & 1) * modulus) / 2;
+        match self {
+            Self::Goldilocks => value % modulus,
+            _ => (0..32).fold(value % modulus, |x, _| halve(x)),
+        }
+    }
+
     /// Returns the bytes of whole elements with every element below the modulus.
     ///
     /// Upstream's arithmetic for Goldilocks leaves any 64-bit value in memory. Few traces have
@@ -59,6 +71,17 @@ impl Prime {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn decoding_undoes_encoding() {
+        for prime in [Prime::KoalaBear, Prime::BabyBear, Prime::Goldilocks] {
+            for value in [0, 1, 1 << 30, prime as u64 - 1] {
+                let words = prime.encode(&[value]);
+                let high = words.get(1).copied().unwrap_or(0);
+                assert_eq!(prime.decode(words[0], high), value);
+            }
+        }
+    }
 
     #[test]
     fn exactly_the_cells_from_the_modulus_on_are_reduced() {

@@ -141,7 +141,7 @@ pub(crate) struct Hashing {
     pub cap_heights: [u32; 2],
     /// Either none or five permutations.
     pub permutations: Vec<Permutation>,
-    /// A warning, if one of the permutations is weakened.
+    /// The problem, if one of the permutations is weakened.
     pub weakness: Option<String>,
     pub start: Transcript,
 }

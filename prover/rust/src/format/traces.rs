@@ -95,6 +95,7 @@ mod tests {
             width: rows.len(),
             preprocessed_width: 0,
             messages: 0,
+            opens_next: false,
             rows,
             public_values: Vec::new(),
         });

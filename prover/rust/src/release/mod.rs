@@ -10,4 +10,4 @@ mod set_up;
 
 pub(super) mod calls;
 
-use super::{CAN_DEADLOCK, DISABLED_HASHES, data, facts, p3, symbolic};
+use super::{DISABLED_HASHES, data, facts, p3, symbolic};

@@ -25,7 +25,7 @@ pub(crate) fn wants_engine(outline: &Outline<'_>, build: &Build) -> bool {
 /// Warns that upstream commits because the engine has failed, or panics if that is not allowed.
 #[track_caller]
 pub(crate) fn fall_back(error: &Error) {
-    let cause = format!("{error} [{}]. {}", error.code(), error.remedy());
+    let cause = error.in_full();
     if settings::fallback_mode() == FallbackMode::Off {
         let message = format!("the engine made no set-up, and RPP_FALLBACK is off: {cause}");
         refuse(false, &message);

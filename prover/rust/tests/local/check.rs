@@ -1,13 +1,13 @@
 //! The check finds the mistakes that an AIR can make.
 
-use super::circuits::{PORTS, PREPROCESSED, ROWS, config};
+use super::circuits::{Config, PORTS, PREPROCESSED, ROWS, config_with_queries};
 use super::goldilocks;
 use super::p3::air::{Air, AirBuilder, BaseAir, WindowAccess};
 use super::p3::field::PrimeCharacteristicRing;
 use super::p3::goldilocks::Goldilocks;
 use super::p3::lookup::{Count, InteractionBuilder, LookupBus, PermutationCheckBus};
 use super::p3::matrix::dense::RowMajorMatrix;
-use super::rpp::{check, check_strict};
+use super::rpp::check;
 use super::symbolic::Periodic;
 use rpp_p3::{CheckError, Error};
 
@@ -107,6 +107,10 @@ impl<AB: AirBuilder<F: Send> + InteractionBuilder> Air<AB> for Draft {
     }
 }
 
+fn config() -> Config {
+    config_with_queries(160, 2)
+}
+
 fn codes(result: Result<(), CheckError>) -> String {
     match result {
         Ok(()) => String::new(),
@@ -121,6 +125,7 @@ fn each_mistake_has_its_code_in_both_fields() {
     let wide = goldilocks::config(1, Goldilocks::ZERO);
     for (draft, expected) in [
         (Draft::Correct, ""),
+        (Draft::FreeSwitch, "optional-lookup"),
         (Draft::LastRowIsPadding, unread),
         (Draft::PeriodEndsWithZero, unread),
         (Draft::PeriodsExcludeEachOther, unread),
@@ -128,31 +133,22 @@ fn each_mistake_has_its_code_in_both_fields() {
         (Draft::EqualsItself, "always-true"),
         (Draft::SelectorAsNumber, "selector-as-number"),
         (Draft::FreeCount, "unbounded-count"),
-        (Draft::CountIsFreeOnTheLastRow, "unbounded-count"),
+        (Draft::CountIsFreeOnTheLastRow, "unbounded-count optional-lookup"),
         (Draft::CountOfMinusOne, "cancelled-lookup"),
         (Draft::ReceiveFromTable, "cancelled-lookup"),
         (Draft::HiddenLargeCount, "count-above-weight"),
         (Draft::WrongBus, "one-sided-bus"),
     ] {
         assert_eq!(codes(check(&config(), &[draft], &[])), expected, "{draft:?}");
-        assert_eq!(codes(check(&wide, &[draft], &[])), expected, "{draft:?}");
+        assert_eq!(codes(check(&wide, &[draft], &["security-floor:0"])), expected, "{draft:?}");
     }
 }
 
 #[test]
 fn correct_circuits_pass_as_a_whole() {
-    check_strict(&config(), &[PREPROCESSED], &[]).unwrap();
-    check_strict(&config(), &PORTS, &[]).unwrap();
+    check(&config(), &[PREPROCESSED], &[]).unwrap();
+    check(&config(), &PORTS, &[]).unwrap();
     assert_eq!(codes(check(&config(), &PORTS[..1], &[])), "one-sided-bus");
-}
-
-#[test]
-fn an_advisory_warning_fails_only_the_strict_check() {
-    let airs = [Draft::FreeSwitch];
-    check(&config(), &airs, &[]).unwrap();
-    assert_eq!(codes(check_strict(&config(), &airs, &[])), "optional-lookup");
-    check_strict(&config(), &airs, &["optional-lookup"]).unwrap();
-    check_strict(&config(), &[Draft::Correct], &[]).unwrap();
 }
 
 #[test]

@@ -7,18 +7,25 @@ use p3_field_08::{Field, PrimeCharacteristicRing};
 use p3_keccak_air_08::KeccakAir;
 use p3_koala_bear_08::GenericPoseidon2LinearLayersKoalaBear as Layers;
 use p3_poseidon2_air_08::{Poseidon2Air, RoundConstants, VectorizedPoseidon2Air};
-use rpp_p3::v08::check_strict;
+use rpp_p3::v08::{check, set_stand_in};
+use rpp_p3::{CheckError, Error};
 
-use crate::v08::circuits::{F, PORTS, PREPROCESSED, config};
+use crate::isolation::Isolated;
+use crate::stand_in::own_config;
+use crate::v08::circuits::{Config, F, PORTS, PREPROCESSED, config_with_queries};
+
+fn config() -> Config {
+    config_with_queries(200, 2)
+}
 
 #[test]
 fn keccak_has_no_findings() {
-    check_strict(&config(), &[KeccakAir {}], &[]).unwrap();
+    check(&config(), &[KeccakAir {}], &[]).unwrap();
 }
 
 #[test]
 fn blake3_has_no_findings() {
-    check_strict(&config(), &[Blake3Air {}], &[]).unwrap();
+    check(&config(), &[Blake3Air {}], &[]).unwrap();
 }
 
 #[test]
@@ -27,15 +34,32 @@ fn poseidon2_has_no_findings() {
     let rounds = |first: usize| from_fn(|round| from_fn(|i| constant(first + 16 * round + i)));
     let constants = || RoundConstants::new(rounds(20), from_fn(constant), rounds(84));
     let single = Poseidon2Air::<F, Layers, 16, 3, 0, 4, 20>::new(constants());
-    check_strict(&config(), &[single], &[]).unwrap();
+    check(&config(), &[single], &[]).unwrap();
     let vectorized = VectorizedPoseidon2Air::<F, Layers, 16, 3, 0, 4, 20, 8>::new(constants());
-    check_strict(&config(), &[vectorized], &[]).unwrap();
+    check(&config(), &[vectorized], &[]).unwrap();
 }
 
 #[test]
 fn a_bus_that_a_masked_proof_reveals_is_found() {
     let config = crate::hiding::config(4, 2);
-    check_strict(&config, &[PREPROCESSED], &[]).unwrap();
-    let report = check_strict(&config, &PORTS, &[]).unwrap_err();
+    check(&config, &[PREPROCESSED], &["security-floor:0"]).unwrap();
+    let report = check(&config, &PORTS, &["security-floor:0"]).unwrap_err();
     assert!(report.to_string().contains("[revealed-bus]"), "{report}");
+}
+
+#[test]
+fn a_configuration_that_cannot_be_read_fails_the_check() {
+    Isolated::new().warns(&[], || {
+        let check = |allowed| check(&own_config(), &[PREPROCESSED], allowed);
+        let unread = check(&[]).unwrap_err();
+        assert!(matches!(
+            unread,
+            CheckError::Failed(Error::Unsupported { .. })
+        ));
+        check(&["not-checked", "low-security"]).unwrap();
+
+        set_stand_in(&own_config(), &crate::v08::circuits::config());
+        let report = check(&["not-checked"]).unwrap_err().to_string();
+        assert!(report.contains("[low-security]"), "{report}");
+    });
 }

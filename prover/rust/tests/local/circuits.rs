@@ -16,6 +16,7 @@ use super::p3::matrix::dense::RowMajorMatrix;
 use super::p3::merkle_tree::MerkleTreeMmcs;
 use super::p3::symmetric::{CompressionFunctionFromHasher, SerializingHasher};
 use super::p3::uni_stark::{PreprocessedProverData, StarkConfig, setup_preprocessed};
+use super::rpp::Prover;
 use super::symbolic::Periodic;
 
 pub type F = super::p3::koala_bear::KoalaBear;
@@ -36,12 +37,17 @@ pub const ROWS: usize = 32;
 
 /// Returns a PCS without grinding, so that a statement has exactly one proof.
 pub fn pcs<V, E>(cap_height: usize) -> Pcs<V, E> {
+    pcs_with(cap_height, 2, 2)
+}
+
+fn pcs_with<V, E>(cap_height: usize, queries: usize, log_blowup: usize) -> Pcs<V, E> {
     let trees = |cap_height| {
         let nodes = CompressionFunctionFromHasher::new(Keccak256Hash);
         Trees::new(SerializingHasher::new(Keccak256Hash), nodes, cap_height)
     };
     let mut fri = FriParameters::new_testing(ExtensionMmcs::new(trees(0)), 0);
     (fri.commit_proof_of_work_bits, fri.query_proof_of_work_bits) = (0, 0);
+    (fri.num_queries, fri.log_blowup) = (queries, log_blowup);
     TwoAdicFriPcs::new(Radix2Bowers, trees(cap_height), fri)
 }
 
@@ -54,6 +60,25 @@ pub fn config_with_cap(cap_height: usize) -> Config {
         pcs(cap_height),
         Challenger::from_hasher(b"tests".to_vec(), Keccak256Hash),
     )
+}
+
+pub fn config_with_queries(queries: usize, log_blowup: usize) -> Config {
+    Config::new(
+        pcs_with(1, queries, log_blowup),
+        Challenger::from_hasher(b"tests".to_vec(), Keccak256Hash),
+    )
+}
+
+/// Returns a prover whose keys accept the few queries of these tests.
+#[cfg_attr(not(feature = "rand_chacha"), allow(dead_code))]
+pub fn local() -> Prover {
+    Prover::local().unwrap().with_security_floor(0)
+}
+
+/// Is `local` for a verifier.
+#[cfg_attr(not(feature = "rand_chacha"), allow(dead_code))]
+pub fn verifier() -> Prover {
+    Prover::without_engine().with_security_floor(0)
 }
 
 /// Gives the results of Plonky3 0.6 and 0.7, which cannot fail, and those of later releases one form.

@@ -14,7 +14,9 @@ use serde::Serialize;
 
 use crate::hiding::{self, prove_hiding};
 use crate::isolation::{Isolated, assert_outcomes, prove_tiny, scratch};
-use crate::v08::circuits::{Counter, F, PLAIN, PREPROCESSED, Port, ROWS, config};
+use crate::v08::circuits::{Counter, F, PLAIN, PORTS, PREPROCESSED, Port, ROWS, config, local};
+
+const LOG_ROWS: usize = ROWS.ilog2() as usize;
 
 pub fn rpp_node() -> Command {
     Command::new(std::env::var_os("RPP_NODE").unwrap_or("rpp-node".into()))
@@ -89,23 +91,23 @@ fn place(error: Option<Error>) -> [Option<usize>; 3] {
 
 /// Every kind of call gives the proof of local mode.
 fn assert_same_proofs(cluster: &Prover) {
-    let (config, local, publics) = (config(), Prover::local().unwrap(), [F::ZERO]);
+    let (local, publics) = (local(), [F::ZERO]);
     let trace = Counter::trace;
     assert_eq!(
-        bytes(prove(&config, &PLAIN, trace(), &publics).unwrap()),
-        bytes(local.prove(&config, &PLAIN, trace(), &publics).unwrap())
+        bytes(prove(&config(), &PLAIN, trace(), &publics).unwrap()),
+        bytes(local.prove(&config(), &PLAIN, trace(), &publics).unwrap())
     );
 
-    let (air, data) = (&PREPROCESSED, Counter::setup(&config));
     let traces = [Port::trace(0..ROWS), Port::trace((0..ROWS).rev())];
-    let (instances, batch_data) = Port::batch(&config, &traces);
     let [remote, here] = [cluster, &local].map(|prover| {
-        let uni = prover.submit_with_preprocessed(&config, air, trace(), &publics, Some(&data));
-        let batch = prover.submit_batch(&config, &instances, &batch_data);
+        let key = prover.setup_uni(config(), PREPROCESSED, LOG_ROWS).unwrap();
+        let uni = key.submit(&trace(), &publics);
+        let key = prover.setup(config(), PORTS, &[LOG_ROWS; 2]).unwrap();
+        let batch = key.submit(&traces, &[Vec::new(), Vec::new()]);
         (uni.unwrap(), batch.unwrap())
     });
-    assert_eq!(remote.0.job_id().map(|id| id.len()), Some(64));
-    assert_eq!(here.0.job_id(), None);
+    assert_eq!(remote.0.id().map(|id| id.len()), Some(64));
+    assert_eq!(here.0.id(), None);
     assert_eq!(
         bytes(remote.1.wait().unwrap()),
         bytes(here.1.wait().unwrap())
@@ -118,12 +120,13 @@ fn assert_same_proofs(cluster: &Prover) {
 
 /// A broken trace is located as in local mode.
 fn assert_broken_rows_are_named(cluster: &Prover) {
-    let config = config();
+    let key = cluster.setup_uni(config(), PLAIN, LOG_ROWS).unwrap();
     let mut trace = Counter::trace();
     trace.row_mut(5)[1] = F::ONE;
-    let pending = cluster.submit(&config, &PLAIN, trace, &[F::ZERO]).unwrap();
-    assert_eq!(place(pending.wait().err()), [Some(0), Some(5), Some(1)]);
+    let job = key.submit(&trace, &[F::ZERO]).unwrap();
+    assert_eq!(place(job.wait().err()), [Some(0), Some(5), Some(1)]);
 
+    let config = config();
     let mut traces = [Port::trace(0..ROWS), Port::trace(0..ROWS)];
     traces[1].row_mut(9)[2] = F::ONE;
     let (instances, data) = Port::batch(&config, &traces);
@@ -132,14 +135,10 @@ fn assert_broken_rows_are_named(cluster: &Prover) {
 }
 
 /// Hiding jobs are attached. They finish while the program does something else, and each has its own masks.
-fn assert_hiding_handles_work(cluster: &Prover) {
-    let config = hiding::config(4, 2);
-    let (data, _) = hiding::setup(&config);
-    let (air, publics) = (&PREPROCESSED, [F::ZERO]);
-    let submit = |trace| {
-        let pending = cluster.submit_with_preprocessed(&config, air, trace, &publics, Some(&data));
-        pending.unwrap()
-    };
+fn assert_hiding_jobs_work(cluster: &Prover) {
+    let key = cluster.setup_uni(hiding::config(4, 2), PREPROCESSED, LOG_ROWS);
+    let key = key.unwrap();
+    let submit = |trace| key.submit(&trace, &[F::ZERO]).unwrap();
     let mut broken = Counter::trace();
     broken.row_mut(5)[1] = F::ONE;
     let [first, broken, second] = [Counter::trace(), broken, Counter::trace()].map(submit);
@@ -156,7 +155,8 @@ fn a_cluster_proves_and_the_engine_stands_in_for_it() {
         .env("RPP_REPORT", &report);
     let warnings = ["below-floor", "[unavailable]"];
     test.warns(&warnings, || {
-        let (dev, cluster) = (Dev::start(&data), Prover::cluster(&identity).unwrap());
+        let dev = Dev::start(&data);
+        let cluster = Prover::cluster(&identity).unwrap().with_security_floor(0);
         let failure = || {
             let result = cluster.prove(&config(), &PLAIN, Counter::trace(), &[F::ZERO]);
             result.err().map(|error| error.code())
@@ -170,7 +170,7 @@ fn a_cluster_proves_and_the_engine_stands_in_for_it() {
         assert_same_proofs(&cluster);
         assert_broken_rows_are_named(&cluster);
         prove_hiding();
-        assert_hiding_handles_work(&cluster);
+        assert_hiding_jobs_work(&cluster);
 
         drop(dev);
         prove_tiny();

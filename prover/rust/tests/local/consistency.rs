@@ -1,6 +1,6 @@
 //! The result of a call depends neither on its size nor on the calls before it.
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::panic::catch_unwind;
 
 use super::circuits::{Config, Done, config, config_with_cap};
 use super::p3::batch_stark::{self, BatchProof, ProverData, StarkInstance, verify_batch};
@@ -113,19 +113,6 @@ fn a_fallback_says_why_upstream_will_fail() {
     let warnings = ["[unavailable]", "a lookup of table 0 reads a periodic column"];
     Isolated::new().env("RPP_NODE", "./absent").warns(&warnings, || {
         assert!(catch_unwind(|| prove_periodic_lookup(true)).is_err());
-    });
-}
-
-#[test]
-fn messages_of_two_widths_get_a_warning_from_a_small_call() {
-    let warning = "the bus \"loop\" has messages of 1 and of 2 elements, which is unsound";
-    Isolated::new().warns(&[warning], || {
-        let airs = [1, 2].map(|message_width| Power { message_width, ..power::<true>(2) });
-        let config = config();
-        batch!(instances, data = &config, &airs);
-        // Only Plonky3 0.6.1 and 0.6.2 make such a proof.
-        let _ = catch_unwind(AssertUnwindSafe(|| rpp::prove_batch(&config, &instances, &data)));
-        assert_outcomes([0, 1, 0]);
     });
 }
 

@@ -7,7 +7,7 @@ use rpp_p3::v06::Prover;
 use crate::cluster::{Dev, remove_floor};
 use crate::fallback::impostor;
 use crate::isolation::{Isolated, scratch};
-use crate::v06::circuits::{Counter, Done, F, PLAIN, PREPROCESSED, config, config_with_cap};
+use crate::v06::circuits::{Counter, Done, F, PLAIN, PREPROCESSED, ROWS, config, config_with_cap};
 use crate::v06::power::{Power, batch, power};
 
 #[test]
@@ -23,10 +23,11 @@ fn every_way_to_a_proof_gives_upstreams_bytes() {
         Prover::local(),
         Prover::cluster(directory.join("validator-dev")),
     ] {
-        let prover = prover.unwrap();
-        let pending = prover.submit_with_preprocessed(&config, air, trace(), &publics, data);
+        let prover = prover.unwrap().with_security_floor(0);
+        let key = prover.setup_uni(self::config(), PREPROCESSED, ROWS.ilog2() as usize);
+        let job = key.unwrap().submit(&trace(), &publics);
         let direct = prover.prove_with_preprocessed(&config, air, trace(), &publics, data);
-        for proof in [direct, pending.unwrap().wait()] {
+        for proof in [direct, job.unwrap().wait()] {
             assert_eq!(
                 postcard::to_allocvec(&proof.unwrap()),
                 postcard::to_allocvec(&expected)

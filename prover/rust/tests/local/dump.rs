@@ -9,9 +9,11 @@ use p3_field_08::PrimeCharacteristicRing;
 use rpp_p3::v08::{Prover, prove_with_preprocessed};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
+use crate::cluster::rpp_node;
 use crate::hiding::{self, SEED};
 use crate::isolation::{Isolated, assert_outcomes, prove_tiny, scratch};
 use crate::v08::circuits::{Counter, F, PREPROCESSED, config};
+use crate::v08::power::{Power, power};
 
 const WITNESS: &str = "contain the witness";
 
@@ -100,6 +102,40 @@ fn the_files_of_a_hiding_call_have_the_salts_but_not_the_seed() {
         &dumps(&directory)[0],
         &["--seed-file", seed.to_str().unwrap()],
     );
+}
+
+#[test]
+fn a_statement_cannot_replace_the_periodic_values_of_a_definition() {
+    let directory = scratch();
+    let test = Isolated::new().env("RPP_DUMP", &directory);
+    test.warns(&[WITNESS], || {
+        // The constraints do not read the period, so both calls have the same proof.
+        for period in [2, 4] {
+            let air = Power {
+                period,
+                ..power::<false>(8)
+            };
+            rpp_p3::v08::prove(&config(), &air, air.trace(), &[]).unwrap();
+        }
+    });
+    let stems = dumps(&directory);
+    let accepts = |stem: &Path| {
+        let mut verify = rpp_node();
+        verify.args(["verify", "--security-floor", "0"]);
+        verify
+            .arg("--circuit")
+            .arg(stems[0].with_extension("circuit"));
+        verify
+            .arg("--statement")
+            .arg(stem.with_extension("statement"));
+        verify
+            .arg(stem.with_extension("proof"))
+            .output()
+            .unwrap()
+            .status
+            .success()
+    };
+    assert_eq!([accepts(&stems[0]), accepts(&stems[1])], [true, false]);
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use p3_field_08::PrimeCharacteristicRing;
 use p3_matrix_08::dense::RowMajorMatrix;
 use rpp_p3::Error;
-use rpp_p3::v08::{Prover, prove};
+use rpp_p3::v08::{Prover, prove, prove_with_preprocessed};
 
 use crate::isolation::{Isolated, assert_outcomes};
 use crate::v08::circuits::{Counter, F, PLAIN, PREPROCESSED, Port, ROWS, config};
@@ -83,13 +83,23 @@ fn assert_behaves_as_upstream(air: &Counter, trace: &RowMajorMatrix<F>, publics:
 }
 
 #[test]
-fn after_a_broken_trace_upstream_behaves_as_always() {
-    Isolated::new()
-        .env("RPP_FALLBACK", "unsupported")
-        .warns(&["row 5"], || {
-            assert_behaves_as_upstream(&PLAIN, &broken_trace(), &[F::ZERO]);
-            assert_outcomes([0, 0, 1]);
+fn no_invalid_proof_of_upstream_is_returned() {
+    // Upstream's prover notices a broken trace in a debug build, but it never notices a wrong commitment.
+    for (name, value, warnings) in [
+        ("RPP_FALLBACK", "on", &[][..]),
+        ("RPP_FALLBACK", "unsupported", &["E236-preprocessed-values"]),
+        ("RPP_NODE", "./absent", &[]),
+    ] {
+        let stderr = Isolated::new().env(name, value).warns(warnings, || {
+            let (config, trace) = (config(), Counter::trace());
+            let mut data = Counter::setup(&config);
+            data.commitment = Vec::from_iter(data.commitment.roots().iter().rev().copied()).into();
+            let prove =
+                || prove_with_preprocessed(&config, &PREPROCESSED, trace, &[F::ZERO], Some(&data));
+            assert!(catch_unwind(AssertUnwindSafe(prove)).is_err());
         });
+        assert!(stderr.contains("has made an invalid proof"), "{stderr}");
+    }
 }
 
 #[test]

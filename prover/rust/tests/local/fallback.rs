@@ -146,8 +146,8 @@ fn an_old_binary_is_a_mismatch_and_its_complaint_is_hidden() {
 #[test]
 fn a_newer_protocol_is_a_mismatch() {
     assert_mismatch(
-        r"printf 'RPPPIPE\014\015' >&0",
-        "it speaks versions 12 to 13",
+        r"printf 'RPPPIPE\015\016' >&0",
+        "it speaks versions 13 to 14",
     );
 }
 
@@ -157,9 +157,27 @@ fn an_engine_of_version_1_gets_no_hiding_call() {
     let test = Isolated::new()
         .env("RPP_FALLBACK", "unsupported")
         .env("RPP_NODE", binary);
-    test.warns(&["too old for hiding proofs"], || {
-        prove_hiding();
-        assert_outcomes([0, 0, 1]);
+    let stderr = test.warns(&[], || assert!(catch_unwind(prove_hiding).is_err()));
+    assert!(stderr.contains("too old for hiding proofs"), "{stderr}");
+}
+
+#[test]
+fn an_engine_that_does_not_check_the_blinding_gets_no_shared_bus() {
+    let binary = impostor(r"printf 'RPPPIPE\001\013' >&0; exec cat");
+    Isolated::new().env("RPP_NODE", binary).warns(&[], || {
+        let air = Power {
+            message_width: 1,
+            ..power::<true>(32)
+        };
+        let (config, airs) = (hiding::config(4, 2), [air.clone(), air]);
+        batch!(instances, data = &config, &airs);
+        for prover in [Prover::local(), Prover::cluster("me")] {
+            let error = prover
+                .unwrap()
+                .prove_batch(&config, &instances, &data)
+                .err();
+            assert!(error.unwrap().to_string().contains("blinds its buses"));
+        }
     });
 }
 
@@ -210,21 +228,6 @@ fn a_slow_engine_is_used_as_soon_as_it_has_started() {
     });
 }
 
-/// In a debug build, a hiding call is small only with the least table and blow-up.
-fn make_small_hiding_call() {
-    let air = power::<false>(16);
-    prove(&hiding::config_with_blowup(4, 1, 1), &air, air.trace(), &[]).unwrap();
-}
-
-#[test]
-fn a_small_hiding_proof_warns_about_the_generator_once() {
-    Isolated::new().warns(&["generator now makes the masks"], || {
-        make_small_hiding_call();
-        make_small_hiding_call();
-        assert_outcomes([0, 2, 0]);
-    });
-}
-
 #[test]
 fn a_hiding_batch_goes_to_the_engine_however_small_it_is() {
     Isolated::new().warns(&[], || {
@@ -241,30 +244,25 @@ fn refusals_for_memory_cost_one_warning_that_says_what_changes() {
     let test = Isolated::new()
         .env("RPP_FALLBACK", "unsupported")
         .env("RPP_MEMORY_LIMIT", "1KiB");
-    let stderr = test.warns(&["Plonky3 usually needs more memory"], || {
+    test.warns(&["Plonky3 usually needs more memory"], || {
         for rows in [32, 256] {
-            prove(
-                &hiding::config(4, 2),
-                &PLAIN,
-                Counter::trace_with(rows),
-                &[F::ZERO],
-            )
-            .unwrap();
+            prove(&config(), &PLAIN, Counter::trace_with(rows), &[F::ZERO]).unwrap();
         }
         assert_outcomes([0, 0, 2]);
     });
-    assert!(stderr.contains("generator now makes the masks"), "{stderr}");
 }
 
 #[test]
 fn a_flood_of_warnings_hides_no_other_kind() {
     let mut expected = vec!["[invalid]"; 100];
-    expected.extend(["Further warnings", "generator now makes the masks"]);
+    expected.extend(["Further warnings", "unknown name \"short\""]);
     Isolated::new().warns(&expected, || {
         for rows in 129..256 {
             let _ =
                 catch_unwind(|| prove(&config(), &PLAIN, Counter::trace_with(rows), &[F::ZERO]));
         }
-        make_small_hiding_call();
+        // SAFETY: No other thread of this process reads the environment.
+        unsafe { std::env::set_var("RPP_ACCEPT_WEAKNESS", "short") };
+        prove_tiny();
     });
 }

@@ -25,7 +25,9 @@ fn every_kind_of_call_gives_upstreams_bytes() {
             like.prove(&config, &PLAIN, trace.clone(), &PUBLICS)
                 .unwrap(),
             prover
-                .prepare(&config, &PLAIN, None)
+                .with_security_floor(0)
+                .setup_uni(config.clone(), PLAIN, ROWS.ilog2() as usize)
+                .unwrap()
                 .prove(&trace, &PUBLICS)
                 .unwrap(),
         ];
@@ -80,7 +82,7 @@ fn one_worker_and_four_workers_give_the_bytes_of_local_mode() {
                 config(4, Goldilocks::from_u8(start)),
                 trace(rows, unreduced),
             );
-            let expected = local.prove_borrowed(&config, &PLAIN, &trace, &PUBLICS, None);
+            let expected = local.prove(&config, &PLAIN, trace.clone(), &PUBLICS);
             let proof = prove(&config, &PLAIN, trace, &PUBLICS).unwrap();
             assert!(bytes(proof) == bytes(expected.unwrap()));
             timeline(&identity)

@@ -1,11 +1,14 @@
 //! Hiding proofs: they are fresh, and what upstream refuses is refused in the same way.
 
+use p3_air_08::{Air, BaseAir, WindowAccess};
 use p3_batch_stark_08::{ProverData, StarkInstance, verify_batch};
 use p3_commit_08::ExtensionMmcs;
 use p3_dft_08::Radix2Bowers;
 use p3_field_08::PrimeCharacteristicRing;
 use p3_fri_08::{FriParameters, HidingFriPcs};
 use p3_keccak_08::Keccak256Hash;
+use p3_lookup_08::InteractionBuilder;
+use p3_matrix_08::dense::RowMajorMatrix;
 use p3_merkle_tree_08::MerkleTreeHidingMmcs;
 use p3_symmetric_08::{CompressionFunctionFromHasher, SerializingHasher};
 use p3_uni_stark_08::{
@@ -19,7 +22,6 @@ use rpp_p3::v08::{Prover, prove, prove_batch, prove_with_preprocessed};
 use crate::isolation::{Isolated, assert_outcomes};
 use crate::v08::circuits::{
     Challenge, Challenger, Counter, F, ON_PREPROCESSED, PLAIN, PORTS, PREPROCESSED, Port, ROWS,
-    Trees,
 };
 
 pub const SEED: &[u8; 32] = b"this seed must stay in memory...";
@@ -110,7 +112,8 @@ fn two_uni_proofs_share_only_the_preprocessed_commitment() {
 
 #[test]
 fn two_batch_proofs_share_no_commitment() {
-    Isolated::new().env("RPP_FALLBACK", "off").warns(&[], || {
+    let test = Isolated::new().env("RPP_ACCEPT_WEAKNESS", "revealed-bus");
+    test.warns(&[], || {
         let traces = [Port::trace(0..ROWS), Port::trace((0..ROWS).rev())];
         let instances = [0, 1].map(|table| StarkInstance {
             air: &PORTS[table],
@@ -128,21 +131,6 @@ fn two_batch_proofs_share_no_commitment() {
         assert_ne!(a.permutation.unwrap(), b.permutation.unwrap());
         assert_ne!(a.quotient_chunks, b.quotient_chunks);
         assert_ne!(a.random.unwrap(), b.random.unwrap());
-        assert_outcomes([2, 0, 0]);
-    });
-}
-
-#[test]
-fn trees_without_salts_cost_one_warning() {
-    Isolated::new().warns(&["the Merkle trees do not hide"], || {
-        let trees = Trees::<F>::new(Leaves::new(Keccak256Hash), Nodes::new(Keccak256Hash), 0);
-        let config = StarkConfig::<_, Challenge, _>::new(pcs(trees, 4, 2, 2), challenger());
-        let prover = Prover::local().unwrap();
-        for _ in 0..2 {
-            prover
-                .prove(&config, &PLAIN, Counter::trace(), &[F::ZERO])
-                .unwrap();
-        }
         assert_outcomes([2, 0, 0]);
     });
 }
@@ -172,7 +160,7 @@ fn a_refusal_is_upstreams_own_error() {
                     Prover::local()
                         .unwrap()
                         .prove(&config, &PLAIN, Counter::trace(), &publics);
-                assert_eq!(typed.err().unwrap().code(), "invalid");
+                assert_eq!(typed.err().unwrap().code(), "weak");
             }
             prove(&config(4, 8), &PLAIN, Counter::trace(), &publics).unwrap();
             assert_outcomes([1, 0, 4]);
@@ -194,18 +182,46 @@ fn a_broken_trace_is_located_under_its_masks() {
 }
 
 #[test]
-fn a_broken_trace_never_reaches_upstreams_prover() {
-    let test = Isolated::new().env("RPP_FALLBACK", "unsupported");
-    test.warns(&[], || {
-        let panic = std::panic::catch_unwind(|| {
-            let mut trace = Counter::trace();
-            trace.row_mut(5)[1] = F::ONE;
-            prove(&config(4, 2), &PLAIN, trace, &[F::ZERO]).is_ok()
-        });
-        let message = *panic.unwrap_err().downcast::<String>().unwrap();
-        assert!(message.contains("hiding proof is invalid"), "{message}");
-        assert!(message.contains("RPP_ENGINE=off"), "{message}");
-        assert!(message.contains("row 5"), "{message}");
+fn an_unsupported_configuration_gets_no_proof() {
+    let stderr = Isolated::new().warns(&[], || {
+        let (leaves, nodes) = (Leaves::new(Keccak256Hash), Nodes::new(Keccak256Hash));
+        let generator = StdRng::seed_from_u64(2);
+        let trees =
+            MerkleTreeHidingMmcs::<F, u8, _, _, _, 2, 32, 33>::new(leaves, nodes, 0, generator);
+        let call = || {
+            let config = StarkConfig::<_, Challenge, _>::new(pcs(trees, 4, 2, 2), challenger());
+            prove(&config, &PLAIN, Counter::trace(), &[F::ZERO]).is_ok()
+        };
+        assert!(std::panic::catch_unwind(std::panic::AssertUnwindSafe(call)).is_err());
         assert_outcomes([0, 0, 0]);
     });
+    assert!(stderr.contains("no hiding proof: salts of 33"), "{stderr}");
+}
+
+/// Sends or receives its first column, and blinds that with its other columns. The guide shows the second message.
+struct Blinded(i32);
+
+impl BaseAir<F> for Blinded {
+    fn width(&self) -> usize {
+        6
+    }
+}
+
+impl<AB: InteractionBuilder<F = F>> Air<AB> for Blinded {
+    fn eval(&self, builder: &mut AB) {
+        let main = builder.main();
+        let row = main.current_slice();
+        builder.push_interaction("wire", [row[0]], self.0);
+        builder.push_interaction("blinding", row[1..].iter().copied(), self.0);
+    }
+}
+
+#[test]
+fn a_blinded_bus_is_proved() {
+    let prover = Prover::local().unwrap().with_security_floor(0);
+    let key = prover.setup(config(4, 2), [Blinded(1), Blinded(-1)], &[5, 5]);
+    let trace = RowMajorMatrix::rand(&mut StdRng::seed_from_u64(3), ROWS, 6);
+    key.unwrap()
+        .prove(&[&trace, &trace], &[Vec::new(), Vec::new()])
+        .unwrap();
 }

@@ -72,6 +72,7 @@ impl Isolated {
             .env(INSIDE, "1");
         command.env("RUST_BACKTRACE", "0");
         for name in [
+            "RPP_ACCEPT_WEAKNESS",
             "RPP_ENGINE",
             "RPP_FALLBACK",
             "RPP_REPORT",

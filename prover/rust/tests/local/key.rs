@@ -5,17 +5,19 @@ use std::fmt::Debug;
 
 use rand::{SeedableRng, TryCryptoRng, TryRng};
 use rand_chacha::ChaCha12Rng;
+use rpp_p3::Weakness;
 
-use super::circuits::{self, Counter, Done, F, PLAIN, PORTS, PREPROCESSED, Port, ROWS};
+use super::circuits::{self, Counter, Done, F, PLAIN, PORTS, PREPROCESSED, Port, ROWS, local, verifier};
 use super::goldilocks::{self, bytes};
 use super::p3::batch_stark::{BatchProof, ProverData, StarkInstance, prove_batch, verify_batch};
 use super::p3::field::PrimeCharacteristicRing;
 use super::p3::goldilocks::Goldilocks;
 use super::p3::uni_stark::{self, PreprocessedVerifierKey, Proof, StarkGenericConfig};
 use super::power::{COMPUTED, Power, power};
-use super::rpp::{LightSetUp, Prover};
+use super::rpp::Prover;
 use super::salted::{Config, PUBLIC_SEED, config, config_with, describe, fixed, rng};
 use crate::isolation::{Isolated, assert_outcomes, children};
+use crate::wrong_leaf::OneWrongLeaf;
 
 const LOG_ROWS: usize = ROWS.ilog2() as usize;
 
@@ -33,13 +35,16 @@ fn shareable<T: Clone + Send + Sync + Debug + 'static>(key: T) -> T {
 
 #[test]
 fn a_hiding_batch_has_upstreams_key() {
-    let prover = salted(Prover::local().unwrap());
-    for (airs, log_rows) in [(vec![fixed(32, 0), power(32), fixed(64, 1)], vec![5, 5, 6]), (vec![power(32)], vec![5])] {
+    let prover = salted(local()).accept_weakness(Weakness::RevealedBus);
+    let five = vec![fixed(32, 0), power(32), fixed(64, 1), fixed(32, 2), fixed(64, 3)];
+    for (cap, airs) in [(1, five.clone()), (4, five), (1, vec![power(32)])] {
+        let log_rows = Vec::from_iter(airs.iter().map(|air| air.rows.ilog2() as usize));
         let bits = Vec::from_iter(log_rows.iter().map(|log| log + 1));
-        let theirs: ProverData<Config> = ProverData::from_airs_and_degrees(&config(1, PUBLIC_SEED), &airs, &bits).done();
-        let saved = prover.setup(config(1, 99), airs.clone(), &log_rows).unwrap().to_bytes();
-        let key = shareable(prover.load(config(1, 99), airs.clone(), &saved).unwrap());
+        let theirs: ProverData<Config> = ProverData::from_airs_and_degrees(&config(cap, PUBLIC_SEED), &airs, &bits).done();
+        let saved = prover.setup(config(cap, 99), airs.clone(), &log_rows).unwrap().to_bytes();
+        let key = shareable(prover.load(config(cap, 99), airs.clone(), &saved).unwrap());
         assert!(describe(key.common()) == describe(&theirs.common));
+        assert_eq!(salted(verifier()).setup(config(cap, 5), airs.clone(), &log_rows).unwrap().to_bytes(), saved);
         assert_eq!(key.log_rows(), log_rows);
 
         let (traces, publics) = (Vec::from_iter(airs.iter().map(Power::trace)), vec![Vec::new(); airs.len()]);
@@ -50,7 +55,7 @@ fn a_hiding_batch_has_upstreams_key() {
         let second = std::thread::spawn(move || job.wait()).join().unwrap().unwrap();
         assert!(bytes(&first) != bytes(&second));
         for proof in [first, second] {
-            verify_batch(&config(1, 5), &airs, &proof, &publics, &theirs.common).unwrap();
+            verify_batch(&config(cap, 5), &airs, &proof, &publics, &theirs.common).unwrap();
         }
     }
 }
@@ -58,7 +63,7 @@ fn a_hiding_batch_has_upstreams_key() {
 #[test]
 fn a_hiding_table_has_upstreams_key() {
     let theirs: Option<_> = uni_stark::setup_preprocessed(&config(1, PUBLIC_SEED), &PREPROCESSED, LOG_ROWS).done();
-    let prover = salted(Prover::local().unwrap());
+    let prover = salted(local());
     for (air, theirs) in [(PREPROCESSED, theirs.map(|(_, key)| key)), (PLAIN, None)] {
         let key = shareable(prover.setup_uni(config(1, 99), air, LOG_ROWS).unwrap());
         assert!(describe_uni(key.verifier_key()) == describe_uni(theirs.as_ref()));
@@ -70,7 +75,7 @@ fn a_hiding_table_has_upstreams_key() {
 
 #[test]
 fn a_plain_table_has_upstreams_key_and_proof() {
-    let (prover, config) = (Prover::local().unwrap(), || goldilocks::config(2, Goldilocks::ONE));
+    let (prover, config) = (local(), || goldilocks::config(2, Goldilocks::ONE));
     for air in [PREPROCESSED, PLAIN] {
         let theirs: Option<_> = uni_stark::setup_preprocessed(&config(), &air, LOG_ROWS).done();
         let (data, their_key) = theirs.unzip();
@@ -87,7 +92,7 @@ fn a_plain_table_has_upstreams_key_and_proof() {
 
 #[test]
 fn a_plain_batch_has_upstreams_key_and_proof() {
-    let (prover, config, publics) = (Prover::local().unwrap(), circuits::config(), [Vec::new(), Vec::new()]);
+    let (prover, config, publics) = (local(), circuits::config(), [Vec::new(), Vec::new()]);
     let traces = [Port::trace(0..ROWS), Port::trace((0..ROWS).rev())];
     let (instances, data) = Port::batch(&config, &traces);
     let key = prover.setup(circuits::config(), PORTS, &[LOG_ROWS; 2]).unwrap();
@@ -108,7 +113,7 @@ fn a_plain_batch_has_upstreams_key_and_proof() {
 
 #[test]
 fn a_proof_of_another_height_is_refused() {
-    let (prover, verifier) = (Prover::local().unwrap(), Prover::without_engine());
+    let (prover, verifier) = (local(), verifier());
     let taller = prover.setup_uni(circuits::config(), PLAIN, LOG_ROWS + 1).unwrap();
     let proof = taller.prove(&Counter::trace_with(2 * ROWS), &[F::ZERO]).unwrap();
     let key = verifier.setup_uni(circuits::config(), PLAIN, LOG_ROWS).unwrap();
@@ -125,7 +130,7 @@ fn a_proof_of_another_height_is_refused() {
 
 #[test]
 fn extreme_circuits_give_a_proof_or_an_error() {
-    let prover = Prover::local().unwrap();
+    let prover = local();
     for air in [power(1), fixed(1, 0)] {
         let key = prover.setup(circuits::config(), [air.clone()], &[0]).unwrap();
         key.prove(&[air.trace()], &[Vec::new()]).unwrap();
@@ -150,21 +155,17 @@ fn extreme_circuits_give_a_proof_or_an_error() {
 fn a_verifier_derives_the_key_without_an_engine() {
     Isolated::new().warns(&[], || {
         let (airs, publics) = ([fixed(32, 0)], [Vec::new()]);
-        let derived = Prover::without_engine().setup(config(1, 5), airs.clone(), &[5]).unwrap();
+        let derived = verifier().setup(config(1, 5), airs.clone(), &[5]).unwrap();
         let refusal = derived.prove(&[airs[0].trace()], &publics).err().unwrap();
         assert_eq!((refusal.code(), children()), ("unavailable", Vec::new()));
 
-        let key = Prover::from_env().unwrap().setup(config(1, 99), airs.clone(), &[5]).unwrap();
+        let key = Prover::from_env().unwrap().with_security_floor(0).setup(config(1, 99), airs.clone(), &[5]).unwrap();
         assert_eq!(key.to_bytes(), derived.to_bytes());
         derived.verify(&key.prove(&[airs[0].trace()], &publics).unwrap(), &publics).unwrap();
 
         let documented = config_with([rpp_p3::DEFAULT_SALT_SEED, [1; 32], [2; 32]].map(ChaCha12Rng::from_seed), 1, 4);
         let theirs: ProverData<Config<ChaCha12Rng>> = ProverData::from_airs_and_degrees(&documented, &airs, &[6]).done();
         assert!(describe(key.common()) == describe(&theirs.common));
-
-        // A handle with the documented generator is the same key.
-        let (set_up, config) = (LightSetUp::new().with_salts(|| ChaCha12Rng::from_seed(rpp_p3::DEFAULT_SALT_SEED)), config(1, 99));
-        assert_eq!(set_up.batch(&config, &airs, &[6]).unwrap().to_bytes(), key.to_bytes());
         assert_outcomes([1, 0, 0]);
     });
 }
@@ -173,7 +174,7 @@ fn a_verifier_derives_the_key_without_an_engine() {
 fn the_generators_of_a_supported_configuration_do_not_advance() {
     let (airs, publics) = ([fixed(32, 0)], [Vec::new()]);
     let traces = [&airs[0].trace()];
-    let key = Prover::local().unwrap().setup(config(1, 99), airs.clone(), &[5]).unwrap();
+    let key = local().setup(config(1, 99), airs.clone(), &[5]).unwrap();
     key.prove(&traces, &publics).unwrap();
     let [used, fresh] = [key.config(), &config(1, 99)].map(|config| {
         let instances = StarkInstance::new_multiple(&airs, &traces, &publics);
@@ -182,6 +183,16 @@ fn the_generators_of_a_supported_configuration_do_not_advance() {
         bytes(proof)
     });
     assert!(used == fresh);
+}
+
+#[test]
+fn one_wrong_leaf_makes_a_key_stale() {
+    let airs = [fixed(128, 0)];
+    let faulty = verifier().with_salts(|| OneWrongLeaf(rng(PUBLIC_SEED), 0));
+    let saved = faulty.setup(config(0, 99), airs.clone(), &[7]).unwrap().to_bytes();
+    let key = salted(local()).load(config(0, 99), airs.clone(), &saved).unwrap();
+    let error = key.prove(&[airs[0].trace()], &[Vec::new()]).err().unwrap();
+    assert!(error.to_string().starts_with("the key is stale"), "{error}");
 }
 
 /// A generator that must not be used.
@@ -218,7 +229,7 @@ impl SeedableRng for Forbidden {
 fn a_stand_in_is_checked_without_the_generators() {
     Isolated::new().warns(&[], || {
         let own = |codewords| config_with([Forbidden, Forbidden, Forbidden], 1, codewords);
-        let (local, stand_in) = (Prover::local().unwrap(), config(1, 99));
+        let (local, stand_in) = (local(), config(1, 99));
         let set_up = |prover: &Prover, codewords| prover.setup_uni(own(codewords), PREPROCESSED, LOG_ROWS);
         assert_eq!(set_up(&local, 4).unwrap_err().code(), "unsupported");
 
@@ -228,7 +239,7 @@ fn a_stand_in_is_checked_without_the_generators() {
         assert_eq!(key.to_bytes(), local.setup_uni(config(1, 99), PREPROCESSED, LOG_ROWS).unwrap().to_bytes());
 
         // The trial of a verifier's key comes before its first proof.
-        let unchecked = set_up(&Prover::without_engine().like(&stand_in), 5).unwrap().with_prover(&local);
+        let unchecked = set_up(&verifier().like(&stand_in), 5).unwrap().with_prover(&local);
         let refusals = [
             set_up(&like, 5).err(),
             like.load_uni(own(5), PREPROCESSED, &key.to_bytes()).err(),

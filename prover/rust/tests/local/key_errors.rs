@@ -8,13 +8,14 @@ use p3_uni_stark_08::verify_with_preprocessed;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 use rpp_p3::v08::Prover;
-use rpp_p3::{Error, statistics, stop_engine};
+use rpp_p3::{Error, Weakness, statistics, stop_engine};
 
 use crate::cluster::{Dev, remove_floor};
 use crate::hiding;
 use crate::isolation::{Isolated, assert_outcomes, engine, kill, scratch};
 use crate::v08::circuits::{
     self, Counter, F, ON_EVALUATION, ON_PREPROCESSED, PLAIN, PORTS, PREPROCESSED, Port, ROWS,
+    local, verifier,
 };
 use crate::wrong_leaf::OneWrongLeaf;
 
@@ -39,7 +40,7 @@ fn broken_trace() -> RowMajorMatrix<F> {
 #[test]
 fn wrong_arguments_are_errors() {
     Isolated::new().warns(&[], || {
-        let (prover, config) = (Prover::local().unwrap(), || hiding::config(4, 2));
+        let (prover, config) = (local(), || hiding::config(4, 2));
         assert_error(
             prover.setup_uni(config(), PLAIN, 1024),
             "invalid",
@@ -83,6 +84,7 @@ fn wrong_arguments_are_errors() {
             );
         }
 
+        let prover = prover.accept_weakness(Weakness::RevealedBus);
         let key = prover.setup(config(), PORTS, &[LOG_ROWS; 2]).unwrap();
         let (traces, publics) = (
             [Port::trace(0..ROWS), Port::trace(1..=ROWS)],
@@ -97,7 +99,7 @@ fn wrong_arguments_are_errors() {
 #[test]
 fn a_panic_of_the_air_is_an_error() {
     Isolated::new().warns(&[], || {
-        let set_up = || Prover::local()?.setup_uni(circuits::config(), PREPROCESSED, LOG_ROWS);
+        let set_up = || local().setup_uni(circuits::config(), PREPROCESSED, LOG_ROWS);
         ON_EVALUATION.set(Some(|| panic!("no constraints")));
         assert_error(set_up(), "invalid", "no constraints");
 
@@ -115,7 +117,7 @@ fn a_panic_of_the_air_is_an_error() {
 #[test]
 fn a_killed_engine_costs_one_error() {
     Isolated::new().warns(&[], || {
-        let prover = Prover::local().unwrap();
+        let prover = local();
         ON_PREPROCESSED.set(Some(|| kill(engine())));
         let key = prover
             .setup_uni(hiding::config(4, 2), PREPROCESSED, LOG_ROWS)
@@ -130,7 +132,7 @@ fn a_killed_engine_costs_one_error() {
 fn a_key_never_falls_back() {
     Isolated::new().env("RPP_ENGINE", "off").warns(&[], || {
         assert_error(Prover::from_env(), "unavailable", "RPP_ENGINE is off");
-        let prover = Prover::local().unwrap();
+        let prover = local();
         let key = prover
             .setup_uni(circuits::config(), PREPROCESSED, LOG_ROWS)
             .unwrap();
@@ -155,10 +157,12 @@ fn a_key_never_falls_back() {
 }
 
 #[test]
-fn only_the_saved_key_of_this_circuit_is_loaded() {
+fn a_saved_handle_is_loaded_as_the_key_of_its_own_circuit() {
     let golden = std::fs::read("tests/data/v1.handle").unwrap();
-    let (local, config) = (Prover::local().unwrap(), || hiding::config(4, 2));
+    let (local, config) = (local(), || hiding::config(4, 2));
     let prover = local.clone().with_salts(|| StdRng::seed_from_u64(2));
+    let made = prover.setup_uni(config(), PREPROCESSED, LOG_ROWS).unwrap();
+    assert!(made.to_bytes() == golden);
     let key = prover.load_uni(config(), PREPROCESSED, &golden).unwrap();
     let (proof, theirs) = (
         key.prove(&Counter::trace(), PUBLICS).unwrap(),
@@ -200,8 +204,7 @@ fn only_the_saved_key_of_this_circuit_is_loaded() {
 
 #[test]
 fn the_text_of_a_key_shows_no_generator() {
-    let key = Prover::local()
-        .unwrap()
+    let key = local()
         .setup_uni(hiding::config(4, 2), PLAIN, LOG_ROWS)
         .unwrap();
     let air = std::any::type_name::<Counter>();
@@ -220,6 +223,7 @@ fn a_key_stays_with_its_cluster() {
             let dev = Dev::start(&data);
             let key = Prover::from_env()
                 .unwrap()
+                .with_security_floor(0)
                 .setup_uni(hiding::config(4, 2), PREPROCESSED, LOG_ROWS)
                 .unwrap();
             assert_error(
@@ -235,12 +239,15 @@ fn a_key_stays_with_its_cluster() {
             assert_error(broken.wait(), "unsatisfied", "row 5");
 
             let salts = || StdRng::seed_from_u64(2);
-            let faulty = Prover::without_engine().with_salts(move || OneWrongLeaf(salts(), 0));
+            let faulty = verifier().with_salts(move || OneWrongLeaf(salts(), 0));
             let saved = faulty
                 .setup_uni(hiding::config(4, 2), PREPROCESSED, LOG_ROWS)
                 .unwrap()
                 .to_bytes();
-            let prover = Prover::from_env().unwrap().with_salts(salts);
+            let prover = Prover::from_env()
+                .unwrap()
+                .with_security_floor(0)
+                .with_salts(salts);
             let wrong = prover
                 .load_uni(hiding::config(4, 2), PREPROCESSED, &saved)
                 .unwrap();

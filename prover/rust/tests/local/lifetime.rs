@@ -240,7 +240,7 @@ fn a_shortage_of_descriptors_ends_no_running_call() {
             let data = Counter::setup(&config);
             ON_PREPROCESSED.set(Some(|| drop(GATE.read())));
             prover
-                .prove_borrowed(&config, &PREPROCESSED, &trace, &[F::ZERO], Some(&data))
+                .prove_with_preprocessed(&config, &PREPROCESSED, trace, &[F::ZERO], Some(&data))
                 .err()
         };
         let errors: Vec<_> = thread::scope(|scope| {

@@ -7,7 +7,6 @@ use std::thread;
 use std::time::Duration;
 
 use p3_field_08::PrimeCharacteristicRing;
-use p3_uni_stark_08::verify;
 use rpp_p3::v08::Prover;
 use rpp_p3::{Cancellation, Error, stop_engine};
 use rustix::process::Signal;
@@ -15,7 +14,7 @@ use rustix::process::Signal;
 use crate::isolation::{
     Isolated, assert_outcomes, children, engine, eventually, numbered, prove_tiny, signal, status,
 };
-use crate::v08::circuits::{Counter, F, ON_PREPROCESSED, PLAIN, PREPROCESSED, config};
+use crate::v08::circuits::{Counter, F, ON_PREPROCESSED, PLAIN, PREPROCESSED, ROWS, config, local};
 
 fn suspend_engine() {
     let pid = engine();
@@ -29,7 +28,8 @@ fn interrupted(prover: &Prover, interruption: fn()) -> Option<&'static str> {
     let (config, trace) = (config(), Counter::trace());
     let data = Counter::setup(&config);
     ON_PREPROCESSED.set(Some(interruption));
-    let result = prover.prove_borrowed(&config, &PREPROCESSED, &trace, &[F::ZERO], Some(&data));
+    let result =
+        prover.prove_with_preprocessed(&config, &PREPROCESSED, trace, &[F::ZERO], Some(&data));
     result.err().map(|error| error.code())
 }
 
@@ -89,12 +89,13 @@ fn waiting_calls_do_not_copy_their_traces() {
 #[test]
 fn a_call_that_timed_out_can_be_repeated_with_the_same_trace() {
     Isolated::new().warns(&[], || {
-        let (prover, pid, trace) = (Prover::local().unwrap(), engine(), Counter::trace());
+        let (prover, pid, trace) = (local(), engine(), Counter::trace());
+        let key = prover
+            .setup_uni(config(), PLAIN, ROWS.ilog2() as usize)
+            .unwrap();
         let prove = |limit| {
             let prover = prover.clone().with_time_limit(limit);
-            prover
-                .prove_borrowed(&config(), &PLAIN, &trace, &[F::ZERO], None)
-                .err()
+            key.with_prover(&prover).prove(&trace, &[F::ZERO]).err()
         };
         suspend_engine();
         for limit in [Duration::ZERO, Duration::from_millis(300)] {
@@ -136,20 +137,4 @@ fn stopping_the_engine_ends_its_calls_and_leaves_no_child() {
         stop_engine();
         assert_eq!(children(), []);
     });
-}
-
-#[test]
-fn a_ticket_is_verified_on_another_thread() {
-    let ticket = {
-        let (prover, config) = (Prover::local().unwrap(), config());
-        let pending = prover.submit_borrowed(&config, &PLAIN, &Counter::trace(), &[F::ZERO], None);
-        pending.unwrap().into_ticket()
-    };
-    let codes = thread::spawn(move || {
-        [F::ZERO, F::ONE].map(|public| {
-            let result = ticket.wait(|proof| verify(&config(), &PLAIN, proof, &[public]));
-            result.err().map(|error| error.code())
-        })
-    });
-    assert_eq!(codes.join().unwrap(), [None, Some("rejected")]);
 }

@@ -11,13 +11,11 @@ mod check_08;
 mod cluster;
 #[cfg(feature = "v06")]
 mod conversion;
-mod deadlock;
 mod dump;
 mod errors;
 mod fallback;
 mod go_library;
 mod goldilocks_calls;
-mod handles;
 mod hiding;
 mod isolation;
 mod key_errors;
@@ -26,8 +24,9 @@ mod lifetime;
 mod limits;
 mod memory;
 mod outline;
-mod prepared;
 mod reading;
+mod released_program;
+mod saved_key;
 mod secrecy;
 mod set_up_policy;
 mod spare;
@@ -40,7 +39,7 @@ mod wrong_leaf;
 
 /// Declares the test circuits for one release of Plonky3.
 macro_rules! release {
-    ($module:ident, $crates:literal, $symbolic:literal $(, $masks:ident)?) => {
+    ($module:ident, $crates:literal, $symbolic:literal) => {
         #[path = "."]
         mod $module {
             use rpp_p3::$module as rpp;
@@ -52,21 +51,20 @@ macro_rules! release {
             #[cfg(feature = "rand_chacha")]
             mod key;
             #[cfg(feature = "rand_chacha")]
-            mod light;
-            $(#[cfg(feature = "rand_chacha")] mod $masks;)?
+            mod masks;
             #[allow(unused_imports)]
             #[path = $crates]
             mod p3;
             pub mod power;
             mod proofs;
             #[cfg(feature = "rand_chacha")]
-            mod safe_handles;
-            #[cfg(feature = "rand_chacha")]
             mod salted;
             mod set_up;
             #[allow(unused)]
             #[path = $symbolic]
             mod symbolic;
+            #[cfg(feature = "rand_chacha")]
+            mod weaknesses;
         }
     };
 }
@@ -75,15 +73,13 @@ macro_rules! release {
 release!(
     v06,
     "../../src/release/p3_06.rs",
-    "../../src/release/symbolic_06.rs",
-    masks
+    "../../src/release/symbolic_06.rs"
 );
 #[cfg(feature = "v07")]
 release!(
     v07,
     "../../src/release/p3_07.rs",
-    "../../src/release/symbolic_07.rs",
-    masks
+    "../../src/release/symbolic_07.rs"
 );
 release!(
     v08,

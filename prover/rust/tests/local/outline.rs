@@ -34,7 +34,7 @@ fn the_trace_is_extended_during_a_slow_export() {
         // The second proof shows that an invalid trace is still diagnosed.
         let [valid, invalid] = [F::ZERO, F::ONE].map(|start| {
             ON_EVALUATION.set(Some(await_extension));
-            let result = prover.prove_borrowed(&config, &PLAIN, &trace, &[start], None);
+            let result = prover.prove(&config, &PLAIN, trace.clone(), &[start]);
             rpp_p3::stop_engine();
             result.err()
         });

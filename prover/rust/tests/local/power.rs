@@ -4,7 +4,7 @@ use std::cell::Cell;
 
 use super::p3::air::{Air, AirBuilder, BaseAir, WindowAccess};
 use super::p3::field::PrimeCharacteristicRing;
-use super::p3::lookup::InteractionBuilder;
+use super::p3::lookup::{Count, InteractionBuilder};
 use super::p3::matrix::dense::RowMajorMatrix;
 use super::circuits::F;
 use super::symbolic::Periodic;
@@ -31,6 +31,8 @@ pub struct Power<const BATCH: bool> {
     pub message_width: usize,
     /// Whether the sent message has the periodic column instead.
     pub sends_periodic: bool,
+    /// Whether column 0 is the count of both messages, without a bound.
+    pub has_free_count: bool,
 }
 
 pub fn power<const BATCH: bool>(rows: usize) -> Power<BATCH> {
@@ -43,6 +45,7 @@ pub fn power<const BATCH: bool>(rows: usize) -> Power<BATCH> {
         period: rows,
         message_width: 0,
         sends_periodic: false,
+        has_free_count: false,
     }
 }
 
@@ -110,9 +113,13 @@ impl<AB: InteractionBuilder<F = F>> Air<AB> for Power<true> {
             true => builder.periodic_values()[1].into(),
             false => received.clone(),
         };
+        let (sends, receives) = match self.has_free_count {
+            true => (Count::provided(received.clone()), Count::provided(-received.clone())),
+            false => (1.into(), (-1).into()),
+        };
         if self.message_width > 0 {
-            builder.push_interaction("loop", vec![sent; self.message_width], 1);
-            builder.push_interaction("loop", vec![received; self.message_width], -1);
+            builder.push_interaction("loop", vec![sent; self.message_width], sends);
+            builder.push_interaction("loop", vec![received; self.message_width], receives);
         }
     }
 }

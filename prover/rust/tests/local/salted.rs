@@ -28,12 +28,24 @@ pub fn rng(seed: u64) -> ChaCha20Rng {
 }
 
 /// Takes the generators of the trees, of FRI's trees and of the masks.
-pub fn config_with<R>([salts, fri_salts, masks]: [R; 3], cap_height: usize, codewords: usize) -> Config<R>
+pub fn config_with<R>(generators: [R; 3], cap_height: usize, codewords: usize) -> Config<R>
+where
+    Pcs<R>: Clone,
+{
+    build(generators, cap_height, codewords, (2, 2))
+}
+
+pub fn config_with_queries(queries: usize, log_blowup: usize) -> Config {
+    build([1, 2, 3].map(rng), 0, 4, (queries, log_blowup))
+}
+
+fn build<R>([salts, fri_salts, masks]: [R; 3], cap_height: usize, codewords: usize, queries_and_blowup: (usize, usize)) -> Config<R>
 where
     Pcs<R>: Clone,
 {
     let trees = |cap_height, rng| Trees::new(Leaves::new(Keccak256Hash), Nodes::new(Keccak256Hash), cap_height, rng);
-    let fri = FriParameters::new_testing(ExtensionMmcs::new(trees(0, fri_salts)), 0);
+    let mut fri = FriParameters::new_testing(ExtensionMmcs::new(trees(0, fri_salts)), 0);
+    (fri.num_queries, fri.log_blowup) = queries_and_blowup;
     let pcs = Pcs::new(Radix2Bowers, trees(cap_height, salts), fri, codewords, masks);
     Config::new(pcs, Challenger::from_hasher(Vec::new(), Keccak256Hash))
 }

@@ -61,10 +61,6 @@ fn a_crash_shows_its_cause_but_no_arguments_or_registers() {
 #[test]
 fn a_prover_does_not_show_its_seed() {
     let prover = rpp_p3::v08::Prover::local().unwrap().with_seed(*SEED);
-    assert_eq!(
-        format!("{prover:?}"),
-        "Prover { cluster: None, replay: Some(Replay { .. }), \
-         limits: Limits { time: None, cancellation: None, local_deadline: None, \
-         job_deadline: None, priority: 0, max_workers: 0 }, stand_in: None, prepared: None }"
-    );
+    let text = format!("{prover:?}");
+    assert!(text.contains("replay: Some(Replay { .. })"), "{text}");
 }

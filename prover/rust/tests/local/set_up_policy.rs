@@ -23,9 +23,7 @@ use p3_uni_stark_08::{PreprocessedProverData, StarkConfig, verify_with_preproces
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 use rpp_p3::statistics;
-use rpp_p3::v08::{
-    LightSetUp, ProverData, prove_batch, prove_with_preprocessed, setup_preprocessed,
-};
+use rpp_p3::v08::{ProverData, prove_batch, prove_with_preprocessed, setup_preprocessed};
 use tracing::span::{Attributes, Id, Record};
 use tracing::{Event, Metadata, Subscriber};
 
@@ -33,7 +31,9 @@ use crate::cluster::{Dev, remove_floor};
 use crate::fallback::impostor;
 use crate::hiding;
 use crate::isolation::{Isolated, assert_outcomes, scratch};
-use crate::v08::circuits::{Challenger, Config, Counter, F, PLAIN, PREPROCESSED, ROWS, config};
+use crate::v08::circuits::{
+    Challenger, Config, Counter, F, PLAIN, PREPROCESSED, ROWS, config, local,
+};
 use crate::v08::power::{Power, power};
 
 const BITS: usize = ROWS.ilog2() as usize;
@@ -140,7 +140,7 @@ fn a_wrong_key_gives_no_invalid_proof() {
         };
         assert!(catch_unwind(prove).is_err());
     });
-    assert!(stderr.contains("neither prover makes"), "{stderr}");
+    assert!(stderr.contains("has made an invalid proof"), "{stderr}");
 }
 
 /// Requires that the engine's set-up with these hashes passes the crate's check.
@@ -156,9 +156,9 @@ macro_rules! check_hashes {
         let config = StarkConfig::<_, Challenge, _>::new(pcs, $challenger);
         let before = statistics().set_ups;
         let whole = setup_preprocessed(&config, &PREPROCESSED, BITS).unwrap();
-        let light = LightSetUp::new().circuit(&config, &PREPROCESSED, BITS);
-        let keys = [light.unwrap().verifier_key(), whole.map(|(_, key)| key)];
-        let [light, whole] = keys.map(|key| key.unwrap().commitment);
+        let whole = whole.unwrap().1.commitment;
+        let key = local().setup_uni(config, PREPROCESSED, BITS).unwrap();
+        let light = key.verifier_key().unwrap().commitment.clone();
         assert_eq!((light, statistics().set_ups), (whole, before + 2));
     }};
 }

@@ -16,18 +16,19 @@ use p3_uni_stark_08::{StarkConfig, setup_preprocessed};
 use rand::rngs::StdRng;
 use rand::{SeedableRng, TryCryptoRng, TryRng};
 use rpp_p3::Error;
-use rpp_p3::v08::{LightSetUp, Prover, prove, set_stand_in};
+use rpp_p3::v08::{Prover, prove, set_stand_in};
 
 use crate::cluster::{Dev, remove_floor};
 use crate::hiding;
 use crate::isolation::{Isolated, assert_outcomes, children, scratch};
 use crate::v08::circuits::{
-    self, Challenge, Challenger, Config, Counter, F, PLAIN, PREPROCESSED, ROWS, Trees,
+    self, Challenge, Challenger, Config, Counter, F, PLAIN, PREPROCESSED, ROWS, Trees, local,
+    verifier,
 };
 
 /// A user's type that only forwards to a supported one.
 #[derive(Clone, Debug, Default)]
-struct Own<T>(T);
+pub struct Own<T>(T);
 
 impl<T: Clone, D, H: CryptographicHasher<T, D>> CryptographicHasher<T, D> for Own<H> {
     fn hash_iter<I: IntoIterator<Item = T>>(&self, input: I) -> D {
@@ -82,10 +83,11 @@ type OwnTrees = MerkleTreeMmcs<F, u8, Own<Leaves>, Nodes, 2, 32>;
 type OwnChallenger = SerializingChallenger32<F, HashChallenger<u8, Own<Keccak256Hash>, 32>>;
 type OwnPcs = TwoAdicFriPcs<F, Own<Radix2Bowers>, OwnTrees, ExtensionMmcs<F, Challenge, OwnTrees>>;
 
+const LOG_ROWS: usize = ROWS.ilog2() as usize;
 const PUBLICS: &[F] = &[F::ZERO];
 
 /// Returns the configuration of the test circuits with an own DFT, leaf hash and transcript hash.
-fn own_config() -> StarkConfig<OwnPcs, Challenge, OwnChallenger> {
+pub fn own_config() -> StarkConfig<OwnPcs, Challenge, OwnChallenger> {
     let trees = |cap_height| {
         let leaves = Own(Leaves::new(Keccak256Hash));
         OwnTrees::new(leaves, Nodes::new(Keccak256Hash), cap_height)
@@ -132,7 +134,8 @@ fn assert_refused<P>(result: Result<P, Error>, code: &str, words: &str) {
 fn assert_own_types_are_proved(prover: &Prover) {
     let (own, standard) = (own_config(), circuits::config());
     let like = prover.clone().like(&standard);
-    let ours = like.submit(&own, &PLAIN, Counter::trace(), PUBLICS);
+    let key = like.with_security_floor(0).setup_uni(own, PLAIN, LOG_ROWS);
+    let ours = key.unwrap().submit(&Counter::trace(), PUBLICS);
     let theirs = p3_uni_stark_08::prove(&standard, &PLAIN, Counter::trace(), PUBLICS);
     assert_eq!(
         postcard::to_allocvec(&ours.unwrap().wait().unwrap()),
@@ -140,10 +143,11 @@ fn assert_own_types_are_proved(prover: &Prover) {
     );
 
     let own = uniform::<Own<StdRng>, 16>(6, 2);
-    let data = setup_preprocessed(&own, &PREPROCESSED, ROWS.ilog2() as usize);
+    let data = setup_preprocessed(&own, &PREPROCESSED, LOG_ROWS);
     let (data, _) = data.unwrap().unwrap();
     let like = prover.clone().like(&uniform::<StdRng, 16>(6, 2));
-    let proof = like.prove_borrowed(&own, &PREPROCESSED, &Counter::trace(), PUBLICS, Some(&data));
+    let proof =
+        like.prove_with_preprocessed(&own, &PREPROCESSED, Counter::trace(), PUBLICS, Some(&data));
     let (codewords, fri) = proof.unwrap().opening_proof;
     assert_eq!(codewords[1][0][0].len(), 6);
     assert_eq!(fri.input_openings[1].opening_proof.0[0][0].len(), 16);
@@ -167,7 +171,6 @@ fn a_cluster_proves_through_a_stand_in() {
 
 #[test]
 fn a_wrong_stand_in_is_refused() {
-    let local = || Prover::local().unwrap();
     let prove = |prover: Prover| prover.prove(&own_config(), &PLAIN, Counter::trace(), PUBLICS);
     let challenger = || Challenger::from_hasher(b"other".to_vec(), Keccak256Hash);
 
@@ -211,8 +214,6 @@ fn a_stand_in_that_hides_less_is_refused_before_the_traces_are_sent() {
             ),
         ] {
             let result = like.prove(&own, &PLAIN, Counter::trace(), PUBLICS);
-            assert_refused(result, "invalid", words);
-            let result = like.submit(&own, &PLAIN, Counter::trace(), PUBLICS);
             assert_refused(result, "invalid", words);
         }
 
@@ -274,12 +275,10 @@ fn concealed_salts_reach_a_cluster_only_if_the_stand_in_has_them() {
         let like = Prover::cluster(&identity).unwrap().like(&stand_in);
 
         let longer = concealing::<StdRng, 16>();
-        let result = like.submit(&longer, &PLAIN, Counter::trace(), PUBLICS);
+        let result = like.prove(&longer, &PLAIN, Counter::trace(), PUBLICS);
         assert_refused(result, "invalid", "16 elements in a salt of FRI's trees");
 
         let unknown = concealing::<Broken, 5>();
-        let result = like.submit(&unknown, &PLAIN, Counter::trace(), PUBLICS);
-        assert_refused(result, "unsupported", "conceals");
         let result = like.prove(&unknown, &PLAIN, Counter::trace(), PUBLICS);
         assert_refused(result, "unsupported", "conceals");
         set_stand_in(&unknown, &stand_in);
@@ -354,45 +353,27 @@ fn a_circuit_whose_proof_was_rejected_does_not_go_to_the_engine_again() {
 }
 
 #[test]
-fn a_light_set_up_checks_its_stand_in() {
+fn a_key_checks_its_stand_in() {
     Isolated::new().warns(&[], || {
-        let bits = ROWS.ilog2() as usize;
         let own = || {
             let trees = (salted::<Own<StdRng>, 5>(), salted::<Own<StdRng>, 5>());
             hiding_config::<_, _, Own<StdRng>>(trees, 4, 2)
         };
-        let (_, key) = setup_preprocessed(&own(), &PREPROCESSED, bits)
-            .unwrap()
-            .unwrap();
-        let (config, set_up) = (
-            own(),
-            LightSetUp::new().with_salts(|| Own::<StdRng>::seed_from_u64(1)),
-        );
-        let code = |set_up: &LightSetUp| {
-            set_up
-                .circuit(&config, &PREPROCESSED, bits)
-                .err()
-                .map(|error| error.code())
+        let theirs = setup_preprocessed(&own(), &PREPROCESSED, LOG_ROWS);
+        let (_, theirs) = theirs.unwrap().unwrap();
+        let set_up = |prover: Prover| {
+            let prover = prover.with_salts(|| Own::<StdRng>::seed_from_u64(1));
+            prover.setup_uni(own(), PREPROCESSED, LOG_ROWS)
         };
-        assert_eq!(code(&set_up), Some("unsupported"));
-        for wrong in [
-            Prover::local()
-                .unwrap()
-                .like(&hiding::config_with_blowup(4, 2, 3)),
-            Prover::local().unwrap().like(&circuits::config()),
-        ] {
-            assert_eq!(code(&set_up.clone().with_prover(&wrong)), Some("invalid"));
-        }
+        assert_refused(set_up(local()), "unsupported", "stand-in");
+        let other_blowup = local().like(&hiding::config_with_blowup(4, 2, 3));
+        assert_refused(set_up(other_blowup), "invalid", "does not match");
 
-        set_stand_in(&config, &hiding::config(4, 2));
-        let circuit = set_up.circuit(&config, &PREPROCESSED, bits).unwrap();
-        assert_eq!(circuit.verifier_key().unwrap().commitment, key.commitment);
-        circuit.prove(&Counter::trace(), PUBLICS).unwrap();
-        circuit
-            .prepared()
-            .prove(&Counter::trace(), PUBLICS)
-            .unwrap();
-        assert_outcomes([2, 0, 0]);
+        set_stand_in(&own(), &hiding::config(4, 2));
+        let key = set_up(local()).unwrap();
+        assert_eq!(key.verifier_key().unwrap().commitment, theirs.commitment);
+        key.prove(&Counter::trace(), PUBLICS).unwrap();
+        assert_outcomes([1, 0, 0]);
     });
 }
 
@@ -407,9 +388,8 @@ impl CryptographicHasher<F, [u8; 32]> for Clipped {
 }
 
 #[test]
-fn a_handle_notices_a_hash_that_differs_from_that_of_its_stand_in() {
-    Isolated::new().env("RPP_ENGINE", "off").warns(&[], || {
-        let (bits, set_up) = (ROWS.ilog2() as usize, LightSetUp::new());
+fn a_key_notices_a_hash_that_differs_from_that_of_its_stand_in() {
+    Isolated::new().warns(&[], || {
         let challenger = || Challenger::from_hasher(Vec::new(), Keccak256Hash);
         for cap_height in [0, 4] {
             let clipped = |cells| {
@@ -427,13 +407,13 @@ fn a_handle_notices_a_hash_that_differs_from_that_of_its_stand_in() {
                 &whole,
                 &Config::new(circuits::pcs(cap_height), challenger()),
             );
-            let result = set_up.circuit(&short, &PREPROCESSED, bits).map(drop);
+            let result = verifier().setup_uni(short, PREPROCESSED, LOG_ROWS);
             assert_refused(result, "invalid", "does not commit to columns");
 
-            let made = set_up.circuit(&whole, &PREPROCESSED, bits).unwrap();
-            let loaded = set_up.load_circuit(&blind, &PREPROCESSED, &made.to_bytes());
-            let result = loaded.and_then(|circuit| circuit.prove(&Counter::trace(), PUBLICS));
-            assert_refused(result, "invalid", "the handle is stale");
+            let made = verifier().setup_uni(whole, PREPROCESSED, LOG_ROWS).unwrap();
+            let loaded = local().load_uni(blind, PREPROCESSED, &made.to_bytes());
+            let result = loaded.and_then(|key| key.prove(&Counter::trace(), PUBLICS));
+            assert_refused(result, "rejected", "stand-in");
         }
     });
 }

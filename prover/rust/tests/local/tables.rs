@@ -1,15 +1,18 @@
 //! Errors in a batch give the table's index, although all tables have one name.
 
 use p3_field_08::PrimeCharacteristicRing;
+use p3_matrix_08::Matrix;
 use rpp_p3::Error;
 use rpp_p3::v08::Prover;
 
 use crate::cluster::{Dev, rpp_node};
 use crate::isolation::{Isolated, scratch};
-use crate::v08::circuits::{F, Port, ROWS, config};
+use crate::v08::circuits::{F, PORTS, Port, ROWS, config};
 
 fn assert_indices(prover: &Prover) {
-    let (config, valid) = (config(), || Port::trace(0..ROWS));
+    let (prover, valid) = (prover.clone().with_security_floor(0), || {
+        Port::trace(0..ROWS)
+    });
     let mut broken = valid();
     broken.row_mut(9)[2] = F::ONE;
     for (index, traces) in [
@@ -18,9 +21,12 @@ fn assert_indices(prover: &Prover) {
         // The second table receives messages that the first does not send.
         (1, [valid(), Port::trace(0..2 * ROWS)]),
     ] {
-        let (instances, data) = Port::batch(&config, &traces);
-        let pending = prover.submit_batch(&config, &instances, &data);
-        match pending.and_then(|pending| pending.wait()).err() {
+        let log_rows = traces
+            .each_ref()
+            .map(|trace| trace.height().ilog2() as usize);
+        let key = prover.setup(config(), PORTS, &log_rows).unwrap();
+        let job = key.submit(&traces, &[Vec::new(), Vec::new()]);
+        match job.and_then(|job| job.wait()).err() {
             Some(Error::Unsatisfied { table, reason, .. }) => {
                 assert_eq!(table, Some(index), "{reason}");
                 let words = format!("table {index} of the batch");

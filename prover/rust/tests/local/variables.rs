@@ -24,23 +24,24 @@ fn with_the_engine_off_hiding_calls_are_those_of_upstream() {
     let test = Isolated::new()
         .env("RPP_ENGINE", "Off ")
         .env("RPP_FALLBACK", "off");
-    test.env("RPP_AS", "absent").warns(&[], || {
-        for fault in [F::ZERO, F::ONE] {
-            let [ours, theirs] = [prove, p3_uni_stark_08::prove].map(|prove| {
-                catch_unwind(|| {
-                    let mut trace = Counter::trace();
-                    trace.row_mut(5)[1] += fault;
-                    let proof = prove(&config(4, 2), &PLAIN, trace, &[F::ZERO]).unwrap();
-                    proof.commitments.trace
-                })
-                .map_err(|panic| panic.downcast_ref::<String>().cloned())
-            });
-            assert_eq!(ours, theirs);
-        }
-        assert_outcomes([0, 0, 0]);
-        assert_eq!(rpp_p3::statistics().disabled, 2);
-        assert_eq!(children(), []);
-    });
+    test.env("RPP_AS", "absent")
+        .warns(&["RPP_ENGINE is off"], || {
+            for fault in [F::ZERO, F::ONE] {
+                let [ours, theirs] = [prove, p3_uni_stark_08::prove].map(|prove| {
+                    catch_unwind(|| {
+                        let mut trace = Counter::trace();
+                        trace.row_mut(5)[1] += fault;
+                        let proof = prove(&config(4, 2), &PLAIN, trace, &[F::ZERO]).unwrap();
+                        proof.commitments.trace
+                    })
+                    .map_err(|panic| panic.downcast_ref::<String>().cloned())
+                });
+                assert_eq!(ours, theirs);
+            }
+            assert_outcomes([0, 0, 0]);
+            assert_eq!(rpp_p3::statistics().disabled, 2);
+            assert_eq!(children(), []);
+        });
 }
 
 #[test]

@@ -52,7 +52,10 @@ const MAX_FAILURES: usize = 20;
 /// A run reports its progress each time it has checked this many cases.
 const PROGRESS_EVERY: usize = 50;
 
-pub const FILES: &str = "--circuit case.circuit --statement case.statement --security-floor 0";
+/// Random circuits have these weaknesses. The others stay refused, and the cases check that.
+const ACCEPTED: &str = "short-salt,revealed-bus,weak-hash,unsound-lookup";
+pub const FILES: &str = "--circuit case.circuit --statement case.statement --security-floor 0 \
+                         --accept-weakness short-salt,revealed-bus,weak-hash,unsound-lookup";
 pub const RESULTS: &str = "Results";
 
 struct Run {
@@ -69,7 +72,10 @@ struct Run {
 pub fn dumping_workspace() -> Result<Workspace, String> {
     let workspace = Workspace::new()?;
     // SAFETY: the program has no other thread yet.
-    unsafe { std::env::set_var("RPP_DUMP", workspace.path()) };
+    unsafe {
+        std::env::set_var("RPP_DUMP", workspace.path());
+        std::env::set_var("RPP_ACCEPT_WEAKNESS", ACCEPTED);
+    }
     if subject::upstream_threads() != 1 {
         return Err(
             "Plonky3 grinds reproducibly only on one thread. Set RAYON_NUM_THREADS=1.".into(),

@@ -42,7 +42,9 @@ pub fn run() -> Result<(), String> {
 
 fn judge_aggregates(workspace: &Workspace, variant: &str) -> Result<(), String> {
     for command in [
-        format!("witness sample --family pruning --variant {variant} --seed 1 -o witness.json"),
+        format!(
+            "witness sample --family pruning --variant {variant} --seed 1 -o witness.json --overwrite"
+        ),
         "prove --witness witness.json -o leaf".to_string(),
     ] {
         node::run(workspace.path(), &command)?;
@@ -78,8 +80,10 @@ fn smallest_variants(workspace: &Workspace) -> Result<BTreeMap<String, String>, 
 
 fn judge(workspace: &Workspace, family: &str, variant: &str, hash: &str) -> Result<(), String> {
     for command in [
-        format!("witness sample --family {family} --variant {variant} --seed 1 -o witness.json"),
-        format!("circuits export {family}/{variant} --hash {hash} -o circuit.json"),
+        format!(
+            "witness sample --family {family} --variant {variant} --seed 1 -o witness.json --overwrite"
+        ),
+        format!("circuits export {family}/{variant} --hash {hash} -o circuit.json --overwrite"),
         format!(
             "prove --family {family} --witness witness.json --hash {hash} --upstream-out bare -o full.proof"
         ),

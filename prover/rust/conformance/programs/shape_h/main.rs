@@ -15,15 +15,15 @@ use std::time::Instant;
 
 use circuit::{Config, PREPROCESSED, SboxAir};
 use p3::batch_stark::{BatchProof, CommonData, StarkInstance, verify_batch};
-use rpp_p3::v08::{BatchHandle, Key, LightSetUp, Prover, ProverData, prove_batch};
+use rpp_p3::v08::{Key, Prover, ProverData, prove_batch};
 use rpp_p3_conformance::flags::Flags;
 
 const USAGE: &str = "\
-usage: shape-h --log-rows N [--preprocessed 70] [--proofs 1] [--pow-bits 16] [--key FILE | --handle FILE]
+usage: shape-h --log-rows N [--preprocessed 70] [--proofs 1] [--pow-bits 16] [--key FILE]
 
 Sets up shape H with 2^N rows, proves it, and has Plonky3 verify each proof. N is from 9 to 27, and
-the full shape has 19. The preprocessed columns are 0, or at least 70. With --key, a key proves, and with
---handle, a handle does. Both are loaded from FILE if that exists, and are otherwise saved there. The
+the full shape has 19. The preprocessed columns are 0, or at least 70. With --key, a key proves.
+It is loaded from FILE if that exists, and is otherwise saved there. The
 crate's variables choose the prover: RPP_AS selects a cluster, RPP_FALLBACK=off forbids any other
 prover, and RPP_ENGINE=off selects Plonky3.";
 
@@ -39,7 +39,6 @@ fn run(arguments: &[String]) -> Result<(), String> {
     let pow_bits = flags.take("--pow-bits")?.unwrap_or(16);
     let config = circuit::config(pow_bits);
     let key = flags.take::<PathBuf>("--key")?;
-    let handle = flags.take::<PathBuf>("--handle")?;
     flags.finish()?;
 
     let airs = [SboxAir {
@@ -83,14 +82,6 @@ fn run(arguments: &[String]) -> Result<(), String> {
             key.prove(&traces, &publics)
                 .map_err(|error| error.to_string())
         })
-    } else if let Some(path) = handle {
-        let batch = open_handle(&config, &airs, &path)
-            .map_err(|error| format!("The set-up failed: {error}"))?;
-        prove_all(batch.common(), &|| {
-            batch
-                .prove(&traces, &publics)
-                .map_err(|error| error.to_string())
-        })
     } else {
         let instances = StarkInstance::new_multiple(&airs, &traces, &publics);
         let data = ProverData::from_instances(&config, &instances)
@@ -107,7 +98,10 @@ fn open_key(
     path: &Path,
 ) -> Result<Key<Config, SboxAir>, Box<dyn std::error::Error>> {
     let (prover, log_rows) = (
-        Prover::from_env()?.with_salts(circuit::key_salts),
+        // Measurements choose the grinding, and with it the proven bits.
+        Prover::from_env()?
+            .with_salts(circuit::key_salts)
+            .with_security_floor(0),
         airs[0].log_rows,
     );
     if path.exists() {
@@ -116,20 +110,6 @@ fn open_key(
     let key = prover.setup(config, airs, &[log_rows])?;
     fs::write(path, key.to_bytes())?;
     Ok(key)
-}
-
-fn open_handle<'a>(
-    config: &'a Config,
-    airs: &'a [SboxAir; 1],
-    path: &Path,
-) -> Result<BatchHandle<'a, Config, SboxAir>, Box<dyn std::error::Error>> {
-    let set_up = LightSetUp::new().with_salts(circuit::key_salts);
-    if path.exists() {
-        return Ok(set_up.load_batch(config, airs, &fs::read(path)?)?);
-    }
-    let batch = set_up.batch(config, airs, &[airs[0].log_rows + 1])?;
-    fs::write(path, batch.to_bytes())?;
-    Ok(batch)
 }
 
 fn main() -> ExitCode {

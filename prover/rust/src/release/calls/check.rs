@@ -7,38 +7,46 @@ use p3::lookup::{InteractionSymbolicBuilder, Lookups};
 use p3::matrix::Matrix;
 use p3::uni_stark::{StarkGenericConfig, Val};
 
-use super::export::batch;
 use super::export::fields::{prime, words};
 use super::export::table::{Arguments, Trace};
+use super::export::{batch, config, like};
 use super::p3;
 use crate::base::erased::Type;
 use crate::base::tolerant::call_tolerantly;
-use crate::calls::check::{self, Policy};
+use crate::calls::check;
+use crate::export::reading::{Accuracy, Reading};
+use crate::export::stand_in;
 use crate::format::definition::{Outline, Shape};
+use crate::format::scheme::{Hashing, Kind, Parameters};
+use crate::weakness::least_hiding_rows;
 use crate::{CheckError, Error};
 
-/// The height of a table that has no preprocessed columns and no longer period. It suffices for hiding.
-const ROWS: usize = 64;
+/// The least height of a table whose AIR does not fix its height.
+const ROWS: u64 = 256;
 
 /// Looks for mistakes that let a prover prove a false statement. Call it in a test.
 ///
 /// `airs` are all tables of the circuit: one for uni-stark, or those of a batch in their order. The
 /// check finds assertions that apply to no row or are always true, columns and public values that
 /// nothing reads, and counts of lookups that can exceed their bound or cancel another lookup. It needs
-/// no trace, and cannot tell whether a constraint is missing.
+/// no trace. **It misses most mistakes of intent**, such as a constraint that is wrong or missing.
+///
+/// It also finds the [weaknesses](crate#weaknesses) of the configuration. Only preprocessed columns tell it the height
+/// of a table, so it takes the other tables to be tall enough. The set-up of a key checks the real heights.
 ///
 /// `allowed` lists the findings that are intended, as `CODE`, `CODE:TABLE` or `CODE:TABLE:INDEX`. For
 /// example, `"unread-public:0:2"` allows public value 2 of table 0 to only bind the proof to a context.
 /// Tables and indexes may be lists of ranges, as in `"unread-public:0:0-511,600"`.
+/// The name of a weakness accepts that weakness, and `"security-floor:60"` lowers the floor to 60 proven bits.
 /// rpp-node's `docs/reference/circuit-checks.md` explains the codes.
 ///
-/// Only the field of `config` matters, and whether it hides. The call runs the `rpp-node` that
-/// `RPP_NODE` or `PATH` selects, even with `RPP_ENGINE=off`, and never uses a cluster.
+/// The call runs the `rpp-node` that `RPP_NODE` or `PATH` selects,
+/// even with `RPP_ENGINE=off`, and never uses a cluster.
 ///
 /// # Errors
 ///
-/// Returns [`CheckError::Findings`] if there is a finding that `allowed` does not cover. Advisory
-/// warnings are only printed; [`check_strict`] fails on them too.
+/// Returns [`CheckError::Findings`] if there is a finding that `allowed` does not cover. Returns
+/// [`CheckError::Failed`] for a configuration that is not supported and has no stand-in, unless `allowed` has `"not-checked"`.
 ///
 /// # Panics
 ///
@@ -49,48 +57,24 @@ where
     SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
     A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
 {
-    let strict = false;
-    check_with(config, airs, Policy { allowed, strict })
-}
-
-/// Like [`check`], but also fails on advisory warnings, such as a column that can always satisfy its
-/// only constraint.
-///
-/// # Errors
-///
-/// Returns [`CheckError::Findings`] if there is any finding that `allowed` does not cover.
-///
-/// # Panics
-///
-/// Panics if an AIR does.
-pub fn check_strict<SC, A>(config: &SC, airs: &[A], allowed: &[&str]) -> Result<(), CheckError>
-where
-    SC: StarkGenericConfig,
-    SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
-    A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
-{
-    let strict = true;
-    check_with(config, airs, Policy { allowed, strict })
-}
-
-fn check_with<SC, A>(config: &SC, airs: &[A], policy: Policy<'_>) -> Result<(), CheckError>
-where
-    SC: StarkGenericConfig,
-    SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
-    A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
-{
     if airs.is_empty() {
         return Err(Error::invalid("the circuit has no tables").into());
     }
     let is_zk = config.is_zk();
-    let parameters = check::parameters(prime(Type::of::<Val<SC>>())?, is_zk != 0);
+    let prime = prime(Type::of::<Val<SC>>())?;
+    let (parameters, hashing) =
+        read(config).or_else(|cause| check::placeholder(prime, is_zk != 0, allowed, cause))?;
+    let free_height = sufficient_height(&parameters, &hashing);
     let (mut shapes, mut tables, mut values) = (Vec::new(), Vec::new(), Vec::new());
     for (position, air) in airs.iter().enumerate() {
         let fixed = air.preprocessed_trace().filter(|matrix| matrix.width > 0);
         let longest_period = air.periodic_columns().iter().map(Vec::len).max();
         let height = match &fixed {
             Some(matrix) => matrix.height(),
-            None => longest_period.unwrap_or(0).max(ROWS).next_power_of_two(),
+            None => longest_period
+                .unwrap_or(0)
+                .max(free_height)
+                .next_power_of_two(),
         };
         // Unpacked lookups have a weight for each message, so the engine need not infer them.
         let from_air = Lookups::<Val<SC>>::from_air::<SC::Challenge, A>;
@@ -109,7 +93,33 @@ where
         tables.push(batch::export::<SC, A>(&table, is_zk)?);
         values.extend(fixed.map(|matrix| words(&matrix.values)).transpose()?);
     }
-    check::run(&Outline { parameters, shapes }, &tables, &values, policy)
+    let outline = Outline { parameters, shapes };
+    check::run(&outline, hashing, &tables, &values, allowed)
+}
+
+/// Reads a configuration, or its stand-in.
+fn read<SC: StarkGenericConfig>(config: &SC) -> Result<(Parameters, Hashing), Error> {
+    let reading = match stand_in::registered(Type::of::<SC>()).transpose()? {
+        Some(stand_in) => {
+            like::compare_types(config, &stand_in)?;
+            Reading::like(Ok(stand_in))
+        }
+        None => Reading::default(),
+    };
+    reading.require(Accuracy::Exact);
+    let parameters = config::parameters(config, &reading, Kind::Batch)?;
+    Ok((parameters, config::hashing(config, &reading)?))
+}
+
+/// Returns a height that is enough for the masks, the Merkle cap and FRI's final polynomial.
+fn sufficient_height(parameters: &Parameters, hashing: &Hashing) -> usize {
+    let for_masks = parameters
+        .hiding
+        .map_or(0, |_| least_hiding_rows(parameters, true));
+    let log_for_cap = hashing.cap_heights[0].saturating_sub(parameters.log_cosets());
+    let log_rows = log_for_cap.max(parameters.log_final_poly_len.saturating_add(1));
+    let log_rows = log_rows.min(parameters.prime.two_adicity());
+    ROWS.max(for_masks).max(1 << log_rows) as usize
 }
 
 /// Takes the place of `Lookups::from_air` in a release that has removed it. An inherent function has precedence.

@@ -26,7 +26,6 @@ use super::facts::{
 };
 use super::p3;
 use super::symbolic::QuotientAir;
-use super::upstream::run_batch;
 use crate::base::erased::Type;
 use crate::base::freeing::release;
 use crate::calls::driver::{self, Verified};
@@ -43,20 +42,27 @@ pub fn set_stand_in<SC: StarkGenericConfig, S: StarkGenericConfig>(config: &SC, 
     stand_in::register(Type::of::<SC>(), like::read(stand_in));
 }
 
+/// The documentation of the panics of the three functions.
+macro_rules! panic_docs {
+    () => {
+        "Panics where upstream's prover does, if a trace is invalid, and if the engine makes no \
+         [hiding](crate#hiding) proof. With `RPP_FALLBACK=off`, it panics instead of any fallback. \
+         The methods of `Prover` return these failures as errors."
+    };
+}
+
 /// Declares the items whose bounds are those of one release of Plonky3.
 macro_rules! declare {
     ($field:path $(, $challenger:path, $pcs_error:ty)?) => {
         /// Proves one trace, in place of `p3_uni_stark::prove`.
         ///
-        /// The engine makes the proof, and upstream's verifier checks it with `config`. Small proofs, and
-        /// those that the engine cannot make, [fall back](crate#fallback) to upstream's prover.
+        /// The engine makes the proof. Unless they hide, small proofs and those that the engine cannot make
+        /// [fall back](crate#fallback) to upstream's prover. Upstream's verifier checks either proof with `config`.
         #[doc = error_docs!()]
         ///
         /// # Panics
         ///
-        /// Panics where upstream's prover does. With `RPP_FALLBACK=off`, it panics instead of falling back.
-        /// It also panics if the engine finds the trace of a [hiding](crate#hiding) proof invalid.
-        /// `RPP_ENGINE=off` prevents both of these panics.
+        #[doc = panic_docs!()]
         #[track_caller]
         pub fn prove<
             SC,
@@ -83,9 +89,7 @@ macro_rules! declare {
         ///
         /// # Panics
         ///
-        /// Panics where upstream's prover does. With `RPP_FALLBACK=off`, it panics instead of falling back.
-        /// It also panics if the engine finds the trace of a [hiding](crate#hiding) proof invalid.
-        /// `RPP_ENGINE=off` prevents both of these panics.
+        #[doc = panic_docs!()]
         #[track_caller]
         pub fn prove_with_preprocessed<
             SC,
@@ -110,18 +114,14 @@ macro_rules! declare {
                     success(proof)
                 }
                 Err(fallback) => {
-                    let key = call.verifier_key();
-                    let output = p3::uni_stark::prove_with_preprocessed(
-                        config,
-                        air,
-                        trace,
-                        public_values,
-                        preprocessed,
-                    );
-                    let is_valid = |proof: &_| {
-                        verify_with_preprocessed(config, air, proof, public_values, key.as_ref()).is_ok()
+                    // Upstream's prover consumes the trace, but only the trace shows which row is invalid.
+                    let kept = match fallback.may_diagnose() {
+                        true => trace.clone(),
+                        false => RowMajorMatrix::new(Vec::new(), 0),
                     };
-                    map(output, |proof| fallback.finish(proof, &is_valid))
+                    let call = Uni { trace: &kept, reading: call.reading, config, air, public_values, preprocessed };
+                    let output = p3::uni_stark::prove_with_preprocessed(config, air, trace, public_values, preprocessed);
+                    map(output, |proof| fallback.finish(proof, &|proof| call.verify(proof), &|| driver::diagnose(&call)))
                 }
             }
         }
@@ -133,9 +133,7 @@ macro_rules! declare {
         ///
         /// # Panics
         ///
-        /// Panics where upstream's prover does. With `RPP_FALLBACK=off`, it panics instead of falling back.
-        /// It also panics if the engine finds the trace of a [hiding](crate#hiding) proof invalid.
-        /// `RPP_ENGINE=off` prevents both of these panics.
+        #[doc = panic_docs!()]
         #[track_caller]
         pub fn prove_batch<
             SC,
@@ -163,10 +161,8 @@ macro_rules! declare {
         {
             let call = Batch::new(config, instances, prover_data, like::reading(config));
             driver::offer(&call).map(success).unwrap_or_else(|fallback| {
-                let upstream = || p3::batch_stark::prove_batch(config, instances, prover_data);
-                // SAFETY: The bounds make the arguments other than the configuration `Sync`.
-                let output = unsafe { run_batch(config, &fallback, upstream) };
-                map(output, |proof| fallback.finish(proof, &|proof| call.verify(proof).is_ok()))
+                let output = p3::batch_stark::prove_batch(config, instances, prover_data);
+                map(output, |proof| fallback.finish(proof, &|proof| call.verify(proof), &|| driver::diagnose(&call)))
             })
         }
 
@@ -177,10 +173,6 @@ macro_rules! declare {
             A: QuotientAir<SC> + for<'a> Air<VerifierConstraintFolder<'a, SC>>,
         {
             type Proof = Proof<SC>;
-
-            fn hides(&self) -> bool {
-                self.config.is_zk() != 0
-            }
 
             fn verify(&self, proof: &Proof<SC>) -> Result<(), String> {
                 let key = self.verifier_key();
@@ -206,14 +198,6 @@ macro_rules! declare {
                 + Clone,
         {
             type Proof = BatchProof<SC>;
-
-            fn hides(&self) -> bool {
-                self.config.is_zk() != 0
-            }
-
-            fn is_hiding_batch(&self) -> bool {
-                self.hides()
-            }
 
             fn verify(&self, proof: &BatchProof<SC>) -> Result<(), String> {
                 let (airs, public_values) = self.verifier_inputs();

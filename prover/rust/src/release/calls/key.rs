@@ -41,7 +41,7 @@ impl Prover {
     /// # Errors
     ///
     /// Returns the reason if the arguments do not fit together, if the configuration or an AIR is not
-    /// supported, or if the engine makes no correct commitment.
+    /// supported, if the circuit has a [weakness](crate#weaknesses), or if the engine makes no correct commitment.
     pub fn setup<SC, A>(
         &self,
         config: SC,
@@ -65,7 +65,7 @@ impl Prover {
     /// # Errors
     ///
     /// Returns [`Error::Invalid`] if the bytes are damaged, or if the key is stale: the configuration, an
-    /// AIR, the salts or the preprocessed values have changed.
+    /// AIR, the salts or the preprocessed values have changed. Returns [`Error::Weak`] as the set-up does.
     pub fn load<SC, A>(
         &self,
         config: SC,
@@ -87,8 +87,8 @@ impl Prover {
         A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
     {
         let owned = Owned::open(self, config, airs, |config, airs, request| {
-            let (exports, data) = light::batch(config, airs, origin, request)?;
-            Ok((exports, data.common))
+            let (state, data) = light::batch(config, airs, origin, request)?;
+            Ok((state, data.common))
         })?;
         let route = self.route.clone();
         Ok(Key { owned, route })
@@ -219,12 +219,12 @@ impl<SC: StarkGenericConfig, A> Key<SC, A> {
 
     /// Returns a clone that proves at the place and with the limits of another prover.
     ///
-    /// The key keeps its salts and its stand-in.
+    /// The key keeps its salts, its stand-in and its accepted weaknesses.
     #[must_use]
     pub fn with_prover(&self, prover: &Prover) -> Self {
         Self {
             owned: self.owned.clone(),
-            route: prover.route.clone(),
+            route: self.route.moved_to(&prover.route),
         }
     }
 }

@@ -12,16 +12,14 @@ use p3::uni_stark::{StarkGenericConfig, Val};
 use super::export::like;
 use super::p3;
 use super::prover::Prover;
-use super::set_up::light::{Origin, Request, check_domain};
-use super::set_up::{salts, trial};
+use super::set_up::light::{Origin, Request};
+use super::set_up::trial;
 use crate::Error;
 use crate::base::panics::guarded;
 use crate::calls::route::{Place, Route};
-use crate::export::exports::Exports;
-use crate::export::handle::about_key;
+use crate::export::key::KeyState;
 use crate::export::reading::Reading;
 use crate::export::stand_in::StandIn;
-use crate::format::saturate;
 
 /// The engine proves no taller table.
 const MAX_LOG_ROWS: usize = 30;
@@ -32,7 +30,7 @@ pub(super) struct Owned<SC, A, V> {
     pub airs: Vec<A>,
     pub verifying: V,
     pub log_rows: Vec<usize>,
-    exports: Arc<Exports>,
+    state: Arc<KeyState>,
     stand_in: Option<Arc<StandIn>>,
     /// Whether the stand-in has passed its trial, which needs an engine.
     is_admitted: AtomicBool,
@@ -42,7 +40,7 @@ pub(super) struct Owned<SC, A, V> {
 pub(super) fn reporting<T>(call: impl FnOnce() -> Result<T, Error>) -> Result<T, Error> {
     let panicked =
         |panic| Error::invalid(format!("the AIR or the configuration panicked: {panic}"));
-    guarded(call).map_err(panicked)?.map_err(about_key)
+    guarded(call).map_err(panicked)?
 }
 
 /// Runs upstream's verifier for the `verify` method of a key.
@@ -72,18 +70,6 @@ pub(super) fn heights<SC: StarkGenericConfig>(
     ))
 }
 
-/// Returns the logarithm of each trace's height, if the field has a domain for every table.
-fn provable_heights(exports: &Exports, is_zk: usize) -> Result<Vec<usize>, Error> {
-    let mut log_rows = Vec::new();
-    if let Some(handle) = exports.handle() {
-        for (table, bits) in handle.record.degree_bits.iter().enumerate() {
-            check_domain(&handle.key.parameters, table, saturate(bits - is_zk))?;
-            log_rows.push(bits - is_zk);
-        }
-    }
-    Ok(log_rows)
-}
-
 impl<SC, A, V> Owned<SC, A, V>
 where
     SC: StarkGenericConfig<Challenger: GrindingChallenger<Witness = Val<SC>>>,
@@ -94,13 +80,10 @@ where
         prover: &Prover,
         config: SC,
         airs: Vec<A>,
-        set_up: impl FnOnce(&SC, &[A], &Request) -> Result<(Arc<Exports>, V), Error>,
+        set_up: impl FnOnce(&SC, &[A], &Request) -> Result<(Arc<KeyState>, V), Error>,
     ) -> Result<Arc<Self>, Error> {
         reporting(|| {
-            let mut request = prover.clone().or_registered::<SC>().request();
-            request
-                .generator
-                .get_or_insert_with(salts::default_generator);
+            let request = prover.clone().or_registered::<SC>().request();
             let stand_in = request.stand_in.clone().transpose()?;
             let has_engine = request.committer.uses_engine;
             if let Some(stand_in) = &stand_in {
@@ -109,13 +92,14 @@ where
                     trial::admit(&config, stand_in, &request.committer.deadline)?;
                 }
             }
-            let (exports, verifying) = set_up(&config, &airs, &request)?;
+            let (state, verifying) = set_up(&config, &airs, &request)?;
+            let degree_bits = state.record.degree_bits.iter();
             Ok(Arc::new(Self {
-                log_rows: provable_heights(&exports, config.is_zk())?,
+                log_rows: degree_bits.map(|bits| bits - config.is_zk()).collect(),
                 config,
                 airs,
                 verifying,
-                exports,
+                state,
                 stand_in,
                 is_admitted: has_engine.into(),
             }))
@@ -140,7 +124,7 @@ where
             trial::admit(&self.config, stand_in, &route.limits.begin())?;
             self.is_admitted.store(true, Relaxed);
         }
-        Ok(Reading::default().of(&self.exports))
+        Ok(Reading::of(&self.state))
     }
 
     /// Refuses a proof of other heights. Upstream's verifier fixes only the heights of preprocessed columns,
@@ -172,7 +156,7 @@ where
 
 impl<SC, A, V> Owned<SC, A, V> {
     pub(super) fn to_bytes(&self) -> Vec<u8> {
-        self.exports.saved()
+        self.state.record.encode()
     }
 
     /// Prints a key without its configuration, whose text would show the state of its generators.

@@ -36,7 +36,7 @@ impl Prover {
     /// # Errors
     ///
     /// Returns the reason if the arguments do not fit together, if the configuration or an AIR is not
-    /// supported, or if the engine makes no correct commitment.
+    /// supported, if the circuit has a [weakness](crate#weaknesses), or if the engine makes no correct commitment.
     pub fn setup_uni<SC, A>(
         &self,
         config: SC,
@@ -59,7 +59,7 @@ impl Prover {
     /// # Errors
     ///
     /// Returns [`Error::Invalid`] if the bytes are damaged, or if the key is stale: the configuration, an
-    /// AIR, the salts or the preprocessed values have changed.
+    /// AIR, the salts or the preprocessed values have changed. Returns [`Error::Weak`] as the set-up does.
     pub fn load_uni<SC, A>(&self, config: SC, air: A, bytes: &[u8]) -> Result<UniKey<SC, A>, Error>
     where
         SC: StarkGenericConfig<Challenger: GrindingChallenger<Witness = Val<SC>>>,
@@ -74,9 +74,9 @@ impl Prover {
         A: Air<SymbolicAirBuilder<Val<SC>>>,
     {
         let owned = Owned::open(self, config, vec![air], |config, airs, request| {
-            let exports = light::uni(config, &airs[0], origin, request)?;
-            let verifier_key = exports.handle().and_then(uni::verifier_key);
-            Ok((exports, verifier_key))
+            let state = light::uni(config, &airs[0], origin, request)?;
+            let verifier_key = uni::verifier_key(&state);
+            Ok((state, verifier_key))
         })?;
         let route = self.route.clone();
         Ok(UniKey { owned, route })
@@ -194,12 +194,12 @@ impl<SC: StarkGenericConfig, A> UniKey<SC, A> {
 
     /// Returns a clone that proves at the place and with the limits of another prover.
     ///
-    /// The key keeps its salts and its stand-in.
+    /// The key keeps its salts, its stand-in and its accepted weaknesses.
     #[must_use]
     pub fn with_prover(&self, prover: &Prover) -> Self {
         Self {
             owned: self.owned.clone(),
-            route: prover.route.clone(),
+            route: self.route.moved_to(&prover.route),
         }
     }
 }

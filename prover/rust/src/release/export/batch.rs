@@ -19,7 +19,6 @@ use crate::base::erased::Erased;
 use crate::base::panics::guarded;
 use crate::export::call::Call;
 use crate::export::reading::Reading;
-use crate::export::summary::{LookupWidths, Masking};
 use crate::format::definition::{Outline, Table};
 use crate::format::scheme::{Hashing, Kind};
 
@@ -28,7 +27,7 @@ pub(crate) struct Batch<'a, SC: StarkGenericConfig, A> {
     pub config: &'a SC,
     pub instances: &'a [StarkInstance<'a, SC, A>],
     pub common: &'a CommonData<SC>,
-    /// Upstream's commitment to the preprocessed columns. The call of a key or a handle has none.
+    /// Upstream's commitment to the preprocessed columns. The call of a key has none.
     pub tree: Option<&'a Data<SC>>,
     pub reading: Reading,
 }
@@ -69,7 +68,7 @@ impl<'a, SC: StarkGenericConfig, A> Batch<'a, SC, A> {
         if tables == 0 {
             return Err(Error::invalid("the batch has no tables"));
         }
-        let has_key = self.tree.is_some() || self.reading.handle().is_some();
+        let has_key = self.tree.is_some() || self.reading.key().is_some();
         let preprocessed_fits = common
             .preprocessed
             .as_ref()
@@ -140,17 +139,13 @@ where
         encode_commitment(preprocessed.map(|global| &global.commitment), parameters)
     }
 
-    fn masking(&self) -> Option<Masking> {
-        config::masking(
-            self.config,
-            self.usable_tables().map(|table| table.masked()),
-        )
+    fn hides(&self) -> bool {
+        self.config.is_zk() != 0
     }
 
-    fn lookups(&self) -> Vec<LookupWidths<'_>> {
-        self.usable_tables()
-            .flat_map(Arguments::lookup_widths)
-            .collect()
+    fn lookups(&self) -> Vec<Table> {
+        let tables = self.usable_tables();
+        tables.map(|table| table.only_lookups()).collect()
     }
 
     fn upstream_defect(&self) -> Option<String> {

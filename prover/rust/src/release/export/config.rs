@@ -1,12 +1,11 @@
 //! Reads the caller's configuration.
 
-use std::any::{Any, TypeId, type_name};
+use std::any::{Any, TypeId};
 use std::ops::Range;
 use std::sync::Arc;
 
-use p3::field::{BasedVectorSpace, Field};
 use p3::maybe_rayon::prelude::{IntoParallelIterator, current_num_threads};
-use p3::uni_stark::{StarkConfig, StarkGenericConfig, Val};
+use p3::uni_stark::StarkGenericConfig;
 
 use super::facts::{FORMAT, outer_grinding};
 use super::known::{FIELDS, Known, recognise};
@@ -14,12 +13,10 @@ use super::symbolic::IS_06;
 use super::{constants, p3};
 use crate::Error;
 use crate::base::debug_text::Fields;
-use crate::base::erased::{Erased, Type};
+use crate::base::erased::Erased;
 use crate::base::panics::guarded;
 use crate::export::call::Call;
-use crate::export::masking::few_codewords;
 use crate::export::reading::{Accuracy, Reading, Source};
-use crate::export::summary::{MaskedTable, Masking};
 use crate::format::scheme::{Grinding, Hashing, Hiding, Kind, Parameters, Transcript};
 use crate::format::{as_bytes, saturate};
 
@@ -32,20 +29,14 @@ pub(crate) fn parameters<SC: StarkGenericConfig>(
     if let Some(stand_in) = &reading.stand_in {
         return Ok(stand_in.clone()?.parameters(kind));
     }
-    if let Some(handle) = reading.handle() {
-        return Ok(handle.key.parameters.clone());
+    if let Some(key) = reading.key() {
+        return Ok(key.spec.parameters.clone());
     }
     let known = recognise(config)?;
     if config.is_zk() != usize::from(known.salt.is_some()) {
         return Err(contradiction());
     }
     read_parameters(&known, reading, kind, outer_grinding(config))
-}
-
-/// Reports whether a configuration consists only of upstream's own types.
-pub(crate) fn is_upstreams<SC: StarkGenericConfig>(config: &SC) -> bool {
-    let plain = Type::of::<StarkConfig<SC::Pcs, SC::Challenge, SC::Challenger>>();
-    Type::of::<SC>().equals(plain) && recognise(config).is_ok()
 }
 
 pub(crate) fn contradiction() -> Error {
@@ -60,26 +51,12 @@ pub(crate) fn hashing<SC: StarkGenericConfig>(
     if let Some(stand_in) = &reading.stand_in {
         return Ok(stand_in.clone()?.hashing.clone());
     }
-    if let Some(handle) = reading.handle() {
-        return Ok(handle.key.hashing.clone());
+    if let Some(key) = reading.key() {
+        return Ok(key.spec.hashing.clone());
     }
     let known = recognise(config)?;
     let challenger = config.initialise_challenger();
     read_hashing(&known, reading, Erased::new(&challenger))
-}
-
-/// Describes a call with these tables, if its configuration hides.
-pub(crate) fn masking<SC: StarkGenericConfig>(
-    config: &SC,
-    tables: impl Iterator<Item = MaskedTable>,
-) -> Option<Masking> {
-    (config.is_zk() != 0).then(|| Masking {
-        pcs: type_name::<SC::Pcs>(),
-        field_bits: saturate(Val::<SC>::bits()),
-        degree: <SC::Challenge as BasedVectorSpace<Val<SC>>>::DIMENSION,
-        enforced: FORMAT > 7,
-        tables: tables.collect(),
-    })
 }
 
 /// Describes the defect of Plonky3 0.6 with a quotient that is larger than the blow-up, if a call has it.
@@ -136,7 +113,7 @@ fn read_parameters(
     [lookup, out_of_domain]: [usize; 2],
 ) -> Result<Parameters, Error> {
     let fields = read_pcs(known, reading);
-    let hiding = known.salt.map(|salt| read_hiding(&fields, known, salt));
+    let hiding = known.salt.map(|salt| read_hiding(&fields, salt));
     Ok(Parameters {
         format: FORMAT,
         kind,
@@ -166,14 +143,9 @@ fn read_parameters(
     })
 }
 
-fn read_hiding(fields: &Fields, known: &Known<'_>, salt: u32) -> Result<Hiding, Error> {
-    let random_codewords = fields.number("num_random_codewords")?;
-    if let Some(reason) = few_codewords(random_codewords as usize, known.degree as usize) {
-        let remedy = "Give HidingFriPcs more random codewords.".into();
-        return Err(Error::Invalid { reason, remedy });
-    }
+fn read_hiding(fields: &Fields, salt: u32) -> Result<Hiding, Error> {
     Ok(Hiding {
-        random_codewords,
+        random_codewords: fields.number("num_random_codewords")?,
         salt,
     })
 }
@@ -249,6 +221,7 @@ mod tests {
     use p3::merkle_tree::MerkleTreeMmcs;
     use p3::monty_31::dft::RecursiveDft;
     use p3::symmetric::{PaddingFreeSponge, TruncatedPermutation};
+    use p3::uni_stark::StarkConfig;
 
     use super::super::bowers;
     use super::*;

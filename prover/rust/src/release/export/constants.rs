@@ -12,9 +12,9 @@ use super::p3;
 use super::printable::Printable;
 use crate::Error;
 use crate::base::debug_text::Fields;
-use crate::export::weakness::Rounds;
 use crate::format::prime::Prime;
 use crate::format::scheme::Permutation;
+use crate::weakness::hash::Rounds;
 
 /// Returns the `N` permutations of a text.
 pub(crate) fn read<const N: usize>(

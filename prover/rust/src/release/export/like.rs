@@ -170,7 +170,7 @@ pub(crate) fn least_hiding_rows(parameters: &Parameters) -> usize {
 }
 
 /// Has the caller's PCS commit to one column of zeros.
-pub(crate) fn commit_zeros<SC: StarkGenericConfig>(config: &SC, rows: usize) -> Option<Data<SC>> {
+fn commit_zeros<SC: StarkGenericConfig>(config: &SC, rows: usize) -> Option<Data<SC>> {
     let domain = config.pcs().natural_domain_for_degree(2 * rows);
     let column = RowMajorMatrix::new_col(Val::<SC>::zero_vec(rows));
     Some(committed(config.pcs().commit([(domain, column)]))?.1)
@@ -189,7 +189,7 @@ fn measure_fri_salt<SC: StarkGenericConfig>(config: &SC, stand_in: &StandIn) -> 
 }
 
 /// Has the caller's PCS open a commitment to one matrix, and returns the encoded opening.
-pub(crate) fn open<SC: StarkGenericConfig>(config: &SC, data: &Data<SC>) -> Option<Vec<u8>> {
+fn open<SC: StarkGenericConfig>(config: &SC, data: &Data<SC>) -> Option<Vec<u8>> {
     // The generator of the extension lies in no domain.
     let points = vec![vec![SC::Challenge::GENERATOR]];
     #[allow(

@@ -4,7 +4,7 @@ use p3::commit::Pcs;
 use p3::uni_stark::StarkGenericConfig;
 
 use super::p3;
-use crate::export::handle::Handle;
+use crate::export::key::KeyState;
 
 pub(crate) type Data<SC> = <<SC as StarkGenericConfig>::Pcs as Pcs<
     <SC as StarkGenericConfig>::Challenge,
@@ -24,8 +24,8 @@ pub(crate) type Commitment<SC> = <<SC as StarkGenericConfig>::Pcs as Pcs<
 /// What upstream's `commit_preprocessing` returns.
 pub(crate) type Committed<SC> = (Commitment<SC>, Data<SC>);
 
-/// Returns the commitment of a handle, unless its circuit has no preprocessed columns.
-pub(crate) fn commitment<SC: StarkGenericConfig>(handle: &Handle) -> Option<Commitment<SC>> {
-    handle.key.sizes.first()?;
-    postcard::from_bytes(&handle.record.commitment).ok()
+/// Returns the commitment of a key, unless its circuit has no preprocessed columns.
+pub(crate) fn commitment<SC: StarkGenericConfig>(key: &KeyState) -> Option<Commitment<SC>> {
+    key.spec.sizes.first()?;
+    postcard::from_bytes(&key.record.commitment).ok()
 }

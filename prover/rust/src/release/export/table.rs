@@ -6,7 +6,7 @@ use std::array::from_fn;
 use p3::air::BaseAir;
 use p3::air::symbolic::AirLayout;
 use p3::field::{ExtensionField, Field};
-use p3::lookup::{Kind, Lookup};
+use p3::lookup::Lookup;
 use p3::matrix::Matrix;
 use p3::matrix::dense::RowMajorMatrix;
 use serde::Serialize;
@@ -20,7 +20,6 @@ use super::symbolic::IS_06;
 use crate::Error;
 use crate::base::checksum::checksum;
 use crate::base::type_names;
-use crate::export::summary::{LookupWidths, MaskedTable};
 use crate::format::definition::{Shape, Table};
 use crate::format::graph::Operation;
 use crate::format::prime::Prime;
@@ -105,35 +104,28 @@ impl<'a, F: Field, A: BaseAir<F>> Arguments<'a, F, A> {
                 .iter()
                 .map(|lookup| lookup.elements.len())
                 .sum(),
+            opens_next: self.opens_next(),
             rows: in_memory(self.trace.cells)?,
             public_values: words(self.public_values)?,
         })
     }
 
-    /// Returns what the rules of hiding depend on.
-    pub(crate) fn masked(&self) -> MaskedTable {
+    fn opens_next(&self) -> bool {
         let air = self.air;
-        MaskedTable {
-            air: type_name::<A>(),
-            rows: self.trace.height,
-            width: self.trace.width,
-            opens_next: !self.lookups.is_empty()
-                || !air.main_next_row_columns().is_empty()
-                || (self.preprocessed.is_some() && !air.preprocessed_next_row_columns().is_empty()),
-        }
+        !self.lookups.is_empty()
+            || !air.main_next_row_columns().is_empty()
+            || (self.preprocessed.is_some() && !air.preprocessed_next_row_columns().is_empty())
     }
 
-    /// Returns the widths of the messages in each column of lookups.
-    pub(crate) fn lookup_widths(self) -> impl Iterator<Item = LookupWidths<'a>> {
-        self.lookups.iter().map(move |lookup| LookupWidths {
-            table: self.position,
-            air: type_name::<A>(),
-            bus: match &lookup.kind {
-                Kind::Local => None,
-                Kind::Global(bus) => Some(bus),
-            },
-            widths: lookup.elements.iter().map(Vec::len).collect(),
-        })
+    /// Returns the table with only its lookups and their nodes. It omits a lookup that the engine does not support.
+    pub(crate) fn only_lookups(&self) -> Table {
+        let mut walker = Walker::default();
+        let lookups = self.lookups.iter().flat_map(|lookup| walker.lookup(lookup));
+        Table {
+            lookups: lookups.collect(),
+            nodes: walker.into_nodes(),
+            ..Table::default()
+        }
     }
 
     /// Describes upstream's defect with a lookup that reads a periodic column, if the table has such a lookup.
@@ -141,11 +133,7 @@ impl<'a, F: Field, A: BaseAir<F>> Arguments<'a, F, A> {
         if self.air.num_periodic_columns() == 0 {
             return None;
         }
-        let mut walker = Walker::default();
-        for lookup in self.lookups {
-            walker.lookup(lookup).ok()?;
-        }
-        let nodes = walker.into_nodes();
+        let nodes = self.only_lookups().nodes;
         (nodes.iter().any(|node| node.0 == Operation::Periodic)).then(|| {
             let table = self.position;
             format!("Plonky3 panics, because a lookup of table {table} reads a periodic column")

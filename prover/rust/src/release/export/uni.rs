@@ -1,7 +1,5 @@
 //! A call of uni-stark's prover.
 
-use std::iter::once_with;
-
 use p3::air::Air;
 use p3::air::symbolic::SymbolicAirBuilder;
 use p3::matrix::Matrix;
@@ -19,9 +17,8 @@ use super::{config, copies, p3, preprocessed};
 use crate::Error;
 use crate::base::erased::Erased;
 use crate::export::call::Call;
-use crate::export::handle::Handle;
+use crate::export::key::KeyState;
 use crate::export::reading::Reading;
-use crate::export::summary::{LookupWidths, Masking};
 use crate::format::definition::{Outline, Table};
 use crate::format::scheme::{Hashing, Kind};
 
@@ -37,8 +34,8 @@ pub(crate) struct Uni<'a, SC: StarkGenericConfig, A> {
 
 impl<SC: StarkGenericConfig, A> Uni<'_, SC, A> {
     pub(crate) fn verifier_key(&self) -> Option<PreprocessedVerifierKey<SC>> {
-        if let Some(handle) = self.reading.handle() {
-            return verifier_key(handle);
+        if let Some(key) = self.reading.key() {
+            return verifier_key(key);
         }
         self.preprocessed.map(|data| PreprocessedVerifierKey {
             width: data.width,
@@ -82,11 +79,11 @@ impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'
         )
     }
 
-    fn masking(&self) -> Option<Masking> {
-        config::masking(self.config, once_with(|| self.table().masked()))
+    fn hides(&self) -> bool {
+        self.config.is_zk() != 0
     }
 
-    fn lookups(&self) -> Vec<LookupWidths<'_>> {
+    fn lookups(&self) -> Vec<Table> {
         Vec::new()
     }
 
@@ -137,14 +134,14 @@ impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'
     }
 }
 
-/// Returns the key of a handle for one AIR.
+/// Returns upstream's verifier key for the key of one AIR.
 pub(crate) fn verifier_key<SC: StarkGenericConfig>(
-    handle: &Handle,
+    key: &KeyState,
 ) -> Option<PreprocessedVerifierKey<SC>> {
     Some(PreprocessedVerifierKey {
-        width: handle.key.sizes.first()?.width,
-        degree_bits: handle.record.degree_bits[0],
-        commitment: commitment::<SC>(handle)?,
+        width: key.spec.sizes.first()?.width,
+        degree_bits: key.record.degree_bits[0],
+        commitment: commitment::<SC>(key)?,
     })
 }
 

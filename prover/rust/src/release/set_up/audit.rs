@@ -331,7 +331,7 @@ mod tests {
     use super::super::commitments::Commitments;
     use super::super::rebuilt::Rows;
     use super::*;
-    use crate::export::handle::{KeySpec, Size};
+    use crate::export::key::{KeySpec, Size};
     use crate::format::prime::Prime;
     use crate::format::scheme::{
         Challenger, Grinding, Hashing, Hiding, Kind, Parameters, Suite, Transcript,

@@ -21,7 +21,7 @@ use super::nodes::Leaf;
 use super::rebuilt::{Columns, Rebuilt, Rows};
 use super::tree::assemble;
 use super::{data, p3};
-use crate::export::handle::KeySpec;
+use crate::export::key::KeySpec;
 use crate::format::as_bytes;
 use crate::format::prime::Prime;
 use crate::format::scheme::Suite;

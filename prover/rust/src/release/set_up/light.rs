@@ -1,6 +1,7 @@
 //! Makes and loads the state of a key: its commitment and its export, without the extension of the preprocessed columns.
 
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
 use p3::air::symbolic::{SymbolicAirBuilder, SymbolicExpressionExt};
 use p3::air::{Air, BaseAir};
@@ -21,21 +22,22 @@ use crate::Error;
 use crate::base::erased::Type;
 use crate::base::panics::guarded;
 use crate::export::call::return_freed_columns;
-use crate::export::exports::Exports;
-use crate::export::handle::{Handle, KeySpec, Salts, Size, stale};
+use crate::export::key::{KeySpec, KeyState, Salts, Size, stale};
 use crate::export::reading::Reading;
 use crate::export::stand_in::StandIn;
-use crate::format::definition::{Circuit, Outline, encode};
+use crate::format::definition::{Circuit, Outline, Periodic, encode, encode_body};
 use crate::format::handle::{Record, lasting_checksum};
 use crate::format::scheme::{Kind, Parameters};
+use crate::weakness::{Tolerance, leaks, refuse};
 
 const RELEASE: u32 = if IS_06 { 6 } else { FORMAT };
 
 /// The settings of a set-up.
 pub(crate) struct Request {
-    pub generator: Option<Generator>,
+    pub generator: Generator,
     pub lookup_budgets: Option<LookupBudgets>,
     pub stand_in: Option<Result<Arc<StandIn>, Error>>,
+    pub tolerance: Tolerance,
     pub committer: Committer,
 }
 
@@ -60,13 +62,13 @@ impl Origin {
     }
 }
 
-/// Returns the exports of one AIR, which have its handle.
+/// Returns the state of one AIR's key.
 pub(crate) fn uni<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>>(
     config: &SC,
     air: &A,
     origin: &Origin,
     request: &Request,
-) -> Result<Arc<Exports>, Error> {
+) -> Result<Arc<KeyState>, Error> {
     let set_up = begin(
         config,
         std::slice::from_ref(air),
@@ -78,13 +80,13 @@ pub(crate) fn uni<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>>(
     open(&set_up, &[&[]], export, origin, request)
 }
 
-/// Returns the exports of a batch, and upstream's data without its tree.
+/// Returns the state of a batch's key, and upstream's data without its tree.
 pub(crate) fn batch<SC, A>(
     config: &SC,
     airs: &[A],
     origin: &Origin,
     request: &Request,
-) -> Result<(Arc<Exports>, ProverData<SC>), Error>
+) -> Result<(Arc<KeyState>, ProverData<SC>), Error>
 where
     SC: StarkGenericConfig,
     SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
@@ -97,10 +99,10 @@ where
     })??;
     let lookups = Vec::from_iter(data.common.lookups.iter().map(|lookups| &lookups[..]));
     let export: &Export<'_, _, _> = &|table| batch::export::<SC, A>(table, config.is_zk());
-    let exports = open(&set_up, &lookups, export, origin, request)?;
-    let commitment = exports.handle().and_then(commitment::<SC>);
+    let key = open(&set_up, &lookups, export, origin, request)?;
+    let commitment = commitment::<SC>(&key);
     data.common.preprocessed = commitment.map(|commitment| global::<SC, A>(airs, bits, commitment));
-    Ok((exports, data))
+    Ok((key, data))
 }
 
 /// Checks the number of tables, and reads the configuration or its stand-in.
@@ -123,54 +125,62 @@ fn begin<'a, SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
     SetUp::new(config, airs, origin.degree_bits(), kind, reading)
 }
 
-/// Exports the circuit, and then commits to its columns or compares it with the saved handle.
+/// Exports the circuit, and then commits to its columns or compares it with the saved key.
 fn open<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
     set_up: &SetUp<'_, SC, A>,
     lookups: &[&[Lookup<Val<SC>>]],
     export: &Export<'_, Val<SC>, A>,
     origin: &Origin,
     request: &Request,
-) -> Result<Arc<Exports>, Error> {
+) -> Result<Arc<KeyState>, Error> {
     let _span = tracing::info_span!("set up with rpp-node").entered();
     let (outline, (circuit, tables)) = (set_up.outline()?, set_up.export(lookups, export)?);
-    let key = key::<SC>(
-        set_up.config,
-        &outline,
-        &circuit,
-        request.generator.as_ref(),
-    )?;
-    let encoded = encode(&outline, &circuit, &tables, 0);
+    let spec = key_spec::<SC>(set_up.config, &outline, &circuit, &request.generator)?;
+    let committer = &request.committer;
+    if committer.uses_engine {
+        // A verifier cannot leak a witness. If its key proves later, that call is checked.
+        refuse(leaks(&outline), committer.deadline.accepted())?;
+    }
+    (request.tolerance).check(&outline, &circuit.hashing, &tables)?;
+
     let no_tables = Outline {
         parameters: outline.parameters.clone(),
         shapes: Vec::new(),
+    };
+    let body_checksum = |outline, tables| {
+        lasting_checksum([encode_body(outline, &circuit, tables, Periodic::Unfixed)])
     };
     let mut record = Record {
         release: RELEASE,
         degree_bits: set_up.degree_bits.to_vec(),
         commitment: Vec::new(),
-        scheme: lasting_checksum([encode(&no_tables, &circuit, &[], 0).body]),
-        circuit: lasting_checksum([&encoded.body]),
-        salts: key.salts_checksum(),
+        scheme: body_checksum(&no_tables, &[]),
+        circuit: body_checksum(&outline, &tables),
+        salts: spec.salts_checksum(),
         values: 0,
     };
-    let handle = if let Origin::Saved(saved) = origin {
+    let prime = outline.parameters.prime;
+    if let Origin::Saved(saved) = origin {
         compare(saved, &record)?;
-        let handle = Handle::new(key, saved.clone());
-        let values = set_up.values().map_err(stale)?;
-        handle.check_values(values_checksum(&values, outline.parameters.prime)?)?;
-        handle
+        record = saved.clone();
+    } else if spec.sizes.is_empty() {
+        record.values = values_checksum(&set_up.values()?, prime)?;
     } else {
-        (record.commitment, record.values) = match key.sizes[..] {
-            [] => (
-                Vec::new(),
-                values_checksum(&set_up.values()?, outline.parameters.prime)?,
-            ),
-            _ => commit(set_up, &key, &encoded, &request.committer)?,
-        };
-        Handle::new(key, record)
+        let encoded = encode(&outline, &circuit, &tables, 0);
+        (record.commitment, record.values) = commit(set_up, &spec, &encoded, committer)?;
+    }
+    let key = KeyState {
+        spec,
+        record,
+        tables,
+        is_registered: AtomicBool::new(true),
     };
+    if let Origin::Saved(_) = origin {
+        let values = set_up.values().map_err(stale)?;
+        key.check_values(values_checksum(&values, prime)?)?;
+    }
     return_freed_columns(&outline);
-    if !handle.key.sizes.is_empty() && commitment::<SC>(&handle).is_none() {
+    if !key.spec.sizes.is_empty() && commitment::<SC>(&key).is_none() {
         return Err(match origin {
             Origin::Saved(_) => stale("its commitment cannot be decoded"),
             Origin::DegreeBits(_) => Error::unsupported(
@@ -178,10 +188,10 @@ fn open<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
             ),
         });
     }
-    Ok(Arc::new(Exports::of(handle, &outline, tables)))
+    Ok(Arc::new(key))
 }
 
-/// Names the first difference between a saved handle and the present circuit, apart from its values.
+/// Names the first difference between a saved key and the present circuit, apart from its values.
 fn compare(saved: &Record, present: &Record) -> Result<(), Error> {
     let differences = [
         (
@@ -204,11 +214,7 @@ fn compare(saved: &Record, present: &Record) -> Result<(), Error> {
 }
 
 /// Refuses a table whose extension exceeds the field's largest domain.
-pub(crate) fn check_domain(
-    parameters: &Parameters,
-    table: usize,
-    log_rows: u32,
-) -> Result<(), Error> {
+fn check_domain(parameters: &Parameters, table: usize, log_rows: u32) -> Result<(), Error> {
     if log_rows.saturating_add(parameters.log_cosets()) > parameters.prime.two_adicity() {
         return Err(Error::too_large(format!(
             "the field has no domain for the extension of table {table}"
@@ -217,40 +223,30 @@ pub(crate) fn check_domain(
     Ok(())
 }
 
-fn key<SC: StarkGenericConfig>(
+fn key_spec<SC: StarkGenericConfig>(
     config: &SC,
     outline: &Outline<'_>,
     circuit: &Circuit,
-    generator: Option<&Generator>,
+    generator: &Generator,
 ) -> Result<KeySpec, Error> {
     let parameters = outline.parameters.clone();
     let prime = fields::prime(Type::of::<Val<SC>>())?;
     if prime != parameters.prime || config.is_zk() != parameters.log_masking() as usize {
         return Err(another_scheme());
     }
-    let mut sizes = Vec::new();
-    for (table, shape) in outline.preprocessed_shapes() {
+    for (table, shape) in outline.shapes.iter().enumerate() {
         check_domain(&parameters, table, shape.log_height)?;
+    }
+    let mut sizes = Vec::new();
+    for (_, shape) in outline.preprocessed_shapes() {
         let (width, rows) = (shape.preprocessed_width, 1 << shape.log_height);
         sizes.push(Size { width, rows });
     }
-    let about_salts = |reason: &str| Error::Invalid {
-        reason: reason.into(),
-        remedy: "Give with_salts a function that seeds a new generator, always with the same seed."
-            .into(),
-    };
-    let salts = match generator {
-        _ if parameters.salt() == 0 || sizes.is_empty() => None,
-        Some(generator) => {
-            let generator = generator.clone();
-            Some(Box::new(FieldSalts { generator, prime }) as Box<dyn Salts>)
-        }
-        None => {
-            return Err(about_salts(
-                "the Merkle trees have salts, but the light set-up has no generator for them",
-            ));
-        }
-    };
+    let has_salts = parameters.salt() > 0 && !sizes.is_empty();
+    let salts = has_salts.then(|| {
+        let generator = generator.clone();
+        Box::new(FieldSalts { generator, prime }) as Box<dyn Salts>
+    });
     let hashing = circuit.hashing.clone();
     let key = KeySpec {
         parameters,
@@ -260,9 +256,12 @@ fn key<SC: StarkGenericConfig>(
     };
     let [first, second] = [(); 2].map(|()| key.salts_checksum());
     if first != second {
-        return Err(about_salts(
-            "the generator of the salts does not repeat its output",
-        ));
+        return Err(Error::Invalid {
+            reason: "the generator of the salts does not repeat its output".into(),
+            remedy:
+                "Give with_salts a function that seeds a new generator, always with the same seed."
+                    .into(),
+        });
     }
     Ok(key)
 }

@@ -15,7 +15,7 @@ use super::commitment::{extend, parents};
 use super::export::fields::elements;
 use super::nodes::{Compress, Digest, HashRows, Leaf};
 use super::p3;
-use crate::export::handle::{KeySpec, Size};
+use crate::export::key::{KeySpec, Size};
 use crate::format::scheme::Parameters;
 
 /// A thread hashes so many rows at a time.

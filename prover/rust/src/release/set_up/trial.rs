@@ -13,17 +13,21 @@ use p3::matrix::Matrix;
 use p3::matrix::dense::RowMajorMatrix;
 use p3::uni_stark::{Proof, StarkGenericConfig, Val, verify};
 
+use super::commitments::commitments;
 use super::export::like;
+use super::export::pcs_types::Data;
 use super::export::uni::Uni;
 use super::facts::{FORMAT, StarkPcs, hides};
+use super::light_commit::{commit_with_pcs, into_words};
 use super::p3;
-use super::repeat::whole_data;
+use super::rebuilt::Columns;
 use super::salts::{FieldSalts, default_generator};
 use crate::Error;
+use crate::base::erased::unbox;
 use crate::base::limits::Deadline;
 use crate::base::panics::guarded;
 use crate::export::call::Call;
-use crate::export::handle::{KeySpec, Salts, Size};
+use crate::export::key::{KeySpec, Salts, Size};
 use crate::export::reading::Reading;
 use crate::export::stand_in::{StandIn, mismatch};
 use crate::format::saturate;
@@ -133,11 +137,28 @@ fn count_codewords<SC: StarkGenericConfig>(
         salts: (theirs.salt > 0).then_some(salts),
     };
     let zeros = RowMajorMatrix::new(Val::<SC>::zero_vec(ROWS * width), width);
-    let (_, data) = whole_data(config, &key, vec![zeros])?;
+    let data = prover_data(config, &key, vec![zeros])?;
     let pcs = config.pcs();
     let coset = pcs
         .natural_domain_for_degree(ROWS)
         .create_disjoint_domain(ROWS);
     let kept = StarkPcs::get_evaluations_on_domain(pcs, &data, 0, coset).width();
     Some(saturate(width.checked_sub(kept)?))
+}
+
+/// Returns upstream's data of a commitment. This draws nothing from the configuration's generators.
+fn prover_data<SC: StarkGenericConfig>(
+    config: &SC,
+    key: &KeySpec,
+    values: Vec<RowMajorMatrix<Val<SC>>>,
+) -> Option<Data<SC>> {
+    if key.salts.is_none() {
+        return Some(commit_with_pcs(config, values)?.1);
+    }
+    let (_, data) = commitments::<SC>(key)?.salted_data(Columns {
+        sizes: &key.sizes,
+        values: &into_words(values).ok()?,
+        salts: &key.draw_salts(),
+    })?;
+    unbox(data)
 }

@@ -3,6 +3,7 @@
 
 mod cluster;
 mod connection;
+mod error_frame;
 mod exchange;
 mod local;
 #[cfg_attr(target_os = "linux", path = "memory_linux.rs")]

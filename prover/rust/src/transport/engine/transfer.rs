@@ -161,6 +161,7 @@ mod tests {
                 width,
                 preprocessed_width: 0,
                 messages: 0,
+                opens_next: false,
                 rows: &words[..width],
                 public_values: Vec::new(),
             });

@@ -1,26 +1,25 @@
-//! What a key has instead of upstream's prover data. The public handles have the same state.
+//! What a key has instead of upstream's prover data.
 //!
-//! Loading compares the preprocessed values with the handle, and the AIRs cannot change afterwards. A call
-//! therefore trusts the handle, and computes the values only for a prover that lacks them. It compares them again
+//! Loading compares the preprocessed values with the saved key, and a key owns its AIRs, so they cannot change afterwards.
+//! A call therefore trusts the key, and computes the values only for a prover that lacks them. It compares them again
 //! before they are used.
 
 use std::fmt::Display;
-use std::sync::OnceLock;
+use std::panic::RefUnwindSafe;
+use std::sync::atomic::AtomicBool;
 
 use crate::Error;
 use crate::format::as_bytes;
+use crate::format::definition::Table;
 use crate::format::handle::{Record, lasting_checksum};
 use crate::format::scheme::{Hashing, Parameters};
 
-const STALE: &str = "the handle is stale: ";
+const STALE: &str = "the key is stale: ";
 
 /// The generator of a key's salts. Each call starts it again.
 pub(crate) trait Salts: Send + Sync {
     /// Returns the words of so many elements for each matrix.
     fn draw(&self, counts: &[usize]) -> Vec<Vec<u32>>;
-
-    /// Returns the first elements of generators whose seeds are among this generator's first bytes.
-    fn draw_derived(&self) -> Vec<Vec<u32>>;
 }
 
 /// The width and the height of a table's preprocessed values.
@@ -58,23 +57,20 @@ impl KeySpec {
 }
 
 /// The result of a light set-up.
-pub(crate) struct Handle {
-    pub key: KeySpec,
+pub(crate) struct KeyState {
+    pub spec: KeySpec,
     pub record: Record,
-    /// Why no call may fall back. A later trial could miss the cause, because each trial advances the generators.
-    pub shared_seed: OnceLock<Error>,
+    /// The AIRs are exported only once.
+    pub tables: Vec<Table>,
+    /// Whether the cluster is expected to have the right preprocessed values, so that a job is first submitted without them.
+    #[allow(dead_code, reason = "not every platform has an engine")]
+    pub is_registered: AtomicBool,
 }
 
-impl Handle {
-    pub(crate) fn new(key: KeySpec, record: Record) -> Self {
-        let shared_seed = OnceLock::new();
-        Self {
-            key,
-            record,
-            shared_seed,
-        }
-    }
+// The user's generator starts anew for each use, so a panic cannot leave it in a broken state.
+impl RefUnwindSafe for KeyState {}
 
+impl KeyState {
     /// Refuses preprocessed values that differ from those of the set-up.
     pub(crate) fn check_values(&self, checksum: u64) -> Result<(), Error> {
         if checksum != self.record.values {
@@ -88,7 +84,7 @@ pub(crate) fn words_checksum(lists: &[Vec<u32>]) -> u64 {
     lasting_checksum(lists.iter().map(|words| as_bytes(words)))
 }
 
-/// Says that a handle belongs to another circuit.
+/// Says that a saved key belongs to another circuit.
 pub(crate) fn stale(difference: impl Display) -> Error {
     Error::Invalid {
         reason: format!("{STALE}{difference}"),
@@ -100,17 +96,7 @@ pub(crate) fn is_stale(error: &Error) -> bool {
     matches!(error, Error::Invalid { reason, .. } if reason.starts_with(STALE))
 }
 
-/// Words an error about a stale handle for the owner of a key.
-pub(crate) fn about_key(mut error: Error) -> Error {
-    if let Error::Invalid { reason, .. } = &mut error
-        && let Some(difference) = reason.strip_prefix(STALE)
-    {
-        *reason = format!("the key is stale: {difference}");
-    }
-    error
-}
-
-/// Says that the commitment of a handle is not the commitment to its values and salts.
+/// Says that the commitment of a key is not the commitment to its values and salts.
 pub(crate) fn another_commitment() -> Error {
     stale("the configuration gives another commitment to the preprocessed values")
 }
