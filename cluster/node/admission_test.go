@@ -21,6 +21,7 @@ import (
 	"rpp-node/cluster/test/extremes"
 	"rpp-node/prover/testenv"
 	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/weakness"
 )
 
 var firstDefinition = flag.Uint64("first-definition", 0, "the first seed of TestAdmissionGate")
@@ -69,6 +70,7 @@ func (a *admissions) try(tenant string, c extremes.Case) (outcome string) {
 	err = a.measure("submit", c, func() (err error) {
 		resp, err = n.services.jobs.Submit(a.ctx, api.Caller{}, &rppv1.SubmitRequest{
 			Tenant: tenant, CircuitFingerprint: fingerprint[:], Statement: c.Statement, WitnessDigest: fingerprint[:],
+			AcceptWeaknesses: weakness.Leaks.Strings(),
 		})
 		return err
 	})

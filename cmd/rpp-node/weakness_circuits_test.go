@@ -26,6 +26,7 @@ type weakCircuit struct {
 	hiding system.Hiding
 	// The second table has 2^logRows rows. These three numbers have defaults.
 	logRows, queries, capHeight int
+	fixesPeriodic               bool
 	// extend adds to both tables.
 	extend func(b *air.Builder, table int)
 
@@ -53,11 +54,13 @@ func weakCircuits() []*weakCircuit {
 			b.Local(air.LocalTuple{Fields: []air.Expr{b.Main(0)}, Count: b.Const(1), Weight: 1},
 				air.LocalTuple{Fields: []air.Expr{b.Const(0), b.Main(0)}, Count: b.Const(1).Neg()})
 		}},
-		{name: weakness.UnboundPeriodic, extend: func(b *air.Builder, _ int) {
-			b.When(b.Last(), func() { b.AssertEqual(b.Main(0), b.NewPeriodic()) })
-		}},
+		{name: weakness.UnboundPeriodic, extend: endAtPeriodicValue},
 		{name: weakness.LowSecurity, queries: 40},
 	}
+}
+
+func endAtPeriodicValue(b *air.Builder, _ int) {
+	b.When(b.Last(), func() { b.AssertEqual(b.Main(0), b.NewPeriodic()) })
 }
 
 const weakLogRows = 8
@@ -80,7 +83,7 @@ func (c *weakCircuit) inputs() (tables []*air.Builder, st verifier.Statement, tr
 		for r := range trace.Values {
 			trace.Values[r] = f.FromUint(uint64(r))
 		}
-		if c.name == weakness.UnboundPeriodic {
+		if b.Table().Periodic > 0 {
 			st.Periodic = append(st.Periodic, [][]field.Elem{trace.Row(trace.Height() - 1)})
 		}
 		tables, traces = append(tables, b), append(traces, trace)
@@ -106,6 +109,9 @@ func (c *weakCircuit) write(t *testing.T) {
 	s, err := system.OpenCustom(lookup.Pack(written, perTable), field.ChallengeExt(f, 5), merkle.Poseidon2, c.params(), protocol)
 	if err == nil && c.name == weakness.WeakHash {
 		err = removeRound(s)
+	}
+	if err == nil && c.fixesPeriodic {
+		s, err = definition.FixPeriodic(s, st.Periodic)
 	}
 	var encoded bytes.Buffer
 	if err := cmp.Or(err, definition.WriteTraces(&encoded, traces)); err != nil {

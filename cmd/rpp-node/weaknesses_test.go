@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/binary"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -24,6 +25,8 @@ import (
 	"rpp-node/cluster/client"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/decode"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/field"
 	"rpp-node/prover/p3"
 	"rpp-node/prover/proof"
 	"rpp-node/prover/system"
@@ -64,6 +67,29 @@ func TestEachEntryPointRefusesEachWeakness(t *testing.T) {
 				t.Run(string(c.name)+"/"+e.name, func(t *testing.T) { e.check(t, c) })
 			}
 		}
+	}
+	t.Run("fixed periodic columns", func(t *testing.T) { checkFixedPeriodic(t, entries) })
+}
+
+// checkFixedPeriodic uses a definition that fixes its periodic columns, as the Rust crate writes it.
+func checkFixedPeriodic(t *testing.T, entries []entryPoint) {
+	c := &weakCircuit{extend: endAtPeriodicValue, fixesPeriodic: true}
+	c.write(t)
+	for _, e := range entries {
+		if err := e.try(t, c, nil); err != nil {
+			t.Errorf("%s: %v", e.name, err)
+		}
+	}
+	if err := runWeak(c, nil, "verify"); err != nil {
+		t.Errorf("the proof file of the cluster: %v", err)
+	}
+	_, other, _ := c.inputs()
+	other.Periodic[0][0] = []field.Elem{0}
+	if err := os.WriteFile(c.stem+".statement", definition.EncodeStatement(&other), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := runWeak(c, everything.Strings(), "verify"); err == nil || !strings.Contains(err.Error(), "fixes periodic column 0") {
+		t.Errorf("a statement with other values: %v", err)
 	}
 }
 
@@ -160,7 +186,7 @@ func clusterEntryPoints(t *testing.T) []entryPoint {
 	}
 	return []entryPoint{
 		entry("submit", func(_ *testing.T, c *weakCircuit, accept []string) error {
-			return runWeak(c, accept, "submit", "--as", identity, "-o", filepath.Join(t.TempDir(), "proof"))
+			return runWeak(c, accept, "submit", "--as", identity)
 		}),
 		entry("client", func(t *testing.T, c *weakCircuit, accept []string) error {
 			return proveWithClient(t, identity, c, accept)
@@ -314,7 +340,12 @@ func (e engineCall) answer(t *testing.T, c *weakCircuit, socket io.Reader) error
 			t.Fatal(headerErr, err)
 		}
 		switch header[0] {
-		case frameProof, frameJob:
+		case frameProof:
+			return nil
+		case frameJob: // An attached job needs its engine.
+			if text, code := runLine("jobs", "watch", hex.EncodeToString(contents), "--as", e.identity); code != 0 {
+				return errors.New(text)
+			}
 			return nil
 		case frameNotice:
 			t.Errorf("the engine sends the notice %q", contents)

@@ -57,6 +57,8 @@ func (c circuit) Needs() capability.Set { return capability.Needs(c.s) }
 
 func (c circuit) Accept(names weakness.Set) { c.s.Accepted |= names }
 
+func (c circuit) Warning(logHeights []int) string { return key.Warning(c.s, logHeights) }
+
 func (c circuit) Weaknesses(logHeights []int, among weakness.Set) weakness.List {
 	return key.Weaknesses(c.s, &verifier.Statement{LogHeights: logHeights}, among)
 }

@@ -74,7 +74,8 @@ type Description interface {
 	// Degrees returns the degree of a table's own constraints, and describes its lookup columns.
 	Degrees(table int) (int, []Lookup)
 	Needs() capability.Set
-	// Weaknesses is key.Weaknesses. logHeights is nil, or has a height for each table.
+	// Warning and Weaknesses are the functions of package key. logHeights is nil, or has a height for each table.
+	Warning(logHeights []int) string
 	Weaknesses(logHeights []int, among weakness.Set) weakness.List
 	// Findings is lint.Check.
 	Findings(Knowledge) lint.Report

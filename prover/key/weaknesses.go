@@ -44,6 +44,12 @@ func Weaknesses(s *system.System, st *verifier.Statement, among weakness.Set) (f
 	return found
 }
 
+// Warning describes the weaknesses that leave the proofs of a system without proven bits. It is empty if there is none.
+// If logHeights is nil, it has only those that exist at every height.
+func Warning(s *system.System, logHeights []int) string {
+	return Weaknesses(s, &verifier.Statement{LogHeights: logHeights}, weakness.Unsound).String()
+}
+
 // leastSaltBits is the size below which a salt can be guessed.
 const leastSaltBits = 31 * system.MinSalt
 

@@ -15,9 +15,7 @@ import (
 	"rpp-node/prover/goldilocks/lookup"
 	"rpp-node/prover/goldilocks/merkle"
 	"rpp-node/prover/goldilocks/system"
-	"rpp-node/prover/goldilocks/verifier"
 	"rpp-node/prover/soundness"
-	"rpp-node/prover/weakness"
 )
 
 var flawParams = fri.Params{LogBlowup: 3, MaxLogArity: 1, NumQueries: 120}
@@ -46,7 +44,7 @@ func wantFlaw(t *testing.T, s *system.System, logHeights []int, want string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r.Warning != Weaknesses(s, &verifier.Statement{LogHeights: logHeights}, weakness.Unsound).String() || !strings.Contains(r.Warning, want) || (r.Warning == "") != (want == "") {
+	if r.Warning != Warning(s, logHeights) || !strings.Contains(r.Warning, want) || (r.Warning == "") != (want == "") {
 		t.Errorf("the warning is %q, want %q", r.Warning, want)
 	}
 	if err := soundness.CheckFloor(r, 1); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
@@ -157,7 +155,7 @@ func TestNewCustomRefusesMixedWidths(t *testing.T) {
 	if _, err := system.NewCustom(s.Circuit, s.Ext, s.Hash, s.FRI, *s.Custom); !errors.Is(err, lookup.ErrUnsound) {
 		t.Errorf("got %v, want an unsound lookup", err)
 	}
-	if len(Weaknesses(s, nil, weakness.Unsound)) == 0 {
+	if Warning(s, nil) == "" {
 		t.Error("the warning depends on the heights")
 	}
 }

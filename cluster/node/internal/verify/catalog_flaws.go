@@ -8,7 +8,6 @@ import (
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/prover/spec"
-	"rpp-node/prover/weakness"
 	"rpp-node/store/keycache/lru"
 )
 
@@ -52,7 +51,7 @@ func (c *flawCache) warning(ctx context.Context, systems Systems, j *fsm.Job, s 
 		defer cancel()
 		switch sys, err := systems.System(reading, j.Fingerprint); {
 		case err == nil:
-			warning = sys.Weaknesses(s.LogHeights, weakness.Unsound).String()
+			warning = sys.Warning(s.LogHeights)
 		case reading.Err() != nil && ctx.Err() == nil: // Otherwise every job of a list would wait as long.
 			warning = unreadableWarning
 			time.AfterFunc(definitionPause, func() { c.warnings.Remove(key) })

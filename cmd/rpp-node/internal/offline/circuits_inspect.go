@@ -251,7 +251,7 @@ func OutlineOf(s custom.Circuit) *Outline {
 	r := &Outline{
 		Format: p.Format.String(), Kind: p.Kind.String(), Field: p.Field, Degree: p.Degree,
 		Hash: p.Hash.String(), Challenger: p.Challenger.String(), OwnConstants: p.OwnConstants,
-		HashWarning: s.Weaknesses(nil, weakness.Of(weakness.WeakHash)).String(), Warning: s.Weaknesses(nil, weakness.Unsound).String(),
+		HashWarning: s.Weaknesses(nil, weakness.Of(weakness.WeakHash)).String(), Warning: s.Warning(nil),
 		FRI: map[string]int{
 			"log_blowup": f.LogBlowup, "log_final_poly_len": f.LogFinalPolyLen, "max_log_arity": f.MaxLogArity,
 			"num_queries": f.NumQueries, "cap_height": f.CapHeight, "fri_cap_height": p.FoldCapHeight,
