@@ -58,6 +58,7 @@ func secretCounterWith(t *testing.T, format system.Format, salt, foldSalt int) g
 	statement := &verifier.Statement{LogHeights: []int{logRows}, Publics: [][]field.Elem{nil}}
 	g := golden{definition: definition.Encode(s)}
 	g.Name, g.Statement, g.Traces = "counter", definition.EncodeStatement(statement), traces.Bytes()
+	g.AcceptWeaknesses = []string{"short-salt"}
 	g.Circuit, g.Seed = must(caller.NewCircuit(g.definition))(t), (*[32]byte)([]byte("this seed stays off every voter."))
 
 	cpu := device.NewCPU(1)

@@ -63,7 +63,7 @@ func shortSalt(s *system.System, _ *verifier.Statement) weakness.List {
 	}
 	return weakness.List{{
 		Name:    weakness.ShortSalt,
-		Problem: fmt.Sprintf("the salts of the Merkle trees have %d bits (%d in FRI's trees) instead of %d", h.Salt*elementBits, h.FoldSalt*elementBits, leastSaltBits),
+		Problem: fmt.Sprintf("the salts of the Merkle trees have %d bits (%d in FRI's trees), but each needs %d", h.Salt*elementBits, h.FoldSalt*elementBits, leastSaltBits),
 		Remedy:  fmt.Sprintf("use salts of at least %d elements", least),
 	}}
 }
