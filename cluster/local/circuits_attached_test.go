@@ -32,6 +32,7 @@ import (
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
+	"rpp-node/prover/weakness"
 )
 
 // secretCounter returns a hiding circuit that counts from a secret, with the proof that local mode makes from the same seed.
@@ -64,6 +65,7 @@ func secretCounterWith(t *testing.T, format system.Format, salt, foldSalt int) g
 	cpu := device.NewCPU(1)
 	local := must(proving.NewCustom(g.system(t), cpu))(t)
 	defer local.Release()
+	local.Sys.Accepted = weakness.Of(weakness.ShortSalt)
 	g.proof = must(local.ProveWithSeed(statement, []matrix.Matrix{trace}, g.Seed, stark.Options{Device: cpu}))(t)
 	return g
 }

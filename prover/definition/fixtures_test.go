@@ -23,6 +23,7 @@ import (
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
+	"rpp-node/prover/weakness"
 )
 
 // files are the three files of one proof.
@@ -48,6 +49,7 @@ func (f files) open(tb testing.TB) (*proving.Custom, *verifier.Statement) {
 	if err != nil {
 		tb.Fatal(err)
 	}
+	s.Accepted = weakness.Of(weakness.ShortSalt, weakness.RevealedBus)
 	c, err := proving.NewCustom(s, device.NewCPU(1))
 	if err != nil {
 		tb.Fatal(err)

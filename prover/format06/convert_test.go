@@ -22,6 +22,7 @@ import (
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
+	"rpp-node/prover/weakness"
 )
 
 // The conformance program of the Rust crate compares converted proofs with those of Plonky3 0.6.
@@ -74,6 +75,7 @@ func TestTableBelowTheCapIsConverted(t *testing.T) {
 	c := lookup.Pack(&air.Circuit{Field: f, Tables: []air.Table{b.Table(), b.Table()}}, make([]lookup.Rules, 2))
 	params := fri.Params{LogBlowup: 1, MaxLogArity: 2, NumQueries: 8, CapHeight: 3}
 	s := must(system.NewCustom(c, field.ExtOf(f, 4), merkle.Keccak, params, system.DefaultProtocol(merkle.Keccak, params)))
+	s.Accepted = weakness.Of(weakness.ShortSalt, weakness.RevealedBus)
 	key := must(proving.NewCustom(s, device.NewCPU(1)))
 	defer key.Release()
 	traces := []matrix.Matrix{matrix.New(32, 2), matrix.New(1, 2)}

@@ -30,6 +30,7 @@ import (
 	"rpp-node/prover/system"
 	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
+	"rpp-node/prover/weakness"
 )
 
 // TestUsersGate shares one device between its parts, because each device compiles its kernels again.
@@ -74,6 +75,7 @@ func wantOnGPU(t *testing.T, d *Device, what any) Usage {
 type order struct{ *proving.Order }
 
 func newOrder(t testing.TB, s *system.System, st *verifier.Statement, traces []byte) order {
+	s.Accepted = weakness.Of(weakness.ShortSalt, weakness.RevealedBus)
 	key, err := proving.NewCustom(s, cpu)
 	must(t, err)
 	t.Cleanup(key.Release)

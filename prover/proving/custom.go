@@ -7,11 +7,13 @@ import (
 	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/internal/required"
+	"rpp-node/prover/key"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
+	"rpp-node/prover/weakness"
 )
 
 // Custom proves statements about a user's own circuit. It is safe for concurrent use. Package p3 is simpler
@@ -38,6 +40,15 @@ func (c *Custom) checkArguments(st *verifier.Statement) error {
 		return err
 	}
 	return cmp.Or(required.NonZero("proving key", c.Key), required.NonNil("statement", st))
+}
+
+// checkProof is checkArguments for a proof. It also refuses the leaks that do not depend on the heights, because the
+// protocol itself refuses a short table.
+func (c *Custom) checkProof(st *verifier.Statement) error {
+	if err := c.checkArguments(st); err != nil {
+		return err
+	}
+	return key.Weaknesses(c.Sys, nil, weakness.Leaks&^weakness.Masks&^c.Sys.Accepted).Refusal()
 }
 
 // KeyBytes is the memory that NewCustom takes for the extension of the preprocessed columns.
@@ -77,9 +88,10 @@ func (c *Custom) Prove(st *verifier.Statement, traces []matrix.Matrix, o stark.O
 // ProveWithSeed is Prove for any circuit. If the circuit hides, all masks and salts are derived from
 // the seed and the inputs. The seed must come from a cryptographic generator, and must stay as secret
 // as the witness. The same seed and inputs give the same proof. With an accelerator, a hiding proof is
-// made as by ProveChecked, because an invalid proof does not hide.
+// made as by ProveChecked, because an invalid proof does not hide. A weakness that can leak the witness is refused with
+// a *weakness.Error, unless the system's field Accepted has it.
 func (c *Custom) ProveWithSeed(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, o stark.Options) ([]byte, error) {
-	if err := c.checkArguments(st); err != nil {
+	if err := c.checkProof(st); err != nil {
 		driver.PutTraces(traces)
 		return nil, err
 	}
@@ -106,7 +118,7 @@ func (c *Custom) Diagnose(st *verifier.Statement, traces []matrix.Matrix, stop f
 // (package capability). It verifies a proof to which the accelerator has contributed. If there is no valid
 // proof, the CPU proves again: the error wraps shard.ErrWrong only if the CPU's outcome is different.
 func (c *Custom) ProveChecked(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, o stark.Options) ([]byte, error) {
-	if err := c.checkArguments(st); err != nil {
+	if err := c.checkProof(st); err != nil {
 		driver.PutTraces(traces)
 		return nil, err
 	}

@@ -13,6 +13,7 @@ import (
 	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/verifier"
+	"rpp-node/prover/weakness"
 )
 
 // Plonky3 0.8.0 made the proofs in testdata/upstream. For the hiding ones, its generators replayed
@@ -55,6 +56,7 @@ func checkUpstreamProof(t *testing.T, stem string) {
 		seed = (*[32]byte)(digits)
 	}
 	cpu := device.NewCPU(2)
+	s.Accepted = weakness.Of(weakness.ShortSalt, weakness.RevealedBus)
 	c, err := NewCustom(s, cpu)
 	check(err)
 	defer c.Release()
