@@ -13,6 +13,7 @@ import (
 	"rpp-node/prover/proving"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/testenv"
+	"rpp-node/prover/weakness"
 )
 
 func TestCompactKeysMakeTheSameProofs(t *testing.T) {
@@ -73,6 +74,7 @@ func checkCompactKey(t *testing.T, f files, seed uint64) bool {
 	for _, frugal := range []bool{false, true} {
 		traces, err := readTraces(f.traces, s, st)
 		check(err)
+		key.Sys.Accepted = weakness.Of(weakness.ShortSalt, weakness.RevealedBus)
 		got, err := (&proving.Custom{Key: key.Key}).ProveWithSeed(st, traces, &[32]byte{1}, stark.Options{Device: dev, Frugal: frugal})
 		if check(err); !bytes.Equal(got, want) {
 			t.Errorf("seed %d: the proof differs (frugal mode: %t)", seed, frugal)
