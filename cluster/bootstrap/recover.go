@@ -35,6 +35,8 @@ type Recovery struct {
 	// Survivors are the data directories of stopped voters. They supply the witnesses of unfinished jobs, and the
 	// other files that the backup lacks.
 	Survivors []string
+	// DiscardLater accepts a backup that lacks jobs, proofs or circuits of a survivor.
+	DiscardLater bool
 	// Drill makes an isolated copy. It gets a new root, so no member of the real cluster can connect to it, and the
 	// real cluster refuses its backups.
 	Drill bool
@@ -104,6 +106,9 @@ func Recover(r Recovery) (*Recovered, error) {
 	}
 	defer survivors.close()
 	survivors.inspect(out)
+	if len(out.Later) > 0 && !r.DiscardLater && !r.Drill {
+		return nil, out.Later[0].refusal()
+	}
 	if err := clearRecovery(r.Disk, l); err != nil {
 		return nil, err
 	}

@@ -45,6 +45,13 @@ type LaterSurvivor struct {
 	backup.Loss
 }
 
+func (v LaterSurvivor) refusal() error {
+	refusal := fault.New(fault.CodeBackup, "the survivor %s is newer than the backup, so the recovery would lose some of its data (jobs: %d, proofs: %d, registered circuits: %d)",
+		v.Dir, v.Jobs, v.Proofs, v.Circuits)
+	refusal.Remedy = "write that voter's copy with 'rpp-node cluster backup --stale' and recover from it, or add --discard-later to accept the loss"
+	return refusal
+}
+
 // inspect reports the survivors that have more than the backup, and those that cannot be read completely.
 func (list survivors) inspect(out *Recovered) {
 	for _, v := range list {

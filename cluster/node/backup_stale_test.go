@@ -125,7 +125,12 @@ func TestSurvivorGivesEverythingInItsLog(t *testing.T) {
 
 		l.config("voter-4")
 		l.hosts["voter-4"].api = l.hosts[survivor].api // The worker knows this address.
-		check(t, l.recoverFrom("voter-4", file, bootstrap.Recovery{Survivors: []string{l.data(survivor)}}))
+		recovery := bootstrap.Recovery{Survivors: []string{l.data(survivor)}}
+		wantCode(t, "a backup that lacks the survivor's job", l.recoverFrom("voter-4", earlier.file, recovery), fault.CodeBackup)
+		confirmed := bootstrap.Recovery{Survivors: recovery.Survivors, DiscardLater: true}
+		check(t, l.recoverFrom("voter-4", earlier.file, confirmed))
+		check(t, os.RemoveAll(l.data("voter-4")))
+		check(t, l.recoverFrom("voter-4", file, recovery))
 		acme = l.caller(l.data("acme"), true, l.open("voter-4").APIAddress())
 		letGo()
 		if !bytes.Equal(l.proof(l.ctx, acme, released.Id), proof) {

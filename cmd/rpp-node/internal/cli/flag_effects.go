@@ -43,6 +43,7 @@ var dependencies = []dependency{
 	{command: "keys list", flags: []string{"keys"}, with: "cluster"},
 	{command: "keys list", flags: []string{"timeout"}, without: "cluster"},
 	{command: "keys verify", flags: []string{"keys", "json"}, with: "manifest"},
+	{command: "recover", flags: []string{"discard-later"}, without: "survivor"},
 	{command: "root show", flags: []string{"passphrase-file"}, without: "check"},
 	{command: "root sign", flags: []string{"as", "api", "timeout"}, with: "directly"},
 	{command: "root replace", flags: []string{"as", "api", "timeout"}, with: "directly"},

@@ -31,8 +31,9 @@ type RecoverCmd struct {
 
 	KeepOperator bool `help:"Keep the operators whose keys are in the lost voters' data directories, because copies of those identities are in use elsewhere. Anyone who has such a directory can then administer the cluster."`
 
-	Survivor []string `help:"Data directory of a stopped voter of the cluster. Unfinished jobs continue with its witnesses, and it supplies the proofs that the backup lacks. It is only read. Repeat the flag for several voters." placeholder:"DIR" type:"path" sep:"none"`
-	Drill    bool     `help:"Make an isolated copy, to test a backup while the real cluster runs. The copy has a new root and none of the members, so no user or worker of the real cluster can connect to it."`
+	Survivor     []string `help:"Data directory of a stopped voter of the cluster. Unfinished jobs continue with its witnesses, and it supplies the proofs that the backup lacks. It is only read. Repeat the flag for several voters." placeholder:"DIR" type:"path" sep:"none"`
+	DiscardLater bool     `help:"Recover even if a survivor has jobs, proofs or circuits that the backup lacks. The recovered cluster loses them."`
+	Drill        bool     `help:"Make an isolated copy, to test a backup while the real cluster runs. The copy has a new root and none of the members, so no user or worker of the real cluster can connect to it."`
 
 	backups.CheckFlags
 	admin.PassphraseFlag
@@ -119,7 +120,7 @@ func (c *RecoverCmd) Run(e *cli.Env) error {
 	got, err := bootstrap.Recover(bootstrap.Recovery{
 		Founding: bootstrap.Founding{Config: k, Disk: identity.OS, Now: time.Now, Rand: rand.Reader},
 		Root:     root, Backup: f.File, Check: f.Options, KeepOperators: c.KeepOperator, ChainID: c.ChainID, Log: slog.New(slog.DiscardHandler),
-		SecurityFloor: c.Floor, Survivors: c.Survivor, Drill: c.Drill,
+		SecurityFloor: c.Floor, Survivors: c.Survivor, DiscardLater: c.DiscardLater, Drill: c.Drill,
 		Keep: func(recovered config.Config) (err error) {
 			r.Config, err = c.keep(recovered, identity.OS)
 			return err
