@@ -157,5 +157,17 @@ func checkGetActivity(r *rppv1.GetActivityRequest) error {
 }
 
 func checkVerify(r *rppv1.VerifyRequest) error {
-	return checkBytes("proof_file", r.ProofFile, ProofBytesMax)
+	if err := checkBytes("proof_file", r.ProofFile, ProofBytesMax); err != nil {
+		return err
+	}
+	size := len(r.ProofFile)
+	for _, file := range r.Items {
+		size += len(file)
+	}
+	if len(r.Items) > ItemsFilesMax || size > ProofBytesMax {
+		err := fault.New(fault.CodeTooBig, "items: %d files and the aggregate have %d bytes, but the limits are %d files and %d bytes", len(r.Items), size, ItemsFilesMax, ProofBytesMax)
+		err.Remedy = "check the items on your own machine, with 'rpp-node verify --items'"
+		return err
+	}
+	return nil
 }

@@ -185,6 +185,8 @@ func TestMalformedRequestsAreRefused(t *testing.T) {
 		{"until_ms", fault.CodeField, &rppv1.GetActivityRequest{UntilMs: -1}},
 		{"since_ms, until_ms", fault.CodeField, &rppv1.ListRequest{SinceMs: -1}},
 		{"proof_file", fault.CodeField, &rppv1.VerifyRequest{}},
+		{"items", fault.CodeTooBig, &rppv1.VerifyRequest{ProofFile: []byte{1}, Items: [][]byte{make([]byte, ProofBytesMax)}}},
+		{"items", fault.CodeTooBig, &rppv1.VerifyRequest{ProofFile: []byte{1}, Items: make([][]byte, ItemsFilesMax+1)}},
 		{"proof_file", fault.CodeTooBig, &rppv1.VerifyRequest{ProofFile: make([]byte, ProofBytesMax+1)}},
 
 		{"role", fault.CodeField, &rppv1.CreateTokenRequest{Role: "root"}},

@@ -103,7 +103,7 @@ func (c *Caller) newCircuitJob(r CircuitRequest) (*CircuitJob, error) {
 		size += int64(len(piece))
 	}
 	req := &rppv1.SubmitRequest{CircuitFingerprint: r.Circuit.fingerprint[:], Tenant: tenant, IdempotencyKey: r.IdempotencyKey}
-	req.AcceptWeaknesses = r.AcceptWeaknesses
+	req.AcceptWeaknesses, req.StoreHidingTraces = r.AcceptWeaknesses, r.Delivery == Stored
 	j := &CircuitJob{caller: c, request: r, submission: req, pieces: pieces, size: size}
 	large := size > registered.MaxWitnessBytes
 	attached := r.Delivery == Attached || r.Delivery == Automatic && (large || s.Scheme().Hides())

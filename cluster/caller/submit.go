@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 
 	"connectrpc.com/connect"
 
@@ -13,7 +12,6 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/upload"
 	"rpp-node/cluster/jobspec"
-	"rpp-node/prover/circuit"
 	"rpp-node/prover/key"
 	"rpp-node/prover/proving"
 )
@@ -56,8 +54,8 @@ func validSubmission(resp *connect.Response[rppv1.SubmitResponse], err error) (*
 	return resp.Msg, nil
 }
 
-// checkJob computes the identifier that the request must have and compares the job's with it. The
-// cluster chooses only the circuit version. checkJob replaces the job's spec by the computed one.
+// checkJob computes the identifier that the request must have and compares the job's with it.
+// It replaces the job's spec by the computed one.
 func (c *Caller) checkJob(ctx context.Context, req *rppv1.SubmitRequest, job *rppv1.Job) error {
 	p, err := proving.Prepare(req.Family, req.Witness)
 	if err != nil {
@@ -74,11 +72,6 @@ func (c *Caller) checkJob(ctx context.Context, req *rppv1.SubmitRequest, job *rp
 	if id := want.ID(); !bytes.Equal(id[:], job.Id) {
 		return otherJob(job, "its chain, public values or witness differ")
 	}
-	if vk.Version < p.Variant.Version {
-		if err := c.awaitsFinalise(ctx, p.Variant); err != nil {
-			return otherJob(job, "it uses circuit version %d, although the witness supports version %d: %w", vk.Version, p.Variant.Version, err)
-		}
-	}
 	job.Spec = jobspec.Message(want)
 	jobspec.Describe(job.Spec, vk.Version)
 	return nil
@@ -88,19 +81,6 @@ func (c *Caller) checkJob(ctx context.Context, req *rppv1.SubmitRequest, job *rp
 func otherJob(job *rppv1.Job, format string, args ...any) error {
 	err := fault.New(fault.CodeProofRejected, "the cluster answered with job %x, which is not the job of this request: "+format, append([]any{job.Id}, args...)...)
 	err.Remedy = "do not use that job's proof; submit to another voter with --api, and tell the operator"
-	return err
-}
-
-// awaitsFinalise confirms the only reason for which a cluster may use an older circuit than the
-// witness allows: the upgrade that brought the newer circuit is not finalised.
-func (c *Caller) awaitsFinalise(ctx context.Context, newer *circuit.Variant) error {
-	if c.Cluster == nil {
-		return errors.New("this client cannot ask for the cluster's status")
-	}
-	status, err := c.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
-	if err == nil && jobspec.Allowed(status.Msg.LogVersion)(newer) {
-		err = errors.New("the cluster supports that version")
-	}
 	return err
 }
 

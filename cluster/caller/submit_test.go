@@ -10,7 +10,6 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
@@ -28,16 +27,6 @@ type fixedJob struct {
 
 func (f fixedJob) Submit(context.Context, *connect.Request[rppv1.SubmitRequest]) (*connect.Response[rppv1.SubmitResponse], error) {
 	return connect.NewResponse(&rppv1.SubmitResponse{Job: f.job}), nil
-}
-
-// fixedLogVersion is a cluster that reports the given log version.
-type fixedLogVersion struct {
-	rppv1connect.ClusterServiceClient
-	version uint32
-}
-
-func (f fixedLogVersion) Status(context.Context, *connect.Request[rppv1.StatusRequest]) (*connect.Response[rppv1.StatusResponse], error) {
-	return connect.NewResponse(&rppv1.StatusResponse{LogVersion: f.version}), nil
 }
 
 // jobTerms are what a transaction job is made from.
@@ -60,7 +49,7 @@ func (o jobTerms) job(t *testing.T) (witness []byte, job *rppv1.Job) {
 	must(err)
 	w, err := f.SampleOf(circuit.SampleOptions{Size: 1, Seed: o.seed, Chain: new(uint64(7))})
 	must(err)
-	v, err := f.Version(w.Variant(), o.version)
+	v, err := f.Variant(w.Variant())
 	must(err)
 	profile, err := soundness.ProfileByName(o.profile)
 	must(err)
@@ -70,6 +59,13 @@ func (o jobTerms) job(t *testing.T) (witness []byte, job *rppv1.Job) {
 	must(err)
 	s, _, err := p.Spec(vk, o.chain)
 	must(err)
+	if o.version != v.Version { // Only an earlier release makes such a spec. Version 1 lacks the last table.
+		v, err = f.Version(v.Name, o.version)
+		must(err)
+		vk, err = derive.Verifying(v, profile, o.hash, device.NewCPU(1))
+		must(err)
+		s.Fingerprint, s.Publics = vk.Fingerprint(), s.Publics[:len(vk.Tables)]
+	}
 	id := s.ID()
 	return w.JSON(), &rppv1.Job{Id: id[:], Spec: jobspec.Message(s)}
 }
@@ -79,19 +75,17 @@ func TestClientAcceptsOnlyTheJobOfItsRequest(t *testing.T) {
 	witness, _ := asked.job(t)
 	for name, c := range map[string]struct {
 		answer   jobTerms
-		log      uint32
 		accepted bool
 	}{
-		"its own job":               {asked, fsm.CommandVersion, true},
-		"another witness":           {jobTerms{2, 7, "fast", merkle.Poseidon2, 2}, fsm.CommandVersion, false},
-		"another chain":             {jobTerms{1, 0, "fast", merkle.Poseidon2, 2}, fsm.CommandVersion, false},
-		"another profile":           {jobTerms{1, 7, "production", merkle.Poseidon2, 2}, fsm.CommandVersion, false},
-		"another hash":              {jobTerms{1, 7, "fast", merkle.Keccak, 2}, fsm.CommandVersion, false},
-		"version 1":                 {jobTerms{1, 7, "fast", merkle.Poseidon2, 1}, fsm.CommandVersion, false},
-		"version 1 before finalise": {jobTerms{1, 7, "fast", merkle.Poseidon2, 1}, 1, true},
+		"its own job":     {asked, true},
+		"another witness": {jobTerms{2, 7, "fast", merkle.Poseidon2, 2}, false},
+		"another chain":   {jobTerms{1, 0, "fast", merkle.Poseidon2, 2}, false},
+		"another profile": {jobTerms{1, 7, "production", merkle.Poseidon2, 2}, false},
+		"another hash":    {jobTerms{1, 7, "fast", merkle.Keccak, 2}, false},
+		"version 1":       {jobTerms{1, 7, "fast", merkle.Poseidon2, 1}, false},
 	} {
 		_, job := c.answer.job(t)
-		caller := &Caller{Client: &api.Client{Jobs: fixedJob{job: job}, Cluster: fixedLogVersion{version: c.log}}}
+		caller := &Caller{Client: &api.Client{Jobs: fixedJob{job: job}}}
 		req := &rppv1.SubmitRequest{Family: "transaction", Witness: witness, Profile: asked.profile, ChainId: asked.chain}
 		resp, alone := caller.Submit(t.Context(), req)
 		_, child := caller.SubmitBundle(t.Context(), req, [][]byte{witness}, func(int, bool) {})
@@ -100,7 +94,7 @@ func TestClientAcceptsOnlyTheJobOfItsRequest(t *testing.T) {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
-		if s := resp.GetJob().GetSpec(); c.accepted && (s.GetVersion() != c.answer.version || (s.GetWeakness() != "") != (c.answer.version == 1)) {
+		if s := resp.GetJob().GetSpec(); c.accepted && s.GetVersion() != c.answer.version {
 			t.Errorf("%s: %v", name, s)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/aggregate"
 )
@@ -31,9 +32,9 @@ type AggregateRequest struct {
 	// Expect is an optional condition on the head of the history. If it does not hold, nothing is appended, and
 	// the error has the code fault.CodeHistoryHead.
 	Expect *ExpectedHead
-	// KeepItems, if it is not nil, receives the items file when the cluster has accepted the request, with a file
+	// KeepItems, which a request with a History must have, receives the items file when the cluster has accepted the request, with a file
 	// name that no other items file has. The cluster does not keep items, and a reader needs the files of all appends
-	// to see the leaves of a history. If KeepItems fails, the aggregation continues; repeat the request.
+	// to verify a history. If KeepItems fails, the aggregation continues; repeat the request.
 	KeepItems func(name string, items []byte) error `json:"-"`
 }
 
@@ -70,6 +71,11 @@ type Aggregation struct {
 // If that aggregation is released and can no longer be checked, because an input has expired or an upgrade has changed
 // the set, the error has the code fault.CodeFinal. The append has then taken place.
 func (c *Client) SubmitAggregation(ctx context.Context, r AggregateRequest) (Aggregation, error) {
+	if r.History != "" && r.KeepItems == nil {
+		err := fault.New(fault.CodeField, "KeepItems: the request appends to a history, which nobody could verify without the items of this step")
+		err.Remedy = "set KeepItems to a function that stores each items file"
+		return Aggregation{}, err
+	}
 	req := &rppv1.SubmitAggregationRequest{History: r.History, Seal: r.Seal}
 	for _, in := range r.Inputs {
 		req.Inputs = append(req.Inputs, &rppv1.AggregationInput{Job: in.Job[:], Loose: in.Loose})
@@ -136,9 +142,9 @@ func (c *Client) Import(ctx context.Context, aggregateFile []byte) (ID, error) {
 	return ID(job.Id), nil
 }
 
-// FetchHistory downloads and verifies the head of a history. It also returns the head's job, which can be the
+// FetchHistory downloads the head of a history, and checks its proof. It also returns the head's job, which can be the
 // input of a seal. The cluster says which job is the head, so check where the aggregate's chains start and end.
-// The file shows no leaf: check the files of AggregateRequest.KeepItems with [aggregate.Verified.AllLeaves].
+// The file shows no leaf: pass it to proof.VerifyAggregate with the files of AggregateRequest.KeepItems.
 func (c *Client) FetchHistory(ctx context.Context, name string) (file []byte, head ID, err error) {
 	h, err := c.caller.HistoryWithHead(ctx, "", name)
 	if err != nil {

@@ -15,7 +15,7 @@
 // The cluster can turn the proofs of many jobs into one proof, and append them to a named history:
 //
 //	id, err := c.Submit(ctx, client.Request{Family: "state", Witness: block})
-//	file, err := c.Aggregate(ctx, client.AggregateRequest{Inputs: []client.Input{{Job: id}}, History: "main"})
+//	file, err := c.Aggregate(ctx, client.AggregateRequest{Inputs: []client.Input{{Job: id}}, History: "main", KeepItems: save})
 //
 // The client retries a call while the cluster has no leader or is overloaded, and tries other
 // nodes if a node does not respond. It stops when the context ends. Retries are safe, because

@@ -70,7 +70,7 @@ func ExampleClient_Aggregate() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	history, err := proof.VerifyAggregate(file, 0)
+	history, err := proof.VerifyAggregate(file, 0, items...)
 	if err != nil {
 		log.Fatal(err)
 	}

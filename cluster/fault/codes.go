@@ -54,7 +54,7 @@ const (
 	CodeIdemKey Code = "C207-idempotency-key"
 	// CodeLink means that the proofs of a bundle or the inputs of an aggregation do not form a chain.
 	CodeLink Code = "C208-bundle-link"
-	// CodeMinVersion means that the witness is for a circuit version below the cluster's minimum.
+	// CodeMinVersion means that the witness suits only a superseded circuit version, which is no longer proved.
 	CodeMinVersion Code = "C209-min-version"
 	// CodeCircuit means that the definition of a circuit is damaged or invalid.
 	CodeCircuit Code = "C210-circuit"

@@ -3,7 +3,6 @@ package keys
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
@@ -107,15 +106,14 @@ func Find(id fsm.VariantID) (*circuit.Variant, soundness.Profile, merkle.Kind, e
 }
 
 // Wanted lists the variants that preloading a family makes ready: each size of it, in the
-// default profile and with the default tree, in the newest version that new jobs may ask for
+// default profile and with the default tree, in the newest version, if new jobs may ask for it
 // under that version of the log's commands.
 func Wanted(f *circuit.Family, commands uint32) []fsm.VariantID {
 	allowed := jobspec.Allowed(commands)
 	var list []fsm.VariantID
 	for i := range f.Variants {
-		versions := f.Versions(f.Variants[i].Name)
-		if at := slices.IndexFunc(versions, allowed); at >= 0 {
-			list = append(list, fsm.VariantID{Family: f.Name, Variant: versions[at].KeyName(), Profile: DefaultProfile, Hash: DefaultHash})
+		if v := &f.Variants[i]; allowed(v) {
+			list = append(list, fsm.VariantID{Family: f.Name, Variant: v.KeyName(), Profile: DefaultProfile, Hash: DefaultHash})
 		}
 	}
 	return list

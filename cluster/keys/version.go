@@ -29,6 +29,14 @@ func Shown(id fsm.VariantID) (fsm.VariantID, uint32) {
 	return id, v.Version
 }
 
+// CheckProvable refuses a key whose circuit version is superseded.
+func CheckProvable(id fsm.VariantID) error {
+	if v := circuitOfKey(id); v != nil {
+		return v.CheckProvable()
+	}
+	return nil
+}
+
 // circuitOfKey returns nil if this release does not have the circuit.
 func circuitOfKey(id fsm.VariantID) *circuit.Variant {
 	f, err := circuit.ByName(id.Family)

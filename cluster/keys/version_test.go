@@ -34,21 +34,15 @@ func TestEveryCircuitIsAllowed(t *testing.T) {
 		for commands, newest := range map[uint32]bool{1: false, fsm.CommandVersion: true} {
 			list := Wanted(&f, commands)
 			count := len(f.Variants)
-			if !newest && f.Name == "state" {
-				count -= 2 // segments came with version 2
-			}
-			if !newest && f.Variants[0].Version == 1 && f.Variants[0].LogVersion > 1 {
-				count = 0 // the whole family came later
+			if !newest && f.Variants[0].LogVersion > 1 {
+				count = 0 // A superseded version never stands in for one that came later.
 			}
 			if len(list) != count {
 				t.Errorf("%s: %d variants are wanted, want %d", f.Name, len(list), count)
 			}
 			for i, id := range list {
 				shown, version := Shown(id)
-				want := uint32(1)
-				if newest {
-					want = f.Variants[i].Version
-				}
+				want := f.Variants[i].Version
 				if shown.Variant != f.Variants[i].Name || version != want {
 					t.Errorf("%s: %v is shown as %v version %d, want version %d", f.Name, id, shown, version, want)
 				}

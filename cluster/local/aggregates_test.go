@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -35,6 +34,7 @@ func TestAggregates(t *testing.T) {
 	}{
 		{"a join starts while a leaf is unfinished", a.joinsStartEarly},
 		{"the same bytes as without a cluster", a.sameBytes},
+		{"a node verifies the aggregate only with its items", a.needsItems},
 		{"nodes are jobs", a.nodesAreJobs},
 		{"refusals name the input", a.refusals},
 		{"the verifiers disagree", a.verifiersDisagree},
@@ -101,6 +101,18 @@ func (a *aggregateWorld) sameBytes(ctx context.Context, t *testing.T) {
 	}
 }
 
+func (a *aggregateWorld) needsItems(ctx context.Context, t *testing.T) {
+	inputs := must(a.acme.SubmitAggregation(ctx, aggregationOf(a.leaves...)))(t).Inputs
+	req := &rppv1.VerifyRequest{ProofFile: a.file}
+	if r := must(a.acme.Jobs.Verify(ctx, connect.NewRequest(req)))(t).Msg; r.Accepted || r.Code != string(aggregate.CodeLeaves) {
+		t.Errorf("without items: %v", r)
+	}
+	req.Items = [][]byte{must(aggregate.EncodeJobItems(inputs))(t)}
+	if r := must(a.acme.Jobs.Verify(ctx, connect.NewRequest(req)))(t).Msg; !r.Accepted {
+		t.Errorf("with its items: %v", r)
+	}
+}
+
 func (a *aggregateWorld) nodesAreJobs(ctx context.Context, t *testing.T) {
 	tree := a.get(ctx, t, a.first.Id).Tree
 	root := must(watch(ctx, a.acme, a.first.Root))(t)
@@ -131,7 +143,6 @@ func (a *aggregateWorld) refusals(ctx context.Context, t *testing.T) {
 		return must(a.acme.Jobs.Submit(ctx, connect.NewRequest(req)))(t).Msg.Job.Id
 	}
 	a.configureCircuits(ctx, t, &rppv1.CircuitSettings{Enabled: true})
-	superseded := must(os.ReadFile("../../prover/circuit/ledger/testdata/transaction-witness-1.bin"))(t)
 	for _, c := range []struct {
 		says  string
 		input []byte
@@ -140,7 +151,6 @@ func (a *aggregateWorld) refusals(ctx context.Context, t *testing.T) {
 		{"begins with root or fold", a.leaves[2], fault.CodeLink},
 		{`the hash "keccak"`, job(&rppv1.SubmitRequest{Family: "pruning", Witness: a.witnesses[1], Hash: "keccak"}), fault.CodeAggregateInput},
 		{"development profile", job(&rppv1.SubmitRequest{Family: "pruning", Witness: a.witnesses[1], Profile: "fast"}), fault.CodeAggregateInput},
-		{"superseded circuit version 1", job(&rppv1.SubmitRequest{Family: "transaction", Witness: superseded}), fault.CodeAggregateInput},
 		{"registered circuit", must(a.acme.SubmitCircuit(ctx, goldens(t)[0].CircuitRequest))(t).Job.Id, fault.CodeAggregateInput},
 	} {
 		_, err := submitAggregation(ctx, a.acme, aggregationOf(a.leaves[0], c.input))

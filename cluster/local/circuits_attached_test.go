@@ -6,11 +6,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"connectrpc.com/connect"
+	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -168,6 +170,19 @@ func TestAttachedTraces(t *testing.T) {
 			t.Error(err)
 		}
 		g.Delivery = caller.Stored
+		user := w.validator(ctx, t, "acme")
+		witness := slices.Concat(must(g.Circuit.Circuit().WitnessPieces(g.Statement, g.Traces, g.Seed))(t)...)
+		for form, req := range map[string]*rppv1.SubmitRequest{
+			"files":       {CircuitFingerprint: g.fingerprint(), Statement: g.Statement, Traces: g.Traces, Seed: g.Seed[:]},
+			"one witness": {CircuitFingerprint: g.fingerprint(), Witness: witness},
+		} {
+			_, err := user.Jobs.Submit(ctx, connect.NewRequest(req))
+			digest := blake3.Sum256(witness)
+			isStored := stores(&rppv1.Job{Spec: &rppv1.Spec{WitnessDigest: digest[:]}})
+			if !fault.Is(err, fault.CodeField) || !strings.Contains(fault.Of(err).Remedy, "store_hiding_traces") || isStored {
+				t.Errorf("a call with %s, and without consent: %v; the voter stores the witness: %t", form, err, isStored)
+			}
+		}
 		if job := prove(t, g); job.Spec.Attached || !stores(job) {
 			t.Errorf("on request: attached: %t; the voter stores the witness: %t", job.Spec.Attached, stores(job))
 		}

@@ -28,7 +28,7 @@ func (c *circuitWorld) wholeFiles(ctx context.Context, t *testing.T) {
 		r := g.CircuitRequest
 		r.Seed, r.Delivery = &[32]byte{1}, caller.Stored
 		job := must(user.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{
-			CircuitFingerprint: circuit.Fingerprint, Statement: g.Statement, Traces: g.Traces, Seed: r.Seed[:],
+			CircuitFingerprint: circuit.Fingerprint, Statement: g.Statement, Traces: g.Traces, Seed: r.Seed[:], StoreHidingTraces: true,
 		})))(t).Msg.Job
 		if want := must(user.NewCircuitJob(r))(t).ID(); [32]byte(job.Id) != want {
 			t.Errorf("%s: the job is %x, want %x", g.Name, job.Id, want)

@@ -31,6 +31,7 @@ import (
 	"rpp-node/cluster/load"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/aggregate"
+	"rpp-node/prover/proving"
 	"rpp-node/prover/testenv"
 	"rpp-node/store"
 	"rpp-node/store/audit"
@@ -156,6 +157,9 @@ func TestDataOfReleasesOpen(t *testing.T) {
 			if release.logVersion >= fsm.OverridesVersion {
 				w.hasSetting(ctx, t, "limits.tenant_jobs", "777")
 			}
+			if name == "204ec010" { // This is the last release that accepted such jobs.
+				w.endsSupersededJob(ctx, t, dir)
+			}
 			w.goesOn(ctx, t)
 			if release.logVersion < fsm.TenantsVersion {
 				w.refusesUrgency(ctx, t)
@@ -253,10 +257,45 @@ func (w *world) serves(ctx context.Context, t *testing.T, dir string) {
 			t.Errorf("%s: another proof than the one that was released: %v", family, err)
 			continue
 		}
-		r, err := v.Jobs.Verify(ctx, connect.NewRequest(&rppv1.VerifyRequest{ProofFile: got}))
-		if err != nil || !r.Msg.Accepted {
-			t.Errorf("%s: the proof is refused: %v, %v", family, r, api.FromError(err))
+		verifiesStored(ctx, t, v, got)
+	}
+}
+
+// verifiesStored fails unless a node accepts a stored proof. For a superseded circuit version, only an explicit
+// minimum may have that result.
+func verifiesStored(ctx context.Context, t *testing.T, v *caller.Caller, file []byte) {
+	t.Helper()
+	r := must(v.Jobs.Verify(ctx, connect.NewRequest(&rppv1.VerifyRequest{ProofFile: file})))(t).Msg
+	if r.Spec.GetWeakness() != "" {
+		if r.Accepted || r.Code != string(proving.CodeMinVersion) {
+			t.Errorf("a superseded version, by default: %v", r)
 		}
+		r = must(v.Jobs.Verify(ctx, connect.NewRequest(&rppv1.VerifyRequest{ProofFile: file, MinVersion: 1})))(t).Msg
+	}
+	if !r.Accepted {
+		t.Errorf("the proof is refused: %v", r)
+	}
+}
+
+// endsSupersededJob fails unless the released proof of a superseded circuit version is still served, and the waiting
+// job of that version fails although no worker takes it.
+func (w *world) endsSupersededJob(ctx context.Context, t *testing.T, dir string) {
+	t.Helper()
+	v := w.validator(ctx, t, "acme")
+	idOf := func(key string) []byte {
+		return must(v.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: key})))(t).Msg.Job.Id
+	}
+	_, file, err := finish(ctx, v, idOf("unsound-1"))
+	if err != nil || !bytes.Equal(file, userFile(t, dir, "unsound.proof")) {
+		t.Fatalf("the job does not have the proof that was released: %v", err)
+	}
+	verifiesStored(ctx, t, v, file)
+	_, err = submitAggregation(ctx, v, aggregationOf(idOf("unsound-1")))
+	wantCode(t, "an aggregation of the proof", err, fault.CodeAggregateInput)
+
+	job := must(watch(ctx, v, idOf("unsound-2")))(t)
+	if job.State != rppv1.JobState_JOB_STATE_FAILED || job.Code != string(fault.CodeMinVersion) {
+		t.Errorf("the waiting job: %v", job)
 	}
 }
 

@@ -47,7 +47,7 @@ func TestVotersWipeAStoredWitness(t *testing.T) {
 		submit := func(what, tenant string, seed byte) (*rppv1.SubmitResponse, error) {
 			req := &rppv1.SubmitRequest{
 				Tenant: tenant, CircuitFingerprint: circuit.Msg.Circuit.Fingerprint,
-				Statement: file("statement"), Traces: file("traces"), Seed: bytes.Repeat([]byte{seed}, 32),
+				Statement: file("statement"), Traces: file("traces"), Seed: bytes.Repeat([]byte{seed}, 32), StoreHidingTraces: true,
 			}
 			resp, err := w.leader().services.jobs.Submit(ctx, api.Caller{}, req)
 			time.Sleep(time.Second)

@@ -49,7 +49,7 @@ func filesOfRelease(t *testing.T, release string) (dir string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if h.Typeflag != tar.TypeReg || path.Dir(h.Name) != "files" && !strings.HasSuffix(h.Name, ".validator") {
+		if h.Typeflag != tar.TypeReg || path.Dir(h.Name) != "files" && path.Dir(h.Name) != "proofs" && !strings.HasSuffix(h.Name, ".validator") {
 			continue
 		}
 		b, err := io.ReadAll(r)
@@ -76,13 +76,30 @@ func TestCompatFiles(t *testing.T) {
 	} {
 		dir := filesOfRelease(t, release)
 		readFiles(t, dir)
-		err := verifyFile(filepath.Join(dir, "main.aggregate"))
+		err := verifyFile(filepath.Join(dir, "main.aggregate"), "--accept-unseen-leaves")
 		for circuit, floor := range floors {
 			name := filepath.Join(dir, circuit)
 			err = errors.Join(err, verifyFile(name+".proof", "--circuit", name+".circuit", "--statement", name+".statement", "--security-floor", floor))
 		}
 		if err != nil {
 			t.Errorf("%s: %v", release, err)
+		}
+	}
+}
+
+// The first release proved version 1 of the ledger's circuits, which accepts a wrong root.
+func TestCompatSupersededProofs(t *testing.T) {
+	dir := filesOfRelease(t, "b6e17a1")
+	for _, name := range []string{"transaction.proof", "state.proof"} {
+		file := filepath.Join(dir, name)
+		refusal := fmt.Sprint(verifyFile(file))
+		for _, want := range []string{"exit 1: ", "J013-min-version", "a new account may take any free slot", "--min-version 1"} {
+			if !strings.Contains(strings.Join(strings.Fields(refusal), " "), want) {
+				t.Errorf("%s, by default: %s, want %q", name, refusal, want)
+			}
+		}
+		if err := verifyFile(file, "--min-version", "1"); err != nil {
+			t.Errorf("%s, with the minimum 1: %v", name, err)
 		}
 	}
 }

@@ -37,7 +37,7 @@ exec rpp-node tokens create worker
 exec rpp-node circuits sample mine
 exec rpp-node submit mine --as me --retry
 exec rpp-node witness sample --family pruning --variant block-16 --seed 1 -o block.bin
-exec rpp-node submit block.bin --aggregate --history main --wait --as me --retry
+exec rpp-node submit block.bin --aggregate --history main --items-dir items --wait --as me --retry
 exec rpp-node cluster backup --proofs -o first.backup
 exec rpp-node evidence collect -o evidence.tar.gz
 exec rpp-node incident contain --family uptime --since 1h
@@ -75,18 +75,18 @@ var printedIDs = []struct {
 		{"cluster extract-backup first.backup --job $ID", 0, "intact"},
 		{"jobs cancel $ID --as me", 4, "C403"},
 		{"validator proofs aggregate $ID --as me", 0, "aggregation"},
-		{"validator proofs aggregate --loose $ID --history main --expect-head none --as me", 4, "C424"},
+		{"validator proofs aggregate --loose $ID --history main --items-dir items --expect-head none --as me", 4, "C424"},
 	}},
 	{"validator histories list", `(?m)^main .* ([0-9a-f]{16})[0-9a-f]{48}`, []use{
 		{"validator histories rewind main --to $ID --as me", 0, "has the head $ID"},
 		{"validator proofs aggregate --onto $ID --as me", 0, "aggregation"},
-		{"submit block.bin --aggregate --history main --expect-head $ID --as me", 4, "C424"},
-		{"validator proofs aggregate 00000000 --history main --expect-head $ID --as me", 2, "no job ID starts with 00000000"},
+		{"submit block.bin --aggregate --history main --items-dir items --expect-head $ID --as me", 4, "C424"},
+		{"validator proofs aggregate 00000000 --history main --items-dir items --expect-head $ID --as me", 2, "no job ID starts with 00000000"},
 	}},
 	{"validator aggregations list", `(?m)^([0-9a-f]{16})[0-9a-f]* .* main$`, []use{
 		{"validator aggregations get $ID", 0, "released"},
 		{"validator aggregations watch $ID", 0, "released"},
-		{"validator aggregations fetch $ID -o main.aggregate", 0, "main.aggregate"},
+		{"validator aggregations fetch $ID --accept-unseen-leaves -o main.aggregate", 0, "main.aggregate"},
 		{"validator aggregations cancel $ID --as me", 4, "C403"},
 	}},
 	{"jobs", `(?m)^([0-9a-f]{16}) +mine`, []use{

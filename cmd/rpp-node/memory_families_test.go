@@ -50,9 +50,8 @@ func gateFamilyMemory(t *testing.T, bin string, jobs int) (found familyMemory) {
 		if one := os.Getenv("FAMILY"); one != "" && one != f.Name {
 			continue
 		}
-		variants := slices.Concat(f.Variants, f.Former)
-		for i := range variants {
-			v := &variants[i]
+		for i := range f.Variants {
+			v := &f.Variants[i]
 			if v.Name == "segment-512" && !testenv.FullSize(t) {
 				continue // it has the shapes of block-512
 			}
@@ -70,8 +69,7 @@ func gateFamilyMemory(t *testing.T, bin string, jobs int) (found familyMemory) {
 				g.prove(&found, v, hash, jobs, g.plans[0])
 				lean := g.plans.Smallest()
 				savesMuch := lean.Footprint.Peak < g.plans[0].Footprint.Peak*3/4
-				inSample := k == 0 && i < len(f.Variants)
-				if savesMuch && (inSample || testenv.FullSize(t)) {
+				if savesMuch && (k == 0 || testenv.FullSize(t)) {
 					g.prove(&found, v, hash, min(jobs, 2), lean)
 				}
 				found.keys++

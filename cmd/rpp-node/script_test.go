@@ -100,6 +100,7 @@ func scriptParams() testscript.Params {
 			env.Setenv("VECTORS", filepath.Join(root, "prover", "testdata", "vectors", "batch2"))
 			env.Setenv("CIRCUITS", filepath.Join(root, "prover", "definition", "testdata"))
 			env.Setenv("GOLDILOCKS", filepath.Join(root, "prover", "decode", "testdata"))
+			env.Setenv("SUPERSEDED", filepath.Join(root, "cmd", "rpp-node", "testdata", "superseded"))
 			env.Setenv("AGGREGATES", filepath.Join(root, "prover", "aggregate", "testdata"))
 			env.Setenv("DOCS", filepath.Join(root, "docs"))
 			env.Setenv("GOGC", os.Getenv("GOGC")) // as the child processes of other tests inherit it

@@ -50,6 +50,9 @@ func (s *Set) VerifyJob(sp *spec.Spec, file []byte) (*Verified, error) {
 	return v, nil
 }
 
+// CodeLeaves rejects a valid aggregate whose items files are false, or do not show every leaf.
+const CodeLeaves proving.Code = "J014-leaves"
+
 // CheckFloor returns a *proving.Rejection if the aggregate has fewer proven bits than floor.
 func (v *Verified) CheckFloor(floor float64) error {
 	if v.Bits >= floor {

@@ -122,7 +122,7 @@ func (l *Leaves) CheckAllShown() error {
 		return nil
 	}
 	gap := l.Gaps[len(l.Gaps)-1]
-	return fmt.Errorf("%w: %s; supply the items file that lists leaf %d, and the files of all earlier steps", ErrUnseen, l, gap.Last)
+	return fmt.Errorf("%w: %s, and the prover chose the values of the others; supply the items file that lists leaf %d, and the files of all earlier steps", ErrUnseen, l, gap.Last)
 }
 
 // CheckMinVersion is Verified.CheckMinVersion, but judges by the leaves' own circuit versions if every leaf is shown.

@@ -183,7 +183,7 @@ type Verified struct {
 }
 
 // Verify checks that a file is a valid aggregate of the set or of an earlier set, and that none of
-// its chains begins or ends within a block.
+// its chains begins or ends within a block. It shows no leaf, so a reader calls proof.VerifyAggregate instead.
 func (s *Set) Verify(file []byte) (*Verified, error) {
 	v, err := s.VerifyNode(file)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 )
 
 // CheckMinVersion refuses an aggregate whose set allows leaves of a superseded circuit version below
-// the minimum. The aggregate does not say which of its set's keys its leaves have, but its items do:
+// the minimum, or of any superseded version if the minimum is 0. The aggregate does not say which of its set's keys its leaves have, but its items do:
 // see Leaves.CheckMinVersion.
 func (v *Verified) CheckMinVersion(minimum uint32) error {
 	return v.allowedKeys().checkMinVersion(minimum)

@@ -104,8 +104,8 @@ type Family struct {
 	DefaultSize int    // of a sample, in SizeUnit
 	SizeUnit    string
 	Variants    []Variant // each in its newest version
-	// Former are the variants in earlier versions: proofs of them verify, and jobs that ask
-	// for them are proved.
+	// Former are the variants in earlier versions: nothing proves them, and their stored proofs
+	// verify only under an explicit minimum version.
 	Former []Variant
 	// Decode reads a witness in either form.
 	Decode func(b []byte) (Witness, error)

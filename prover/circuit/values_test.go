@@ -64,7 +64,10 @@ func TestMinVersionRefusesOnlySupersededVersions(t *testing.T) {
 				if v.Superseded() != (i > 0) {
 					t.Errorf("%s/%s version %d: superseded is %t", f.Name, v.Name, v.Version, v.Superseded())
 				}
-				for minimum, refused := range map[uint32]bool{0: false, v.Version: false, NewestVersion(): i > 0, NewestVersion() + 1: true} {
+				if err := v.CheckProvable(); errors.Is(err, ErrMinVersion) != (i > 0) {
+					t.Errorf("%s/%s version %d, to prove: %v", f.Name, v.Name, v.Version, err)
+				}
+				for minimum, refused := range map[uint32]bool{0: i > 0, v.Version: false, NewestVersion(): i > 0, NewestVersion() + 1: true} {
 					if err := v.CheckMinVersion(minimum); errors.Is(err, ErrMinVersion) != refused {
 						t.Errorf("%s/%s version %d, minimum %d: %v", f.Name, v.Name, v.Version, minimum, err)
 					}

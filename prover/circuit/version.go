@@ -10,7 +10,7 @@ import (
 	"rpp-node/prover/internal/required"
 )
 
-// ErrMinVersion is wrapped by the errors of CheckMinVersion.
+// ErrMinVersion is wrapped by the errors of CheckMinVersion and CheckProvable.
 var ErrMinVersion = errors.New("the circuit version is too old")
 
 // Versions lists the versions of the family's variant of that name, newest first.
@@ -55,11 +55,23 @@ func NewestVersion() uint32 {
 	return newest
 }
 
-// CheckMinVersion refuses a superseded version below the minimum. A family that has no later
+// CheckProvable refuses a superseded version. Such a version can prove a false statement, so nothing proves it.
+func (v *Variant) CheckProvable() error {
+	if v.Superseded() {
+		return fmt.Errorf("%w: version %d of %s/%s is no longer proved, because %s", ErrMinVersion, v.Version, v.Family, v.Name, v.Weakness)
+	}
+	return nil
+}
+
+// CheckMinVersion refuses a superseded version below the minimum. The minimum 0 is the default of every
+// verifier, and refuses all superseded versions. A family that has no later
 // version passes, so one minimum serves all families. A minimum above NewestVersion refuses
 // everything, because this release cannot know which circuits that version supersedes.
 func (v *Variant) CheckMinVersion(minimum uint32) error {
 	switch {
+	case minimum == 0 && v.Superseded():
+		return fmt.Errorf("%w: %s/%s has version %d, in which %s; prove the statement again, or accept a stored proof that you trust with "+
+			"--min-version %[4]d (MinVersion in Go, min_version in the API)", ErrMinVersion, v.Family, v.Name, v.Version, v.Weakness)
 	case v.Version >= minimum:
 		return nil
 	case v.Superseded():

@@ -146,6 +146,7 @@ func (v *Verifier) known(fp key.Digest, chainID uint64) *knownSystem {
 }
 
 // CheckMinVersion returns a *Rejection if the key's circuit is superseded and below the minimum.
+// The minimum 0 refuses every superseded circuit.
 func CheckMinVersion(vk *key.Verifying, minimum uint32) error {
 	if err := required.NonNil("verifying key", vk); err != nil {
 		return err

@@ -1,7 +1,6 @@
 package family
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 
@@ -22,9 +21,8 @@ type Prepared struct {
 	Witness circuit.Witness
 }
 
-// Prepare reads a witness of a family, and finds the newest allowed version of its variant for which it is complete. It takes an
-// older version than the witness was written for only if both have the same form. If allowed is nil, every version is allowed.
-// If loop is nil, the work runs on all CPU cores.
+// Prepare reads a witness of a family for the newest version of its variant, which is the only version that is proved.
+// If allowed is not nil, it must allow that version. If loop is nil, the work runs on all CPU cores.
 func Prepare(loop gadget.Loop, family string, witness []byte, allowed func(*circuit.Variant) bool) (*Prepared, error) {
 	f, err := circuit.ByName(family)
 	if err != nil {
@@ -37,29 +35,32 @@ func Prepare(loop gadget.Loop, family string, witness []byte, allowed func(*circ
 	if err != nil {
 		return nil, &engine.InvalidWitness{Err: err}
 	}
-	if _, err := f.Variant(w.Variant()); err != nil {
+	v, err := f.Variant(w.Variant())
+	if err != nil {
 		return nil, &engine.InvalidWitness{Err: err}
 	}
-	var lacks error              // what the witness lacks for the newest version
-	var withheld circuit.Witness // the witness for a newer version that is not allowed
-	for _, v := range f.Versions(w.Variant()) {
-		taken, err := v.Take(w)
-		switch {
-		case err != nil:
-			lacks = cmp.Or(lacks, err)
-		case allowed != nil && !allowed(v):
-			withheld = taken
-		case withheld == nil || bytes.Equal(taken.Binary(), withheld.Binary()):
-			return &Prepared{Variant: v, Witness: taken}, nil
-		}
+	taken, err := v.Take(w)
+	if err != nil {
+		return nil, &engine.InvalidWitness{Err: explainFormer(f, w, err)}
 	}
-	if withheld != nil {
-		return nil, &engine.InvalidWitness{Err: fmt.Errorf("%w: the witness is for a version of %s/%s that may not be used yet", circuit.ErrUnknown, family, w.Variant())}
+	if allowed != nil && !allowed(v) {
+		return nil, &engine.InvalidWitness{Err: fmt.Errorf("%w: the witness is for a version of %s/%s that may not be used yet", circuit.ErrUnknown, family, v.Name)}
 	}
-	return nil, &engine.InvalidWitness{Err: lacks}
+	return &Prepared{Variant: v, Witness: taken}, nil
 }
 
-// For is p for the version that a key is for.
+// explainFormer adds to what a witness lacks why the version for which it was written is not used instead.
+func explainFormer(f *circuit.Family, w circuit.Witness, lacks error) error {
+	for _, former := range f.Versions(w.Variant())[1:] {
+		if _, err := former.Take(w); err == nil {
+			return fmt.Errorf("%w; %w", lacks, former.CheckProvable())
+		}
+	}
+	return lacks
+}
+
+// For is p for the version that a key is for. Every order and every spec passes through it, so it is the place that
+// refuses the key of a superseded version.
 func (p *Prepared) For(vk *key.Verifying) (*Prepared, error) {
 	if err := cmp.Or(required.NonZero("prepared witness", p), required.NonNil("verifying key", vk)); err != nil {
 		return nil, err
@@ -67,12 +68,15 @@ func (p *Prepared) For(vk *key.Verifying) (*Prepared, error) {
 	if vk.Family != p.Variant.Family || vk.Variant != p.Variant.Name {
 		return nil, fmt.Errorf("%w: the witness is for %s/%s, but the key is for %s/%s", engine.ErrKey, p.Variant.Family, p.Variant.Name, vk.Family, vk.Variant)
 	}
-	if vk.Version == p.Variant.Version {
-		return p, nil
-	}
 	v, err := circuit.Find(vk.Family, vk.Variant, vk.Version)
 	if err != nil {
 		return nil, err
+	}
+	if err := v.CheckProvable(); err != nil {
+		return nil, &engine.InvalidWitness{Err: err}
+	}
+	if vk.Version == p.Variant.Version {
+		return p, nil
 	}
 	w, err := v.Take(p.Witness)
 	if err != nil {

@@ -44,9 +44,12 @@ type Verifier struct {
 	Floor float64
 	// MinVersion is the minimum circuit version. A proof of a superseded version below it is
 	// rejected, also in a bundle, with an error that wraps [circuit.ErrMinVersion]. Families that
-	// have no later version are not affected.
-	// Set it to 2 unless you must accept stored version 1 proofs.
+	// have no later version are not affected. Zero rejects every superseded version, because such
+	// a version can prove a false statement. Set it to 1 only for stored proofs whose prover you trust.
 	MinVersion uint32
+	// AcceptUnseenLeaves lets VerifyAggregate accept an aggregate whose items files do not show every leaf.
+	// The prover chose the unseen values, so the last roots may be made up.
+	AcceptUnseenLeaves bool
 	// MemoryLimit is the most bytes that VerifyCircuit may use to extend the preprocessed values of a
 	// definition. Zero means the default, 4 GiB.
 	MemoryLimit int64

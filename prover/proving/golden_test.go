@@ -19,8 +19,8 @@ import (
 
 var update = flag.Bool("update", false, "write the golden files anew")
 
-// The proof of a witness is fixed, byte for byte, whatever kernels make it: for every variant in
-// each version, with both trees. Portable kernels make the small ones only.
+// The proof of a witness is fixed, byte for byte, whatever kernels make it: for every variant,
+// with both trees. Portable kernels make the small ones only.
 func TestProofsAreFixed(t *testing.T) {
 	const file = "testdata/proofs.sha256"
 	b, err := os.ReadFile(file)
@@ -47,10 +47,8 @@ func TestProofsAreFixed(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s/%s: %v", f.Name, newest.Name, err)
 			}
-			for _, v := range f.Versions(newest.Name) {
-				for _, hash := range []merkle.Kind{merkle.Poseidon2, merkle.Keccak} {
-					lines = append(lines, fixed(t, v, w, hash))
-				}
+			for _, hash := range []merkle.Kind{merkle.Poseidon2, merkle.Keccak} {
+				lines = append(lines, fixed(t, &newest, w, hash))
 			}
 		}
 	}

@@ -20,7 +20,7 @@ func (p *Prepared) inner() *family.Prepared { return (*family.Prepared)(p) }
 func promised(p *family.Prepared, err error) (*Prepared, error) { return (*Prepared)(p), err }
 
 // Prepare reads a witness of a family, in either form, and finds the variant that it is
-// for, in the newest version that it has all for. A witness that cannot be read is an
+// for, in its newest version. A witness that cannot be read, or that suits only a superseded version, is an
 // InvalidWitness; an unknown family wraps circuit.ErrUnknown.
 func Prepare(familyName string, witness []byte) (*Prepared, error) {
 	return promised(family.Prepare(nil, familyName, witness, nil))
@@ -35,8 +35,7 @@ func PrepareOn(dev device.Device, familyName string, witness []byte) (*Prepared,
 }
 
 // PrepareWithin is Prepare for those who may not use every version: a cluster some of whose
-// members can't check the newest yet. It takes an older version only for a witness that already
-// has that version's form: a witness that was written for a newer version is never reduced.
+// members can't check the newest yet. It never takes an older version instead.
 // If allowed is nil, every version is allowed.
 func PrepareWithin(familyName string, witness []byte, allowed func(*circuit.Variant) bool) (*Prepared, error) {
 	return promised(family.Prepare(nil, familyName, witness, allowed))

@@ -45,16 +45,12 @@ done
 "$RPP" witness sample --family state --variant segment-4 --bundle 2 --seed 1 -o ../segment.json
 submit --family state --bundle ../segment-001.json ../segment-002.json -o files/state.bundle
 
-# Releases up to 0.8.0 prove version 1 of a ledger circuit, which is unsound. Later releases refuse this witness.
-unsound=$here/../../../prover/circuit/ledger/testdata/transaction-witness-1.json
-submit --family transaction --witness "$unsound" --idempotency-key unsound-1 -o files/unsound.proof
-
 # A registered circuit with a released job, a history of one proof, and a pool with capacity for one worker.
 "$RPP" cluster circuits enable
 "$RPP" circuits sample files/mine
 submit --circuit files/mine.circuit --statement files/mine.statement --traces files/mine.traces \
   --idempotency-key mine-1 -o files/mine.proof
-submit --family pruning --witness ../pruning.json --aggregate --history main -o files/main.aggregate
+submit --family pruning --witness ../pruning.json --aggregate --history main --items-out files/main.items.json -o files/main.aggregate
 token worker --pool spot --limit 1 --ttl 2160h > files/pool.token
 
 # A second tenant has a Goldilocks job, limits and usage. A third tenant is suspended.
@@ -115,7 +111,6 @@ request=$({ "$RPP" cluster dual-control off 2>&1 || true; } | sed -n 's/.*reques
 "$RPP" cluster transfer
 submit --family pruning --witness ../pruning.json --profile production-fast --idempotency-key pruning-2 \
   --deadline 2h --priority 10 --max-workers 1
-submit --family transaction --witness "$unsound" --profile production-fast --idempotency-key unsound-2
 
 "$RPP" validator proofs list --as validator-acme --json > jobs.json
 "$RPP" cluster status --json > status.json

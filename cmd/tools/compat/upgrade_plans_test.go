@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/matrix"
@@ -27,6 +28,7 @@ func TestUpgradeOfPlansGate(t *testing.T) {
 	r := &roll{t: t, dir: t.TempDir(), group: testenv.ProcessGroup(t), nodes: map[string]*exec.Cmd{}}
 	r.found(old)
 	r.run(old, "cluster", "circuits", "enable", "--data", "a")
+	r.storeHidingTraces(old, today)
 	steps := []struct {
 		name                   string
 		accepts, leads, proves string
@@ -61,6 +63,21 @@ func TestUpgradeOfPlansGate(t *testing.T) {
 		r.run(old, "verify", step.name+".proof", "--circuit", step.name+".circuit", "--statement", step.name+".statement")
 	}
 	fmt.Printf("upgrade-plans release=%s jobs=%d\n", release, len(steps))
+}
+
+// storeHidingTraces checks that a caller's consent to stored traces reaches a leader of either program, also through a
+// voter of the other program.
+func (r *roll) storeHidingTraces(old, today string) {
+	r.run(today, "circuits", "sample", "secret", "--hiding")
+	r.stop("b")
+	r.start(today, "b")
+	r.whole(old)
+	for _, route := range []struct{ leader, through string }{{"b", "a"}, {"a", "b"}} {
+		poll.Until(r.t.Context(), r.t, route.leader+" leads", poll.DefaultLimit, func() error {
+			return r.command(today, "cluster", "transfer", route.leader, "--data", "a").Run()
+		})
+		r.run(today, "submit", "secret", "--store", "--as", "me", "--api", hostOf(route.through)+":7400", "--retry", "--timeout", "2m", "-o", route.leader+".proof")
+	}
 }
 
 func (r *roll) must(err error) {

@@ -20,7 +20,7 @@ var promises = map[string][]string{
 		"cluster/test/bubble/planted_test.go",
 	},
 	"A client gets the proof of its own witness":              {"cluster/caller.TestClientAcceptsOnlyTheJobOfItsRequest"},
-	"A superseded circuit version is never accepted silently": {"prover/proof.TestMinVersion", "cmd/rpp-node.TestScripts"},
+	"A superseded circuit version is never accepted silently": {"prover/proof.TestMinVersion", "prover/proving.TestFormerVersionsAreNotProved", "cmd/rpp-node.TestCompatSupersededProofs", "cmd/rpp-node.TestScripts"},
 	"Proofs are deterministic": {
 		"make demo",
 		"cluster/local",

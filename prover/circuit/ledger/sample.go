@@ -123,8 +123,7 @@ func (v Variant) draw(size, count int, seed uint64, chain *uint64) (*drawn, erro
 }
 
 // chain is the tree of the accounts. Where the list opens one, a sender has come last: so the
-// witness has the account in the slot before because the list touches it, and releases that
-// know version 1 of the circuits only take it too.
+// witness has the account in the slot before because the list touches it.
 func (s *sampler) chain(transfers []Transfer) (*account.Tree, error) {
 	records := s.records
 	known := func(address gadget.Digest) bool {

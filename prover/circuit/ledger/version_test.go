@@ -6,19 +6,15 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"reflect"
 	"strings"
 	"testing"
 
 	"rpp-node/prover/chain/account"
 	"rpp-node/prover/chain/tree"
-	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/ledger"
 	"rpp-node/prover/circuit/state"
 	"rpp-node/prover/circuit/transaction"
-	"rpp-node/prover/proving"
-	"rpp-node/prover/testenv"
 )
 
 // Witnesses of releases that know version 1 of the circuits only: they open an account, and
@@ -63,68 +59,6 @@ func TestFormerWitnesses(t *testing.T) {
 				}
 			}
 		}
-	}
-}
-
-// A witness for version 2 becomes one for version 1 by leaving out what only version 2 asks
-// for, and states the same.
-func TestTakeFormer(t *testing.T) {
-	const lastSeed = 5
-	newest, former := variant(t, state.Family, "block-4"), state.Family.Former[0]
-	for name, touches := range map[string]bool{"the last account is touched": true, "nobody touches the last account": false} {
-		s := newScene(t)
-		a, b := s.person(1, 1000), s.person(2, 1000)
-		s.person(3, 1000)
-		last := s.person(lastSeed, 1000)
-		for _, newcomer := range []gadget.Digest{s.person(9, 0).address, s.head.Proposer} {
-			if low, _ := s.accounts.Below(newcomer); low.Address == last.address {
-				t.Fatal("a newcomer's neighbour is the last account: choose another seed for it")
-			}
-		}
-		s.pay(a, s.person(9, 0).address, 5)
-		s.pay(a, b.address, 5)
-		if touches {
-			s.pay(last, a.address, 1)
-		}
-		w := s.witness()
-		taken, err := former.Take(w)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if same := reflect.DeepEqual(taken, w); same != touches {
-			t.Errorf("%s: the same witness: %v", name, same)
-		}
-		// Where version 2 is not allowed yet, only a witness that has the form of version 1 is proved.
-		_, err = proving.PrepareWithin(state.Family.Name, w.AppendBinary(nil), func(v *circuit.Variant) bool { return v.Version == 1 })
-		if touches && err != nil || !touches && !errors.Is(err, circuit.ErrUnknown) {
-			t.Errorf("%s: with only version 1 allowed: %v", name, err)
-		}
-		if want := former.Open(s.accounts, s.head, s.list); !bytes.Equal(taken.AppendBinary(nil), want.AppendBinary(nil)) {
-			t.Errorf("%s: not the witness that version 1 opens", name)
-		}
-		if p, q := suite.Provable(t, former, taken), suite.Provable(t, newest, w); p != q {
-			t.Errorf("%s: version 1 states %+v, version 2 %+v", name, p, q)
-		}
-	}
-}
-
-// Samples have the form that both versions take.
-func TestSamplesSuitAll(t *testing.T) {
-	testenv.Long(t)
-	opened := 0
-	for _, f := range []*ledger.Family{transaction.Family, state.Family} {
-		for seed := range uint64(12) {
-			w := suite.Sample(t, f.Variants[0], f.Variants[0].Transactions, seed)
-			if taken, err := f.Former[0].Take(w); err != nil || taken != w {
-				t.Errorf("%s, seed %d: version 1 takes another witness (%v)", f.Name, seed, err)
-			}
-			if w.Free > 0 {
-				opened++
-			}
-		}
-	}
-	if opened < 3 {
-		t.Errorf("%d samples open an account: choose other seeds", opened)
 	}
 }
 

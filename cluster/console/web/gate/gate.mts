@@ -105,7 +105,7 @@ assert.ok(total("lease") > 0 && total("step") >= total("lease"), `steps account 
 
 // The cluster proves an aggregation while the operator's views are checked.
 const aggregate = (...args: string[]) => /\w{64}/.exec(run("validator", "proofs", "aggregate", ...args, "--retry", "--json", "--as", "acme"))![0];
-const votes = aggregate(own, second, "--history", "votes");
+const votes = aggregate(own, second, "--history", "votes", "--items-dir", "items");
 await go(acme, votes.slice(0, 12));
 await acme.locator(".tree").waitFor();
 

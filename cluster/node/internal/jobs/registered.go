@@ -45,6 +45,11 @@ func (js *Service) resolveRegistered(ctx context.Context, req *rppv1.SubmitReque
 	if err != nil {
 		return nil, jobspec.CircuitError(err)
 	}
+	if sys.Scheme().Hides() && !s.Attached && !req.StoreHidingTraces {
+		refusal := fault.New(fault.CodeField, "store_hiding_traces: the circuit hides its witness, but the voters would store the traces and the seed of this job, under keys that they hold")
+		refusal.Remedy = "submit an attached job, as 'rpp-node submit' does; to let the voters read the traces, set store_hiding_traces, or pass --store to a program of this release"
+		return nil, refusal
+	}
 	if err := jobspec.CheckLeaks(sys, s.LogHeights, req.AcceptWeaknesses); err != nil {
 		return nil, err
 	}
@@ -55,14 +60,8 @@ func (js *Service) resolveRegistered(ctx context.Context, req *rppv1.SubmitReque
 		splitProfile: jobspec.SplitProfileOf(job.Split), plans: jobspec.SchedulerPlans(sys.ClusterPlans(s.LogHeights, job.Record())),
 	}
 	o.belowFloor = jobspec.CheckFloors(&job.Soundness, policy.ConjecturedBits, policy.ProvenBits)
-	if sys.Scheme().Hides() && !s.Attached {
-		o.warning = storedSecretWarning
-	}
 	return o, nil
 }
-
-const storedSecretWarning = "this circuit hides its witness, but the voters store the traces and the seed of this job, under keys that they hold; " +
-	"to keep a witness from the voters, submit an attached job"
 
 // witnessOf returns the witness of a request. It joins the files in the same way as a client does, so both get the same job.
 func witnessOf(sys custom.Circuit, req *rppv1.SubmitRequest) ([]byte, error) {

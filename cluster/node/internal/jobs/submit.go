@@ -19,7 +19,6 @@ import (
 	"rpp-node/cluster/leader"
 	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/cluster/node/internal/verify"
-	"rpp-node/cluster/node/internal/view"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
@@ -63,7 +62,7 @@ func (js *Service) submitOrder(ctx context.Context, caller api.Caller, req *rppv
 	if job, err := js.Submitted(ctx, id, req.Tenant, cmp.Or(req.IdempotencyKey, id.String())); err != nil {
 		return nil, err
 	} else if job != nil {
-		return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, job, req.Tenant), Existing: true, Warning: o.warning}, nil
+		return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, job, req.Tenant), Existing: true}, nil
 	}
 	if o.belowFloor != nil {
 		return nil, o.belowFloor
@@ -75,7 +74,7 @@ func (js *Service) submitOrder(ctx context.Context, caller api.Caller, req *rppv
 	if !result.Existing {
 		js.Telemetry.Traces.Record(tracing.Span{Job: id, Name: "submit", From: began, To: js.Self.Now(), Attributes: []string{"tenant", req.Tenant}})
 	}
-	return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, result.Job, req.Tenant), Existing: result.Existing, Warning: o.warning}, nil
+	return &rppv1.SubmitResponse{Job: js.submittedMessage(ctx, caller, result.Job, req.Tenant), Existing: result.Existing}, nil
 }
 
 // urgencyOf returns the deadline, the priority and the limit on workers of a request that arrived at the given time.
@@ -140,7 +139,6 @@ type order struct {
 	// belowFloor refuses a new job. A repeated submission still finds its job, which may
 	// have been accepted under a lower floor, or by a leader whose release computes more bits.
 	belowFloor error
-	warning    string // for the response
 }
 
 // prepare determines which circuit a witness is for and what it proves. This is a large fraction of the work of a
@@ -161,6 +159,8 @@ func (js *Service) resolve(ctx context.Context, req *rppv1.SubmitRequest) (*orde
 	switch {
 	case errors.As(err, &invalid) && errors.Is(err, circuit.ErrUnknown): // the decoders know every variant, even those that are not allowed yet
 		return nil, fault.New(fault.CodeNotFinalised, "%w", err)
+	case errors.Is(err, circuit.ErrMinVersion):
+		return nil, fault.New(fault.CodeMinVersion, "witness: %w", err)
 	case errors.As(err, &invalid):
 		js.Telemetry.WitnessRefused(req.Family, req.Tenant, err)
 		return nil, fault.New(fault.CodeWitness, "witness: %w", err)
@@ -168,9 +168,6 @@ func (js *Service) resolve(ctx context.Context, req *rppv1.SubmitRequest) (*orde
 		return nil, fault.New(fault.CodeFamily, "family: %w", err)
 	case err != nil:
 		return nil, err
-	}
-	if err := p.Variant.CheckMinVersion(view.MinVersionIn(js.Machine)); err != nil {
-		return nil, fault.New(fault.CodeMinVersion, "%w", err)
 	}
 	o := &order{variant: fsm.VariantID{
 		Family: req.Family, Variant: p.Variant.KeyName(), Profile: cmp.Or(req.Profile, keys.DefaultProfile), Hash: cmp.Or(req.Hash, keys.DefaultHash),

@@ -89,8 +89,9 @@ func (ks *Service) FamilyOf(name string) (family fsm.Family) {
 // overdueAtOnce is how many jobs are failed concurrently, so that they share writes to the log.
 const overdueAtOnce = 64
 
-// FailOverdueJobs fails the unfinished jobs whose key epoch has expired.
+// FailOverdueJobs fails the unfinished jobs whose key epoch has expired, or whose circuit version is superseded.
 func (ks *Service) FailOverdueJobs(ctx context.Context) {
+	ks.failSupersededJobs(ctx)
 	for ctx.Err() == nil {
 		var jobs []*fsm.Job
 		ks.Machine.View(func(s *fsm.State) { jobs = s.JobsOfEndedEpochs(overdueAtOnce) })

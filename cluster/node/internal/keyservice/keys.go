@@ -112,7 +112,7 @@ func (ks *Service) haveKey(ctx context.Context, k fsm.Key) error {
 // Preload ensures that the keys of the requested families (by default, all families) exist, and asks the nodes to
 // load them. If req.Wait is set, it waits until every node holds them and the devices have finished.
 func (ks *Service) Preload(ctx context.Context, caller api.Caller, req *rppv1.PreloadRequest) (*rppv1.PreloadResponse, error) {
-	if err := ks.Commit.Founded(ctx); err != nil { // Until then, the log version would select superseded circuits.
+	if err := ks.Commit.Founded(ctx); err != nil { // Until then, the log version would leave out the newer circuits.
 		return nil, err
 	}
 	resp := &rppv1.PreloadResponse{}

@@ -8,11 +8,12 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/view"
 	"rpp-node/prover/circuit"
 )
 
-// SetMinVersion sets the version below which superseded circuits are refused. Lowering the
+// SetMinVersion sets the version below which Verify refuses superseded circuits even if its caller accepts them. Lowering the
 // minimum weakens what the cluster guarantees, so it needs approval under dual control.
 func (ks *Service) SetMinVersion(ctx context.Context, caller api.Caller, req *rppv1.SetMinVersionRequest) (*rppv1.SetMinVersionResponse, error) {
 	if newest := circuit.NewestVersion(); req.Version < 1 || req.Version > newest {
@@ -35,4 +36,29 @@ func (ks *Service) SetMinVersion(ctx context.Context, caller api.Caller, req *rp
 		return nil, err
 	}
 	return resp, nil
+}
+
+// failSupersededJobs fails the unfinished jobs of a superseded circuit version, which an earlier release has accepted
+// or a backup has brought back. The state machine does not know which versions are superseded, so old logs replay unchanged.
+func (ks *Service) failSupersededJobs(ctx context.Context) {
+	var live []*fsm.Job
+	refusals := map[fsm.VariantID]error{}
+	ks.Machine.View(func(s *fsm.State) {
+		for _, k := range s.Keys() {
+			if err := keys.CheckProvable(k.VariantID); err != nil {
+				refusals[k.VariantID] = err
+			}
+		}
+		if len(refusals) > 0 { // Most clusters have no such key, and need no copy of their jobs.
+			live = s.LiveJobs()
+		}
+	})
+	for _, j := range live {
+		if refusal := refusals[j.VariantID]; refusal != nil {
+			failure := &fsm.FailJob{Job: j.ID, AcceptIndex: j.AcceptIndex, Code: fault.CodeMinVersion, Reason: refusal.Error()}
+			if ks.Commit.Try(ctx, failure) == nil { // The next round tries again.
+				return
+			}
+		}
+	}
 }

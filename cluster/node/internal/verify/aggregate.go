@@ -2,41 +2,48 @@ package verify
 
 import (
 	"context"
+	"fmt"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/circuit"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
 
-// verifyAggregate verifies an aggregate file. asked is the caller's minimum circuit version.
-func (ver *Verifier) verifyAggregate(ctx context.Context, caller api.Caller, file []byte, asked uint32) (*rppv1.VerifyResponse, error) {
+// verifyAggregate verifies an aggregate file with its items.
+func (ver *Verifier) verifyAggregate(ctx context.Context, caller api.Caller, req *rppv1.VerifyRequest) (*rppv1.VerifyResponse, error) {
 	done, err := ver.Catalog.Slots.Acquire(ctx, QueueKey(caller.Tenant, caller.ID.String()))
 	if err != nil {
 		return nil, err
 	}
 	began := ver.Self.Now()
-	resp, v := judgeAggregate(file, ver.Self.ChainID, ver.Policy.SecurityFloor())
+	resp, v := judgeAggregate(req.ProofFile, ver.Self.ChainID, ver.Policy.SecurityFloor())
+	var leaves *aggregate.Leaves
+	if v != nil {
+		leaves = judgeLeaves(resp, v, req)
+	}
 	took := ver.Self.Now().Sub(began)
 	done()
 	resp.VerifyMs = took.Seconds() * 1000
-	ver.Telemetry.Tracker.VerifiedForClient(spec.Aggregate, took, resp.Code)
 	if v == nil {
+		ver.Telemetry.Tracker.VerifiedForClient(spec.Aggregate, took, resp.Code)
 		ver.Telemetry.Refused("proof", spec.Aggregate, resp.Reason)
 		return resp, nil
 	}
-	// The cluster's minimum matters only if the aggregate's set, or a set that it can adopt, has a superseded circuit.
-	if v.CheckMinVersion(circuit.NewestVersion()) != nil {
-		minimum, err := ver.minVersion(ctx)
-		if err != nil {
+	// The proof is valid, so a rejection of its items or its versions is not counted as tampering.
+	ver.Telemetry.Tracker.VerifiedForClient(spec.Aggregate, took, "")
+	if leaves == nil {
+		return resp, nil
+	}
+	asked := req.MinVersion
+	if resp.Spec.Weakness != "" {
+		if asked, err = ver.minVersion(ctx, asked); err != nil {
 			return nil, err
 		}
-		asked = max(asked, minimum)
 	}
-	if err := v.CheckMinVersion(asked); err != nil {
+	if err := leaves.CheckMinVersion(asked); err != nil {
 		resp.Code, resp.Reason = string(proving.CodeMinVersion), err.Error()
 	}
 	resp.Accepted = resp.Code == ""
@@ -52,9 +59,6 @@ func judgeAggregate(file []byte, chainID uint64, floor float64) (*rppv1.VerifyRe
 	} else {
 		resp.Spec, resp.ProvenBits = jobspec.Message(v.Spec()), v.Bits
 		jobspec.Describe(resp.Spec, 0)
-		if leaves, err := v.Leaves(); err == nil {
-			resp.Spec.Weakness = leaves.Weakness()
-		}
 		err = v.CheckFloor(floor)
 	}
 	if err != nil {
@@ -62,4 +66,20 @@ func judgeAggregate(file []byte, chainID uint64, floor float64) (*rppv1.VerifyRe
 		return resp, nil
 	}
 	return resp, v
+}
+
+// judgeLeaves checks a request's items against its aggregate. If they are rejected, it says why in resp, and returns nil.
+func judgeLeaves(resp *rppv1.VerifyResponse, v *aggregate.Verified, req *rppv1.VerifyRequest) *aggregate.Leaves {
+	leaves, err := v.Leaves(req.Items...)
+	if err == nil && !req.AcceptUnseenLeaves {
+		if err = leaves.CheckAllShown(); err != nil {
+			err = fmt.Errorf("%w; send these files in items, or set accept_unseen_leaves", err)
+		}
+	}
+	if err != nil {
+		resp.Code, resp.Reason = string(aggregate.CodeLeaves), err.Error()
+		return nil
+	}
+	resp.Spec.Weakness = leaves.Weakness()
+	return leaves
 }

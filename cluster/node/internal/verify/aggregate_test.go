@@ -4,6 +4,8 @@ import (
 	"os"
 	"testing"
 
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/prover/aggregate"
 	"rpp-node/prover/proving"
 )
 
@@ -15,6 +17,24 @@ func TestJudgeAggregate(t *testing.T) {
 	resp, v := judgeAggregate(file, 7, 100)
 	if v == nil || resp.Spec.Variant != "seal/poseidon2" || resp.ProvenBits < 105 || resp.Spec.Statement[0].Value != "3" {
 		t.Fatalf("the golden file: %v", resp)
+	}
+	someItems, err := os.ReadFile("../../../../prover/aggregate/testdata/sample.v1.items.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, c := range map[string]struct {
+		req      *rppv1.VerifyRequest
+		accepted bool
+	}{
+		"no items":                  {&rppv1.VerifyRequest{}, false},
+		"one of three leaves":       {&rppv1.VerifyRequest{Items: [][]byte{someItems}}, false},
+		"unseen leaves, by request": {&rppv1.VerifyRequest{Items: [][]byte{someItems}, AcceptUnseenLeaves: true}, true},
+		"false items":               {&rppv1.VerifyRequest{Items: [][]byte{[]byte("{}")}, AcceptUnseenLeaves: true}, false},
+	} {
+		verdict := &rppv1.VerifyResponse{Spec: resp.Spec}
+		if leaves := judgeLeaves(verdict, v, c.req); (leaves != nil) != c.accepted || (verdict.Code == string(aggregate.CodeLeaves)) == c.accepted {
+			t.Errorf("%s: the code is %q: %s", name, verdict.Code, verdict.Reason)
+		}
 	}
 	for code, c := range map[proving.Code]struct {
 		file    []byte

@@ -23,7 +23,7 @@ import (
 // the file names.
 func (ver *Verifier) Verify(ctx context.Context, caller api.Caller, req *rppv1.VerifyRequest) (*rppv1.VerifyResponse, error) {
 	if aggregate.Is(req.ProofFile) {
-		return ver.verifyAggregate(ctx, caller, req.ProofFile, req.MinVersion)
+		return ver.verifyAggregate(ctx, caller, req)
 	}
 	if bundle.Is(req.ProofFile) {
 		return ver.verifyBundle(ctx, caller, req)
@@ -97,11 +97,9 @@ func (ver *Verifier) verifyFile(ctx context.Context, caller api.Caller, f *conta
 	}
 	// A valid proof of an old circuit version is not a sign of tampering, so its rejection is not counted as such.
 	if resp.Spec.Weakness != "" {
-		minimum, err := ver.minVersion(ctx)
-		if err != nil {
+		if asked, err = ver.minVersion(ctx, asked); err != nil {
 			return nil, err
 		}
-		asked = max(asked, minimum)
 	}
 	if err := proving.CheckMinVersion(vk, asked); err != nil {
 		resp.Code, resp.Reason = verdictCode(err), err.Error()
@@ -110,18 +108,21 @@ func (ver *Verifier) verifyFile(ctx context.Context, caller api.Caller, f *conta
 	return resp, nil
 }
 
-// minVersion returns the cluster's minimum circuit version. It asks the leader, and falls back to the value that
+// minVersion raises a caller's minimum circuit version to the cluster's. It asks the leader, and falls back to the value that
 // this voter has applied. A worker has no state to fall back on.
-func (ver *Verifier) minVersion(ctx context.Context) (uint32, error) {
+func (ver *Verifier) minVersion(ctx context.Context, asked uint32) (uint32, error) {
+	if asked == 0 { // The default already refuses every superseded version.
+		return 0, nil
+	}
 	if !ver.View.Leading() {
 		if s, ok := ver.Peers.AskLeader(ctx); ok {
-			return s.MinCircuitVersion, nil
+			return max(asked, s.MinCircuitVersion), nil
 		}
 	}
 	if ver.Machine == nil {
 		return 0, fault.New(fault.CodeNoLeader, "this worker cannot reach the leader to check whether the cluster accepts a superseded circuit version")
 	}
-	return view.MinVersionIn(ver.Machine), nil
+	return max(asked, view.MinVersionIn(ver.Machine)), nil
 }
 
 // checkFile verifies a proof file that is not tied to a job. The file's metadata must match the verifying key.

@@ -28,7 +28,7 @@ type ClusterCmd struct {
 	Remove     clusterRemoveCmd     `cmd:"" help:"Remove a node or a user permanently. Its certificate is revoked."`
 	Transfer   clusterTransferCmd   `cmd:"" help:"Transfer leadership to another voter."`
 	Finalise   clusterFinaliseCmd   `cmd:"" aliases:"finalize" help:"Complete an upgrade: enable the features that every voter now supports."`
-	MinVersion clusterMinVersionCmd `cmd:"" name:"min-version" help:"Set the lowest circuit version that the cluster accepts."`
+	MinVersion clusterMinVersionCmd `cmd:"" name:"min-version" help:"Forbid callers to have superseded circuit versions verified."`
 	Settings   settingsCmd          `cmd:"" help:"List, set and reset the settings that apply to the whole cluster."`
 	Circuits   CircuitSettingsCmds  `cmd:"" help:"Enable or disable tenants' own circuits, and set their security floor."`
 	Snapshot   clusterSnapshotCmd   `cmd:"" help:"Make the called node write a Raft snapshot of its state."`

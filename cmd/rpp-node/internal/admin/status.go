@@ -121,7 +121,6 @@ func printStatus(w io.Writer, s *rppv1.StatusResponse, decisions int) error {
 		return printWithoutLeader(w, s)
 	}
 	printFinalise(w, s)
-	printMinVersion(w, s)
 	if spare := describeSpareVoters(s.Quorum); spare != "" {
 		_ = output.Line(w, 2, "%s", spare)
 	}
@@ -162,7 +161,7 @@ func printWithoutLeader(w io.Writer, s *rppv1.StatusResponse) error {
 		return err
 	}
 	fmt.Fprintln(w)
-	return output.Line(w, 0, "devices, capacity, queue, keys, frozen families and min-version: unknown; %s", s.Unknown[health.FieldQueue])
+	return output.Line(w, 0, "devices, capacity, queue, keys and frozen families: unknown; %s", s.Unknown[health.FieldQueue])
 }
 
 // printMembers prints the table of nodes. confirmed says whether the list comes from a leader.

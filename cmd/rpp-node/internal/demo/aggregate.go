@@ -52,6 +52,6 @@ func (d *demo) aggregate(ctx context.Context) (*offline.AggregateResult, uint64,
 	if err != nil {
 		return nil, 0, err
 	}
-	stated, err := offline.VerifyAggregate(aggregate.SetOf(d.as.Membership.ChainID), file, offline.ItemsFlags{})
+	stated, err := offline.CheckMadeAggregate(aggregate.SetOf(d.as.Membership.ChainID), file)
 	return stated, uint64(ended.Nodes), err
 }

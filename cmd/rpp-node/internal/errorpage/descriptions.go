@@ -99,8 +99,8 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 		"Use the files that --items-out or --items-dir wrote for this aggregate.",
 	},
 	"E134-unseen-leaves": {
-		"With --all-items: the items do not show every leaf of the aggregate.",
-		"Pass the items of every step with --items.",
+		"The items do not show every leaf of the aggregate.",
+		"Pass the items of every step with --items, or pass --accept-unseen-leaves if you trust whoever chose the leaves.",
 	},
 	"E200-usage": {
 		"A command, a flag, an argument or an input file is wrong.",
@@ -262,7 +262,8 @@ var rejections = map[string]string{
 	"J010-heights":           "The verifying key does not allow the proof's table heights.",
 	"J011-below-floor":       "The proof has fewer bits of security than required.",
 	"J012-statement":         "The public values are malformed for this circuit family.",
-	"J013-min-version":       "The proof uses a circuit version below the [required minimum](chain/guide.md#superseded-circuit-versions).",
+	"J013-min-version":       "The proof uses a [superseded circuit version](chain/guide.md#superseded-circuit-versions), and the verifier's minimum does not accept it.",
+	"J014-leaves":            "The [items files](chain/circuits/aggregate.md#check-the-leaves) do not belong to the aggregate, or do not show every leaf.",
 	"V001-too-large":         "The proof exceeds the size limit.",
 	"V002-truncated":         "The proof is truncated.",
 	"V003-trailing":          "Bytes follow the end of the proof.",

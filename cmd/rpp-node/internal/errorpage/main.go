@@ -23,6 +23,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/health"
 	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/prover/aggregate"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/verifier"
 )
@@ -168,7 +169,7 @@ func clusterMeanings(source string) (map[string]string, error) {
 }
 
 func writeRejections(b *strings.Builder) error {
-	codes := []string{string(proving.CodeMinVersion)} // proving.Codes does not list it.
+	codes := []string{string(proving.CodeMinVersion), string(aggregate.CodeLeaves)} // proving.Codes does not list them.
 	for _, c := range proving.Codes() {
 		codes = append(codes, string(c))
 	}

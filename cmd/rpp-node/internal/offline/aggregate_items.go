@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"rpp-node/cmd/internal/overwrite"
+	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -26,7 +27,9 @@ const allItemsBytesMax = 1 << 30
 // ItemsFlags are the flags of every command that checks items files against an aggregate.
 type ItemsFlags struct {
 	Items    []string `help:"For an aggregate: a file of --items-out, or a directory of --items-dir. The command checks the items against the aggregate, and prints the statements of its leaves. The flag can be repeated, once for each step of a history." placeholder:"PATH" type:"path" sep:"none"`
-	AllItems bool     `name:"all-items" help:"Reject an aggregate unless --items shows every leaf. Default: report the leaves that are not shown."`
+	AllItems bool     `name:"all-items" help:"Reject an aggregate unless --items shows every leaf, which is the default." xor:"leaves"`
+
+	AcceptUnseenLeaves bool `help:"Accept an aggregate although --items does not show every leaf. The prover chose the unseen values, so the last roots may be made up." xor:"leaves"`
 }
 
 // leaves checks the items against an aggregate. It also returns the files in directories that the aggregate does not
@@ -48,10 +51,21 @@ func (f ItemsFlags) leaves(v *aggregate.Verified) (l *aggregate.Leaves, unused [
 		}
 		unused = append(unused, names[i])
 	}
-	if f.AllItems {
-		err = l.CheckAllShown()
+	if err := l.CheckAllShown(); err != nil && !f.AcceptUnseenLeaves {
+		return nil, nil, fmt.Errorf("%w; give these files with --items, or pass --accept-unseen-leaves", err)
 	}
-	return l, unused, err
+	return l, unused, nil
+}
+
+// ShellArgs repeats the flags for a command that a message suggests.
+func (f ItemsFlags) ShellArgs() (args string) {
+	for _, path := range f.Items {
+		args += " --items " + cli.ShellQuote(path)
+	}
+	if f.AcceptUnseenLeaves {
+		args += " --accept-unseen-leaves"
+	}
+	return args
 }
 
 // read returns the names and the contents of all items files.

@@ -62,6 +62,16 @@ func VerifyAggregate(set *aggregate.Set, file []byte, items ItemsFlags) (*Aggreg
 	return DescribeAggregate(v, len(file), output.MillisSince(start), items)
 }
 
+// CheckMadeAggregate is for a command that has just made an aggregate from its user's own inputs. It checks the root's proof
+// but no items, so its verdict is "made" and not "verified".
+func CheckMadeAggregate(set *aggregate.Set, file []byte) (*AggregateResult, error) {
+	r, err := VerifyAggregate(set, file, ItemsFlags{AcceptUnseenLeaves: true})
+	if err == nil {
+		r.Verdict = "made"
+	}
+	return r, err
+}
+
 // DescribeAggregate checks the items of an aggregate that has been verified, and returns what they state together.
 func DescribeAggregate(v *aggregate.Verified, fileBytes int, verifyMS float64, items ItemsFlags) (*AggregateResult, error) {
 	l, unused, err := items.leaves(v)
@@ -93,7 +103,7 @@ func (r *AggregateResult) CheckMinVersion(minimum uint32) error {
 // Warn prints the warnings about the aggregate and its items.
 func (r *AggregateResult) Warn(w io.Writer) {
 	if r.Weakness != "" {
-		_ = output.Line(w, 0, "warning: the aggregate may have leaves of a superseded circuit version: %s. "+RemedyOfProof+".", r.Weakness, circuit.NewestVersion())
+		_ = output.Line(w, 0, "warning: the aggregate may have leaves of a superseded circuit version: %s.", r.Weakness)
 	}
 	if n := len(r.UnusedFiles); n > 0 {
 		_ = output.Line(w, 0, "warning: the aggregate does not confirm %d of the items files, such as %s. Their contents are not shown.", n, r.UnusedFiles[n-1])
@@ -153,7 +163,7 @@ func (r *AggregateResult) printUnseen(w io.Writer) error {
 	if err := t.Flush(); err != nil {
 		return err
 	}
-	return output.Line(w, 0, "The prover chose the unseen values. Check them with 'rpp-node verify --items PATH --all-items' before you rely on this aggregate.")
+	return output.Line(w, 0, "The prover chose the unseen values. Check them with 'rpp-node verify --items PATH' before you rely on this aggregate.")
 }
 
 func printAggregateInput(w io.Writer, i int, in aggregate.Item) error {

@@ -109,8 +109,7 @@ var ErrNoInput = exit.UsageError(errors.New("nothing to prove: give the NAME of 
 type proveResult struct {
 	Family      string             `json:"family"`
 	Variant     string             `json:"variant"`
-	Version     uint32             `json:"version"`            // of the circuit
-	Weakness    string             `json:"weakness,omitempty"` // of a superseded version
+	Version     uint32             `json:"version"` // of the circuit
 	Profile     string             `json:"profile"`
 	Hash        string             `json:"hash"`
 	ChainID     uint64             `json:"chain_id"`
@@ -247,7 +246,6 @@ func (c *ProveCmd) proveFamily(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	WarnSuperseded(e.Err, c.Witness, in.Variant.Version, in.Variant.Weakness, remedyOfWitness)
 	if e.GPU != nil { // before the stopwatch starts
 		if err := gpus.CheckEarly(e.GPU, field.KoalaBear); err != nil {
 			return err
@@ -290,7 +288,7 @@ func (c *ProveCmd) proveFamily(e *cli.Env) error {
 		}
 	}
 	r := proveResult{
-		Family: v.Family, Variant: v.Name, Version: v.Version, Weakness: v.Weakness, Profile: profile.Name, Hash: c.Hash, ChainID: c.ChainID, Device: job.on,
+		Family: v.Family, Variant: v.Name, Version: v.Version, Profile: profile.Name, Hash: c.Hash, ChainID: c.ChainID, Device: job.on,
 		Fingerprint: fmt.Sprintf("%x", p.File.Fingerprint), ProofBytes: len(p.File.Proof), FileBytes: len(b),
 		ProveMS: p.Took, Stages: p.Watch.Took, PeakBytes: host.PeakMemory(), Pages: memory.Pages(), Soundness: p.Report,
 		Frugal: p.mode.Frugal, Helpers: others.Report(e.Err), GPU: e.GPUUsage(),

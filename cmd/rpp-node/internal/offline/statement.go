@@ -32,17 +32,10 @@ func StatementOf(s *rppv1.Spec) (values []circuit.Value) {
 	return values
 }
 
-// What to do about a superseded circuit version.
-const (
-	RemedyOfProof   = "Pass --min-version %d to refuse such proofs"
-	remedyOfWitness = "To get version %d, add the account in the slot before \"free\" to the witness"
-	RemedyOfJob     = remedyOfWitness + "; after an upgrade, the cluster must also be finalised"
-)
-
-// WarnSuperseded warns about a circuit version that has a weakness. subject is the file or child.
-func WarnSuperseded(w io.Writer, subject string, version uint32, weakness, remedy string) {
+// WarnSuperseded warns about a stored proof whose circuit version has a weakness. subject is the file or child.
+func WarnSuperseded(w io.Writer, subject string, version uint32, weakness string) {
 	if weakness != "" {
-		_ = output.Line(w, 0, "warning: %s uses circuit version %d, which is superseded: %s. %s.", subject, version, weakness, fmt.Sprintf(remedy, circuit.NewestVersion()))
+		_ = output.Line(w, 0, "warning: %s uses circuit version %d, which is superseded: %s. Verifiers refuse it by default.", subject, version, weakness)
 	}
 }
 

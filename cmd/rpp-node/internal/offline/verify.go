@@ -38,7 +38,7 @@ type VerifyCmd struct {
 	Keys       string   `help:"Directory with stored verifying keys. Default: derive the key from the circuit." env:"RPP_KEYS" type:"path"`
 	Profile    string   `help:"Profile (set of proof parameters) that the proof must use. Naming a development profile (fast or bench) also accepts its low security. Default: any profile that meets --security-floor."`
 	Floor      *float64 `name:"security-floor" placeholder:"100" help:"Minimum proven bits of security; a weaker proof is rejected. Default: 100, or no minimum if --profile names a development profile."`
-	MinVersion uint32   `name:"min-version" placeholder:"N" help:"Reject superseded circuit versions below N, also inside a bundle. Families that have no later version are not affected. Default: no minimum."`
+	MinVersion uint32   `name:"min-version" placeholder:"N" help:"Accept a superseded circuit version from N on, also inside a bundle, although it can prove a false statement. Default: reject every superseded version."`
 	ItemsFlags
 	JSON    bool `help:"Print the result as JSON."`
 	Verbose bool `help:"Also show the fingerprint, the protocol and the table of soundness bounds."`
@@ -56,8 +56,8 @@ func (c *VerifyCmd) Help() string {
 		"If the argument is a file, the command reads no circuit or statement except those that the flags name. " +
 		"Without those flags, it refuses an argument that is both a file and a NAME.\n\n" +
 		"Examples:\n  rpp-node verify mine\n  rpp-node verify block.proof\n  rpp-node verify block.proof --vk pruning.vk --chain-id 7 --json\n" +
-		"  rpp-node verify block.bundle --chain-id 7 --min-version 2\n" +
-		"  rpp-node verify history.aggregate --chain-id 7 --items items --all-items\n" +
+		"  rpp-node verify block.bundle --chain-id 7\n" +
+		"  rpp-node verify history.aggregate --chain-id 7 --items items\n" +
 		"  rpp-node verify mine.proof --circuit mine.circuit --statement mine.statement --security-floor 60"
 }
 
@@ -142,7 +142,7 @@ func (c *VerifyCmd) verify(e *cli.Env, ctx *kong.Context) error {
 		}
 		return c.verifyFamily(e, ctx)
 	}
-	familyFlags := cli.RefuseFlags(ctx, "this flag is for the built-in families and cannot be used with --circuit", "vk", "chain-id", "keys", "profile", "min-version", "items", "all-items")
+	familyFlags := cli.RefuseFlags(ctx, "this flag is for the built-in families and cannot be used with --circuit", "vk", "chain-id", "keys", "profile", "min-version", "items", "all-items", "accept-unseen-leaves")
 	if err := cmp.Or(familyFlags, cli.RequireFlags(ctx, "statement")); err != nil {
 		return err
 	}
@@ -158,7 +158,7 @@ func (c *VerifyCmd) verifyFamily(e *cli.Env, ctx *kong.Context) error {
 	if aggregate.Is(in.Head) {
 		return c.verifyAggregate(e, ctx, in)
 	}
-	if err := cli.RefuseFlags(ctx, "this flag needs an aggregate", "items", "all-items"); err != nil {
+	if err := cli.RefuseFlags(ctx, "this flag needs an aggregate", "items", "all-items", "accept-unseen-leaves"); err != nil {
 		return err
 	}
 	if bundle.Is(in.Head) {
@@ -185,7 +185,7 @@ func (c *VerifyCmd) verifyFamily(e *cli.Env, ctx *kong.Context) error {
 	if err != nil {
 		return err
 	}
-	WarnSuperseded(e.Err, c.Proof, r.Version, r.Weakness, RemedyOfProof)
+	WarnSuperseded(e.Err, c.Proof, r.Version, r.Weakness)
 	if c.JSON {
 		return output.WriteJSON(e.Out, r)
 	}

@@ -34,7 +34,7 @@ func (c *VerifyCmd) verifyBundle(e *cli.Env, file io.Reader) (err error) {
 		return fmt.Errorf("%s: %w", c.Proof, err)
 	}
 	for i, child := range r.Children {
-		WarnSuperseded(e.Err, ChildName(i), child.Version, child.Weakness, RemedyOfProof)
+		WarnSuperseded(e.Err, ChildName(i), child.Version, child.Weakness)
 	}
 	if c.JSON {
 		return output.WriteJSON(e.Out, &r)

@@ -148,11 +148,10 @@ func (c *witnessCheckCmd) Run(e *cli.Env) error {
 	if err := v.Circuit().Check(traces, publics); err != nil {
 		return err
 	}
-	r := checkedWitness{witnessResult: witnessResult{"ok", v.Family, v.Name, w.Summary(), 0}, Version: v.Version, Weakness: v.Weakness}
+	r := checkedWitness{witnessResult: witnessResult{"ok", v.Family, v.Name, w.Summary(), 0}, Version: v.Version}
 	if r.Statement, err = v.Values(publics); err != nil {
 		return fmt.Errorf("%w: %w", exit.ErrRejected, err)
 	}
-	WarnSuperseded(e.Err, c.Witness, v.Version, v.Weakness, remedyOfWitness)
 	if c.JSON {
 		return output.WriteJSON(e.Out, &r)
 	}
@@ -165,7 +164,6 @@ func (c *witnessCheckCmd) Run(e *cli.Env) error {
 // checkedWitness is what witness check prints: also what a proof of the witness would state.
 type checkedWitness struct {
 	witnessResult
-	Version   uint32          `json:"version"`            // of the circuit
-	Weakness  string          `json:"weakness,omitempty"` // of a superseded version
+	Version   uint32          `json:"version"` // of the circuit
 	Statement []circuit.Value `json:"statement"`
 }

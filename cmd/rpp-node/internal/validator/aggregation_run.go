@@ -1,6 +1,7 @@
 package validator
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -32,7 +33,7 @@ type aggregationRun struct {
 	head     *rppv1.ExpectedHead // the condition of an append, or nil
 	out      string              // the file to write, if it is not empty
 	itemsOut offline.ItemsOutFlags
-	items    offline.ItemsFlags // to check against the result
+	items    *offline.ItemsFlags // to check against the result; nil if the command itself names the inputs
 
 	appended *appendResult // set when the cluster has accepted an append
 }
@@ -120,8 +121,8 @@ func (r *aggregationRun) finish(ctx context.Context, accepted *rppv1.Aggregation
 	}
 	switch r.notes.Clear(); {
 	case err != nil && ctx.Err() != nil:
-		return cli.InterruptError(fmt.Sprintf("interrupted; aggregation %x continues. Fetch its result with:\n  rpp-node validator aggregations fetch %[1]x -o %s%s",
-			accepted.Id, suggestedFile(r.out), r.ShellArgs()))
+		return cli.InterruptError(fmt.Sprintf("interrupted; aggregation %x continues. Fetch its result with:\n  rpp-node validator aggregations fetch %[1]x -o %s%s%s",
+			accepted.Id, suggestedFile(r.out), cmp.Or(r.items, &offline.ItemsFlags{AcceptUnseenLeaves: true}).ShellArgs(), r.ShellArgs()))
 	case err != nil:
 		return err
 	case r.JSON:
@@ -148,7 +149,7 @@ func (r *aggregationRun) fetch(ctx context.Context, root []byte) (*offline.Aggre
 	if err != nil {
 		return nil, err
 	}
-	stated, err := offline.VerifyAggregate(aggregate.SetOf(r.to.Membership.ChainID), file, r.items)
+	stated, err := r.check(file)
 	if err != nil {
 		return nil, err
 	}
@@ -158,6 +159,18 @@ func (r *aggregationRun) fetch(ctx context.Context, root []byte) (*offline.Aggre
 	r.notes.Clear()
 	stated.Warn(r.env.Err)
 	return stated, nil
+}
+
+func (r *aggregationRun) check(file []byte) (*offline.AggregateResult, error) {
+	set := aggregate.SetOf(r.to.Membership.ChainID)
+	if r.items == nil {
+		return offline.CheckMadeAggregate(set, file)
+	}
+	stated, err := offline.VerifyAggregate(set, file, *r.items)
+	if err != nil {
+		return nil, err
+	}
+	return stated, stated.CheckMinVersion(0)
 }
 
 func (r *aggregationRun) printWritten(stated *offline.AggregateResult) error {

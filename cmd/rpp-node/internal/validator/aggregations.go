@@ -248,7 +248,7 @@ type aggregationsFetchCmd struct {
 
 func (c *aggregationsFetchCmd) Help() string {
 	return "The aggregate is verified before it is written, and the command prints what it states.\n\nExample:\n" +
-		"  rpp-node validator aggregations fetch 5d1e08c4 --items items.json --all-items -o block.aggregate --as me"
+		"  rpp-node validator aggregations fetch 5d1e08c4 --items items.json -o block.aggregate --as me"
 }
 
 func (c *aggregationsFetchCmd) Run(e *cli.Env) error {
@@ -257,7 +257,7 @@ func (c *aggregationsFetchCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		r.out, r.items = c.Out, c.ItemsFlags
+		r.out, r.items = c.Out, &c.ItemsFlags
 		return r.finish(ctx, m.Aggregation, true)
 	})
 }

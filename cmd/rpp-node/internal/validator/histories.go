@@ -117,8 +117,8 @@ type historiesFetchCmd struct {
 func (c *historiesFetchCmd) Help() string {
 	return "The aggregate is verified before it is written, and the command prints what it states. Compare its roots and its leaves with " +
 		"your own records. With --seal, the cluster proves one more step, and the history itself stays unsealed.\n\nExamples:\n" +
-		"  rpp-node validator histories fetch main --items items --all-items -o main.aggregate --as me\n" +
-		"  rpp-node validator histories fetch main --seal --hash keccak --items items --all-items -o small.aggregate --as me"
+		"  rpp-node validator histories fetch main --items items -o main.aggregate --as me\n" +
+		"  rpp-node validator histories fetch main --seal --hash keccak --items items -o small.aggregate --as me"
 }
 
 func (c *historiesFetchCmd) Run(e *cli.Env, line *kong.Context) error {
@@ -131,7 +131,7 @@ func (c *historiesFetchCmd) Run(e *cli.Env, line *kong.Context) error {
 		if err != nil {
 			return err
 		}
-		if r.out, r.items = c.Out, c.ItemsFlags; seal != "" {
+		if r.out, r.items = c.Out, &c.ItemsFlags; seal != "" {
 			return r.submit(ctx, &rppv1.SubmitAggregationRequest{Tenant: c.Tenant, Seal: seal, Inputs: []*rppv1.AggregationInput{{Job: h.Head.Id}}})
 		}
 		stated, err := r.fetch(ctx, h.Head.Id)

@@ -233,7 +233,7 @@ func (c *proofsFetchCmd) Run(e *cli.Env) (err error) {
 		if err != nil {
 			return err
 		}
-		offline.WarnSuperseded(e.Err, c.Out, job.Spec.Version, job.Spec.Weakness, offline.RemedyOfJob)
+		offline.WarnSuperseded(e.Err, c.Out, job.Spec.Version, job.Spec.Weakness)
 		noteCompleted(e.Err, c.Job)
 		var stated []circuit.Value
 		if isNode(job) {

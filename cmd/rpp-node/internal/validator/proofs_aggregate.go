@@ -41,12 +41,21 @@ func (f *sealFlags) seal(line *kong.Context) (string, error) {
 var errSealedHistory = exit.UsageError(errors.New("--seal: cannot be used with --history, because a sealed aggregate cannot be extended; " +
 	"seal the history afterwards with 'rpp-node validator histories fetch --seal'"))
 
+// requireItems refuses to append jobs to a history without a record of their statements. The cluster keeps none, so
+// the history could no longer be verified once the jobs have expired.
+func requireItems(history string, out offline.ItemsOutFlags) error {
+	if history == "" || out.ItemsDir != "" || out.ItemsOut != "" {
+		return nil
+	}
+	return exit.UsageError(errors.New("--history: nobody could verify the history without the items of this step; add --items-dir DIR, and keep that directory"))
+}
+
 type proofsAggregateCmd struct {
 	remote.Flags
 	Jobs    []string `arg:"" optional:"" name:"job" help:"The jobs in order, by their IDs or keys. The first 8 digits of an ID are enough. A job can be unfinished, or the root of an earlier aggregation."`
 	Loose   []string `help:"A job whose proof does not have to begin where the previous proof of its family ends. If the job is not among the arguments, it follows them. The flag can be repeated." placeholder:"JOB"`
 	Onto    string   `help:"An earlier aggregate to extend, which becomes the first input: the ID of its root job, or an unsealed aggregate file, which the command imports." placeholder:"JOB|FILE" type:"path"`
-	History string   `help:"Append to the history with this name, which is created if it does not exist. Its head becomes the first input, and the result becomes its head." placeholder:"NAME"`
+	History string   `help:"Append to the history with this name, which is created if it does not exist. Its head becomes the first input, and the result becomes its head. To append jobs, you must also give --items-dir or --items-out." placeholder:"NAME"`
 	headFlags
 	sealFlags
 	Tenant string `help:"For operators: the tenant on whose behalf the aggregation is submitted." placeholder:"TENANT"`
@@ -76,11 +85,15 @@ func (c *proofsAggregateCmd) Run(e *cli.Env, line *kong.Context) (err error) {
 	if c.Seal && c.History != "" {
 		return errSealedHistory
 	}
+	addsLeaves := len(c.Jobs)+len(c.Loose) > 0 // The items of --onto come from the steps that made it.
 	imported, err := c.checkInputs()
 	if err != nil {
 		return err
 	}
 	head, err := c.expectedHead(line, c.History)
+	if err == nil && addsLeaves {
+		err = requireItems(c.History, c.ItemsOutFlags)
+	}
 	if err == nil {
 		err = c.PrepareItems()
 	}
@@ -165,6 +178,9 @@ func (c *proofsSubmitCmd) runAggregate(e *cli.Env, line *kong.Context) error {
 	}
 	head, err := c.expectedHead(line, c.History)
 	if err == nil {
+		err = requireItems(c.History, c.ItemsOutFlags)
+	}
+	if err == nil {
 		err = c.PrepareItems()
 	}
 	if err != nil {
@@ -187,7 +203,7 @@ func (c *proofsSubmitCmd) runAggregate(e *cli.Env, line *kong.Context) error {
 // submitLeaves submits the witnesses of a bundle, or a single witness, and returns the IDs of their jobs.
 func (c *proofsSubmitCmd) submitLeaves(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller) ([][]byte, error) {
 	if c.Bundle {
-		_, witnesses, err := c.loadBundle(n)
+		witnesses, err := c.loadBundle(n)
 		if err != nil {
 			return nil, err
 		}

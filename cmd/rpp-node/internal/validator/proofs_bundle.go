@@ -12,7 +12,6 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
-	"rpp-node/cluster/jobspec"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -32,7 +31,7 @@ func (c *proofsSubmitCmd) runBundle(e *cli.Env) error {
 	defer to.Close()
 	n := terminal.NewNotes(e.Err)
 	defer n.KeepAlive()()
-	variants, witnesses, err := c.loadBundle(n)
+	witnesses, err := c.loadBundle(n)
 	if err != nil {
 		return err
 	}
@@ -45,12 +44,6 @@ func (c *proofsSubmitCmd) runBundle(e *cli.Env) error {
 	case err != nil:
 		return c.nameChild(remote.ContextError(ctx, c.ExplainUnreachable(err)))
 	}
-	for i, job := range chain.Children[:min(len(chain.Children), len(variants))] {
-		if s := job.GetSpec(); s != nil {
-			jobspec.Describe(s, cmp.Or(s.Version, variants[i].Version)) // A node of an earlier release names no version.
-			offline.WarnSuperseded(e.Err, offline.ChildName(i), s.Version, s.Weakness, offline.RemedyOfJob)
-		}
-	}
 	if c.JSON {
 		return output.WriteJSON(e.Out, output.ProtoJSON(chain))
 	}
@@ -62,14 +55,14 @@ func (c *proofsSubmitCmd) runBundle(e *cli.Env) error {
 }
 
 // loadBundle reads the witnesses of the arguments, and sets the family.
-func (c *proofsSubmitCmd) loadBundle(n *terminal.Notes) ([]*circuit.Variant, [][]byte, error) {
+func (c *proofsSubmitCmd) loadBundle(n *terminal.Notes) ([][]byte, error) {
 	n.Say(fmt.Sprintf("checking %d %s", len(c.Children), output.Agree(len(c.Children), "witness", "witnesses")))
 	variants, witnesses, err := loadChain(c.Family, c.Children)
 	if err != nil {
-		return nil, nil, c.nameChild(err)
+		return nil, c.nameChild(err)
 	}
 	c.Family = variants[0].Family
-	return variants, witnesses, nil
+	return witnesses, nil
 }
 
 // nameChild says which file an error is about.

@@ -182,12 +182,8 @@ func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, n *terminal.Notes
 		return c.withAdvice(err)
 	}
 	job := resp.Job
-	if resp.Warning != "" {
-		_ = output.Line(e.Err, 0, "warning: %s", resp.Warning)
-	}
 	c.noteCircuitName(e.Err, job)
 	c.warnIfExisting(e.Err, resp.Existing && !api.Final(job.State))
-	offline.WarnSuperseded(e.Err, c.Witness, job.Spec.Version, job.Spec.Weakness, offline.RemedyOfJob)
 	if !c.Wait && c.Out == "" {
 		if c.JSON {
 			return output.WriteJSON(e.Out, output.ProtoJSON(resp))

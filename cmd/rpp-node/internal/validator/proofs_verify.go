@@ -21,9 +21,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/bundle"
+	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
-	"rpp-node/prover/key"
-	"rpp-node/prover/key/derive"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
@@ -33,14 +32,13 @@ import (
 type proofsVerifyCmd struct {
 	remote.Flags
 	Proof      string `arg:"" help:"Proof file, bundle file or aggregate file to verify." type:"path"`
-	MinVersion uint32 `name:"min-version" placeholder:"N" help:"Reject superseded circuit versions below N. The cluster's own minimum always applies too. Default: only the cluster's minimum."`
+	MinVersion uint32 `name:"min-version" placeholder:"N" help:"Accept a superseded circuit version from N on, although it can prove a false statement. The cluster's own minimum applies too. Default: reject every superseded version."`
 	offline.ItemsFlags
 
 	Circuit   string   `help:"Definition file of your own circuit. The proof is then verified on this machine, with the checks and the output of 'rpp-node verify --circuit'." placeholder:"FILE" type:"path"`
 	Statement string   `help:"With --circuit: your own copy of the statement file." placeholder:"FILE" type:"path"`
 	Floor     *float64 `name:"security-floor" placeholder:"100" help:"With --circuit: minimum proven bits of security. Default: 100."`
 
-	keys    derive.Keeper
 	Verbose bool `help:"With --circuit: also show the fingerprint, the protocol and the table of soundness bounds."`
 }
 
@@ -48,8 +46,8 @@ func (c *proofsVerifyCmd) Help() string {
 	return "The node that receives the request verifies the proof with the cluster's verifying key. To verify offline" +
 		" on this machine, use 'rpp-node verify'. The proofs of a bundle are sent one by one, and the links " +
 		"between them are checked on this machine, as are the items of an aggregate.\n\nExamples:\n  rpp-node validator proofs verify block.proof " +
-		"--as me\n  rpp-node validator proofs verify block.bundle --min-version 2 --as me\n" +
-		"  rpp-node validator proofs verify history.aggregate --items items --all-items --as me"
+		"--as me\n  rpp-node validator proofs verify block.bundle --as me\n" +
+		"  rpp-node validator proofs verify history.aggregate --items items --as me"
 }
 
 func (c *proofsVerifyCmd) Run(e *cli.Env, line *kong.Context) error {
@@ -66,7 +64,7 @@ func (c *proofsVerifyCmd) Run(e *cli.Env, line *kong.Context) error {
 	}
 	defer in.Close()
 	if !aggregate.Is(in.Head) {
-		if err := cli.RefuseFlags(line, "this flag needs an aggregate", "items", "all-items"); err != nil {
+		if err := cli.RefuseFlags(line, "this flag needs an aggregate", "items", "all-items", "accept-unseen-leaves"); err != nil {
 			return err
 		}
 	}
@@ -107,28 +105,25 @@ func (c *proofsVerifyCmd) Run(e *cli.Env, line *kong.Context) error {
 
 // ask has the node verify one proof file.
 func (c *proofsVerifyCmd) ask(ctx context.Context, to *caller.Caller, file []byte, child bool) (*rppv1.VerifyResponse, error) {
-	req := &rppv1.VerifyRequest{ProofFile: file, MinVersion: c.MinVersion, BundleChild: child}
+	// The items may be too large for a request, so printAggregate checks them on this machine.
+	req := &rppv1.VerifyRequest{ProofFile: file, MinVersion: c.MinVersion, BundleChild: child, AcceptUnseenLeaves: true}
 	if len(c.Items) > 0 { // Only the items show the leaves' versions, so printAggregate checks the minimum.
-		req.MinVersion = 0
+		req.MinVersion = 1
 	}
 	resp, err := to.Jobs.Verify(ctx, connect.NewRequest(req))
 	if err != nil {
 		return nil, err
 	}
 	r, s := resp.Msg, resp.Msg.Spec
-	if !r.Accepted || s.GetVersion() != 0 || s.GetFamily() == spec.Aggregate {
+	if !r.Accepted || s.GetFamily() == spec.Aggregate {
 		return r, nil
 	}
-	// A node of an earlier release neither names the version nor knows the minimum.
-	if len(s.GetKeyFingerprint()) != len(key.Digest{}) {
-		return nil, fault.New(fault.CodeInternal, "the response does not identify a verifying key")
-	}
-	vk, err := c.keys.Named(s.Family, s.Variant, s.Profile, s.Hash, key.Digest(s.KeyFingerprint))
+	// During an upgrade, a node of the last release accepts a superseded version by default.
+	v, err := circuit.Find(s.GetFamily(), s.GetVariant(), s.GetVersion())
 	if err != nil {
 		return nil, err
 	}
-	jobspec.Describe(s, vk.Version)
-	if err := proving.CheckMinVersion(vk, c.MinVersion); err != nil {
+	if err := v.CheckMinVersion(c.MinVersion); err != nil {
 		r.Accepted, r.Code, r.Reason = false, string(proving.CodeMinVersion), err.Error()
 	}
 	return r, nil
@@ -146,12 +141,12 @@ func (c *proofsVerifyCmd) print(e *cli.Env, r *rppv1.VerifyResponse) error {
 		return &fault.Error{Kind: fault.Rejected, Code: fault.Code(r.Code), Message: fmt.Sprintf("%s: %s", c.Proof, r.Reason)}
 	}
 	if len(r.Children) == 0 {
-		offline.WarnSuperseded(e.Err, c.Proof, r.Spec.Version, r.Spec.Weakness, offline.RemedyOfProof)
+		offline.WarnSuperseded(e.Err, c.Proof, r.Spec.Version, r.Spec.Weakness)
 		return printVerdict(out, "verified", &rppv1.VerifiedChild{Spec: r.Spec, VerifyMs: r.VerifyMs, ProvenBits: r.ProvenBits})
 	}
 	fmt.Fprintf(out, "verified a bundle of %s: from %x to %x\n", output.Count(len(r.Children), "proof"), r.Before, r.After)
 	for i, child := range r.Children {
-		offline.WarnSuperseded(e.Err, offline.ChildName(i), child.Spec.Version, child.Spec.Weakness, offline.RemedyOfProof)
+		offline.WarnSuperseded(e.Err, offline.ChildName(i), child.Spec.Version, child.Spec.Weakness)
 		if err := printVerdict(out, offline.ChildName(i)+":", child); err != nil {
 			return err
 		}

@@ -14,6 +14,9 @@ type change struct {
 // changes is emptied when a release is recorded.
 var changes = []change{
 	{"`cluster settings --apply`", `(?i)apply_?settings|cluster settings( list)? --(apply|yes)\b|settingsListCmd|Setting\b.*proposed|SettingsProposal.*edited`},
+	{"Version 1 of `transaction` and `state`", `^output: (proveCmd|witnessCheckCmd)\.weakness `},
+	{"store_hiding_traces", `SubmitResponse\)?\.(Get)?Warning: removed|^field rpp\.v1\.SubmitResponse 3 `},
+	{"--accept-unseen-leaves", `^prover/proof: (\(\*Verifier\)\.)?VerifyAggregate: changed`},
 }
 
 // Break reports whether a difference from the last release is deliberate.

@@ -418,7 +418,7 @@ type SubmitRequest struct {
 	// With traces or witness_digest: the statement file, at most 4 MiB.
 	Statement []byte `protobuf:"bytes,12,opt,name=statement,proto3" json:"statement,omitempty"`
 	// For a stored job of a registered circuit: the traces file, in place of witness. Together with the statement, it may
-	// have at most 64 MiB. The voters store the traces and the seed, and can read them, even if the circuit hides.
+	// have at most 64 MiB. The voters store the traces and the seed, and can read them. See store_hiding_traces.
 	Traces []byte `protobuf:"bytes,13,opt,name=traces,proto3" json:"traces,omitempty"`
 	// With traces: 32 secret random bytes, from which the masks are derived. Only a hiding circuit needs and uses them.
 	Seed []byte `protobuf:"bytes,14,opt,name=seed,proto3" json:"seed,omitempty"`
@@ -431,6 +431,9 @@ type SubmitRequest struct {
 	// The most workers that may share the proof, each of which sees the witness. 1 forbids a split, and 0 sets no
 	// limit. A repeated submission does not change it. Version 0.3.0 and older drop this field, so check it in the response.
 	MaxWorkers uint32 `protobuf:"varint,17,opt,name=max_workers,json=maxWorkers,proto3" json:"max_workers,omitempty"`
+	// Lets the voters store the traces and the seed of a hiding circuit, which they can then read. Without this field, a job
+	// of such a circuit must be attached.
+	StoreHidingTraces bool `protobuf:"varint,18,opt,name=store_hiding_traces,json=storeHidingTraces,proto3" json:"store_hiding_traces,omitempty"`
 	// For a registered circuit: the names of the weaknesses that the caller accepts, such as short-salt. A job with another
 	// weakness that can leak its witness is refused.
 	AcceptWeaknesses []string `protobuf:"bytes,19,rep,name=accept_weaknesses,json=acceptWeaknesses,proto3" json:"accept_weaknesses,omitempty"`
@@ -587,6 +590,13 @@ func (x *SubmitRequest) GetMaxWorkers() uint32 {
 	return 0
 }
 
+func (x *SubmitRequest) GetStoreHidingTraces() bool {
+	if x != nil {
+		return x.StoreHidingTraces
+	}
+	return false
+}
+
 func (x *SubmitRequest) GetAcceptWeaknesses() []string {
 	if x != nil {
 		return x.AcceptWeaknesses
@@ -598,9 +608,7 @@ type SubmitResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Job   *Job                   `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
 	// The job already existed.
-	Existing bool `protobuf:"varint,2,opt,name=existing,proto3" json:"existing,omitempty"`
-	// A risk that the caller should show to its user: the voters store the traces of a hiding circuit. Otherwise it is empty.
-	Warning       string `protobuf:"bytes,3,opt,name=warning,proto3" json:"warning,omitempty"`
+	Existing      bool `protobuf:"varint,2,opt,name=existing,proto3" json:"existing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -647,13 +655,6 @@ func (x *SubmitResponse) GetExisting() bool {
 		return x.Existing
 	}
 	return false
-}
-
-func (x *SubmitResponse) GetWarning() string {
-	if x != nil {
-		return x.Warning
-	}
-	return ""
 }
 
 type Job struct {
@@ -2999,14 +3000,18 @@ func (x *GetBundleResponse) GetAfter() []byte {
 
 type VerifyRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A proof file or a bundle, at most 5 MiB. Send a larger bundle one child at a time.
+	// A proof file, a bundle or an aggregate, at most 5 MiB. Send a larger bundle one child at a time.
 	ProofFile []byte `protobuf:"bytes,1,opt,name=proof_file,json=proofFile,proto3" json:"proof_file,omitempty"`
-	// Refuse superseded circuit versions below this version. The cluster's own minimum also applies.
+	// Accept a superseded circuit version from this version on; 0 accepts none. The cluster's own minimum also applies.
 	MinVersion uint32 `protobuf:"varint,2,opt,name=min_version,json=minVersion,proto3" json:"min_version,omitempty"`
 	// The file is a child of a bundle whose links the caller checks, so it may be a segment of a block.
-	BundleChild   bool `protobuf:"varint,3,opt,name=bundle_child,json=bundleChild,proto3" json:"bundle_child,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	BundleChild bool `protobuf:"varint,3,opt,name=bundle_child,json=bundleChild,proto3" json:"bundle_child,omitempty"`
+	// For an aggregate: up to 4,096 items files, which must show every leaf. Together with the aggregate, they may have at most 5 MiB.
+	Items [][]byte `protobuf:"bytes,4,rep,name=items,proto3" json:"items,omitempty"`
+	// Accept an aggregate although items does not show every leaf. The prover chose the unseen values.
+	AcceptUnseenLeaves bool `protobuf:"varint,5,opt,name=accept_unseen_leaves,json=acceptUnseenLeaves,proto3" json:"accept_unseen_leaves,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *VerifyRequest) Reset() {
@@ -3056,6 +3061,20 @@ func (x *VerifyRequest) GetMinVersion() uint32 {
 func (x *VerifyRequest) GetBundleChild() bool {
 	if x != nil {
 		return x.BundleChild
+	}
+	return false
+}
+
+func (x *VerifyRequest) GetItems() [][]byte {
+	if x != nil {
+		return x.Items
+	}
+	return nil
+}
+
+func (x *VerifyRequest) GetAcceptUnseenLeaves() bool {
+	if x != nil {
+		return x.AcceptUnseenLeaves
 	}
 	return false
 }
@@ -3335,7 +3354,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\"$\n" +
 	"\x06Values\x12\x1a\n" +
-	"\belements\x18\x01 \x03(\rR\belements\"\xba\x04\n" +
+	"\belements\x18\x01 \x03(\rR\belements\"\xea\x04\n" +
 	"\rSubmitRequest\x12\x16\n" +
 	"\x06family\x18\x01 \x01(\tR\x06family\x12\x1d\n" +
 	"\awitness\x18\x02 \x01(\fB\x03\x80\x01\x01R\awitness\x12\x18\n" +
@@ -3355,12 +3374,12 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x0edeadline_in_ms\x18\x0f \x01(\x03R\fdeadlineInMs\x12\x1a\n" +
 	"\bpriority\x18\x10 \x01(\x05R\bpriority\x12\x1f\n" +
 	"\vmax_workers\x18\x11 \x01(\rR\n" +
-	"maxWorkers\x12+\n" +
-	"\x11accept_weaknesses\x18\x13 \x03(\tR\x10acceptWeaknesses\"e\n" +
+	"maxWorkers\x12.\n" +
+	"\x13store_hiding_traces\x18\x12 \x01(\bR\x11storeHidingTraces\x12+\n" +
+	"\x11accept_weaknesses\x18\x13 \x03(\tR\x10acceptWeaknesses\"Q\n" +
 	"\x0eSubmitResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
-	"\bexisting\x18\x02 \x01(\bR\bexisting\x12\x18\n" +
-	"\awarning\x18\x03 \x01(\tR\awarning\"\x91\b\n" +
+	"\bexisting\x18\x02 \x01(\bR\bexistingJ\x04\b\x03\x10\x04\"\x91\b\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
 	"\x04spec\x18\x02 \x01(\v2\f.rpp.v1.SpecR\x04spec\x12&\n" +
@@ -3561,13 +3580,15 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x05state\x18\x01 \x01(\x0e2\x10.rpp.v1.JobStateR\x05state\x12'\n" +
 	"\bchildren\x18\x02 \x03(\v2\v.rpp.v1.JobR\bchildren\x12\x16\n" +
 	"\x06before\x18\x03 \x01(\fR\x06before\x12\x14\n" +
-	"\x05after\x18\x04 \x01(\fR\x05after\"r\n" +
+	"\x05after\x18\x04 \x01(\fR\x05after\"\xba\x01\n" +
 	"\rVerifyRequest\x12\x1d\n" +
 	"\n" +
 	"proof_file\x18\x01 \x01(\fR\tproofFile\x12\x1f\n" +
 	"\vmin_version\x18\x02 \x01(\rR\n" +
 	"minVersion\x12!\n" +
-	"\fbundle_child\x18\x03 \x01(\bR\vbundleChild\"\x99\x02\n" +
+	"\fbundle_child\x18\x03 \x01(\bR\vbundleChild\x12\x14\n" +
+	"\x05items\x18\x04 \x03(\fR\x05items\x120\n" +
+	"\x14accept_unseen_leaves\x18\x05 \x01(\bR\x12acceptUnseenLeaves\"\x99\x02\n" +
 	"\x0eVerifyResponse\x12\x1a\n" +
 	"\baccepted\x18\x01 \x01(\bR\baccepted\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x16\n" +

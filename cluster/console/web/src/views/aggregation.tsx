@@ -48,7 +48,7 @@ export function Aggregation({ live, id: path }: { live: Live; id: string }) {
       {released && (
         <p class="wide">
           0 of {a.leaves} leaves shown. Verifying an aggregate does not show the public values of its leaves. Check them with your items files:{" "}
-          <code>rpp-node verify {file} --chain-id {live.status.chainId} --items PATH --all-items</code>
+          <code>rpp-node verify {file} --chain-id {live.status.chainId} --items PATH</code>
         </p>
       )}
       {diagram}

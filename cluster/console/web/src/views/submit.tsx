@@ -99,7 +99,7 @@ export function SubmitTraces({ live: { viewer }, tenant, fingerprint }: { live: 
         {field("traces", "Traces file")}
         <button class="primary" disabled={!statement || !traces || state.busy} onClick={() => void submit(statement!, traces!)}>Submit</button>
       </div>
-      <p class="quiet">The voters store the traces and can read them, even if the circuit hides. To avoid that, use <code>rpp-node submit --attach</code>.</p>
+      <p class="quiet">The voters store the traces and can read them, so this form refuses a hiding circuit. Use <code>rpp-node submit</code> for such a circuit.</p>
       <Trouble problem={state.problem} />
     </Card>
   );
