@@ -7,8 +7,8 @@ type Loss struct {
 	Jobs       int
 	Unfinished int // of the Jobs
 	Proofs     int // including those of jobs that were unfinished in the backup
-	// Unfetched counts the Proofs that are not known to have been fetched. The cluster records that only for the
-	// proofs of registered circuits.
+	// Unfetched counts the Proofs that are not known to have been fetched. Only the download of a registered
+	// circuit's proof counts, because tenants share the other jobs.
 	Unfetched int
 	Circuits  int
 }

@@ -85,7 +85,7 @@ const (
 	CodeCircuitQuota Code = "C307-circuit-quota"
 	// CodeAggregateQuota means that the tenant or the cluster has reached its limit of aggregations or of histories.
 	CodeAggregateQuota Code = "C308-aggregate-quota"
-	// CodeStorageQuota means that the tenant has reached its limit of stored and reserved bytes.
+	// CodeStorageQuota means that the tenant has reached its limit of stored and reserved bytes, or of unfetched proofs.
 	CodeStorageQuota Code = "C309-storage-quota"
 	// CodeSuspended means that an operator has suspended the tenant.
 	CodeSuspended Code = "C310-suspended"

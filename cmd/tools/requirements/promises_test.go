@@ -45,6 +45,17 @@ var promises = map[string][]string{
 		"cluster/fsm.TestCircuitCommands",
 		"cluster/node.TestLifeOfACircuitsBlobs",
 	},
+	"An unfetched proof stays until it expires": {
+		"cluster/node.TestFullClusterKeepsUnfetchedProofs",
+		"cluster/fsm.TestCircuitWithAnUnfetchedProofIsNotRemoved",
+		"cluster/fsm.TestLimitForgetsFetchedProofsAndThenRefusesJobs",
+		"cluster/fsm.TestLeaderProtectsUnfetchedProofsUntilTheUpgradeIsFinalised",
+	},
+	"A deleted witness is erased": {
+		"cluster/node.TestDeletedAndExpiredWitnessesAreInNoFile",
+		"cluster/node/internal/storage.TestVoterThatMissedADeletionDeletesTheWitness",
+		"store/artifact.TestKeyOfADeletedWitnessIsErased",
+	},
 	"Registered circuits take bounded space": {
 		"make gate-tenants",
 		"cluster/fsm.TestCircuitsUsedOnceStayBounded",

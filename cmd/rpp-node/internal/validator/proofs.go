@@ -181,8 +181,9 @@ type proofsDeleteCmd struct {
 }
 
 func (c *proofsDeleteCmd) Help() string {
-	return "The jobs disappear at once, and the voters delete their proofs and witnesses within three minutes. Another tenant that has " +
-		"requested the same proof keeps it.\n\nExamples:\n  rpp-node validator proofs delete 9f2c41d7 --as me\n" +
+	return "The jobs disappear at once, and the voters delete their proofs and witnesses within three minutes. No file of a node " +
+		"can yield such a witness afterwards. A voter that is down or has no leader needs up to three minutes after its return. " +
+		"Another tenant that has requested the same proof keeps it.\n\nExamples:\n  rpp-node validator proofs delete 9f2c41d7 --as me\n" +
 		"  rpp-node validator proofs delete --fetched --as me"
 }
 
