@@ -79,7 +79,11 @@ func TestCompatFiles(t *testing.T) {
 		err := verifyFile(filepath.Join(dir, "main.aggregate"), "--accept-unseen-leaves")
 		for circuit, floor := range floors {
 			name := filepath.Join(dir, circuit)
-			err = errors.Join(err, verifyFile(name+".proof", "--circuit", name+".circuit", "--statement", name+".statement", "--security-floor", floor))
+			args := []string{name + ".proof", "--circuit", name + ".circuit", "--statement", name + ".statement", "--security-floor", floor}
+			if circuit == "gold" { // Its definition does not fix its periodic columns.
+				args = append(args, "--accept-weakness", "unbound-periodic")
+			}
+			err = errors.Join(err, verifyFile(args...))
 		}
 		if err != nil {
 			t.Errorf("%s: %v", release, err)

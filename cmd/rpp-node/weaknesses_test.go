@@ -136,6 +136,9 @@ func localEntryPoints() []entryPoint {
 		{name: "check", refuses: everything, try: command("circuits", "inspect", "--check")},
 		{name: "check without a floor", refuses: everything &^ belowFloor, try: command("circuits", "inspect", "--check", "--security-floor=0")},
 		{name: "verify", refuses: unverifiable, try: command("verify")},
+		{name: "verify of a validator", refuses: unverifiable, try: func(_ *testing.T, c *weakCircuit, accept []string) error {
+			return runAccepting(accept, "validator", "proofs", "verify", c.stem+".proof", "--circuit", c.stem+".circuit", "--statement", c.stem+".statement")
+		}},
 		{name: "verify without a floor", refuses: unverifiable &^ belowFloor, try: command("verify", "--security-floor=0")},
 		{name: "proof", refuses: unverifiable, try: func(_ *testing.T, c *weakCircuit, accept []string) error {
 			made, err := os.ReadFile(c.stem + ".proof")
@@ -204,7 +207,10 @@ func clusterEntryPoints(t *testing.T) []entryPoint {
 
 // runWeak runs a command on the files of a circuit.
 func runWeak(c *weakCircuit, accept []string, args ...string) error {
-	args = append(slices.Clone(args), c.stem)
+	return runAccepting(accept, append(slices.Clone(args), c.stem)...)
+}
+
+func runAccepting(accept []string, args ...string) error {
 	for _, name := range accept {
 		args = append(args, "--accept-weakness", name)
 	}

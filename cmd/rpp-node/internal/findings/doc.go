@@ -1,2 +1,2 @@
-// Package findings has the part of `circuits inspect` that lists likely mistakes in a circuit, and its flags.
+// Package findings has the part of `circuits inspect` that lists the weaknesses and the likely mistakes of a circuit, and its flags.
 package findings

@@ -40,6 +40,7 @@ type proofsVerifyCmd struct {
 	Floor     *float64 `name:"security-floor" placeholder:"100" help:"With --circuit: minimum proven bits of security. Default: 100."`
 
 	Verbose bool `help:"With --circuit: also show the fingerprint, the protocol and the table of soundness bounds."`
+	cli.WeaknessFlags
 }
 
 func (c *proofsVerifyCmd) Help() string {
@@ -53,9 +54,10 @@ func (c *proofsVerifyCmd) Help() string {
 func (c *proofsVerifyCmd) Run(e *cli.Env, line *kong.Context) error {
 	if c.Circuit != "" {
 		local := offline.VerifyCmd{Proof: c.Proof, Circuit: c.Circuit, Statement: c.Statement, Floor: c.Floor, JSON: c.JSON, Verbose: c.Verbose}
+		local.WeaknessFlags = c.WeaknessFlags
 		return local.Run(e, line)
 	}
-	if err := cli.RefuseFlags(line, "this flag needs --circuit", "statement", "security-floor"); err != nil {
+	if err := cli.RefuseFlags(line, "this flag needs --circuit", "statement", "security-floor", "accept-weakness"); err != nil {
 		return err
 	}
 	in, err := fileio.Open(c.Proof)
