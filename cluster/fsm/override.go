@@ -11,8 +11,8 @@ import (
 // OverridesVersion is the log version from which an operator can set a cluster setting with a command.
 const OverridesVersion = 10
 
-// Override records that an operator has set a cluster setting with a command. Settings otherwise come from the voters'
-// configuration files, through the commands Configure and PutSettings. Those commands leave an overridden setting
+// Override records that an operator has set a cluster setting with a command. Settings otherwise come from the founding
+// or from a migration, through the commands Configure and PutSettings. Those commands leave an overridden setting
 // unchanged. The value itself is stored with the other settings.
 type Override struct {
 	Key  string
@@ -50,7 +50,7 @@ func (s *State) withOverrides(c Configuration) Configuration {
 type OverrideSetting struct {
 	Header
 	Setting
-	// Reset ends the override, so that the voters' files control the setting again. The value is still stored.
+	// Reset ends the override. The value, which is then usually the default, is still stored.
 	Reset bool
 }
 

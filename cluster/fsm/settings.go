@@ -11,8 +11,8 @@ import (
 
 // A cluster setting is a configuration key that has one value for the whole cluster. The settings that the state
 // machine's own rules use are fields of Configuration. All others are stored as a sorted list of keys and values. A
-// setting is overridden if an operator has set it with a command (override.go), which takes precedence over the voters'
-// configuration files.
+// setting is overridden if an operator has set it with a command (override.go), which takes precedence over a
+// migration and over the limits in a node's own file.
 
 // SettingsVersion is the log version (the version of the Raft log's format) from which the state stores every cluster
 // setting.

@@ -56,7 +56,6 @@ func (s *story) checkHealthPromise(grace time.Duration) bool {
 // requireHealthPromise keeps checkHealthPromise from passing only because the cluster is never healthy.
 func (s *story) requireHealthPromise() {
 	s.liftIncidents()
-	s.set(yearOfRetention) // Files that disagree about the retention degrade the cluster, unless a command outranks them.
 	if !s.checkHealthPromise(6 * time.Minute) {
 		s.fail("health: a cluster without a fault does not stay healthy: %v", s.status().Reasons)
 	}
