@@ -18,7 +18,7 @@ import (
 var _ = []any{
 	client.Interrupted{}.IDs, client.Stored, (*client.Client).Cancel, (*client.Client).SubmitAggregation, (*client.Client).FetchAggregate,
 	air.Extend, (*air.Builder).Inherit, (*air.Builder).PrepNext,
-	circuit.ErrMinVersion, key.Weaknesses, lookup.CheckCounts, lookup.CheckWidths, system.NewCustom,
+	circuit.ErrMinVersion, key.Warning, lookup.CheckCounts, lookup.CheckWidths, system.NewCustom,
 	consensus.Publics{}, consensus.DecodePublics, pruning.Publics{}, pruning.DecodePublics, uptime.Publics{}, uptime.DecodePublics,
 	ledger.Publics{}, ledger.Variant.DecodePublics, ledger.Variant.OpenBlock, ledger.SegmentDigest,
 	(*timetoke.Ledger).Open, timetoke.Record.Resume,

@@ -142,7 +142,7 @@ type ClusterServiceClient interface {
 	// Finalise enables the newest log version that every voter supports. Software versions that do not support
 	// it can then no longer be voters.
 	Finalise(context.Context, *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error)
-	// SetMinVersion makes the cluster refuse to prove or verify superseded circuit versions below a minimum.
+	// SetMinVersion makes the cluster refuse to verify superseded circuit versions below a minimum, whatever a caller accepts.
 	SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error)
 	// SetSetting changes one cluster setting at once. No configuration file changes it.
 	SetSetting(context.Context, *connect.Request[v1.SetSettingRequest]) (*connect.Response[v1.SetSettingResponse], error)
@@ -485,7 +485,7 @@ type ClusterServiceHandler interface {
 	// Finalise enables the newest log version that every voter supports. Software versions that do not support
 	// it can then no longer be voters.
 	Finalise(context.Context, *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error)
-	// SetMinVersion makes the cluster refuse to prove or verify superseded circuit versions below a minimum.
+	// SetMinVersion makes the cluster refuse to verify superseded circuit versions below a minimum, whatever a caller accepts.
 	SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error)
 	// SetSetting changes one cluster setting at once. No configuration file changes it.
 	SetSetting(context.Context, *connect.Request[v1.SetSettingRequest]) (*connect.Response[v1.SetSettingResponse], error)
