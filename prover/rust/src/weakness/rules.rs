@@ -37,6 +37,18 @@ pub(crate) struct Tolerance {
 }
 
 impl Tolerance {
+    /// Refuses a configuration that is known only from a stand-in that has had no trial, unless there is no floor.
+    pub(crate) fn allow_untried_stand_in(&self) -> Result<(), Error> {
+        if self.floor == Some(0) || self.accepted.contains(Weakness::LowSecurity) {
+            return Ok(());
+        }
+        Err(Error::weak(
+            Weakness::LowSecurity,
+            "without an engine, nothing confirms that the configuration is as strong as its stand-in",
+            "Use Prover::local, which tries the stand-in. Only a floor of 0 needs no trial.",
+        ))
+    }
+
     /// Refuses a circuit whose verifier could accept a false statement.
     ///
     /// The bits are those of the circuit without its named flaws, so accepting a flaw does not lower the floor.

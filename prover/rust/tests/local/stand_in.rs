@@ -16,7 +16,7 @@ use p3_uni_stark_08::{StarkConfig, setup_preprocessed};
 use rand::rngs::StdRng;
 use rand::{SeedableRng, TryCryptoRng, TryRng};
 use rpp_p3::Error;
-use rpp_p3::v08::{Prover, prove, set_stand_in};
+use rpp_p3::v08::{Prover, check, prove, set_stand_in};
 
 use crate::cluster::{Dev, remove_floor};
 use crate::hiding;
@@ -412,8 +412,38 @@ fn a_key_notices_a_hash_that_differs_from_that_of_its_stand_in() {
 
             let made = verifier().setup_uni(whole, PREPROCESSED, LOG_ROWS).unwrap();
             let loaded = local().load_uni(blind, PREPROCESSED, &made.to_bytes());
-            let result = loaded.and_then(|key| key.prove(&Counter::trace(), PUBLICS));
-            assert_refused(result, "rejected", "stand-in");
+            assert_refused(loaded, "invalid", "in a trial");
         }
+    });
+}
+
+#[test]
+fn a_strong_stand_in_lends_no_security_to_a_weak_configuration() {
+    Isolated::new().warns(&[], || {
+        let strong = circuits::config_with_queries(160, 2);
+        let [prover, verifier] =
+            [Prover::local().unwrap(), Prover::without_engine()].map(|prover| prover.like(&strong));
+        for prover in [&prover, &verifier] {
+            let supported = prover.setup_uni(circuits::config(), PLAIN, LOG_ROWS);
+            assert_refused(supported, "weak", "below the security floor");
+        }
+        let set_up = |prover: &Prover| prover.setup_uni(own_config(), PLAIN, LOG_ROWS);
+        assert_refused(set_up(&prover), "invalid", "in a trial");
+        assert_refused(set_up(&verifier), "weak", "as strong as its stand-in");
+
+        set_stand_in(&circuits::config(), &strong);
+        set_stand_in(&own_config(), &strong);
+        let supported = check(&circuits::config(), &[PREPROCESSED], &[]).unwrap_err();
+        assert!(
+            supported.to_string().contains("[low-security]"),
+            "{supported}"
+        );
+        let own = check(
+            &own_config(),
+            &[PREPROCESSED],
+            &["not-checked", "low-security"],
+        )
+        .unwrap_err();
+        assert!(own.to_string().contains("in a trial"), "{own}");
     });
 }

@@ -2,6 +2,7 @@
 
 use p3::air::Air;
 use p3::air::symbolic::SymbolicExpressionExt;
+use p3::challenger::GrindingChallenger;
 use p3::field::{Algebra, Field, PrimeCharacteristicRing};
 use p3::lookup::{InteractionSymbolicBuilder, Lookups};
 use p3::matrix::Matrix;
@@ -11,7 +12,9 @@ use super::export::fields::{prime, words};
 use super::export::table::{Arguments, Trace};
 use super::export::{batch, config, like};
 use super::p3;
+use super::set_up::trial;
 use crate::base::erased::Type;
+use crate::base::limits::Limits;
 use crate::base::tolerant::call_tolerantly;
 use crate::calls::check;
 use crate::export::reading::{Accuracy, Reading};
@@ -19,7 +22,7 @@ use crate::export::stand_in;
 use crate::format::definition::{Outline, Shape};
 use crate::format::scheme::{Hashing, Kind, Parameters};
 use crate::weakness::least_hiding_rows;
-use crate::{CheckError, Error};
+use crate::{CheckError, Error, Weakness};
 
 /// The least height of a table whose AIR does not fix its height.
 const ROWS: u64 = 256;
@@ -53,7 +56,7 @@ const ROWS: u64 = 256;
 /// Panics if an AIR does.
 pub fn check<SC, A>(config: &SC, airs: &[A], allowed: &[&str]) -> Result<(), CheckError>
 where
-    SC: StarkGenericConfig,
+    SC: StarkGenericConfig<Challenger: GrindingChallenger<Witness = Val<SC>>>,
     SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
     A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
 {
@@ -97,11 +100,19 @@ where
     check::run(&outline, hashing, &tables, &values, allowed)
 }
 
-/// Reads a configuration, or its stand-in.
-fn read<SC: StarkGenericConfig>(config: &SC) -> Result<(Parameters, Hashing), Error> {
-    let reading = match stand_in::registered(Type::of::<SC>()).transpose()? {
+/// Reads a configuration, or else its stand-in after a trial.
+fn read<SC>(config: &SC) -> Result<(Parameters, Hashing), Error>
+where
+    SC: StarkGenericConfig<Challenger: GrindingChallenger<Witness = Val<SC>>>,
+{
+    let stand_in = stand_in::registered(Type::of::<SC>()).filter(|_| !config::is_supported(config));
+    let reading = match stand_in.transpose()? {
         Some(stand_in) => {
             like::compare_types(config, &stand_in)?;
+            // The trial has no secret, and short salts become a finding.
+            let mut limits = Limits::default();
+            limits.accepted = limits.accepted.with(Weakness::ShortSalt);
+            trial::admit(config, &stand_in, &limits.begin())?;
             Reading::like(Ok(stand_in))
         }
         None => Reading::default(),

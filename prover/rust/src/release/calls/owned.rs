@@ -9,7 +9,7 @@ use p3::challenger::GrindingChallenger;
 use p3::matrix::dense::RowMajorMatrix;
 use p3::uni_stark::{StarkGenericConfig, Val};
 
-use super::export::like;
+use super::export::{config, like};
 use super::p3;
 use super::prover::Prover;
 use super::set_up::light::{Origin, Request};
@@ -83,13 +83,17 @@ where
         set_up: impl FnOnce(&SC, &[A], &Request) -> Result<(Arc<KeyState>, V), Error>,
     ) -> Result<Arc<Self>, Error> {
         reporting(|| {
-            let request = prover.clone().or_registered::<SC>().request();
+            let mut request = prover.clone().or_registered::<SC>().request();
+            // The configuration verifies, so a key judges the configuration itself wherever it can.
+            request.stand_in.take_if(|_| config::is_supported(&config));
             let stand_in = request.stand_in.clone().transpose()?;
             let has_engine = request.committer.uses_engine;
             if let Some(stand_in) = &stand_in {
                 like::compare_types(&config, stand_in)?;
                 if has_engine {
                     trial::admit(&config, stand_in, &request.committer.deadline)?;
+                } else {
+                    request.tolerance.allow_untried_stand_in()?;
                 }
             }
             let (state, verifying) = set_up(&config, &airs, &request)?;

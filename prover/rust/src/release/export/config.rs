@@ -39,6 +39,11 @@ pub(crate) fn parameters<SC: StarkGenericConfig>(
     read_parameters(&known, reading, kind, outer_grinding(config))
 }
 
+/// Reports whether the crate can read a configuration itself, which then needs no stand-in.
+pub(crate) fn is_supported<SC: StarkGenericConfig>(config: &SC) -> bool {
+    parameters(config, &Reading::default(), Kind::Batch).is_ok()
+}
+
 pub(crate) fn contradiction() -> Error {
     Error::unsupported("a configuration whose `is_zk` contradicts its PCS is not supported")
 }

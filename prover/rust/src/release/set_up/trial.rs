@@ -1,4 +1,5 @@
-//! Checks the hiding stand-in of a key without drawing from the configuration's generators.
+//! Checks the stand-in of a key or of `check` without drawing from the configuration's generators.
+//! The rules about weaknesses read the stand-in, so a weaker configuration must not pass for it.
 //!
 //! Every commitment by the caller's PCS would draw from them, but its verifier does not. This machine's engine
 //! therefore proves a table of zeros as the stand-in would, and the caller's verifier must accept that proof.
@@ -38,6 +39,9 @@ use crate::transport::verdict::accept;
 /// Such a row exceeds the rate of every supported hash.
 const WIDTH: usize = 37;
 
+/// A cap that needs a taller trial would not fit into a proof.
+const MAX_LOG_ROWS: u32 = 16;
+
 /// Has the square of its first column in its second column.
 struct Square;
 
@@ -59,7 +63,7 @@ impl<AB: AirBuilder> Air<AB> for Square {
     }
 }
 
-/// Refuses a stand-in that hides differently than the configuration. Their types must have been compared.
+/// Refuses a stand-in whose proofs the configuration does not accept, or that hides differently. Their types must have been compared.
 pub(crate) fn admit<SC>(
     config: &SC,
     stand_in: &Arc<StandIn>,
@@ -68,37 +72,21 @@ pub(crate) fn admit<SC>(
 where
     SC: StarkGenericConfig<Challenger: GrindingChallenger<Witness = Val<SC>>>,
 {
-    // The trial is compiled only for a configuration that hides.
-    type Admit<SC> = fn(&SC, &Arc<StandIn>, &Deadline) -> Result<(), Error>;
-    let admit: Admit<SC> = const {
+    // The comparison is compiled only for a configuration that hides.
+    type Compare<SC> = fn(&SC, &StandIn) -> Result<(), Error>;
+    let compare: Compare<SC> = const {
         if hides::<SC>() {
-            admit_hiding::<SC>
+            compare_hiding::<SC>
         } else {
-            |_, _, _| Ok(())
+            |_, _| Ok(())
         }
     };
-    admit(config, stand_in, deadline)
-}
+    compare(config, stand_in)?;
 
-fn admit_hiding<SC>(config: &SC, stand_in: &Arc<StandIn>, deadline: &Deadline) -> Result<(), Error>
-where
-    SC: StarkGenericConfig<Challenger: GrindingChallenger<Witness = Val<SC>>>,
-{
-    let Some(theirs) = stand_in.parameters.hiding else {
-        return Ok(());
-    };
-    let mut own = theirs;
-    // Verifiers before Plonky3 0.8 do not count the random codewords.
-    if FORMAT == 7 {
-        let counted = guarded(|| count_codewords(config, stand_in, theirs))
-            .ok()
-            .flatten();
-        own.random_codewords =
-            counted.ok_or_else(|| mismatch("their random codewords or their blow-ups differ"))?;
-    }
-    like::compare_counts::<SC>(own, theirs)?;
-
-    let rows = like::least_folding_rows(&stand_in.parameters);
+    // FRI must fold, and the tree must reach below the cap, so that another cap shows.
+    let parameters = &stand_in.parameters;
+    let log_for_cap = stand_in.hashing.cap_heights[0].saturating_sub(parameters.log_cosets());
+    let rows = 2 * like::least_folding_rows(parameters).max(1 << log_for_cap.min(MAX_LOG_ROWS));
     let call = Uni {
         config,
         air: &Square,
@@ -118,6 +106,22 @@ where
     accept(&bytes, &verify)
         .map(drop)
         .map_err(|error| mismatch(format!("in a trial, {error}")))
+}
+
+fn compare_hiding<SC: StarkGenericConfig>(config: &SC, stand_in: &StandIn) -> Result<(), Error> {
+    let Some(theirs) = stand_in.parameters.hiding else {
+        return Ok(());
+    };
+    let mut own = theirs;
+    // Verifiers before Plonky3 0.8 do not count the random codewords.
+    if FORMAT == 7 {
+        let counted = guarded(|| count_codewords(config, stand_in, theirs))
+            .ok()
+            .flatten();
+        own.random_codewords =
+            counted.ok_or_else(|| mismatch("their random codewords or their blow-ups differ"))?;
+    }
+    like::compare_counts::<SC>(own, theirs)
 }
 
 /// Returns the number of columns that the caller's PCS takes for random codewords, and omits from a committed matrix.

@@ -3,9 +3,6 @@
 use crate::format::Cursor;
 use crate::{Error, Weakness};
 
-const BLIND: &str = "Let the tables exchange one more message on a bus of its own, \
-                     with at least 128 fresh random bits in columns that nothing else reads.";
-
 /// The fields of an error frame.
 impl Cursor<'_> {
     fn position(&mut self) -> Option<Option<usize>> {
@@ -42,8 +39,6 @@ pub(super) fn decode_error(frame: &[u8]) -> Option<Error> {
         7 if code == "C425-deadline" => Error::TimedOut { reason },
         7 => Error::Refused { reason, remedy },
         8 => match Weakness::named(&cursor.string()?) {
-            // The engine's remedy names the flag of the commands.
-            Some(weakness @ Weakness::RevealedBus) => Error::weak(weakness, &reason, BLIND),
             Some(weakness) => Error::Weak {
                 weakness,
                 reason,
