@@ -166,8 +166,9 @@ func (c *Caller) WatchAggregation(ctx context.Context, id []byte, see func(*rppv
 	}
 }
 
-// FetchAggregate downloads and verifies the file of the released job root, which is the result of an aggregation
-// or the head of a history. Unlike FetchProof, it refuses a node that covers only a part of a block.
+// FetchAggregate downloads the file of the released job root, which is the result of an aggregation or the head of a
+// history. It checks the root's proof but no leaves, for which [aggregate.Verified.AllLeaves] needs the items.
+// Unlike FetchProof, it refuses a node that covers only a part of a block.
 func (c *Caller) FetchAggregate(ctx context.Context, root []byte) ([]byte, error) {
 	resp, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: root}))
 	if err != nil {
@@ -187,7 +188,7 @@ func (c *Caller) FetchAggregate(ctx context.Context, root []byte) ([]byte, error
 	return file, nil
 }
 
-// fetchNode downloads the file of a node, and verifies it against the node's spec.
+// fetchNode downloads the file of a node, and checks its proof against the node's spec.
 func (c *Caller) fetchNode(ctx context.Context, job *rppv1.Job) ([]byte, *aggregate.Verified, error) {
 	asked, err := jobspec.Spec(job)
 	if err != nil {
@@ -207,7 +208,7 @@ func (c *Caller) fetchNode(ctx context.Context, job *rppv1.Job) ([]byte, *aggreg
 	return file, stated, nil
 }
 
-// ImportAggregate verifies an unsealed aggregate file, and submits it as a job that can be an input of an
+// ImportAggregate checks the proof of an unsealed aggregate file, and submits it as a job that can be an input of an
 // aggregation. An empty tenant means the caller's own.
 func (c *Caller) ImportAggregate(ctx context.Context, tenant string, file []byte) (*rppv1.Job, error) {
 	want, err := aggregate.SetOf(c.Membership.ChainID).ImportSpec(file)

@@ -53,7 +53,7 @@ func (c *Caller) FetchBundle(ctx context.Context, ids [][]byte, released func(ch
 	for i, id := range ids {
 		job, err := released(i+1, [32]byte(id))
 		if err == nil {
-			files[i], err = c.FetchProofOf(ctx, id, job)
+			files[i], err = c.FetchProofOf(ctx, id, job, 0)
 		}
 		if err != nil {
 			return nil, &bundle.ChildError{Child: i + 1, Err: err}

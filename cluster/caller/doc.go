@@ -4,7 +4,8 @@
 // A Caller sends tokens and witnesses to voters only, and learns new voters from their answers. The
 // exception is the witness of an attached job, which goes to the worker that the leader names. A
 // Caller does not trust the cluster's results: it computes the job ID of each submission and the root
-// of each aggregation itself, and verifies each proof that it fetches.
+// of each aggregation itself, and verifies each proof that it fetches. It has no items, so it does not
+// check the leaves of an aggregate.
 //
 // The package must not depend on the stores, Raft or gossip. The import policy checks that.
 package caller

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 
 	"connectrpc.com/connect"
 	"github.com/zeebo/blake3"
@@ -19,8 +20,9 @@ import (
 // FetchProof downloads the proof of a released job without trusting the cluster. It checks that the file has the
 // released digest, that the job's spec matches the job's ID, and that the proof verifies against the spec. Each
 // verifying key is derived locally, once per Caller. The definition of a registered circuit is downloaded, and checked
-// against the fingerprint in the spec. The proof of a node of an aggregation is an aggregate file.
-func (c *Caller) FetchProof(ctx context.Context, job *rppv1.Job) ([]byte, error) {
+// against the fingerprint in the spec. A superseded version of a built-in circuit is refused unless minVersion accepts
+// it, which 0 never does. The proof of a node of an aggregation is an aggregate file, whose leaves are not checked.
+func (c *Caller) FetchProof(ctx context.Context, job *rppv1.Job, minVersion uint32) ([]byte, error) {
 	switch job.GetSpec().GetFamily() {
 	case spec.Registered:
 		return c.fetchRegistered(ctx, job)
@@ -32,7 +34,7 @@ func (c *Caller) FetchProof(ctx context.Context, job *rppv1.Job) ([]byte, error)
 	if err != nil {
 		return nil, err
 	}
-	if err := c.checkProof(job, b); err != nil {
+	if err := c.checkProof(job, b, minVersion); err != nil {
 		return nil, err
 	}
 	return b, nil
@@ -52,7 +54,7 @@ func (c *Caller) FetchFile(ctx context.Context, job, digest []byte) ([]byte, err
 	return b, nil
 }
 
-func (c *Caller) checkProof(job *rppv1.Job, file []byte) error {
+func (c *Caller) checkProof(job *rppv1.Job, file []byte, minVersion uint32) error {
 	s := job.Spec
 	if len(s.GetKeyFingerprint()) != 32 || len(s.GetWitnessDigest()) != 32 {
 		return fault.New(fault.CodeField, "job %x: the spec is incomplete", job.Id)
@@ -72,7 +74,21 @@ func (c *Caller) checkProof(job *rppv1.Job, file []byte) error {
 	if id := asked.ID(); !bytes.Equal(id[:], job.Id) {
 		return fault.New(fault.CodeCorrupt, "job %x: the cluster returned the spec of job %s", job.Id, id)
 	}
-	return c.judge(job, vk, asked, file)
+	if err := c.judge(job, vk, asked, file); err != nil {
+		return err
+	}
+	return checkMinVersion(job, vk, minVersion)
+}
+
+// checkMinVersion takes the version from the key that was derived locally, because the job's ID does not cover the
+// version that the cluster reports.
+func checkMinVersion(job *rppv1.Job, vk *key.Verifying, minVersion uint32) error {
+	err := proving.CheckMinVersion(vk, minVersion)
+	if rejection, ok := errors.AsType[*proving.Rejection](err); ok {
+		message := fmt.Sprintf("job %x: %v", job.Id, rejection.Err)
+		return &fault.Error{Kind: fault.Rejected, Code: fault.Code(rejection.Code), Message: message, Err: rejection.Err}
+	}
+	return err
 }
 
 // judge applies the security floor that the cluster had when this identity joined. A cluster cannot lower that floor

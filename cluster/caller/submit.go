@@ -85,11 +85,11 @@ func otherJob(job *rppv1.Job, format string, args ...any) error {
 }
 
 // FetchProofOf is like FetchProof, but first checks that the job has the expected ID.
-func (c *Caller) FetchProofOf(ctx context.Context, id []byte, job *rppv1.Job) ([]byte, error) {
+func (c *Caller) FetchProofOf(ctx context.Context, id []byte, job *rppv1.Job, minVersion uint32) ([]byte, error) {
 	if err := SameJob(id, job); err != nil {
 		return nil, err
 	}
-	return c.FetchProof(ctx, job)
+	return c.FetchProof(ctx, job, minVersion)
 }
 
 // SameJob returns an error if the job in an answer does not have the requested ID.

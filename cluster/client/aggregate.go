@@ -109,7 +109,9 @@ func (c *Client) WatchAggregation(ctx context.Context, id ID, see func(*rppv1.Ag
 	return c.caller.WatchAggregation(ctx, id[:], see)
 }
 
-// FetchAggregate waits until the aggregation has ended, then downloads, verifies and returns its aggregate file.
+// FetchAggregate waits until the aggregation has ended, then downloads and returns its aggregate file. It checks that
+// the file proves the job Root, but checks no leaves: pass it to proof.VerifyAggregate with the files of
+// AggregateRequest.KeepItems.
 // If the aggregation ended without a result, the error is an [*Unaggregated].
 func (c *Client) FetchAggregate(ctx context.Context, a Aggregation) ([]byte, error) {
 	ended, err := c.WatchAggregation(ctx, a.ID, nil)
@@ -122,8 +124,8 @@ func (c *Client) FetchAggregate(ctx context.Context, a Aggregation) ([]byte, err
 	return c.caller.FetchAggregate(ctx, a.Root[:])
 }
 
-// Aggregate submits an aggregation, waits for it and returns its verified aggregate file. It combines
-// SubmitAggregation and FetchAggregate. The function proof.VerifyAggregate tells what the file states.
+// Aggregate submits an aggregation, waits for it and returns its aggregate file. It combines SubmitAggregation and
+// FetchAggregate, so it checks no leaves. The function proof.VerifyAggregate verifies the file with its items.
 func (c *Client) Aggregate(ctx context.Context, r AggregateRequest) ([]byte, error) {
 	a, err := c.SubmitAggregation(ctx, r)
 	if err != nil {
@@ -142,9 +144,9 @@ func (c *Client) Import(ctx context.Context, aggregateFile []byte) (ID, error) {
 	return ID(job.Id), nil
 }
 
-// FetchHistory downloads the head of a history, and checks its proof. It also returns the head's job, which can be the
-// input of a seal. The cluster says which job is the head, so check where the aggregate's chains start and end.
-// The file shows no leaf: pass it to proof.VerifyAggregate with the files of AggregateRequest.KeepItems.
+// FetchHistory downloads the head of a history. It also returns the head's job, which can be the input of a seal.
+// It checks the root's proof but no leaves, and the cluster says which job is the head. Before you rely on the file,
+// pass it to proof.VerifyAggregate with the files of AggregateRequest.KeepItems, and check where its chains start and end.
 func (c *Client) FetchHistory(ctx context.Context, name string) (file []byte, head ID, err error) {
 	h, err := c.caller.HistoryWithHead(ctx, "", name)
 	if err != nil {

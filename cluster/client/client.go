@@ -17,7 +17,13 @@ import (
 //
 // A call ends at the deadline of its context. Without a deadline, it ends after 30 seconds without progress, so a slow
 // upload or download continues. [api.WithStallLimit] changes that time. The wait for a proof has no such limit.
-type Client struct{ caller *caller.Caller }
+type Client struct {
+	// MinVersion makes Fetch accept a stored proof of a superseded circuit version from this one on, although that
+	// version can prove a false statement. The default 0 refuses every superseded version. Set it before the first call.
+	MinVersion uint32
+
+	caller *caller.Caller
+}
 
 // Open returns a client for the identity in identityDir, a directory that 'rpp-node join' created. Each
 // address is the host:port of a node. If no address is given, the client uses the addresses stored in
@@ -30,7 +36,7 @@ func Open(identityDir string, addresses ...string) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Client{c}, nil
+	return &Client{caller: c}, nil
 }
 
 // Close closes the client's connections.
@@ -93,13 +99,17 @@ func (c *Client) Watch(ctx context.Context, id ID, see func(*rppv1.Job) error) (
 }
 
 // Fetch waits until the job has ended, then downloads, verifies and returns its proof file. If the job
-// ended without a proof, the error is an [*Unproved].
+// ended without a proof, the error is an [*Unproved]. If the proof has a superseded circuit version that
+// MinVersion does not accept, the error wraps circuit.ErrMinVersion.
+//
+// For a node of an aggregation, Fetch checks the node's proof but no leaves. Pass the aggregate file to
+// proof.VerifyAggregate with its items.
 func (c *Client) Fetch(ctx context.Context, id ID) ([]byte, error) {
 	job, err := c.released(ctx, id)
 	if err != nil {
 		return nil, err
 	}
-	return c.caller.FetchProofOf(ctx, id[:], job)
+	return c.caller.FetchProofOf(ctx, id[:], job, c.MinVersion)
 }
 
 func (c *Client) released(ctx context.Context, id ID) (*rppv1.Job, error) {

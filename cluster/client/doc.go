@@ -23,7 +23,9 @@
 // returns an [*Interrupted], whose IDs can be passed to Cancel.
 //
 // The client verifies every proof that it fetches, and checks that it is the proof of the
-// submitted request. Errors from the cluster are *fault.Error and have a stable code.
+// submitted request. Of an aggregate, it checks the root's proof but no leaves, so verify the file
+// with proof.VerifyAggregate and its items. Errors from the cluster are *fault.Error and have a
+// stable code.
 //
 // A Client is safe for concurrent use. The goroutines of a call exit when the call ends.
 package client

@@ -39,7 +39,7 @@ type Listen struct {
 type Cluster struct {
 	ChainID       uint64   `toml:"chain_id" comment:"ID of the chain that proofs are bound to. Use 0 for development."`
 	SecurityFloor float64  `toml:"security_floor" comment:"Minimum proven bits of security for the built-in circuits. Jobs with fewer bits are refused. 0 allows development profiles. Later, use 'rpp-node cluster settings set'."`
-	MinVersion    uint32   `toml:"min_version" comment:"Minimum circuit version with which a new cluster starts. 0 means no minimum. Later, use 'rpp-node cluster min-version'."`
+	MinVersion    uint32   `toml:"min_version" comment:"Minimum circuit version with which a new cluster starts. With 0, a superseded version is refused unless the caller accepts it. Later, use 'rpp-node cluster min-version'."`
 	GossipCIDRs   []string `toml:"gossip_cidrs" comment:"Networks from which gossip is accepted. Empty means all networks."`
 }
 

@@ -209,7 +209,7 @@ func (c *circuitWorld) secondTenant(ctx context.Context, t *testing.T) {
 		t.Errorf("an auditor sees %d circuits, want %d", n, len(c.all)+1)
 	}
 	must(spy.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()})))(t)
-	g.check(t, must(auditor.FetchProofOf(ctx, id, c.jobs[0]))(t))
+	g.check(t, must(auditor.FetchProofOf(ctx, id, c.jobs[0], 0))(t))
 }
 
 func (c *circuitWorld) reports(ctx context.Context, t *testing.T) {
@@ -267,7 +267,7 @@ func (c *circuitWorld) removeAndRestore(ctx context.Context, t *testing.T) {
 	if n := len(circuitsOf(ctx, t, c.acme)); n != len(c.all) {
 		t.Fatalf("%d circuits after the restore, want %d", n, len(c.all))
 	}
-	g.check(t, must(c.acme.FetchProofOf(ctx, job.Id, job))(t))
+	g.check(t, must(c.acme.FetchProofOf(ctx, job.Id, job, 0))(t))
 }
 
 func (c *circuitWorld) wipedVoter(ctx context.Context, t *testing.T) {

@@ -133,9 +133,9 @@ func TestLowerFloorAdmitsTheProfileThatAnEarlierUserNames(t *testing.T) {
 		check(t, err)
 		job, err := watch(ctx, tenant, resp.Job.Id)
 		check(t, err)
-		_, err = tenant.FetchProof(ctx, job)
+		_, err = tenant.FetchProof(ctx, job, 0)
 		check(t, err)
-		_, err = w.callAt(w.data("acme")).FetchProof(ctx, job)
+		_, err = w.callAt(w.data("acme")).FetchProof(ctx, job, 0)
 		wantCode(t, "a client that has not named the profile", err, fault.CodeFloor)
 	})
 }

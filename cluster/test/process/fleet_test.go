@@ -233,7 +233,7 @@ func (c *churn) runJobs() (end func() (jobs, lost int)) {
 		for _, id := range accepted {
 			j, err := validator.Watch(ctx, id, func(*rppv1.Job) error { return nil })
 			if err == nil {
-				_, err = validator.FetchProof(ctx, j)
+				_, err = validator.FetchProof(ctx, j, 0)
 			}
 			if err != nil {
 				c.t.Logf("job %x: %v", id, err)

@@ -25,3 +25,13 @@ export function Download({ live, label, primary, name, id, file, failed }: Downl
     }, (error) => failed(problemOf(error)));
   return may(live, name) ? <button class={primary ? "primary" : ""} onClick={save}>{label}</button> : null;
 }
+
+/** Says what the download of an aggregate checks, and how to verify the file. */
+export function UncheckedLeaves({ live, file }: { live: Live; file: string }) {
+  return (
+    <p class="wide">
+      The download checks the aggregate's root proof, but none of its leaves. Verify the file with your items files:{" "}
+      <code>rpp-node verify {file} --chain-id {live.status.chainId} --items PATH</code>
+    </p>
+  );
+}

@@ -73,7 +73,7 @@ func (d *demo) check(ctx context.Context, r *demoResult, threadsWanted int) erro
 	judge := proving.NewVerifier(soundness.DefaultFloor)
 	for i, j := range d.jobs {
 		d.count(i, len(d.jobs), "proofs are verified and made again in this process")
-		fetched, err := d.as.FetchProof(ctx, j.job)
+		fetched, err := d.as.FetchProof(ctx, j.job, 0)
 		if err != nil {
 			return err
 		}

@@ -33,7 +33,7 @@ type Cmd struct {
 	Jobs      int    `help:"Number of jobs for each family. Families with very large proofs get a quarter as many. Default: 3." default:"3"`
 	Threads   int    `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
 	Local     bool   `help:"Do not start a cluster. Prove and verify one sample of every family in this process."`
-	Aggregate bool   `help:"Finally have the cluster turn all proofs of the built-in families into one aggregate, and verify it. Not with --local."`
+	Aggregate bool   `help:"Finally have the cluster turn all proofs of the built-in families into one aggregate, and check its root proof. Not with --local."`
 	Stay      bool   `help:"Print the address of the web console, and keep the cluster running after the demo until you press Ctrl-C."`
 	Verbose   bool   `help:"Also print a table of all jobs, and the shards that each worker computed."`
 	JSON      bool   `help:"Print the results as JSON."`

@@ -59,7 +59,7 @@ func (r *demoResult) report(w io.Writer, verbose bool) error {
 	}
 	fmt.Fprintf(w, "  That process's proof of a small test circuit %s the %d bytes recorded from Plonky3 %s.\n", relation, r.Plonky3.ProofBytes, r.Plonky3.Release)
 	if a := r.Aggregate; a != nil {
-		fmt.Fprintf(w, "  The aggregate of %s has %d bytes and %.0f bits of proven security. It verified in %s.\n",
+		fmt.Fprintf(w, "  The aggregate of %s has %d bytes and %.0f bits of proven security. Its root was checked in %s.\n",
 			a.Proofs(), a.FileBytes, math.Floor(a.Bits), output.Milliseconds(a.VerifyMS))
 	}
 	if r.Verdict == demoWrong {

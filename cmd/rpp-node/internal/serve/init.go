@@ -31,7 +31,7 @@ type InitCmd struct {
 	Cluster    string   `help:"ID of the new cluster, in lower-case letters, digits and hyphens. Default: rpp." default:"rpp"`
 	ChainID    *uint64  `name:"chain-id" help:"ID of the blockchain that the cluster's proofs are bound to. Default: 0, which is for development." placeholder:"0"`
 	Floor      *float64 `name:"security-floor" help:"Minimum proven bits of security for jobs of the built-in circuits. 'circuits enable' sets the minimum for users' circuits. Default: 100." placeholder:"100"`
-	MinVersion *uint32  `name:"min-version" help:"Refuse superseded circuit versions below N even to a caller who accepts them, as 'rpp-node cluster min-version' does. Default: the caller decides." placeholder:"N"`
+	MinVersion *uint32  `name:"min-version" help:"Refuse superseded circuit versions below N even to a caller who accepts them, as 'rpp-node cluster min-version' does. Default: refuse them unless the caller accepts them." placeholder:"N"`
 	Passphrase string   `name:"passphrase-file" help:"File that contains the passphrase with which to encrypt the root CA key. Default: the value of RPP_PASSPHRASE, or else a generated passphrase that is printed once." placeholder:"FILE" type:"path"`
 	JSON       bool     `help:"Print the result as JSON."`
 }

@@ -247,7 +247,7 @@ type aggregationsFetchCmd struct {
 }
 
 func (c *aggregationsFetchCmd) Help() string {
-	return "The aggregate is verified before it is written, and the command prints what it states.\n\nExample:\n" +
+	return "The aggregate is verified with its items before it is written, and the command prints what it states.\n\nExample:\n" +
 		"  rpp-node validator aggregations fetch 5d1e08c4 --items items.json -o block.aggregate --as me"
 }
 

@@ -115,8 +115,8 @@ type historiesFetchCmd struct {
 }
 
 func (c *historiesFetchCmd) Help() string {
-	return "The aggregate is verified before it is written, and the command prints what it states. Compare its roots and its leaves with " +
-		"your own records. With --seal, the cluster proves one more step, and the history itself stays unsealed.\n\nExamples:\n" +
+	return "The aggregate is verified with its items before it is written, and the command prints what it states. Compare its roots and its " +
+		"leaves with your own records. With --seal, the cluster proves one more step, and the history itself stays unsealed.\n\nExamples:\n" +
 		"  rpp-node validator histories fetch main --items items -o main.aggregate --as me\n" +
 		"  rpp-node validator histories fetch main --seal --hash keccak --items items -o small.aggregate --as me"
 }

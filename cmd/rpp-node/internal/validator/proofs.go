@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 
 	"connectrpc.com/connect"
@@ -210,11 +211,15 @@ type proofsFetchCmd struct {
 	Out     string `short:"o" help:"Proof file to write. Required." required:"" type:"output" replaces:"proof"`
 	Bare    bool   `help:"Write only the proof, in Plonky3's encoding, without the names and the statement that a proof file has."`
 	Circuit string `help:"For a job of your own circuit: the definition file with which to verify the proof. Default: the definition that is registered in the cluster." placeholder:"FILE" type:"path"`
+
+	MinVersion uint32 `name:"min-version" placeholder:"N" help:"Accept a stored proof of a superseded circuit version from N on, although it can prove a false statement. Default: reject every superseded version."`
 	overwrite.Flag
 }
 
 func (c *proofsFetchCmd) Help() string {
-	return "The proof is verified before it is written. The proof of a node of an aggregation is an aggregate file.\n\nExamples:\n  rpp-node validator proofs fetch 9f2c41d7 -o block.proof --as me\n" +
+	return "A proof is verified before it is written. A node of an aggregation gives an aggregate file, of which the command checks " +
+		"the root's proof but no leaves. Verify that file with 'rpp-node verify FILE --items PATH'.\n\nExamples:\n" +
+		"  rpp-node validator proofs fetch 9f2c41d7 -o block.proof --as me\n" +
 		"  rpp-node validator proofs fetch 9f2c41d7 --circuit mine.circuit --bare -o mine.proof --as me"
 }
 
@@ -230,7 +235,7 @@ func (c *proofsFetchCmd) Run(e *cli.Env) (err error) {
 		if err != nil {
 			return err
 		}
-		size, err := fetchProof(ctx, to, job, own, c.Out, c.Bare)
+		size, err := fetchProof(ctx, to, job, own, c.Out, c.Bare, c.MinVersion)
 		if err != nil {
 			return err
 		}
@@ -239,6 +244,7 @@ func (c *proofsFetchCmd) Run(e *cli.Env) (err error) {
 		var stated []circuit.Value
 		if isNode(job) {
 			stated = offline.StatementOf(job.Spec) // This also replaces the cluster's description in the JSON.
+			c.warnUncheckedLeaves(e.Err, job.Spec.ChainId)
 		}
 		if c.JSON {
 			return output.WriteJSON(e.Out, output.ProtoJSON(job))
@@ -248,13 +254,23 @@ func (c *proofsFetchCmd) Run(e *cli.Env) (err error) {
 	})
 }
 
-// fetchProof verifies a job's proof, writes it to a file and describes its size. circuit may be nil.
-func fetchProof(ctx context.Context, from *caller.Caller, job *rppv1.Job, circuit *caller.Circuit, file string, bare bool) (size string, err error) {
+// warnUncheckedLeaves says what was checked of an aggregate, and how to verify it.
+func (c *proofsFetchCmd) warnUncheckedLeaves(w io.Writer, chain uint64) {
+	step, file := "Verify it", cli.ShellQuote(c.Out)
+	if c.Bare {
+		step, file = "Fetch it without --bare, and verify it", "FILE"
+	}
+	_ = output.Line(w, 0, "warning: the aggregate's root proof was checked, but its leaves were not. %s with its items:", step)
+	fmt.Fprintf(w, "  rpp-node verify %s --chain-id %d --items PATH\n", file, chain)
+}
+
+// fetchProof checks a job's proof, writes it to a file and describes its size. circuit may be nil.
+func fetchProof(ctx context.Context, from *caller.Caller, job *rppv1.Job, circuit *caller.Circuit, file string, bare bool, minVersion uint32) (size string, err error) {
 	var b []byte
 	if circuit != nil {
 		b, err = from.FetchCircuitProof(ctx, circuit, job.Id, job)
 	} else {
-		b, err = from.FetchProof(ctx, job)
+		b, err = from.FetchProof(ctx, job, minVersion)
 	}
 	if err != nil {
 		return "", err

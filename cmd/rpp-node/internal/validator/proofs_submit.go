@@ -245,7 +245,7 @@ func (c *proofsSubmitCmd) finish(ctx context.Context, e *cli.Env, n *terminal.No
 	result := fmt.Sprintf("the cluster has the proof: %d bytes", job.ProofBytes)
 	if c.Out != "" {
 		n.Doing("fetching and verifying the proof")
-		size, err := fetchProof(ctx, to, job, c.circuit, c.Out, c.Bare)
+		size, err := fetchProof(ctx, to, job, c.circuit, c.Out, c.Bare, 0)
 		n.Clear()
 		if err != nil {
 			return err

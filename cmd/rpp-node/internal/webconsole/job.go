@@ -36,13 +36,13 @@ func (v *viewer) job(ctx context.Context, req *connect.Request[rppv1.GetRequest]
 	return resp, err
 }
 
-// proof is verified here, as by every client.
+// proof is checked here, as by every client: a superseded circuit version is refused, and an aggregate's leaves are not checked.
 func (v *viewer) proof(ctx context.Context, req *rppv1.GetRequest) (*consolev1.Download, error) {
 	resp, err := v.Jobs.Get(ctx, connect.NewRequest(req))
 	if err != nil {
 		return nil, err
 	}
-	file, err := v.FetchProofOf(ctx, req.Id, resp.Msg.Job)
+	file, err := v.FetchProofOf(ctx, req.Id, resp.Msg.Job, 0)
 	return &consolev1.Download{Data: file}, err
 }
 

@@ -2,7 +2,7 @@ import { useMemo, useState } from "preact/hooks";
 import { Act } from "../act";
 import { useCall } from "../client";
 import type { Problem } from "../contracts";
-import { Download } from "../download";
+import { Download, UncheckedLeaves } from "../download";
 import { fromHex, hex, lasted, moment, progressOf, unfinished, visible } from "../format";
 import { type Live, stateStamp } from "../live";
 import { Card, Facts, JobLink, Mark, Trouble } from "../parts";
@@ -38,19 +38,14 @@ export function Aggregation({ live, id: path }: { live: Live; id: string }) {
       <Trouble problem={failed ?? problem ?? whole.problem ?? (a.code ? { code: a.code, message: a.reason, remedy: a.remedy } : undefined)} />
       {a.held && <p class="trouble wide">The aggregation is paused: {visible(a.held)}</p>}
       <div class="row wide">
-        {released && <Download live={live} primary label="Verify and download aggregate" name="Console/Proof" id={a.root} file={file} failed={setFailed} />}
+        {released && <Download live={live} primary label="Download aggregate" name="Console/Proof" id={a.root} file={file} failed={setFailed} />}
         {unfinished(a.state) && (
           <Act live={live} label="Cancel aggregation" name="Aggregate/Cancel" request={{ id, tenant: a.tenant }}
             command={["validator", "aggregations", "cancel", text]}
             effect="This cancels the aggregation and its unfinished nodes, but not its inputs. If the same request is repeated, it continues from the finished nodes." />
         )}
       </div>
-      {released && (
-        <p class="wide">
-          0 of {a.leaves} leaves shown. Verifying an aggregate does not show the public values of its leaves. Check them with your items files:{" "}
-          <code>rpp-node verify {file} --chain-id {live.status.chainId} --items PATH</code>
-        </p>
-      )}
+      {released && <UncheckedLeaves live={live} file={file} />}
       {diagram}
       <Card title="Request and result" wide>
         <Facts of={[

@@ -3,7 +3,7 @@ import { Act } from "../act";
 import { useIndex, useText } from "../address";
 import { useCall } from "../client";
 import type { AggregateHistory, Aggregation, Problem } from "../contracts";
-import { Download } from "../download";
+import { Download, UncheckedLeaves } from "../download";
 import { clock, hex, lasted, progressOf, stateOf } from "../format";
 import { type Live, stateStamp } from "../live";
 import { AggregationLink, Card, Field, JobLink, Mark, Pages, pageRows, Trouble } from "../parts";
@@ -60,6 +60,7 @@ function Histories({ live, tenant }: { live: Live; tenant: string }) {
           </div>,
         ])} />
       <Pages first={first} count={answer?.histories.length ?? 0} set={setFirst} />
+      {answer?.histories.some((h) => h.head) && <UncheckedLeaves live={live} file="FILE" />}
     </Card>
   );
 }

@@ -2,7 +2,7 @@ import { useRef, useState } from "preact/hooks";
 import { Act } from "../act";
 import { useCall } from "../client";
 import type { Problem } from "../contracts";
-import { Download } from "../download";
+import { Download, UncheckedLeaves } from "../download";
 import { bits, bothMoments, fromHex, hasProof, lasted, size, stateName, unfinished, unknown } from "../format";
 import { NodeLinks, workersOf } from "../jobtable";
 import { jobStamp, led, type Live, may } from "../live";
@@ -32,7 +32,7 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
   if (isMissing(problem)) return <Lookup live={live} finder={jobFinder} />; // A key may look like an ID.
   if (!job) return <Trouble problem={problem} />;
   const proved = hasProof(job), weakness = job.spec?.weakness && `Circuit version ${job.spec.version} is superseded: ${job.spec.weakness}`;
-  const saved = { live, id, failed: setFailed }, workers = workersOf(job);
+  const saved = { live, id, failed: setFailed }, workers = workersOf(job), file = stem + (node ? ".aggregate" : ".proof");
   const noWorker = unfinished(job.state) ? "none yet" : answer.timeline ? "none" : unknown;
   return (
     <>
@@ -45,12 +45,19 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
       {job.progress && <ProgressBar of={job.progress} />}
       <Trouble problem={failed ?? (job.code ? { code: job.code, message: job.reason, remedy: job.remedy } : undefined)} />
       <div class="row wide">
-        {proved && <Download {...saved} primary label="Verify and download proof" name="Console/Proof" file={stem + (node ? ".aggregate" : ".proof")} />}
+        {proved && !weakness && <Download {...saved} primary label={node ? "Download aggregate" : "Verify and download proof"} name="Console/Proof" file={file} />}
         {unfinished(job.state) && (
           <Act live={live} label="Cancel job" name="Job/Cancel" request={{ id }} command={["validator", "proofs", "cancel", text]}
             effect={`${live.viewer.tenant ? withdrawal : cancellation} An aggregation fails if one of its jobs is cancelled.`} />
         )}
       </div>
+      {proved && node && <UncheckedLeaves live={live} file={file} />}
+      {proved && weakness && (
+        <p class="wide">
+          Verifiers refuse this proof, because its circuit version is superseded. If you trust its prover, fetch it with:{" "}
+          <code>rpp-node jobs fetch {stem} --min-version {job.spec?.version} -o {file}</code>
+        </p>
+      )}
       <Card title="Timeline" wide>
         <Gantt of={answer.timeline} running={unfinished(job.state)} />
         {answer.timeline && may(live, "Console/Trace") && (
@@ -71,7 +78,7 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
         <Facts of={[
           ["Job", text], ["Accepted", bothMoments(job.acceptedMs)], ["Deadline", bothMoments(job.deadlineMs)], ["Priority", job.priority || ""],
           ["Scheduler", job.decision], ["Device", unfinished(job.state) ? job.device : ""],
-          ["Workers", workers.length > 1 ? <NodeLinks names={workers.join(" ")} /> : ""], ["Voters that verified it", job.receipts.length || ""],
+          ["Workers", workers.length > 1 ? <NodeLinks names={workers.join(" ")} /> : ""], [node ? "Voters that checked its proof" : "Voters that verified it", job.receipts.length || ""],
           ...job.subscriptions.map((s): [string, string] => [`Idempotency key of ${s.tenant}`, s.idempotencyKey]),
           node ? ["Merkle hash", job.spec?.hash] : ["Profile", `${job.spec?.profile}, ${job.spec?.hash} tree`],
           ["Traces", registered ? `${size(+job.witnessBytes)}, ${job.spec?.attached ? "attached: the caller sends them to the worker, and no voter stores them" : "stored by the voters"}` : ""],
