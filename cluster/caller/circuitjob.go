@@ -12,10 +12,13 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/mapped"
 	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/custom"
+	"rpp-node/prover/decode"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
+	"rpp-node/prover/weakness"
 )
 
 // Delivery says how the traces of a job reach its worker.
@@ -129,8 +132,24 @@ func (c *Caller) newCircuitJob(r CircuitRequest) (*CircuitJob, error) {
 	if err := jobspec.CheckLeaks(s, j.spec.LogHeights, r.AcceptWeaknesses); err != nil { // A leader of an earlier release does not check this.
 		return nil, err
 	}
+	if err := checkBlinding(s, &r); err != nil {
+		return nil, jobspec.CircuitError(err)
+	}
 	j.soundness, j.needs = prepared.Soundness, uint64(s.Needs())
 	return j, nil
+}
+
+// checkBlinding refuses traces that leave their blinding messages at zero. No node of the cluster checks that.
+func checkBlinding(s custom.Circuit, r *CircuitRequest) error {
+	accepted, err := weakness.Parse(r.AcceptWeaknesses)
+	if err != nil || !s.Scheme().Hides() || accepted.Has(weakness.RevealedBus) {
+		return err
+	}
+	st, err := decode.Statement(r.Statement, s)
+	if err != nil {
+		return err
+	}
+	return st.CheckBlinding(custom.TraceFile{Data: bytes.NewReader(r.Traces), Size: int64(len(r.Traces))})
 }
 
 // noteFlaws removes the proven bits from the cluster's description of the job if the circuit has a flaw, which a

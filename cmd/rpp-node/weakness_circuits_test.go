@@ -27,6 +27,9 @@ type weakCircuit struct {
 	// The second table has 2^logRows rows. These three numbers have defaults.
 	logRows, queries, capHeight int
 	fixesPeriodic               bool
+	// Both tables have spare columns after the counter. They are zero, except that the last row has the values of lastRow.
+	spare   int
+	lastRow []uint64
 	// extend adds to both tables.
 	extend func(b *air.Builder, table int)
 
@@ -41,13 +44,7 @@ func weakCircuits() []*weakCircuit {
 		{name: weakness.FewCodewords, hiding: system.Hiding{RandomCodewords: 1, Salt: 4, FoldSalt: 4}},
 		{name: weakness.ShortSalt, hiding: system.Hiding{RandomCodewords: 5, Salt: 3, FoldSalt: 4}},
 		{name: weakness.ShortSalt, hiding: system.Hiding{RandomCodewords: 5, Salt: 4}},
-		{name: weakness.RevealedBus, hiding: hiding, extend: func(b *air.Builder, table int) {
-			if table == 0 {
-				b.Send("numbers", b.Const(1), 1, b.Main(0))
-			} else {
-				b.Receive("numbers", b.Const(1), 1, b.Main(0))
-			}
-		}},
+		{name: weakness.RevealedBus, hiding: hiding, extend: shareCounter},
 		{name: weakness.TableBelowCap, logRows: 2, capHeight: 7},
 		{name: weakness.WeakHash},
 		{name: weakness.UnsoundLookup, extend: func(b *air.Builder, _ int) {
@@ -56,6 +53,37 @@ func weakCircuits() []*weakCircuit {
 		}},
 		{name: weakness.UnboundPeriodic, extend: endAtPeriodicValue},
 		{name: weakness.LowSecurity, queries: 40},
+	}
+}
+
+func shareCounter(b *air.Builder, table int) {
+	exchange(b, table, "numbers", b.Const(1), b.Main(0))
+}
+
+const blindingColumns = 5
+
+// blindedCircuit has a blinding message in the spare columns, which are followed by its count.
+func blindedCircuit(lastRow ...uint64) *weakCircuit {
+	extend := func(b *air.Builder, table int) {
+		shareCounter(b, table)
+		var fields []air.Expr
+		for k := range blindingColumns {
+			fields = append(fields, b.Main(1+k))
+		}
+		count := b.Main(1 + blindingColumns)
+		b.AssertZero(count.Square().Sub(count))
+		exchange(b, table, "blinding", count, fields...)
+	}
+	hiding := system.Hiding{RandomCodewords: 5, Salt: 4, FoldSalt: 4}
+	return &weakCircuit{name: weakness.RevealedBus, hiding: hiding, extend: extend, spare: blindingColumns + 1, lastRow: lastRow}
+}
+
+// exchange sends a message from the first table to the second.
+func exchange(b *air.Builder, table int, bus string, count air.Expr, fields ...air.Expr) {
+	if table == 0 {
+		b.Send(bus, count, 1, fields...)
+	} else {
+		b.Receive(bus, count, 1, fields...)
 	}
 }
 
@@ -73,15 +101,18 @@ func (c *weakCircuit) inputs() (tables []*air.Builder, st verifier.Statement, tr
 	f := field.KoalaBear
 	st = verifier.Statement{LogHeights: []int{weakLogRows, cmp.Or(c.logRows, weakLogRows)}, Publics: make([][]field.Elem, 2)}
 	for i, logRows := range st.LogHeights {
-		b := air.NewBuilder(f, "counter", 1, 0)
+		b := air.NewBuilder(f, "counter", 1+c.spare, 0)
 		b.When(b.First(), func() { b.AssertZero(b.Main(0)) })
 		b.When(b.Transition(), func() { b.AssertEqual(b.Next(0), b.Main(0).AddConst(1)) })
 		if c.extend != nil {
 			c.extend(b, i)
 		}
-		trace := matrix.New(1<<logRows, 1)
-		for r := range trace.Values {
-			trace.Values[r] = f.FromUint(uint64(r))
+		trace := matrix.New(1<<logRows, 1+c.spare)
+		for r := range trace.Height() {
+			trace.Row(r)[0] = f.FromUint(uint64(r))
+		}
+		for k, value := range c.lastRow {
+			trace.Row(trace.Height() - 1)[1+k] = f.FromUint(value)
 		}
 		if b.Table().Periodic > 0 {
 			st.Periodic = append(st.Periodic, [][]field.Elem{trace.Row(trace.Height() - 1)})

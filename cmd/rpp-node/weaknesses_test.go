@@ -44,7 +44,9 @@ type entryPoint struct {
 	refuses, final weakness.Set
 	// lacks has the weaknesses that its circuits cannot have.
 	lacks weakness.Set
-	try   func(t *testing.T, c *weakCircuit, accept []string) error
+	// lacksTraces is set if it refuses leaks, but sees only the circuit and the statement.
+	lacksTraces bool
+	try         func(t *testing.T, c *weakCircuit, accept []string) error
 }
 
 var (
@@ -72,6 +74,28 @@ func TestEachEntryPointRefusesEachWeakness(t *testing.T) {
 		}
 	}
 	t.Run("fixed periodic columns", func(t *testing.T) { checkFixedPeriodic(t, entries) })
+	t.Run("blinding columns", func(t *testing.T) { checkBlindingColumns(t, entries) })
+}
+
+// checkBlindingColumns gives a blinded circuit to the entry points that see its traces.
+func checkBlindingColumns(t *testing.T, entries []entryPoint) {
+	filled := blindedCircuit(11, 22, 33, 44, 55, 1)
+	filled.write(t)
+	unfilled := map[string]*weakCircuit{"zero fields": blindedCircuit(0, 0, 0, 0, 0, 1), "zero count": blindedCircuit(11, 22, 33, 44, 55, 0)}
+	for _, c := range unfilled {
+		c.write(t)
+	}
+	for _, e := range entries {
+		if !e.refuses.Has(weakness.RevealedBus) || e.lacksTraces {
+			continue
+		}
+		if err := e.try(t, filled, nil); err != nil {
+			t.Errorf("%s: %v", e.name, err)
+		}
+		for name, c := range unfilled {
+			t.Run(name+"/"+e.name, func(t *testing.T) { e.check(t, c) })
+		}
+	}
 }
 
 // checkFixedPeriodic uses a definition that fixes its periodic columns, as the Rust crate writes it.
@@ -133,8 +157,8 @@ func localEntryPoints() []entryPoint {
 		},
 		{name: "proving", refuses: weakness.Leaks, try: proveWithSystem},
 		{name: "prove", refuses: weakness.Leaks, try: command("prove")},
-		{name: "check", refuses: everything, try: command("circuits", "inspect", "--check")},
-		{name: "check without a floor", refuses: everything &^ belowFloor, try: command("circuits", "inspect", "--check", "--security-floor=0")},
+		{name: "check", refuses: everything, lacksTraces: true, try: command("circuits", "inspect", "--check")},
+		{name: "check without a floor", refuses: everything &^ belowFloor, lacksTraces: true, try: command("circuits", "inspect", "--check", "--security-floor=0")},
 		{name: "verify", refuses: unverifiable, try: command("verify")},
 		{name: "verify of a validator", refuses: unverifiable, try: func(_ *testing.T, c *weakCircuit, accept []string) error {
 			return runAccepting(accept, "validator", "proofs", "verify", c.stem+".proof", "--circuit", c.stem+".circuit", "--statement", c.stem+".statement")
@@ -191,6 +215,8 @@ func clusterEntryPoints(t *testing.T) []entryPoint {
 	entry := func(name string, try func(*testing.T, *weakCircuit, []string) error) entryPoint {
 		return entryPoint{name: name, refuses: weakness.Leaks | notInCluster, final: notInCluster, try: try}
 	}
+	api := entry("API", func(t *testing.T, c *weakCircuit, accept []string) error { return submitToAPI(t, tenant, c, accept) })
+	api.lacksTraces = true
 	return []entryPoint{
 		entry("submit", func(_ *testing.T, c *weakCircuit, accept []string) error {
 			return runWeak(c, accept, "submit", "--as", identity)
@@ -198,7 +224,7 @@ func clusterEntryPoints(t *testing.T) []entryPoint {
 		entry("client", func(t *testing.T, c *weakCircuit, accept []string) error {
 			return proveWithClient(t, identity, c, accept)
 		}),
-		entry("API", func(t *testing.T, c *weakCircuit, accept []string) error { return submitToAPI(t, tenant, c, accept) }),
+		api,
 		entry("engine of a cluster", func(t *testing.T, c *weakCircuit, accept []string) error {
 			return callEngine(t, c, engineCall{version: 12, accept: accept, identity: identity})
 		}),
@@ -228,6 +254,9 @@ func proveAndVerifyInGo(t *testing.T, c *weakCircuit, accept []string) error {
 	}
 	defer circuit.Close()
 	made, proveErr := circuit.Prove(t.Context(), st, traces...)
+	if proveErr != nil && c.spare > 0 { // Verify cannot know what the blinding columns hold.
+		return proveErr
+	}
 	verifyErr := circuit.Verify(st, made)
 	if fmt.Sprint(proveErr) != fmt.Sprint(verifyErr) {
 		t.Errorf("Prove returns %v, but Verify returns %v", proveErr, verifyErr)

@@ -142,6 +142,8 @@ type Statement interface {
 	TracesSize(file io.ReaderAt) (int64, error)
 	CheckTraces(file TraceFile) error
 	ReadTraces(file TraceFile, cpu *CPU) (Traces, error)
+	// CheckBlinding is key.CheckBlinding.
+	CheckBlinding(file TraceFile) error
 	// OpenTraces returns traces that each attempt reads from the file, so that Key.Prove can also search them for a broken row.
 	OpenTraces(file TraceFile, cpu *CPU) Traces
 	// CommitEarly is for the statement of an outline. It reads the traces and calls driver.CommitEarly.

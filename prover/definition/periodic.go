@@ -12,31 +12,44 @@ import (
 
 // A definition fixes a periodic column with nodes at the end of the table's list: the column's node twice, and then a constant
 // for each value of a period. Nothing refers to them, so they change no proof, and every release can prove the definition.
+// Before these groups, the column's node twice without a constant marks a column whose values are meant to vary.
 // No writer repeats a node otherwise.
 
-// FixPeriodic returns a system whose definition fixes some periodic columns. The other columns are nil in fixed.
+// FixPeriodic returns a system whose definition fixes some periodic columns, and marks those that are nil in fixed.
 func FixPeriodic(s *system.System, fixed air.Periodic) (*system.System, error) {
+	result := withNodes(s, func(table int, nodes []air.Node) []air.Node {
+		var marks, groups []air.Node
+		for k, column := range fixed.Of(table) {
+			node := air.Node{Op: air.OpPeriodic, A: int32(k)}
+			if column == nil {
+				marks = append(marks, node, node)
+				continue
+			}
+			groups = append(groups, node, node)
+			for _, value := range column {
+				groups = append(groups, air.Node{Op: air.OpConst, Value: value})
+			}
+		}
+		return append(slices.Clip(nodes), append(marks, groups...)...)
+	})
+	for i := range result.Circuit.Tables {
+		if limit := air.PackedLimits().Nodes; len(result.Circuit.Tables[i].Nodes) > limit {
+			return nil, fmt.Errorf("%w: %s has over %d nodes and fixed periodic values; use preprocessed columns for long periods", ErrTooLarge, s.Circuit.TableLabel(i), limit)
+		}
+	}
+	return result, nil
+}
+
+// withNodes returns a copy of a system whose tables have other nodes.
+func withNodes(s *system.System, replace func(table int, nodes []air.Node) []air.Node) *system.System {
 	c := *s.Circuit
 	c.Tables = slices.Clone(c.Tables)
 	for i := range c.Tables {
-		t := &c.Tables[i]
-		t.Nodes = slices.Clip(t.Nodes)
-		for k, column := range fixed.Of(i) {
-			if column == nil {
-				continue
-			}
-			if limit := air.PackedLimits().Nodes; len(t.Nodes)+2+len(column) > limit {
-				return nil, fmt.Errorf("%w: %s has over %d nodes and fixed periodic values; use preprocessed columns for long periods", ErrTooLarge, c.TableLabel(i), limit)
-			}
-			t.Nodes = append(t.Nodes, air.Node{Op: air.OpPeriodic, A: int32(k)}, air.Node{Op: air.OpPeriodic, A: int32(k)})
-			for _, value := range column {
-				t.Nodes = append(t.Nodes, air.Node{Op: air.OpConst, Value: value})
-			}
-		}
+		c.Tables[i].Nodes = replace(i, c.Tables[i].Nodes)
 	}
 	result := *s
 	result.Circuit = &c
-	return &result, nil
+	return &result
 }
 
 // FixedPeriodic returns the periodic columns that a validated circuit fixes. The other columns are nil.
@@ -67,25 +80,46 @@ func cutGroup(nodes []air.Node) (rest, group []air.Node) {
 	return nodes[:start-2], nodes[start-2:]
 }
 
-// ExpressionNodes returns the nodes of a table without those that fix its periodic columns.
-func ExpressionNodes(t *air.Table) []air.Node {
-	rest, group := cutGroup(t.Nodes)
+// splitNodes divides the nodes of a table into its expressions, its marks and its groups.
+func splitNodes(nodes []air.Node) (expressions, marks, groups []air.Node) {
+	rest, group := cutGroup(nodes)
 	for group != nil {
 		rest, group = cutGroup(rest)
 	}
-	return rest
+	end := len(rest)
+	for end >= 2 && rest[end-1].Op == air.OpPeriodic && rest[end-2] == rest[end-1] {
+		end -= 2
+	}
+	return rest[:end], rest[end:], nodes[len(rest):]
 }
 
-// UnfixedFingerprint returns the fingerprint of a definition as releases up to 0.6.0 export it, without fixed periodic columns.
-func UnfixedFingerprint(s *system.System) [32]byte {
-	c := *s.Circuit
-	c.Tables = slices.Clone(c.Tables)
-	for i := range c.Tables {
-		c.Tables[i].Nodes = ExpressionNodes(&c.Tables[i])
+// MarkedPeriodic reports for each periodic column of a validated table whether its values are meant to vary.
+func MarkedPeriodic(t *air.Table) []bool {
+	marked := make([]bool, t.Periodic)
+	_, marks, _ := splitNodes(t.Nodes)
+	for _, n := range marks {
+		marked[n.A] = true
 	}
-	unfixed := *s
-	unfixed.Circuit = &c
-	return Fingerprint(&unfixed)
+	return marked
+}
+
+// ExpressionNodes returns the nodes of a table without those that mark or fix its periodic columns.
+func ExpressionNodes(t *air.Table) []air.Node {
+	expressions, _, _ := splitNodes(t.Nodes)
+	return expressions
+}
+
+// UnfixedFingerprint returns the fingerprint of a definition as releases up to 0.6.0 export it, without marks and groups.
+func UnfixedFingerprint(s *system.System) [32]byte {
+	return Fingerprint(withNodes(s, func(table int, _ []air.Node) []air.Node { return ExpressionNodes(&s.Circuit.Tables[table]) }))
+}
+
+// UnmarkedFingerprint returns the fingerprint of a definition as releases 0.7.0 and 0.8.0 export it, without marks.
+func UnmarkedFingerprint(s *system.System) [32]byte {
+	return Fingerprint(withNodes(s, func(_ int, nodes []air.Node) []air.Node {
+		expressions, _, groups := splitNodes(nodes)
+		return slices.Concat(expressions, groups)
+	}))
 }
 
 // checkFixedPeriodic refuses a statement that replaces a fixed column. The statement must have all columns.

@@ -133,6 +133,19 @@ func (f TraceFile) CheckHeader(s *system.System, logHeights []int) error {
 	return err
 }
 
+// Tables returns a reader for the rows of each table. It reads only the header. The heights have been checked.
+func (f TraceFile) Tables(s *system.System, logHeights []int) ([]*io.SectionReader, error) {
+	offsets, err := f.offsets(s, logHeights)
+	if err != nil {
+		return nil, err
+	}
+	tables := make([]*io.SectionReader, len(logHeights))
+	for i, h := range logHeights {
+		tables[i] = io.NewSectionReader(f.Data, offsets[i], field.WordBytes*int64(s.Circuit.Tables[i].Width)<<h)
+	}
+	return tables, nil
+}
+
 // offsets reads the header. It returns where each table begins, followed by the size of the file.
 func (f TraceFile) offsets(s *system.System, logHeights []int) ([]int64, error) {
 	if err := required.NonZero("system", s); err != nil {

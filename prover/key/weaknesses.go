@@ -5,10 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"math/bits"
-	"slices"
+	"sync"
 
 	"rpp-node/prover/definition"
-	"rpp-node/prover/field"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
@@ -89,21 +88,29 @@ func unsoundLookup(s *system.System, st *verifier.Statement) weakness.List {
 	return weakness.List{{Name: weakness.UnsoundLookup, Table: flaw.Table, Problem: flaw.Problem, Remedy: flaw.Remedy}}
 }
 
+// unboundPeriodic trusts the start of the transcript only for a marked column. The prover may have written the statement,
+// and a start that binds the prover's values does not make them the circuit's values.
 func unboundPeriodic(s *system.System, st *verifier.Statement) (found weakness.List) {
 	if st.Periodic == nil {
 		return nil
 	}
+	startBinds := sync.OnceValue(func() bool { return definition.BindsPeriodic(s, st) })
 	for i, columns := range definition.FixedPeriodic(s.Circuit) {
-		if k := slices.IndexFunc(columns, func(column []field.Elem) bool { return column == nil }); k >= 0 {
+		marked := definition.MarkedPeriodic(&s.Circuit.Tables[i])
+		for k, column := range columns {
+			if column != nil || marked[k] && startBinds() {
+				continue
+			}
+			problem := "the definition neither fixes periodic column %d of %s nor marks it as a part of the statement"
+			if marked[k] {
+				problem = "the start of the transcript does not bind periodic column %d of %s"
+			}
 			found = append(found, weakness.Weakness{
-				Name: weakness.UnboundPeriodic, Table: i,
-				Problem: fmt.Sprintf("neither the definition nor the start of the transcript binds periodic column %d of %s", k, s.Circuit.TableLabel(i)),
-				Remedy:  "export the definition and the statement again with this release",
+				Name: weakness.UnboundPeriodic, Table: i, Problem: fmt.Sprintf(problem, k, s.Circuit.TableLabel(i)),
+				Remedy: "export the definition and the statement again with this release",
 			})
+			break
 		}
-	}
-	if len(found) == 0 || definition.BindsPeriodic(s, st) {
-		return nil
 	}
 	return found
 }

@@ -56,11 +56,19 @@ func TestHidingProofRevealsABusUnlessBlindingConnectsItsTables(t *testing.T) {
 		write    func(a, b, c *draft)
 		revealed []string
 	}{
-		"no blinding":               {func(_, _, _ *draft) {}, []string{"secret"}},
-		"blinding":                  {func(a, _, c *draft) { blind("blind", 20, n, a, c) }, nil},
-		"blinding through a table":  {func(a, b, c *draft) { blind("one", 20, n, b, c); blind("two", 30, n, a, b) }, nil},
-		"blinding of other tables":  {func(a, b, _ *draft) { blind("blind", 20, n, a, b) }, []string{"secret"}},
-		"too few random columns":    {func(a, _, c *draft) { blind("blind", 20, n-1, a, c) }, []string{"secret", "blind"}},
+		"no blinding":              {func(_, _, _ *draft) {}, []string{"secret"}},
+		"blinding":                 {func(a, _, c *draft) { blind("blind", 20, n, a, c) }, nil},
+		"blinding through a table": {func(a, b, c *draft) { blind("one", 20, n, b, c); blind("two", 30, n, a, b) }, nil},
+		"blinding of other tables": {func(a, b, _ *draft) { blind("blind", 20, n, a, b) }, []string{"secret"}},
+		"too few random columns":   {func(a, _, c *draft) { blind("blind", 20, n-1, a, c) }, []string{"secret", "blind"}},
+		"a count of zero": {func(a, _, c *draft) {
+			a.Send("blind", a.start, 0, a.columns(20, n)...)
+			c.Receive("blind", c.Const(0), 0, c.columns(20, n)...)
+		}, []string{"secret"}},
+		"a count with the factor zero": {func(a, _, c *draft) {
+			a.Send("blind", a.start.Mul(a.Const(0)), 0, a.columns(20, n)...)
+			c.Receive("blind", c.start, 0, c.columns(20, n)...)
+		}, []string{"secret"}},
 		"a column that is zero":     {corrupted(func(d *draft, e air.Expr) { d.AssertZero(e) }), []string{"secret", "blind"}},
 		"a column on the left":      {corrupted(func(d *draft, e air.Expr) { d.AssertEqual(e, d.y) }), []string{"secret", "blind"}},
 		"a column on the right":     {corrupted(func(d *draft, e air.Expr) { d.AssertEqual(d.y, e) }), []string{"secret", "blind"}},

@@ -16,6 +16,7 @@ type Files struct {
 
 // Export encodes the inputs of a proof. It checks their shapes, but not the constraints. Without traces, it returns only
 // the two files that a verifier needs. The definition fixes the columns from FixedPeriodic, so no statement file can replace them.
+// It marks the columns from NewPeriodic as a part of the statement.
 func (c *Circuit) Export(st Statement, traces ...matrix.Matrix) (Files, error) {
 	circuit, done, err := c.open()
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"log/slog"
+	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -29,6 +30,7 @@ import (
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/testenv"
+	"rpp-node/prover/weakness"
 )
 
 var update = flag.Bool("update", false, "write the golden file anew")
@@ -143,8 +145,11 @@ func TestExportedFilesKeepPeriodicColumnsFixed(t *testing.T) {
 	}
 	unfixed := must(definition.Decode(files.Definition))
 	nodes := &unfixed.Circuit.Tables[0].Nodes
-	*nodes = (*nodes)[:len(*nodes)-(2+2)-(2+1)] // as release 0.6.0 exports it
-	for fingerprint, want := range map[[32]byte]error{definition.Fingerprint(s): nil, definition.Fingerprint(unfixed): nil, {}: p3.ErrRejected} {
+	expressions := len(*nodes) - 2 - (2 + 2) - (2 + 1)
+	*nodes = slices.Delete(*nodes, expressions, expressions+2) // as release 0.8.0 exports it
+	unmarked := definition.Fingerprint(unfixed)
+	*nodes = (*nodes)[:expressions] // as release 0.6.0 exports it
+	for fingerprint, want := range map[[32]byte]error{definition.Fingerprint(s): nil, unmarked: nil, definition.Fingerprint(unfixed): nil, {}: p3.ErrRejected} {
 		file := container.File{
 			Family: spec.Registered, Hash: s.Hash.String(), Field: koala.Name(), Fingerprint: fingerprint, Statement: files.Statement, Proof: made,
 		}
@@ -169,7 +174,7 @@ func TestDefinitionWithFixedPeriodicColumnIsStable(t *testing.T) {
 	}
 }
 
-// The tests of the commands read the golden file.
+// The golden file shows how a definition marks a periodic column.
 func TestOnlyFilesNeedAStatementForACompleteCheck(t *testing.T) {
 	b := air.NewBuilder(koala, "t", 1, 0)
 	b.AssertEqual(b.Main(0), b.NewPeriodic())
@@ -178,9 +183,47 @@ func TestOnlyFilesNeedAStatementForACompleteCheck(t *testing.T) {
 		t.Error(findings)
 	}
 	files := must(c.Export(p3.Statement{LogHeights: []int{4}, Periodic: air.Periodic{{{0}}}}))
-	exported := must(decode.File(testenv.Golden(t, "testdata/periodic.circuit", files.Definition, *update)))
+	exported := must(decode.File(testenv.Golden(t, "testdata/marked.circuit", files.Definition, *update)))
 	if report := exported.Findings(custom.Knowledge{Author: lint.Author{WantsAll: true}}); !hasCode(report.Findings, lint.NotChecked) {
 		t.Error(report)
+	}
+}
+
+// The file is the definition of this circuit from release 0.8.0. It does not say whether its column is meant to vary.
+func TestProverCannotBindAnUnmarkedPeriodicColumn(t *testing.T) {
+	unmarked := must(os.ReadFile("testdata/periodic.circuit"))
+	b := air.NewBuilder(koala, "t", 1, 0)
+	b.AssertEqual(b.Main(0), b.NewPeriodic())
+	c := must(p3.Compile(quiet, b))
+	st := p3.Statement{LogHeights: []int{4}, Periodic: air.Periodic{{{0}}}}
+	files, made := must(c.Export(st)), must(c.Prove(t.Context(), st, matrix.New(16, 1)))
+	refused := func(circuit, statement []byte) bool {
+		_, err := proof.VerifyCircuit(made, circuit, statement)
+		e, ok := errors.AsType[*weakness.Error](err)
+		return ok && e.Name == weakness.UnboundPeriodic
+	}
+	if !refused(unmarked, files.Statement) {
+		t.Error("a binding start is enough for an unmarked column")
+	}
+	st.Publics = [][]field.Elem{nil}
+	if !refused(files.Definition, definition.EncodeStatement(&st)) {
+		t.Error("a marked column needs no binding start")
+	}
+	if _, err := (&proof.Verifier{AcceptWeaknesses: []string{"unbound-periodic"}}).VerifyCircuit(made, unmarked, files.Statement); err != nil {
+		t.Errorf("the mark changes the proof: %v", err)
+	}
+	s := must(definition.Decode(unmarked))
+	file := container.File{
+		Family: spec.Registered, Hash: s.Hash.String(), Field: koala.Name(), Fingerprint: definition.Fingerprint(s), Statement: files.Statement, Proof: made,
+	}
+	if _, err := proof.VerifyCircuit(file.Encode(), files.Definition, files.Statement); err != nil {
+		t.Errorf("a proof file that names the unmarked definition: %v", err)
+	}
+	findings := func(circuit []byte) lint.Report {
+		return must(decode.File(circuit)).Findings(custom.Knowledge{Author: lint.Author{WantsAll: true}})
+	}
+	if got, want := findings(files.Definition), findings(unmarked); !reflect.DeepEqual(got, want) {
+		t.Errorf("the mark changes the findings from %v to %v", want, got)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/key"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/registered"
@@ -23,7 +24,7 @@ type BusError = engine.BusError
 // For invalid traces, the error wraps [air.ErrWitness], and its text has the source line. Within it, errors.As finds an
 // [*air.ConstraintError], which names the failing table, row and constraint, or a [*BusError]. No error contains the value
 // of a cell. A proof that would be below the floor is refused with a [*soundness.BelowFloorError], a weakness of the statement
-// with a [*weakness.Error], and a proof that does not fit with [ErrMemory]. When the context ends, Prove finishes
+// or the traces with a [*weakness.Error], and a proof that does not fit with [ErrMemory]. When the context ends, Prove finishes
 // its current step and returns the context's error.
 func (c *Circuit) Prove(ctx context.Context, st Statement, traces ...matrix.Matrix) ([]byte, error) {
 	if ctx == nil {
@@ -57,11 +58,15 @@ func (c *Circuit) Prove(ctx context.Context, st Statement, traces ...matrix.Matr
 	return proof, err
 }
 
-func (c *compiled) prove(ctx context.Context, key *engine.Key, p driver.ProvingPlan, st *Statement, traces []matrix.Matrix) ([]byte, error) {
+func (c *compiled) prove(ctx context.Context, k *engine.Key, p driver.ProvingPlan, st *Statement, traces []matrix.Matrix) ([]byte, error) {
+	blinded := c.blindTraces(traces)
+	if err := key.CheckBlindingOf(k.Sys, blinded); err != nil {
+		return nil, err
+	}
 	var seed [mask.SeedBytes]byte
 	rand.Read(seed[:]) // It never returns an error.
 	defer clear(seed[:])
-	order := engine.Order{Key: key, Statement: st, Traces: driver.LentTraces(c.blindTraces(traces)), Seed: &seed, Plan: &p}
+	order := engine.Order{Key: k, Statement: st, Traces: driver.LentTraces(blinded), Seed: &seed, Plan: &p}
 	order.Explain = func() error { return c.locate(ctx, st, traces) }
 	return order.Make(engine.Options{Device: c.config.cpu(), Plan: shard.DefaultPlan(), Stop: ctx.Err})
 }

@@ -30,7 +30,7 @@ func (c *Circuit) Verify(st Statement, proof []byte) error {
 	if _, mismatch := errors.AsType[*registered.MismatchError](err); !mismatch {
 		return err
 	}
-	// A cluster's proof file names the exported definition, which fixes periodic columns since release 0.7.0.
+	// A cluster's proof file names the exported definition, which fixes or marks its periodic columns.
 	exported, tooLarge := definition.FixPeriodic(l.verifying, circuit.fixedPeriodic())
 	if tooLarge != nil {
 		return err

@@ -44,11 +44,14 @@ func (c *Custom) checkArguments(st *verifier.Statement) error {
 
 // checkProof is checkArguments for a proof. It also refuses the leaks that do not depend on the heights, because the
 // protocol itself refuses a short table.
-func (c *Custom) checkProof(st *verifier.Statement) error {
+func (c *Custom) checkProof(st *verifier.Statement, traces []matrix.Matrix) error {
 	if err := c.checkArguments(st); err != nil {
 		return err
 	}
-	return key.Weaknesses(c.Sys, nil, weakness.Leaks&^weakness.Masks&^c.Sys.Accepted).Refusal()
+	if err := key.Weaknesses(c.Sys, nil, weakness.Leaks&^weakness.Masks&^c.Sys.Accepted).Refusal(); err != nil {
+		return err
+	}
+	return key.CheckBlindingOf(c.Sys, traces)
 }
 
 // KeyBytes is the memory that NewCustom takes for the extension of the preprocessed columns.
@@ -91,7 +94,7 @@ func (c *Custom) Prove(st *verifier.Statement, traces []matrix.Matrix, o stark.O
 // made as by ProveChecked, because an invalid proof does not hide. A weakness that can leak the witness is refused with
 // a *weakness.Error, unless the system's field Accepted has it.
 func (c *Custom) ProveWithSeed(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, o stark.Options) ([]byte, error) {
-	if err := c.checkProof(st); err != nil {
+	if err := c.checkProof(st, traces); err != nil {
 		driver.PutTraces(traces)
 		return nil, err
 	}
@@ -118,7 +121,7 @@ func (c *Custom) Diagnose(st *verifier.Statement, traces []matrix.Matrix, stop f
 // (package capability). It verifies a proof to which the accelerator has contributed. If there is no valid
 // proof, the CPU proves again: the error wraps shard.ErrWrong only if the CPU's outcome is different.
 func (c *Custom) ProveChecked(st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte, o stark.Options) ([]byte, error) {
-	if err := c.checkProof(st); err != nil {
+	if err := c.checkProof(st, traces); err != nil {
 		driver.PutTraces(traces)
 		return nil, err
 	}

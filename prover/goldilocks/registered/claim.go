@@ -95,7 +95,7 @@ func (c *Claim) checkLabels(f *container.File, o *ClaimOptions) error {
 	switch known := !s.HasPreprocessed() || len(s.PrepCap) > 0; { // a malformed proof does not cause a commitment
 	case !known && otherScheme:
 		return mismatch("circuit %x (%s, %s), but %s is another circuit (%s, %s)", f.Fingerprint, f.Field, f.Hash, o.DefinitionName, s.Ext.Base.Name(), s.Hash)
-	case known && (otherScheme || f.Fingerprint != own && f.Fingerprint != definition.UnfixedFingerprint(s)):
+	case known && (otherScheme || f.Fingerprint != own && !isEarlierExport(f.Fingerprint, s)):
 		return mismatch("circuit %x (%s, %s), but %s is circuit %x (%s, %s)", f.Fingerprint, f.Field, f.Hash, o.DefinitionName, own, s.Ext.Base.Name(), s.Hash)
 	}
 	stated, err := definition.DecodeStatement(f.Statement, s)
@@ -106,6 +106,11 @@ func (c *Claim) checkLabels(f *container.File, o *ClaimOptions) error {
 		return mismatch("another statement than %s: the %s differ", o.StatementName, firstDifference(stated, c.statement))
 	}
 	return nil
+}
+
+// isEarlierExport reports whether an earlier release has exported the system's definition with this fingerprint.
+func isEarlierExport(fingerprint [32]byte, s *system.System) bool {
+	return fingerprint == definition.UnmarkedFingerprint(s) || fingerprint == definition.UnfixedFingerprint(s)
 }
 
 // firstDifference names the first part in which two unequal statements of one circuit differ.

@@ -211,15 +211,15 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 		"Write the definition again with its values.",
 	},
 	"E237-hiding": {
-		"A hiding circuit has no masks, or a table with a single quotient chunk.",
-		"Use at least as many random codewords as the extension degree, and export the definition again.",
+		"A hiding definition has zeros for all its parameters of hiding, or a table with a single quotient chunk.",
+		"Export the definition again from a hiding configuration. If your own program writes it, set the parameters of hiding, and give each table at least two quotient chunks.",
 	},
 	"E238-no-masks": {
 		"A hiding circuit was to be proved without a seed for its masks.",
 		"Use the crate and `rpp-node` of the same release. In Go, call `ProveWithSeed` with 32 secret random bytes.",
 	},
 	"E239-seed-file": {
-		"The file of `--seed-file` contains neither 32 raw bytes nor 64 hexadecimal digits.",
+		"The file of `--seed-file` contains neither 32 raw bytes nor 64 hexadecimal digits, or the seed is clearly not random.",
 		"Create the file with `head -c 32 /dev/urandom`, or omit the flag.",
 	},
 	"E301-start-up": {

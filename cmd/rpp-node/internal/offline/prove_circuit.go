@@ -117,7 +117,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 	if plan.GPU {
 		o.Accelerator, on = e.Prover(dev)
 	}
-	proof, err := c.makeCircuitProof(s, st, seed, plan, o, watch)
+	proof, err := c.makeCircuitProof(s, st, accepted, seed, plan, o, watch)
 	if err != nil {
 		return err
 	}
@@ -166,7 +166,7 @@ func (c *ProveCmd) choosePlan(e *cli.Env, s custom.Circuit, st custom.Statement,
 	return memorylimit.ChoosePlan(plans, c.Memory, s.ValuesBytes(), e.Err)
 }
 
-func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed *secrecy.Seed, plan driver.ProvingPlan, o engine.Options, watch *Stages) (_ []byte, err error) {
+func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, accepted weakness.Set, seed *secrecy.Seed, plan driver.ProvingPlan, o engine.Options, watch *Stages) (_ []byte, err error) {
 	defer watch.run()()
 	defer func() {
 		if cause := recover(); cause != nil {
@@ -187,6 +187,11 @@ func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed 
 	source := definition.TraceFile{Data: file, Size: file.Size}
 	if err := st.CheckTraces(source); err != nil { // before the work of the key
 		return nil, fmt.Errorf("%s: %w", c.Traces, err)
+	}
+	if !accepted.Has(weakness.RevealedBus) {
+		if err := st.CheckBlinding(source); err != nil {
+			return nil, fmt.Errorf("%s: %w", c.Traces, err)
+		}
 	}
 	key, err := s.NewKey(plan.Key, o.Device)
 	if err != nil {

@@ -66,7 +66,7 @@ func TestEveryPlanGivesTheSameProofWithAnyShards(t *testing.T) {
 				plan := st.Plans(2, kind, driver.Mode{Frugal: frugal})[0]
 				o := engine.Options{Device: device.NewCPU(2), Plan: shard.DefaultPlan()}
 				o.Plan.LogShards = logShards
-				proof, err := cmd.makeCircuitProof(s, st, nil, plan, o, NewStages(nil, "circuit"))
+				proof, err := cmd.makeCircuitProof(s, st, 0, nil, plan, o, NewStages(nil, "circuit"))
 				if want == nil {
 					want = proof
 				}

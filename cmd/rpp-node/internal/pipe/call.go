@@ -136,6 +136,9 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 			return nil, err
 		}
 	}
+	if err := c.checkBlinding(q, key.Circuit(), st); err != nil {
+		return nil, err
+	}
 	traces, err := c.readTraces(st)
 	if err != nil {
 		return nil, err
@@ -184,6 +187,20 @@ func (c *call) askForTraces() error {
 	}
 	_, err := readHeader(c.socket, frameTraces, 0)
 	return err
+}
+
+// checkBlinding refuses traces that leave their blinding messages at zero. The client has filled the shared memory.
+// A hiding circuit has no early commitment, so its traces are still unchanged.
+func (c *call) checkBlinding(q *request, s custom.Circuit, st custom.Statement) error {
+	if !s.Scheme().Hides() || !q.refusedLeaks().Has(weakness.RevealedBus) {
+		return nil
+	}
+	file, unmap, err := c.openTraces()
+	if err != nil {
+		return err
+	}
+	defer unmap()
+	return st.CheckBlinding(file)
 }
 
 // readTraces returns the traces of the shared memory, or of the early commitment that has read them.

@@ -45,7 +45,7 @@ var classes = []struct {
 	{[]error{errTooManyCalls}, classUnavailable, "Make fewer calls at once, or raise the limit on open files (ulimit -n)."},
 	{[]error{lookup.ErrMultiplicity}, classInvalid, "Use shorter tables or smaller lookup weights."},
 	{[]error{engine.ErrCommitment}, classInvalid, "Make the prover data again from this AIR and this configuration."},
-	{[]error{system.ErrHiding}, classInvalid, "Use at least as many random codewords as the degree of the extension."},
+	{[]error{system.ErrHiding}, classInvalid, "Use a hiding configuration that has random codewords, and that gives each table at least two quotient chunks."},
 	{[]error{weakness.ErrUnknown}, classInvalid, "Correct the name of the accepted weakness."},
 	{[]error{system.ErrHeights, system.ErrPublics, air.ErrPeriodic, definition.ErrMismatch}, classInvalid, "Make the trace, the public values and the periodic columns fit the AIR and the FRI parameters."},
 	{[]error{air.ErrCircuit, fri.ErrParams, system.ErrProtocol, challenger.ErrState}, classUnsupported, "See docs/use/rust.md for the circuits and configurations that the engine supports."},

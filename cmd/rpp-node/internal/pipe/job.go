@@ -56,6 +56,9 @@ func (c *call) submit(q *request) ([]byte, error) {
 	if err := st.Weaknesses(q.refusedLeaks()).Refusal(); err != nil { // before the cluster can be found to be down
 		return nil, err
 	}
+	if err := c.checkBlinding(q, circuit.Circuit(), st); err != nil {
+		return nil, err
+	}
 	ctx := c.watchClient()
 	to, err := c.Cluster.connect(ctx)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -25,9 +26,27 @@ func NewSeed() *Seed {
 	return seed
 }
 
-// ReadSeed reads a seed from a file, or from standard input if name is -. No error shows any part
-// of the contents.
+// leastDistinctBytes is the number of different bytes that a seed needs. A random seed has fewer with a probability below 2^-120.
+const leastDistinctBytes = 8
+
+// ReadSeed reads a seed from a file, or from standard input if name is -. It refuses a seed that is
+// clearly not random. No error shows any part of the contents.
 func ReadSeed(name string) (*Seed, error) {
+	seed, err := readAnySeed(name)
+	if err != nil {
+		return nil, err
+	}
+	sorted := *seed
+	defer clear(sorted[:])
+	slices.Sort(sorted[:])
+	if len(slices.Compact(sorted[:])) < leastDistinctBytes {
+		return nil, fmt.Errorf("%s: %w, and they must be random, but this seed has fewer than %d different bytes; "+
+			"create a seed with 'head -c 32 /dev/urandom', or omit the flag", name, exit.ErrSeedFile, leastDistinctBytes)
+	}
+	return seed, nil
+}
+
+func readAnySeed(name string) (*Seed, error) {
 	in, err := fileio.Open(name)
 	if errors.Is(err, fs.ErrNotExist) && parseHex(filepath.Base(name)) != nil {
 		return nil, fmt.Errorf("%w, but the argument looks like the seed itself; pass the name of a file, because other users can read a command line", exit.ErrSeedFile)

@@ -63,6 +63,25 @@ func TestRefusalsShowNoContents(t *testing.T) {
 	}
 }
 
+func TestSeedMustLookRandom(t *testing.T) {
+	for name, contents := range map[string]string{
+		"zero bytes":      string(make([]byte, 32)),
+		"zero digits":     strings.Repeat("0", 64),
+		"a small number":  strings.Repeat("0", 56) + seedDigits[:8],
+		"a repeated word": strings.Repeat("deadbeef", 8),
+		"seven bytes":     strings.Repeat("1234567", 5)[:32],
+	} {
+		if _, err := readSeed(t, contents); !errors.Is(err, exit.ErrSeedFile) || !strings.Contains(err.Error(), "must be random") {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	for _, contents := range []string{string(NewSeed()[:]), strings.Repeat("12345678", 4)} {
+		if _, err := readSeed(t, contents); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
 func TestSeedsAreFresh(t *testing.T) {
 	if a, b := NewSeed(), NewSeed(); [16]byte(a[:16]) == [16]byte(b[:16]) || [16]byte(a[16:]) == [16]byte(b[16:]) {
 		t.Error("two seeds share a half")

@@ -66,7 +66,7 @@ fn files(cell: Cell) -> Result<Workspace, String> {
     for extension in ["circuit", "statement", "traces"] {
         workspace.adopt(extension)?;
     }
-    workspace.write("case.seed", &[7; 32])?;
+    workspace.write("case.seed", b"a fixed seed, only for the tests")?;
     Ok(workspace)
 }
 
