@@ -110,7 +110,15 @@ func checkCancel(r *rppv1.CancelRequest) error { return checkIDOrKey(r.Id, r.Ide
 
 func checkWatch(r *rppv1.WatchRequest) error { return checkDigest("id", r.Id) }
 
-func checkFetchProof(r *rppv1.FetchProofRequest) error { return checkDigest("id", r.Id) }
+func checkFetchProof(r *rppv1.FetchProofRequest) error {
+	switch {
+	case len(r.ConfirmedIds) == 0:
+		return checkDigest("id", r.Id)
+	case len(r.Id) > 0:
+		return fault.New(fault.CodeField, "confirmed_ids: cannot be combined with id")
+	}
+	return checkEach("confirmed_ids", r.ConfirmedIds, BundleCountMax, checkDigest)
+}
 
 // checkListing checks the fields that the lists of jobs and of aggregations share.
 func checkListing(tenant string, state rppv1.JobState, limit uint32) error {

@@ -83,7 +83,7 @@ func (j jobService) GetActivity(ctx context.Context, req *connect.Request[rppv1.
 
 func (j jobService) FetchProof(ctx context.Context, req *connect.Request[rppv1.FetchProofRequest]) (*connect.Response[rppv1.FetchProofResponse], error) {
 	return handleUnary(ctx, j.s, req, func(r *rppv1.FetchProofRequest) error {
-		if err := checkFetchProof(r); err != nil {
+		if err := checkFetchProof(r); err != nil || len(r.ConfirmedIds) > 0 { // A confirmation reveals nothing about a job.
 			return err
 		}
 		return j.s.checkJobVisible(ctx, r.Id)

@@ -5,7 +5,7 @@
 // exception is the witness of an attached job, which goes to the worker that the leader names. A
 // Caller does not trust the cluster's results: it computes the job ID of each submission and the root
 // of each aggregation itself, and verifies each proof that it fetches. It has no items, so it does not
-// check the leaves of an aggregate.
+// check the leaves of an aggregate. No download counts as fetched until its user calls Caller.ConfirmFetched.
 //
 // The package must not depend on the stores, Raft or gossip. The import policy checks that.
 package caller

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"connectrpc.com/connect"
 	"github.com/zeebo/blake3"
@@ -41,9 +42,9 @@ func (c *Caller) FetchProof(ctx context.Context, job *rppv1.Job, minVersion uint
 }
 
 // FetchFile downloads the file that was released for a job, and checks its digest but not its content. If digest
-// is empty, only the digest in the answer is checked.
+// is empty, only the digest in the answer is checked. The proof does not count as fetched before ConfirmFetched.
 func (c *Caller) FetchFile(ctx context.Context, job, digest []byte) ([]byte, error) {
-	resp, err := c.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: job}))
+	resp, err := c.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: job, WillConfirm: true}))
 	if err != nil {
 		return nil, err
 	}
@@ -52,6 +53,19 @@ func (c *Caller) FetchFile(ctx context.Context, job, digest []byte) ([]byte, err
 		return nil, fault.New(fault.CodeCorrupt, "the proof of job %x has digest %x, which differs from the released digest", job, sum)
 	}
 	return b, nil
+}
+
+// confirmTimeout is how long a confirmation may delay a fetch that has already succeeded.
+const confirmTimeout = 5 * time.Second
+
+// ConfirmFetched tells the cluster that the proofs of these jobs have reached their user, so that it may delete them
+// before they expire. It reports no error, because a lost confirmation only keeps the proofs for longer.
+//
+// A voter before 0.9.0 has counted the download itself, and refuses the request without sending a proof.
+func (c *Caller) ConfirmFetched(ctx context.Context, jobs ...[]byte) {
+	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
+	defer cancel()
+	_, _ = c.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{ConfirmedIds: jobs}))
 }
 
 func (c *Caller) checkProof(job *rppv1.Job, file []byte, minVersion uint32) error {

@@ -121,7 +121,8 @@ func (c *Client) FetchAggregate(ctx context.Context, a Aggregation) ([]byte, err
 	if ended.State != rppv1.JobState_JOB_STATE_RELEASED {
 		return nil, &Unaggregated{ended}
 	}
-	return c.caller.FetchAggregate(ctx, a.Root[:])
+	file, err := c.caller.FetchAggregate(ctx, a.Root[:])
+	return c.deliver(ctx, file, err, a.Root[:])
 }
 
 // Aggregate submits an aggregation, waits for it and returns its aggregate file. It combines SubmitAggregation and
@@ -155,6 +156,7 @@ func (c *Client) FetchHistory(ctx context.Context, name string) (file []byte, he
 	if file, err = c.caller.FetchAggregate(ctx, h.Head.Id); err != nil {
 		return nil, ID{}, err
 	}
+	c.caller.ConfirmFetched(ctx, h.Head.Id)
 	return file, ID(h.Head.Id), nil
 }
 

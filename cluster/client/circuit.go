@@ -117,7 +117,8 @@ func (c *Client) FetchCircuit(ctx context.Context, circuit *Circuit, id ID) ([]b
 	if err != nil {
 		return nil, err
 	}
-	return c.caller.FetchCircuitProof(ctx, circuit.circuit, id[:], job)
+	file, err := c.caller.FetchCircuitProof(ctx, circuit.circuit, id[:], job)
+	return c.deliver(ctx, file, err, id[:])
 }
 
 // ProveCircuit submits a job, waits for it and returns its verified proof file. It sends attached traces to each worker
@@ -160,5 +161,6 @@ func (c *Client) runCircuitJob(ctx context.Context, circuit *Circuit, j *caller.
 	if job.State != rppv1.JobState_JOB_STATE_RELEASED {
 		return nil, &Unproved{ID: id, Job: job}
 	}
-	return c.caller.FetchCircuitProof(ctx, circuit.circuit, id[:], job)
+	file, err := c.caller.FetchCircuitProof(ctx, circuit.circuit, id[:], job)
+	return c.deliver(ctx, file, err, id[:])
 }

@@ -109,7 +109,17 @@ func (c *Client) Fetch(ctx context.Context, id ID) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.caller.FetchProofOf(ctx, id[:], job, c.MinVersion)
+	file, err := c.caller.FetchProofOf(ctx, id[:], job, c.MinVersion)
+	return c.deliver(ctx, file, err, id[:])
+}
+
+// deliver returns the result of a download. If the download has succeeded, it confirms that the jobs' proofs are fetched.
+func (c *Client) deliver(ctx context.Context, file []byte, err error, jobs ...[]byte) ([]byte, error) {
+	if err != nil {
+		return nil, err
+	}
+	c.caller.ConfirmFetched(ctx, jobs...)
+	return file, nil
 }
 
 func (c *Client) released(ctx context.Context, id ID) (*rppv1.Job, error) {
@@ -148,6 +158,7 @@ func (c *Client) ProveBundle(ctx context.Context, r Request, witnesses [][]byte)
 		return nil, nameIfInterrupted(ctx, err, jobs...)
 	}
 	file, err := c.caller.FetchBundle(ctx, ids, func(_ int, id [32]byte) (*rppv1.Job, error) { return c.released(ctx, id) })
+	file, err = c.deliver(ctx, file, err, ids...)
 	return file, nameIfInterrupted(ctx, err, jobs...)
 }
 

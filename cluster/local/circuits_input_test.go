@@ -41,6 +41,22 @@ func (c *circuitWorld) wholeFiles(ctx context.Context, t *testing.T) {
 	}
 }
 
+// failedFetch checks that only a fetch whose proof reaches the program lets the cluster delete that proof.
+func (c *circuitWorld) failedFetch(ctx context.Context, t *testing.T) {
+	user, g := c.validator(ctx, t, "fetcher"), c.all[0]
+	program := must(client.Open(c.validatorDir("fetcher"), c.Addresses()...))(t)
+	defer program.Close()
+	r := client.CircuitRequest{Circuit: must(client.NewCircuit(g.definition))(t), Statement: g.Statement, Traces: g.Traces}
+	id := must(program.SubmitCircuit(ctx, r))(t)
+	must(program.Watch(ctx, id, nil))(t)
+	remove := &rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()}
+
+	wantCode(t, "a download with another digest", errorOf(user.FetchFile(ctx, id[:], make([]byte, 32))), fault.CodeCorrupt)
+	wantCode(t, "removing the circuit after that download", errorOf(user.Circuits.Remove(ctx, connect.NewRequest(remove))), fault.CodeCircuitInUse)
+	g.check(t, must(program.FetchCircuit(ctx, r.Circuit, id))(t))
+	must(user.Circuits.Remove(ctx, connect.NewRequest(remove)))(t)
+}
+
 // shrinkingTraces cuts a mapped traces file before it is hashed, before it is uploaded, and before it is fed.
 func (c *circuitWorld) shrinkingTraces(ctx context.Context, t *testing.T) {
 	user, g := c.validator(ctx, t, "cutter"), squares(t, 12, 8, 8)

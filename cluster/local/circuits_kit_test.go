@@ -160,7 +160,7 @@ func circuitProof(ctx context.Context, c *caller.Caller, r caller.CircuitRequest
 	return finishCircuit(ctx, c, r.Circuit, resp.Job.Id)
 }
 
-// finishCircuit waits for a job's release, and fetches and verifies its proof.
+// finishCircuit waits for a job's release, and fetches, verifies and confirms its proof.
 func finishCircuit(ctx context.Context, c *caller.Caller, circuit *caller.Circuit, id []byte) (*rppv1.Job, []byte, error) {
 	job, err := watch(ctx, c, id)
 	if err != nil {
@@ -170,6 +170,9 @@ func finishCircuit(ctx context.Context, c *caller.Caller, circuit *caller.Circui
 		return job, nil, fmt.Errorf("job %x is %s: %s %s", id[:6], job.State, job.Code, job.Reason)
 	}
 	file, err := c.FetchCircuitProof(ctx, circuit, id, job)
+	if err == nil {
+		c.ConfirmFetched(ctx, id)
+	}
 	return job, file, err
 }
 

@@ -56,6 +56,7 @@ func TestRegisteredCircuits(t *testing.T) {
 		{"an attached job without traces", c.unfedJob},
 		{"borrowed traces", c.borrowedTraces},
 		{"the three files as they are", c.wholeFiles},
+		{"a failed fetch", c.failedFetch},
 		{"traces that shrink", c.shrinkingTraces},
 		{"a deadline and a priority", c.urgency},
 		{"names that are not text", c.hostileNames},

@@ -117,10 +117,14 @@ func TestFullClusterKeepsUnfetchedProofs(t *testing.T) {
 			return accepted.Job.Id
 		}
 		oldest, fetched := prove(), prove()
+		_, err = user.FetchFile(ctx, fetched, nil) // This download is not confirmed yet.
+		check(t, err)
+		w.validator("two").ConfirmFetched(ctx, oldest, fetched)
+		time.Sleep(time.Second)
 		_, err = submit(ctx, w.callAt(w.data("one")), w.witness(), "")
 		wantCode(t, "a job without a place", err, fault.CodeStorageQuota)
 
-		w.proof(ctx, user, fetched)
+		user.ConfirmFetched(ctx, make([]byte, len(fetched)), fetched) // An unknown job does not hide the next one.
 		prove()
 		w.proof(ctx, user, oldest)
 		w.leader().machine.View(func(s *fsm.State) {

@@ -179,8 +179,12 @@ func (js *Service) Cancel(ctx context.Context, caller api.Caller, req *rppv1.Can
 const largeProofBytes = 1 << 20
 
 // FetchProof returns the proof file of a released job. It fetches the file from another voter if the local copy is
-// missing or corrupt, and returns only a file that this voter has verified.
+// missing or corrupt, and returns only a file that this voter has verified. A confirmation gets an empty answer.
 func (js *Service) FetchProof(ctx context.Context, caller api.Caller, req *rppv1.FetchProofRequest) (*rppv1.FetchProofResponse, error) {
+	if len(req.ConfirmedIds) > 0 {
+		js.confirmFetched(ctx, caller, req.ConfirmedIds)
+		return &rppv1.FetchProofResponse{}, nil
+	}
 	var job *fsm.Job
 	read := func() { js.Machine.View(func(s *fsm.State) { job, _ = s.Job(fsm.JobID(req.Id)) }) }
 	if read(); job == nil || job.Release == nil {
@@ -199,8 +203,21 @@ func (js *Service) FetchProof(ctx context.Context, caller api.Caller, req *rppv1
 	if err != nil {
 		return nil, err
 	}
-	js.Fetches.Served(ctx, caller, job)
+	if !req.WillConfirm {
+		js.Fetches.Served(ctx, caller, job)
+	}
 	return &rppv1.FetchProofResponse{ProofFile: b, Digest: job.Release.ProofDigest[:]}, nil
+}
+
+// confirmFetched marks proofs as fetched by the caller's tenant. Like a download, it needs no leader.
+func (js *Service) confirmFetched(ctx context.Context, caller api.Caller, ids [][]byte) {
+	for _, id := range ids {
+		var job *fsm.Job
+		js.Machine.View(func(s *fsm.State) { job, _ = s.Job(fsm.JobID(id)) })
+		if job != nil {
+			js.Fetches.Served(ctx, caller, job)
+		}
+	}
 }
 
 // releasedFile reads and verifies the proof file of a released job.

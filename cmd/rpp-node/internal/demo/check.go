@@ -77,6 +77,7 @@ func (d *demo) check(ctx context.Context, r *demoResult, threadsWanted int) erro
 		if err != nil {
 			return err
 		}
+		d.as.ConfirmFetched(ctx, j.job.Id)
 		o, err := d.compare(j, fetched, keys, judge, dev)
 		if err != nil {
 			return err

@@ -206,6 +206,7 @@ func (c *call) collect(id [32]byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	to.ConfirmFetched(ctx, id[:])
 	return f.Proof, nil
 }
 

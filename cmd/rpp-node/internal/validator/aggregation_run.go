@@ -156,6 +156,7 @@ func (r *aggregationRun) fetch(ctx context.Context, root []byte) (*offline.Aggre
 	if err := fileio.Write(r.out, file); err != nil {
 		return nil, fmt.Errorf("the aggregate is released and can be fetched again: %w", err)
 	}
+	r.to.ConfirmFetched(ctx, root)
 	r.notes.Clear()
 	stated.Warn(r.env.Err)
 	return stated, nil

@@ -283,6 +283,7 @@ func fetchProof(ctx context.Context, from *caller.Caller, job *rppv1.Job, circui
 	if err := fileio.Write(file, b); err != nil {
 		return "", fmt.Errorf("the proof is released and can be fetched again: %w", err)
 	}
+	from.ConfirmFetched(ctx, job.Id)
 	size = fmt.Sprintf("%d bytes", len(b))
 	if isRegistered(job) && !bare { // 'prove' writes the bare proof of such a circuit, and users compare the two sizes.
 		proof, err := bareProof(b)

@@ -136,11 +136,14 @@ func (c *proofsSubmitCmd) proveBundle(ctx context.Context, e *cli.Env, n *termin
 			}
 			return job, JobError(job)
 		})
-		if err == nil && c.Out != "" {
-			err = fileio.Write(c.Out, file)
-		}
 		if err != nil {
 			return nil, err
+		}
+		if c.Out != "" {
+			if err := fileio.Write(c.Out, file); err != nil {
+				return nil, err
+			}
+			to.ConfirmFetched(ctx, ids...)
 		}
 	}
 	resp, err := to.Jobs.GetBundle(ctx, connect.NewRequest(&rppv1.GetBundleRequest{Ids: ids}))

@@ -43,7 +43,11 @@ func (v *viewer) proof(ctx context.Context, req *rppv1.GetRequest) (*consolev1.D
 		return nil, err
 	}
 	file, err := v.FetchProofOf(ctx, req.Id, resp.Msg.Job, 0)
-	return &consolev1.Download{Data: file}, err
+	if err != nil {
+		return nil, err
+	}
+	v.ConfirmFetched(ctx, req.Id) // The console cannot learn whether the browser saves the file.
+	return &consolev1.Download{Data: file}, nil
 }
 
 func (v *viewer) trace(ctx context.Context, req *rppv1.GetRequest) (*consolev1.Download, error) {

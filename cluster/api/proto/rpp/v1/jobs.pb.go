@@ -2787,8 +2787,14 @@ func (x *CancelResponse) GetJob() *Job {
 }
 
 type FetchProofRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Id    []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// The proof counts as fetched only once the client names the job in confirmed_ids. Without this field, it counts as
+	// fetched even if the answer is lost. The cluster may delete a fetched proof before it expires.
+	WillConfirm bool `protobuf:"varint,2,opt,name=will_confirm,json=willConfirm,proto3" json:"will_confirm,omitempty"`
+	// Instead of id: at most 256 jobs whose proofs the client now has. The answer is empty. A job is ignored unless the
+	// called voter has its proof for the caller's tenant. A voter before 0.9.0 refuses the request, because it lacks id.
+	ConfirmedIds  [][]byte `protobuf:"bytes,3,rep,name=confirmed_ids,json=confirmedIds,proto3" json:"confirmed_ids,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2826,6 +2832,20 @@ func (*FetchProofRequest) Descriptor() ([]byte, []int) {
 func (x *FetchProofRequest) GetId() []byte {
 	if x != nil {
 		return x.Id
+	}
+	return nil
+}
+
+func (x *FetchProofRequest) GetWillConfirm() bool {
+	if x != nil {
+		return x.WillConfirm
+	}
+	return false
+}
+
+func (x *FetchProofRequest) GetConfirmedIds() [][]byte {
+	if x != nil {
+		return x.ConfirmedIds
 	}
 	return nil
 }
@@ -3567,9 +3587,11 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x0fidempotency_key\x18\x02 \x01(\tR\x0eidempotencyKey\x12\x16\n" +
 	"\x06tenant\x18\x03 \x01(\tR\x06tenant\"/\n" +
 	"\x0eCancelResponse\x12\x1d\n" +
-	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\"#\n" +
+	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\"k\n" +
 	"\x11FetchProofRequest\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\fR\x02id\"K\n" +
+	"\x02id\x18\x01 \x01(\fR\x02id\x12!\n" +
+	"\fwill_confirm\x18\x02 \x01(\bR\vwillConfirm\x12#\n" +
+	"\rconfirmed_ids\x18\x03 \x03(\fR\fconfirmedIds\"K\n" +
 	"\x12FetchProofResponse\x12\x1d\n" +
 	"\n" +
 	"proof_file\x18\x01 \x01(\fR\tproofFile\x12\x16\n" +
