@@ -78,6 +78,7 @@ func TestUnknownContentsAreRefused(t *testing.T) {
 }
 
 // newSampleOfProofs returns a backup of released jobs that no aggregation needs. Further jobs make the state longer than one message.
+// Each command is a second later than the one before.
 func newSampleOfProofs(t *testing.T, proofs [][]byte) *sample {
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 	spki := fsm.SPKI(key.Public().(ed25519.PublicKey))
@@ -97,7 +98,8 @@ func newSampleOfProofs(t *testing.T, proofs [][]byte) *sample {
 			out.blobs[d] = proofs[i]
 		}
 	}
-	for _, c := range commands {
+	for i, c := range commands {
+		c.CommandHeader().NowMS = int64(i+1) * 1000
 		if err := fsm.Apply(s, s.AppliedIndex()+1, c).Err; err != nil {
 			t.Fatalf("%T: %v", c, err)
 		}

@@ -87,7 +87,7 @@ type Store struct {
 	Ballast       Bytes    `toml:"ballast" comment:"Size of a reserve file. The node deletes it when the disk is full, so that it can finish writes and compact the store."`
 	Cache         Bytes    `toml:"cache" comment:"Size of the store's block cache in memory."`
 	KeyCache      Bytes    `toml:"key_cache" comment:"Size of the cache of expanded proving keys in each device process."`
-	KeepWitnesses Duration `toml:"keep_witnesses" comment:"How long a new cluster keeps a witness after its job has ended. Later, use 'rpp-node cluster settings set'."`
+	KeepWitnesses Duration `toml:"keep_witnesses" comment:"How long a new cluster keeps a witness after its job has ended. Later, use 'rpp-node cluster settings set'. Until then, a voter applies a shorter time in its own file to its own disk."`
 	KeepProofs    Duration `toml:"keep_proofs" comment:"How long a new cluster keeps a released proof, at most 366d. Later, use 'rpp-node cluster settings set'."`
 	KeepAudit     Duration `toml:"keep_audit" comment:"How long this node keeps the records of its audit log, such as 400d. 0s keeps every record."`
 }

@@ -26,6 +26,9 @@ func (l Dir) PeersFile() string { return filepath.Join(string(l), "peers.txt") }
 // SettingsFile returns the file in which a voter of an earlier release has recorded which cluster settings were edited.
 func (l Dir) SettingsFile() string { return filepath.Join(string(l), "settings.json") }
 
+// LimitsFile returns the file with the own limits that a voter has kept from an earlier release.
+func (l Dir) LimitsFile() string { return filepath.Join(string(l), "limits.json") }
+
 // AppliedFile returns the file with the cluster settings that a node last knew to apply.
 func (l Dir) AppliedFile() string { return filepath.Join(string(l), "applied.json") }
 

@@ -20,8 +20,32 @@ func (a *assessment) settings() {
 				Remedy = fmt.Sprintf("upgrade these voters, or check that their configuration has %s", s.Value)
 		}
 		a.settingLimits(s)
+		if own := OwnLimits(s); own != "" {
+			a.add(Healthy, SettingsDiffer, s.Key, "%s is %s, but %s", s.Key, s.Value, own).
+				Remedy = fmt.Sprintf("to apply one value on every node, run 'rpp-node cluster settings set %s %s'", s.Key, s.Value)
+		}
 		a.differingFiles(s)
 	}
+}
+
+// OwnLimits says which voters apply their own limit instead of a setting's value. It is empty if none does.
+func OwnLimits(s *rppv1.Setting) string {
+	own := maps.Clone(s.Differing)
+	maps.DeleteFunc(own, func(_, value string) bool { return !isOwnLimit(s, value) })
+	if len(own) == 0 {
+		return ""
+	}
+	return "these voters apply their own limit to themselves: " + describeVoters(own)
+}
+
+func isOwnLimit(s *rppv1.Setting, inFile string) bool {
+	known := settings.Named(s.Key)
+	if known == nil {
+		return false
+	}
+	own, ownErr := known.Parse(inFile)
+	cluster, clusterErr := known.Parse(s.Value)
+	return ownErr == nil && clusterErr == nil && known.IsOwnLimit(own, cluster, s.Origin == settings.FromCommand)
 }
 
 // settingLimits notes the limits that keep a value from applying in full, and the jobs that a value refuses.
@@ -51,7 +75,9 @@ func (a *assessment) settingLimits(s *rppv1.Setting) {
 // a default in a file asks for nothing, because a new node's file lists every key.
 func (a *assessment) differingFiles(s *rppv1.Setting) {
 	asked := maps.Clone(s.Differing)
-	maps.DeleteFunc(asked, func(_, value string) bool { return s.SetBy != "" && value == s.DefaultValue })
+	maps.DeleteFunc(asked, func(_, value string) bool {
+		return s.SetBy != "" && value == s.DefaultValue || isOwnLimit(s, value)
+	})
 	known := settings.Named(s.Key)
 	if len(asked) == 0 || known == nil {
 		return

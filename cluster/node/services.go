@@ -135,7 +135,7 @@ func (n *Node) wireStoredData(samples *status.Samples) {
 	}
 	s.expiry = &storage.Expiry{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Retention: collector, Stores: n.stores,
-		Commit: n.commit, Load: s.load, Timelines: n.proofs.timelines, Config: n.policy.Config,
+		Commit: n.commit, Load: s.load, Timelines: n.proofs.timelines, Config: n.policy.OwnConfig,
 	}
 }
 

@@ -29,7 +29,10 @@ func (a Applied) file() appliedFile {
 
 // LoadApplied reads the values that a node last knew to apply. The error wraps fs.ErrNotExist if it has none.
 func LoadApplied(disk identity.FS, dir datadir.Dir) (Applied, error) {
-	path := dir.AppliedFile()
+	return loadFrom(disk, dir.AppliedFile())
+}
+
+func loadFrom(disk identity.FS, path string) (Applied, error) {
 	b, _, err := disk.Read(path, maxFileBytes)
 	if err != nil {
 		return Applied{}, err
@@ -48,9 +51,13 @@ func LoadApplied(disk identity.FS, dir datadir.Dir) (Applied, error) {
 
 // Save writes the node's copy of the settings atomically and durably.
 func (a Applied) Save(disk identity.FS, dir datadir.Dir) error {
+	return a.saveTo(disk, dir.AppliedFile())
+}
+
+func (a Applied) saveTo(disk identity.FS, path string) error {
 	b, err := json.MarshalIndent(a.file(), "", "  ")
 	if err != nil {
 		return err
 	}
-	return disk.WriteAtomic(dir.AppliedFile(), append(b, '\n'), 0o600)
+	return disk.WriteAtomic(path, append(b, '\n'), 0o600)
 }

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"encoding/json"
 	"errors"
 	"io/fs"
 	"maps"
@@ -48,6 +49,32 @@ func Migrate(present Values, unsettled []string, reports []Report) (next Values,
 		}
 	}
 	return next, complete
+}
+
+// KeptLimits returns the own limits that a voter has had under an earlier release without a line in its file. That
+// release applied a default or an inherited value for such a key, and the cluster's value would loosen the limit.
+// The first call takes the limits from that release's record and stores them, so it must precede ForgetEdits.
+func KeptLimits(disk identity.FS, dir datadir.Dir, omitted []string, known Applied) (Values, error) {
+	var record struct{ Configured Values }
+	b, _, err := disk.Read(dir.SettingsFile(), maxFileBytes)
+	upgrading := err == nil && json.Unmarshal(b, &record) == nil
+	former := record.Configured.Valid()
+	if !upgrading {
+		stored, _ := loadFrom(disk, dir.LimitsFile()) // Only an upgraded voter has this file.
+		former = stored.Values
+	}
+	kept := Values{}
+	for key, value := range former {
+		cluster, isKnown := known.Values[key]
+		applies := !isKnown && !upgrading || isKnown && Named(key).IsOwnLimit(value, cluster, known.IsOverridden(key))
+		if applies && slices.Contains(omitted, key) {
+			kept[key] = value
+		}
+	}
+	if !upgrading {
+		return kept, nil
+	}
+	return kept, Applied{Values: kept, Overridden: []string{}}.saveTo(disk, dir.LimitsFile())
 }
 
 // ForgetEdits empties the file with which a voter of an earlier release has detected edits of its configuration.

@@ -87,6 +87,18 @@ func TestStoppedNodeNamesTheValuesThatWillNotApply(t *testing.T) {
 	}
 }
 
+func TestStoppedNodeNamesItsOwnLimit(t *testing.T) {
+	c := config.Default()
+	known := Applied{Values: Of(c)}
+	c.Devices.CircuitTimeLimit = config.Duration(time.Second)
+	for _, want := range []string{"applies its own limit", "a file does not change it"} {
+		if got := Unapplied(c, nil, known); len(got) != 1 || !strings.Contains(got[0], want) {
+			t.Errorf("the warnings are %q, want %q", got, want)
+		}
+		known.Overridden = []string{"devices.circuit_time_limit"}
+	}
+}
+
 func TestManualListsEverySetting(t *testing.T) {
 	var table strings.Builder
 	table.WriteString("| key | default |\n|---|---|\n")

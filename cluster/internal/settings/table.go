@@ -38,8 +38,8 @@ type Setting struct {
 	Max uint64
 	// partner is the key of a setting that limits this one.
 	partner string
-	// PerNode says that each node also applies the value in its own file to itself, unless the setting is overridden.
-	PerNode bool
+	// looser is set if a node may have its own limit (see IsOwnLimit). It reports whether a allows more than b.
+	looser order
 	// Founding says that a member has had the cluster's value since it joined, so no migration reads it from a file.
 	Founding bool
 	// Guarded says that a less safe value needs approval under dual control.
@@ -51,8 +51,8 @@ type Setting struct {
 // All lists the cluster settings.
 var All = []Setting{
 	{Key: KeepProofs, safer: larger, Max: uint64(fsm.MaxRetention), Guarded: true},
-	{Key: KeepWitnesses, safer: larger},
-	{Key: Quota, safer: higherLimit, PerNode: true},
+	{Key: KeepWitnesses, safer: larger, looser: larger},
+	{Key: Quota, safer: higherLimit, looser: higherLimit},
 	{Key: queueJobs, safer: larger, partner: tenantJobs},
 	{Key: tenantJobs, safer: larger, partner: queueJobs},
 	{Key: "limits.queue_wait", safer: larger},
@@ -63,8 +63,8 @@ var All = []Setting{
 	{Key: "limits.gpu_repeat_every", safer: moreOften},
 	{Key: "limits.wait_for_worker", safer: longerWait},
 	{Key: "limits.pool_worker_timeout", safer: larger},
-	{Key: "devices.time_limit", safer: larger, PerNode: true},
-	{Key: "devices.circuit_time_limit", safer: longerCircuits, PerNode: true},
+	{Key: "devices.time_limit", safer: larger, looser: larger},
+	{Key: "devices.circuit_time_limit", safer: longerCircuits, looser: higherLimit},
 	{Key: lease, safer: larger, Max: uint64(leaseMax), partner: heartbeat},
 	{Key: heartbeat, safer: smaller, Max: uint64(heartbeatMax), partner: lease},
 	{Key: MinVersion, safer: larger, Founding: true, Elsewhere: "use 'rpp-node cluster min-version'"},
@@ -83,7 +83,16 @@ func Named(key string) *Setting {
 // Safer reports whether a is safer than b. Two different values may both be no safer than the other.
 func (s *Setting) Safer(a, b uint64) bool { return s.safer(a, b) }
 
-// order reports whether a is safer than b.
+// AllowsOwnLimit reports whether a node may limit its own disk or devices more strictly than the cluster does.
+func (s *Setting) AllowsOwnLimit() bool { return s.looser != nil }
+
+// IsOwnLimit reports whether a node applies its own value to itself instead of the cluster's value. An own limit is
+// stricter than the cluster's value, affects no other node, and ends once a command has set or reset the setting.
+func (s *Setting) IsOwnLimit(own, cluster uint64, overridden bool) bool {
+	return s.AllowsOwnLimit() && !overridden && s.looser(cluster, own)
+}
+
+// order reports whether a ranks above b.
 type order func(a, b uint64) bool
 
 func larger(a, b uint64) bool  { return a > b }

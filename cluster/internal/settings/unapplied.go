@@ -27,8 +27,8 @@ func (s *Setting) Remedy(value string) string {
 	return fmt.Sprintf("run 'rpp-node cluster settings set %s %s'", s.Key, value)
 }
 
-// Unapplied describes the values in a node's configuration file that will not apply, as far as the node can know while
-// it is stopped. omitted lists the keys that the file lacks. known has the values that the node last knew to apply, and
+// Unapplied describes the values in a node's configuration file that will not apply to the cluster, as far as the node can
+// know while it is stopped. omitted lists the keys that the file lacks. known has the values that the node last knew to apply, and
 // may lack any key.
 func Unapplied(c config.Config, omitted []string, known Applied) (warnings []string) {
 	for _, s := range All {
@@ -43,6 +43,8 @@ func Unapplied(c config.Config, omitted []string, known Applied) (warnings []str
 			why = "a cluster supports at most " + s.MaxText()
 		case !isKnown || !s.Contradicts(inFile, applied) || outrankedDefault:
 			continue
+		case s.IsOwnLimit(inFile, applied, known.IsOverridden(s.Key)):
+			why = fmt.Sprintf("the cluster has %s; this node applies its own limit to itself until a command sets the key", s.Text(applied))
 		default:
 			why = fmt.Sprintf("the cluster has %s, and a file does not change it; to change it, %s", s.Text(applied), s.Remedy(s.Text(inFile)))
 		}

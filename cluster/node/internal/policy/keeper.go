@@ -45,6 +45,9 @@ func (k *Keeper) Applied() (a settings.Applied) {
 // Config returns this voter's configuration with the cluster's values in place of its own.
 func (k *Keeper) Config() config.Config { return k.Applied().Values.Over(k.Self.Config) }
 
+// OwnConfig is like Config, but keeps this voter's own limits.
+func (k *Keeper) OwnConfig() config.Config { return k.Own.configUnder(k.Applied()) }
+
 // FirstCommands returns the commands that give a new cluster the values of this voter's file.
 func (k *Keeper) FirstCommands() (commands []fsm.Command) {
 	k.Machine.View(func(s *fsm.State) {

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fsm"
@@ -112,6 +114,10 @@ func (c *cluster) ProposeAs(_ context.Context, _ string, command fsm.Command) (*
 func (c *cluster) StepAs(ctx context.Context, who string, command fsm.Command, _ fsm.AuditNote) (*fsm.Result, error) {
 	c.audited++
 	return c.ProposeAs(ctx, who, command)
+}
+
+func (c *cluster) Finish(ctx context.Context, _ api.Caller, command fsm.Command, note fsm.AuditNote, _ proto.Message) (*fsm.Result, error) {
+	return c.StepAs(ctx, "operator", command, note)
 }
 
 func (c *cluster) RecordAs(_, _, _ string, _ ...string) { c.audited++ }

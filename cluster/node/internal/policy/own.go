@@ -32,7 +32,12 @@ func OpenOwn(s *self.Self) *Own {
 	own := &Own{self: s, configured: settings.Of(c)}
 	own.saved, _ = settings.LoadApplied(s.Disk, s.Dir) // The leader's next answer replaces a missing or damaged file.
 	own.applied = own.saved
-	own.proposal = own.describeFile()
+	kept, err := settings.KeptLimits(s.Disk, s.Dir, s.OmittedKeys, own.saved)
+	if err != nil {
+		s.Log.Warn("cannot save this voter's own limits, so add them to its configuration file", "error", err)
+	}
+	maps.Copy(own.configured, kept)
+	own.proposal = own.describeFile(kept)
 	if err := settings.ForgetEdits(s.Disk, s.Dir); err != nil {
 		s.Log.Warn("cannot empty an earlier release's record of the settings, so do not downgrade this voter", "error", err)
 	}
@@ -40,10 +45,13 @@ func OpenOwn(s *self.Self) *Own {
 }
 
 // describeFile reports the cluster's value for a key that the file lacks. The default would look like a request to a
-// migration, and to a leader of the previous release.
-func (own *Own) describeFile() *internalv1.SettingsProposal {
+// migration, and to a leader of the previous release. A kept limit counts as a line of the file.
+func (own *Own) describeFile(kept settings.Values) *internalv1.SettingsProposal {
 	p := &internalv1.SettingsProposal{Values: maps.Clone(own.configured), Unproposed: settings.Values{}}
 	for _, s := range settings.All {
+		if _, isKept := kept[s.Key]; isKept {
+			continue
+		}
 		if slices.Contains(own.self.OmittedKeys, s.Key) {
 			p.Omitted = append(p.Omitted, s.Key)
 			if value, known := own.saved.Values[s.Key]; known && !s.Founding {
@@ -66,18 +74,26 @@ func (own *Own) Applied() settings.Applied {
 	return own.applied
 }
 
-// Config returns the configuration with the limits that this node applies to its own disk and devices. They are those
-// of its file, unless a command has set them. A voter takes a limit that its file lacks from the cluster.
-func (own *Own) Config() config.Config {
-	applied, values := own.Applied(), maps.Clone(own.configured)
+// Config returns the configuration that this node applies to its own disk and devices: the cluster's values, except for
+// the node's own limits.
+func (own *Own) Config() config.Config { return own.configUnder(own.Applied()) }
+
+func (own *Own) configUnder(cluster settings.Applied) config.Config {
+	values := maps.Clone(own.configured)
 	for _, s := range settings.All {
-		inherited := own.self.Role == identity.Voter && slices.Contains(own.proposal.Omitted, s.Key)
-		isOwn := s.PerNode && !applied.IsOverridden(s.Key) && !inherited
-		if value, known := applied.Values[s.Key]; known && !isOwn {
+		if value, known := cluster.Values[s.Key]; known && !own.hasOwnLimit(&s, cluster) {
 			values[s.Key] = value
 		}
 	}
 	return values.Over(own.self.Config)
+}
+
+func (own *Own) hasOwnLimit(s *settings.Setting, cluster settings.Applied) bool {
+	overridden := cluster.IsOverridden(s.Key)
+	if own.self.Role != identity.Voter { // Each grant has the cluster's limit, and the worker applies the shorter one.
+		return s.AllowsOwnLimit() && !overridden
+	}
+	return !slices.Contains(own.proposal.Omitted, s.Key) && s.IsOwnLimit(own.configured[s.Key], cluster.Values[s.Key], overridden)
 }
 
 // Learn notes the values that apply, which must not be modified afterwards. A leader of an older release tells none.

@@ -35,12 +35,13 @@ func (k *Keeper) SetSetting(ctx context.Context, caller api.Caller, req *rppv1.S
 		return nil, err
 	}
 	former := l.applied.Values[s.Key]
-	if value == former && l.applied.IsOverridden(s.Key) != req.ToDefault {
+	endsOverride := req.ToDefault && !s.AllowsOwnLimit() // Otherwise the nodes' own limits would replace the default.
+	if value == former && l.applied.IsOverridden(s.Key) != endsOverride {
 		return &rppv1.SetSettingResponse{Setting: l.describe(s), Former: s.Text(former)}, nil
 	}
 
 	p := k.planChange(s, former, value)
-	command := &fsm.OverrideSetting{Setting: fsm.Setting{Key: s.Key, Value: value}, Reset: req.ToDefault}
+	command := &fsm.OverrideSetting{Setting: fsm.Setting{Key: s.Key, Value: value}, Reset: endsOverride}
 	command.Header = fsm.Header{NowMS: k.Self.Now().UnixMilli(), Actor: commit.Actor(caller)}
 	resp := &rppv1.SetSettingResponse{
 		Setting: l.after(command).describe(s), Former: s.Text(former), DeletedProofs: uint32(p.proofs), DeletedJobs: uint32(p.jobs),

@@ -13,6 +13,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/health"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
@@ -35,7 +36,9 @@ type settingsListCmd struct{ remote.Flags }
 
 func (c *settingsListCmd) Help() string {
 	return "The origin is 'command' if an operator has set the value, 'file' if the cluster has taken it from a configuration file " +
-		"when it was founded or upgraded, and otherwise 'default'.\n\nExamples:\n" +
+		"when it was founded or upgraded, and otherwise 'default'.\n\nA node's file can give that node its own, stricter limit for " +
+		"store.quota, store.keep_witnesses, devices.time_limit and devices.circuit_time_limit, until a command sets or resets the key. " +
+		"The notes below the table name the voters that apply such a limit.\n\nExamples:\n" +
 		"  rpp-node cluster settings --data a\n  rpp-node cluster settings --data a --json"
 }
 
@@ -79,6 +82,12 @@ func printSettings(w io.Writer, list []*rppv1.Setting) error {
 	var notes []string
 	for _, s := range list {
 		t.Row(s.Key, s.Value, s.DefaultValue, s.Origin, strings.Join(append(byVoter(s.Differing), byVoter(s.Excessive)...), ", "))
+		if own := health.OwnLimits(s); own != "" {
+			notes = append(notes, s.Key+": "+own)
+		}
+		if strings.HasPrefix(s.Key, "devices.") && s.SetBy == "" {
+			notes = append(notes, s.Key+": until a command sets it, a worker applies its own limit if that is shorter")
+		}
 		if s.Maximum != "" {
 			notes = append(notes, s.Key+": a cluster supports at most "+s.Maximum)
 		}

@@ -27,7 +27,8 @@ type settingsSetCmd struct {
 }
 
 func (c *settingsSetCmd) Help() string {
-	return "The value applies at once, and lasts until it is set again or reset. A change that would delete proofs within an hour " +
+	return "The value applies at once, and lasts until it is set again or reset. It also replaces every node's own limit for the key. " +
+		"A change that would delete proofs within an hour " +
 		"needs --yes. Under dual control, a shorter retention and a lower security floor need approval.\n\nExamples:\n" +
 		"  rpp-node cluster settings set limits.tenant_jobs 5000 --data a\n" +
 		"  rpp-node cluster settings set store.keep_proofs 7d --dry-run --data a\n" +
@@ -41,7 +42,8 @@ func (c *settingsSetCmd) Run(e *cli.Env) error {
 type settingsResetCmd struct{ settingChange }
 
 func (c *settingsResetCmd) Help() string {
-	return "The setting gets its default, whatever the configuration files have. Confirmation and approval are as for 'set'.\n\n" +
+	return "The setting gets its default, whatever the configuration files have. The default also replaces every node's own limit for the key. " +
+		"Confirmation and approval are as for 'set'.\n\n" +
 		"Example:\n  rpp-node cluster settings reset limits.tenant_jobs --data a"
 }
 

@@ -33,7 +33,8 @@ func (c *BackupCmd) Help() string {
 		"circuits. It is not encrypted, so only its owner can read the file. It never contains witnesses or private keys. With " +
 		"--without-proofs, it has only the proofs that histories and unfinished aggregations need.\n\nThe command checks the digest of everything that it " +
 		"downloads, and replaces the file only when the backup is finished. Without --overwrite, it replaces only a " +
-		"backup of the same cluster that is neither later nor more complete. It takes a proof or a circuit that the cluster has lost " +
+		"backup of the same cluster that is neither later nor more complete. After a recovery or a restore, it therefore keeps " +
+		"a backup with unfetched proofs that the cluster lacks, until they expire. It takes a proof or a circuit that the cluster has lost " +
 		"from that backup, and warns of each one that is still missing. Check a stored copy with 'rpp-node cluster verify-backup'.\n\nWithout a leader, --stale writes " +
 		"everything in one voter's log, and says what the backup may lack. It changes nothing in a stopped voter's directory. " +
 		"If a majority of the voters is lost, 'rpp-node recover' rebuilds the cluster from a backup, root.sealed and its passphrase.\n\nExamples:\n  rpp-node " +
