@@ -24,7 +24,7 @@ import (
 // keys. A client would repeat a failed call, and so rotate twice.
 func TestCommittedRotationSucceeds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		id := keys.Wanted(&circuit.Families()[0], 1)[0]
+		id := keys.Wanted(&circuit.Families()[0], fsm.CommandVersion)[0]
 		family := id.Family
 		_, w := start(t, 1, 0)
 		n := w.leader()
@@ -61,7 +61,7 @@ func TestRotationDoesNotHoldUpSubmits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, w := start(t, 1, 0)
 		n := w.leader()
-		id := keys.Wanted(&circuit.Families()[0], 1)[0]
+		id := keys.Wanted(&circuit.Families()[0], fsm.CommandVersion)[0]
 		first, err := n.services.keys.EnsureKey(t.Context(), id)
 		check(t, err)
 		rotate := &fsm.RotateKeys{Family: id.Family, Epoch: first.Epoch + 1, GraceUntilMS: w.now().Add(time.Hour).UnixMilli()}
