@@ -186,11 +186,11 @@ func TestVoterThatMissedADeletionDeletesTheWitness(t *testing.T) {
 	v.state, err = fsm.ReadSnapshot(&snapshot)
 	v.must(err)
 	v.pass(jobWait - pauseMax)
-	if v.collect(); !v.collector.dueSoon {
+	if v.collect(); !v.collector.dueSoon.Load() {
 		t.Error("the next round may come more than three minutes after the deletion")
 	}
 	v.wantDeletedAfter("the witness", deleted, pauseMax)
-	if !v.has(kept) || v.collector.dueSoon {
+	if !v.has(kept) || v.collector.dueSoon.Load() {
 		t.Error("the other witness is deleted, or the rounds stay frequent")
 	}
 }

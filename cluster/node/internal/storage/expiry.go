@@ -40,7 +40,7 @@ func (ex *Expiry) Run(ctx context.Context) {
 		ex.Machine.View(func(s *fsm.State) { keepMS = s.Configuration().RetentionMS })
 		now := ex.Self.Now()
 		pause := roundPause(time.Duration(keepMS) * time.Millisecond)
-		if ex.Retention.dueSoon {
+		if ex.Retention.dueSoon.Load() {
 			pause = pauseMin
 		}
 		if now.Sub(last).Abs() < pause {

@@ -42,7 +42,7 @@ type Retention struct {
 	heldUntilMS atomic.Int64
 	uses        map[artifact.Digest]use
 	// dueSoon says that a witness without a job is about to become due, so the next round must come early.
-	dueSoon bool
+	dueSoon atomic.Bool
 }
 
 // use is what the jobs in the state have told about an artifact.
@@ -149,7 +149,7 @@ func (c *Retention) plan(r Round, spared func(artifact.Digest) bool) ([]artifact
 	}
 	var keepJobs time.Duration
 	r.View(func(s *fsm.State) { keepJobs = time.Duration(s.Configuration().RetentionMS) * time.Millisecond })
-	c.dueSoon = false
+	c.dueSoon.Store(false)
 	var pinned, postdated []artifact.Info
 	kept := map[artifact.Digest]use{}
 	plans, err := r.Store.Plans(r.Now, func(info artifact.Info) bool {
@@ -164,7 +164,9 @@ func (c *Retention) plan(r Round, spared func(artifact.Digest) bool) ([]artifact
 		isDue := due(r, info.Kind, put, isPinned, u)
 		if !isDue && info.Kind == artifact.Witness && !circuits[info.Digest] && u.hasLostJob(r.Now, put, keepJobs) {
 			isDue = r.Now.Sub(put) >= jobWait
-			c.dueSoon = c.dueSoon || !isDue && r.Now.Sub(put) >= jobWait-pauseMax && !spared(info.Digest)
+			if !isDue && r.Now.Sub(put) >= jobWait-pauseMax && !spared(info.Digest) {
+				c.dueSoon.Store(true)
+			}
 		}
 		if spared(info.Digest) || !isDue {
 			if u.seenMS != 0 && (isPinned || time.UnixMilli(u.endedMS).Sub(put) > settle) {
