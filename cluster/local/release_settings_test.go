@@ -15,6 +15,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/testenv"
 )
@@ -64,7 +65,11 @@ func TestUpgradeKeepsTheLongestRetention(t *testing.T) {
 			w.awaitRetention(ctx, t, "the new leader keeps it", longest)
 
 			poll.Until(ctx, t, "the cluster is finalised", poll.DefaultLimit, func() error {
-				_, err := w.op.Cluster.Finalise(ctx, connect.NewRequest(&rppv1.FinaliseRequest{}))
+				// The call finalises only the version that every voter has announced so far.
+				resp, err := w.op.Cluster.Finalise(ctx, connect.NewRequest(&rppv1.FinaliseRequest{}))
+				if err == nil && resp.Msg.LogVersion != fsm.CommandVersion {
+					err = fmt.Errorf("the log version is %d", resp.Msg.LogVersion)
+				}
 				return err
 			})
 			w.awaitRetention(ctx, t, "every voter reports", longest)
