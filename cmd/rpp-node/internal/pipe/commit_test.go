@@ -102,8 +102,12 @@ func TestSetUpSendsTheCommitmentAndKeepsTheKey(t *testing.T) {
 
 // withSalts returns a hiding job whose preprocessed rows have salts.
 func withSalts(logRows, prepWidth, logBlowup int) *job {
+	return addSalts(newJobWithKey(logRows, 3, prepWidth, 0, logBlowup, system.Hiding{RandomCodewords: 4}))
+}
+
+// addSalts gives salts to all trees of a hiding job.
+func addSalts(j *job) *job {
 	const salt = 5
-	j := newJobWithKey(logRows, 3, prepWidth, 0, logBlowup, system.Hiding{RandomCodewords: 4})
 	protocol := j.sys.Protocol()
 	protocol.Hiding.Salt, protocol.Hiding.FoldSalt = salt, salt
 	j.sys = must(system.NewCustom(j.sys.Circuit, j.sys.Ext, j.sys.Hash, j.sys.FRI, protocol))

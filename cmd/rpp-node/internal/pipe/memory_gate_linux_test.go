@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"rpp-node/cluster/test/poll"
+	"rpp-node/prover/device"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/system"
 	"rpp-node/prover/testenv"
@@ -33,12 +34,14 @@ func TestEngineMemoryGate(t *testing.T) {
 	if testenv.FullSize(t) {
 		log = 16
 	}
+	hiding := addSalts(newJobWith(log-1, 20, 0, 2, system.Hiding{RandomCodewords: 4}))
+	must(proving.NewCustom(hiding.sys, device.NewCPU(1))).Release() // This gives the system its preprocessed commitment.
 	for name, jobs := range map[string][]*job{
 		"wide":  {newJobWith(log, 160, 0, 2, plain)},
 		"small": {newJobWith(13, 60, 0, 2, plain), newJobWith(14, 2, 0, 1, plain)},
 		"mixed": {
 			newJobWithKey(log, 8, 40, 0, 2, plain), newJobWithKey(log, 8, 128, 0, 2, plain), newJobWith(log+2, 2, 0, 1, plain),
-			newJobWith(log-1, 20, 0, 2, system.Hiding{RandomCodewords: 4}),
+			hiding,
 		},
 	} {
 		limit := proving.CustomFootprint(jobs[0].sys, jobs[0].st, 2, false).Peak * 9 / 4
