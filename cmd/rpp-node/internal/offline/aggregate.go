@@ -99,7 +99,8 @@ func (c *AggregateCmd) Run(e *cli.Env, ctx *kong.Context) error {
 		return err
 	}
 	r := madeAggregate{Nodes: nodes, ProveMS: output.MillisSince(start), PeakBytes: host.PeakMemory()}
-	if r.AggregateResult, err = CheckMadeAggregate(job.Set, file); err != nil {
+	r.AggregateResult, err = CheckMadeAggregate(job.Set, file)
+	if err != nil {
 		return err
 	}
 	if err := c.write(e, job, r.Verified.File, file); err != nil {

@@ -169,7 +169,8 @@ func (c *interopVerifyCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	if k.Sys.Accepted, err = c.Accepted(); err != nil {
+	k.Sys.Accepted, err = c.Accepted()
+	if err != nil {
 		return err
 	}
 	st := &verifier.Statement{LogHeights: in.LogHeights, Publics: in.Publics}

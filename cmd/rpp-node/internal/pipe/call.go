@@ -86,7 +86,8 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 	if q.seed != nil {
 		defer clear(q.seed[:])
 	}
-	if q.accepted, err = weakness.Parse(slices.Concat(q.acceptWeaknesses, c.AcceptWeaknesses)); err != nil {
+	q.accepted, err = weakness.Parse(slices.Concat(q.acceptWeaknesses, c.AcceptWeaknesses))
+	if err != nil {
 		return 0, nil, err
 	}
 	if (q.submits() || q.action == actionCollect) && c.Cluster == nil {

@@ -131,7 +131,9 @@ func (c *historiesFetchCmd) Run(e *cli.Env, line *kong.Context) error {
 		if err != nil {
 			return err
 		}
-		if r.out, r.items = c.Out, &c.ItemsFlags; seal != "" {
+		r.out = c.Out
+		r.items = &c.ItemsFlags
+		if seal != "" {
 			return r.submit(ctx, &rppv1.SubmitAggregationRequest{Tenant: c.Tenant, Seal: seal, Inputs: []*rppv1.AggregationInput{{Job: h.Head.Id}}})
 		}
 		stated, err := r.fetch(ctx, h.Head.Id)
