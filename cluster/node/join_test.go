@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
+	"crypto/x509"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -24,6 +25,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/trust"
 	"rpp-node/cluster/test/poll"
 )
 
@@ -205,6 +207,39 @@ func TestFoundedBeforeOthersJoin(t *testing.T) {
 		if v := n.view.LogVersion(); v != fsm.CommandVersion {
 			t.Errorf("version %d of the log is in force, want %d", v, fsm.CommandVersion)
 		}
+	})
+}
+
+// A script can join a voter, remove it and join another before the founder's first round of upkeep. The removal
+// exposes the issuer, so the second voter accepts only the voters that its first trust record lists.
+func TestEarlyVoterAcceptsTheFounderAfterARemoval(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := found(t).open("voter-1")
+		for !n.Leading() {
+			time.Sleep(time.Millisecond)
+		}
+		joinVoter := func(name string) *internalv1.JoinResponse {
+			made, err := n.services.access.CreateToken(t.Context(), api.Caller{}, &rppv1.CreateTokenRequest{Role: "voter"})
+			check(t, err)
+			_, key, err := ed25519.GenerateKey(rand.Reader)
+			check(t, err)
+			csr, err := identity.NewCSR(key)
+			check(t, err)
+			joined, err := n.services.admission.Join(t.Context(), api.Caller{}, &internalv1.JoinRequest{
+				Token: made.Token, Csr: csr, IssuerCsr: csr, TakesIssuerKey: true, Name: name, ApiAddress: name + ":7400",
+			})
+			check(t, err)
+			return joined
+		}
+		joinVoter("b")
+		_, err := n.services.members.Remove(t.Context(), api.Caller{}, &rppv1.RemoveRequest{Node: "b", Force: true})
+		check(t, err)
+		record := trust.New(joinVoter("c").Trust)
+		chain, err := x509.ParseCertificates(slices.Concat(n.identity.Keeper.Certificate().Certificate...))
+		check(t, err)
+		founder, err := n.identity.Trust.Server(chain)
+		check(t, err)
+		check(t, record.Decide(founder, false).Err(founder))
 	})
 }
 

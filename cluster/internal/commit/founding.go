@@ -8,14 +8,15 @@ import (
 	"rpp-node/cluster/fsm"
 )
 
-// FinaliseFounding enables this software's log version in a new cluster that has no members yet, and so cannot have a
-// voter with older software. It also stores the cluster's first settings, so that they precede every member and job. It
-// returns false if the call must be repeated.
-func (l *Log) FinaliseFounding(ctx context.Context) bool {
+// Founded enables this software's log version in a new cluster that has no members yet, and so cannot have a voter with
+// older software. It also stores the cluster's first settings, so that they precede every member and job. After an
+// error, the call must be repeated. Call it before adding a member: a cluster that has members but no log version is
+// treated as a cluster of an earlier software version.
+func (l *Log) Founded(ctx context.Context) error {
 	var founded bool // A recovery may have removed every member.
 	l.Machine.View(func(s *fsm.State) { founded = len(s.Members()) > 0 || s.RecoveredMS() != 0 })
 	if founded {
-		return true
+		return nil
 	}
 	commands := []fsm.Command{&fsm.Finalise{Version: fsm.CommandVersion}}
 	if l.FirstMinVersion > 1 {
@@ -26,17 +27,8 @@ func (l *Log) FinaliseFounding(ctx context.Context) bool {
 	}
 	for _, c := range commands {
 		if l.Try(ctx, c) == nil {
-			return false
+			return fault.New(fault.CodeStarting, "the cluster is still being initialised").After(time.Second)
 		}
-	}
-	return true
-}
-
-// Founded returns an error until the founding is finalised. Call it before adding a member: a cluster that has
-// members but no log version is treated as a cluster of an earlier software version.
-func (l *Log) Founded(ctx context.Context) error {
-	if !l.FinaliseFounding(ctx) {
-		return fault.New(fault.CodeStarting, "the cluster is still being initialised").After(time.Second)
 	}
 	return nil
 }

@@ -50,10 +50,12 @@ func (adm *Admission) Join(ctx context.Context, _ api.Caller, req *internalv1.Jo
 	if !role.Node() {
 		name = view.UserName(role, c.id)
 	}
-	if err := adm.makePlace(ctx, c); err != nil {
+	// The newcomer's first trust record must list this voter. After a removal or a recovery, the newcomer would
+	// otherwise refuse the only node that can give it a later record.
+	if err := adm.Manager.registerSelf(ctx); err != nil {
 		return nil, err
 	}
-	if err := adm.Commit.Founded(ctx); err != nil {
+	if err := adm.makePlace(ctx, c); err != nil {
 		return nil, err
 	}
 	who := "rpp://" + adm.Self.Cluster + "/newcomer/" + c.id.String()

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/certs"
@@ -14,7 +15,7 @@ import (
 
 // UpdateMembers brings the members' records in the replicated state up to date with their reports.
 func (mgr *Manager) UpdateMembers(ctx context.Context, now time.Time) {
-	mgr.registerSelf(ctx)
+	_ = mgr.registerSelf(ctx) // The next round tries again.
 	mgr.updateRecords(ctx, now)
 	mgr.updateOperators(ctx, now)
 }
@@ -26,25 +27,29 @@ func (mgr *Manager) UpdateVoters(ctx context.Context, now time.Time) {
 	mgr.announceVersions(ctx, now)
 }
 
-// registerSelf adds the founder, which joined without a token, as a member. It also updates this node's member
-// record when its addresses or its version change.
-func (mgr *Manager) registerSelf(ctx context.Context) {
+// registerSelf adds a founder or a recovered voter, which has joined without a token, as a member. It also updates this
+// node's member record when its addresses or its version change. It returns an error if the node is not a member yet.
+func (mgr *Manager) registerSelf(ctx context.Context) error {
 	var m *fsm.Member
 	mgr.Machine.View(func(s *fsm.State) { m, _ = s.Member(mgr.Self.ID) })
 	if m != nil && m.APIAddress == mgr.Self.APIAddress && m.GossipAddress == mgr.Self.GossipAddress && m.Version == mgr.Self.Version {
-		return
+		return nil
 	}
 	if m == nil {
-		if !mgr.Commit.FinaliseFounding(ctx) {
-			return
+		if err := mgr.Commit.Founded(ctx); err != nil {
+			return err
 		}
 		mgr.registerOperator(ctx)
 	}
 	mgr.reassignAddress(ctx, mgr.Self.ID, fsm.RoleVoter, mgr.Self.APIAddress)
-	mgr.Commit.Try(ctx, &fsm.PutMember{
+	stored := mgr.Commit.Try(ctx, &fsm.PutMember{
 		NodeID: mgr.Self.ID, Name: mgr.Self.Name, Role: fsm.RoleVoter, PublicKey: fsm.SPKI(certs.PublicKey(mgr.Self.Key)),
 		APIAddress: mgr.Self.APIAddress, GossipAddress: mgr.Self.GossipAddress, Version: mgr.Self.Version,
 	})
+	if m == nil && stored == nil {
+		return fault.New(fault.CodeStarting, "node %s has not registered itself as a member yet", mgr.Self.Name).After(time.Second)
+	}
+	return nil
 }
 
 // registerOperator makes the first operator a member, like the users who join with a token. Only members may renew

@@ -13,7 +13,6 @@ import (
 // Committer writes commands to the replicated log, and makes reads consistent. commit.Log implements it.
 type Committer interface {
 	CatchUp(ctx context.Context) error
-	FinaliseFounding(ctx context.Context) bool
 	Finish(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.AuditNote, answer proto.Message) (*fsm.Result, error)
 	Founded(ctx context.Context) error
 	Linearize(ctx context.Context) error
