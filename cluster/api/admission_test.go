@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -30,7 +29,7 @@ func TestBodyBytesAreBounded(t *testing.T) {
 	n.backend.gate = make(chan struct{})
 	client := w.client(identity.Validator, "one", n)
 	big := func() error {
-		_, err := client.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Witness: make([]byte, 2<<20)}))
+		_, err := client.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: "pruning", Witness: make([]byte, 2<<20)})
 		return err
 	}
 	first := make(chan error)
@@ -139,7 +138,7 @@ func TestWitnessOfTheGreatestSizePasses(t *testing.T) {
 	w, n := solo(t)
 	client := w.client(identity.Validator, "one", n)
 	for size, code := range map[int]fault.Code{WitnessBytesMax: "", WitnessBytesMax + 1: fault.CodeTooBig} {
-		_, err := client.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Witness: make([]byte, size)}))
+		_, err := client.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: "pruning", Witness: make([]byte, size)})
 		if code == "" && err != nil {
 			t.Error(err)
 		} else if code != "" {
@@ -158,7 +157,7 @@ func TestStreamsOfOneCaller(t *testing.T) {
 	var ends sync.WaitGroup
 	watch := func(client *Client) {
 		ends.Go(func() { // the call returns with the first message, or with ctx
-			if s, err := client.Jobs.Watch(ctx, connect.NewRequest(&rppv1.WatchRequest{Id: digest(1)})); err == nil {
+			if s, err := client.Jobs.Watch(ctx, &rppv1.WatchRequest{Id: digest(1)}); err == nil {
 				s.Close()
 			}
 		})

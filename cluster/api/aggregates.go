@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/aggregate"
@@ -39,19 +37,19 @@ type HistoryRewinder interface {
 // backend. The last argument of resolveTenant says whether the request must end up with a tenant.
 type aggregateService struct{ s *Server }
 
-func (a aggregateService) Submit(ctx context.Context, req *connect.Request[rppv1.SubmitAggregationRequest]) (*connect.Response[rppv1.SubmitAggregationResponse], error) {
+func (a aggregateService) Submit(ctx context.Context, req *rppv1.SubmitAggregationRequest) (*rppv1.SubmitAggregationResponse, error) {
 	return handleUnary(ctx, a.s, req, func(r *rppv1.SubmitAggregationRequest) error {
 		return firstError(checkSubmitAggregation(r), resolveTenant(ctx, &r.Tenant, true))
 	}, a.s.Aggregates.Submit)
 }
 
-func (a aggregateService) Get(ctx context.Context, req *connect.Request[rppv1.GetAggregationRequest]) (*connect.Response[rppv1.GetAggregationResponse], error) {
+func (a aggregateService) Get(ctx context.Context, req *rppv1.GetAggregationRequest) (*rppv1.GetAggregationResponse, error) {
 	return handleUnary(ctx, a.s, req, func(r *rppv1.GetAggregationRequest) error {
 		return firstError(checkAggregation(r.Tenant, r.Id), resolveTenant(ctx, &r.Tenant, false))
 	}, a.s.Aggregates.Get)
 }
 
-func (a aggregateService) List(ctx context.Context, req *connect.Request[rppv1.ListAggregationsRequest]) (*connect.Response[rppv1.ListAggregationsResponse], error) {
+func (a aggregateService) List(ctx context.Context, req *rppv1.ListAggregationsRequest) (*rppv1.ListAggregationsResponse, error) {
 	return handleUnary(ctx, a.s, req, func(r *rppv1.ListAggregationsRequest) error {
 		r.Limit = cmp.Or(r.Limit, listCountDefault)
 		return firstError(checkListing(r.Tenant, r.State, r.Limit), checkOptionalDigest("job", r.Job),
@@ -59,37 +57,37 @@ func (a aggregateService) List(ctx context.Context, req *connect.Request[rppv1.L
 	}, a.s.Aggregates.List)
 }
 
-func (a aggregateService) Cancel(ctx context.Context, req *connect.Request[rppv1.CancelAggregationRequest]) (*connect.Response[rppv1.CancelAggregationResponse], error) {
+func (a aggregateService) Cancel(ctx context.Context, req *rppv1.CancelAggregationRequest) (*rppv1.CancelAggregationResponse, error) {
 	return handleUnary(ctx, a.s, req, func(r *rppv1.CancelAggregationRequest) error {
 		return firstError(checkAggregation(r.Tenant, r.Id), resolveTenant(ctx, &r.Tenant, false))
 	}, a.s.Aggregates.Cancel)
 }
 
-func (a aggregateService) Import(ctx context.Context, req *connect.Request[rppv1.ImportAggregateRequest]) (*connect.Response[rppv1.ImportAggregateResponse], error) {
+func (a aggregateService) Import(ctx context.Context, req *rppv1.ImportAggregateRequest) (*rppv1.ImportAggregateResponse, error) {
 	return handleUnary(ctx, a.s, req, func(r *rppv1.ImportAggregateRequest) error {
 		return firstError(checkImport(r), resolveTenant(ctx, &r.Tenant, true))
 	}, a.s.Aggregates.Import)
 }
 
-func (a aggregateService) ListHistories(ctx context.Context, req *connect.Request[rppv1.ListHistoriesRequest]) (*connect.Response[rppv1.ListHistoriesResponse], error) {
+func (a aggregateService) ListHistories(ctx context.Context, req *rppv1.ListHistoriesRequest) (*rppv1.ListHistoriesResponse, error) {
 	return handleUnary(ctx, a.s, req, func(r *rppv1.ListHistoriesRequest) error {
 		return firstError(checkTenant("tenant", r.Tenant), resolveTenant(ctx, &r.Tenant, false))
 	}, a.s.Aggregates.ListHistories)
 }
 
-func (a aggregateService) GetHistory(ctx context.Context, req *connect.Request[rppv1.GetHistoryRequest]) (*connect.Response[rppv1.GetHistoryResponse], error) {
+func (a aggregateService) GetHistory(ctx context.Context, req *rppv1.GetHistoryRequest) (*rppv1.GetHistoryResponse, error) {
 	return handleUnary(ctx, a.s, req, func(r *rppv1.GetHistoryRequest) error {
 		return firstError(checkHistory(r.Tenant, r.Name), resolveTenant(ctx, &r.Tenant, true))
 	}, a.s.Aggregates.GetHistory)
 }
 
-func (a aggregateService) RemoveHistory(ctx context.Context, req *connect.Request[rppv1.RemoveHistoryRequest]) (*connect.Response[rppv1.RemoveHistoryResponse], error) {
+func (a aggregateService) RemoveHistory(ctx context.Context, req *rppv1.RemoveHistoryRequest) (*rppv1.RemoveHistoryResponse, error) {
 	return handleUnary(ctx, a.s, req, func(r *rppv1.RemoveHistoryRequest) error {
 		return firstError(checkHistory(r.Tenant, r.Name), resolveTenant(ctx, &r.Tenant, true))
 	}, a.s.Aggregates.RemoveHistory)
 }
 
-func (a aggregateService) RewindHistory(ctx context.Context, req *connect.Request[rppv1.RewindHistoryRequest]) (*connect.Response[rppv1.RewindHistoryResponse], error) {
+func (a aggregateService) RewindHistory(ctx context.Context, req *rppv1.RewindHistoryRequest) (*rppv1.RewindHistoryResponse, error) {
 	backend, ok := a.s.Aggregates.(HistoryRewinder)
 	if !ok {
 		return nil, a.s.toWire(ctx, fault.New(fault.CodeVersion, "this server cannot rewind a history"))

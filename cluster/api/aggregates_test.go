@@ -9,8 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
@@ -61,16 +59,16 @@ func TestAggregateCallsStayWithTheirTenant(t *testing.T) {
 	ctx := t.Context()
 	one, operator := w.client(identity.Validator, "one", n).Aggregates, w.client(identity.Operator, "", n).Aggregates
 
-	got, err := one.Get(ctx, connect.NewRequest(&rppv1.GetAggregationRequest{Id: digest(1)}))
-	if err != nil || got.Msg.Aggregation.Tenant != "one" {
+	got, err := one.Get(ctx, &rppv1.GetAggregationRequest{Id: digest(1)})
+	if err != nil || got.Aggregation.Tenant != "one" {
 		t.Errorf("a tenant's Get: %v, %v", got, err)
 	}
-	cancelled, err := one.Cancel(ctx, connect.NewRequest(&rppv1.CancelAggregationRequest{Id: digest(1)}))
-	if err != nil || cancelled.Msg.Aggregation.Tenant != "one" {
+	cancelled, err := one.Cancel(ctx, &rppv1.CancelAggregationRequest{Id: digest(1)})
+	if err != nil || cancelled.Aggregation.Tenant != "one" {
 		t.Errorf("a tenant's Cancel: %v, %v", cancelled, err)
 	}
-	got, err = operator.Get(ctx, connect.NewRequest(&rppv1.GetAggregationRequest{Id: digest(1)}))
-	if err != nil || got.Msg.Aggregation.Tenant != "" {
+	got, err = operator.Get(ctx, &rppv1.GetAggregationRequest{Id: digest(1)})
+	if err != nil || got.Aggregation.Tenant != "" {
 		t.Errorf("an operator's Get: %v, %v", got, err)
 	}
 
@@ -81,16 +79,16 @@ func TestAggregateCallsStayWithTheirTenant(t *testing.T) {
 			t.Errorf("a call for another tenant: %v", err)
 		}
 	}
-	denied(one.Submit(ctx, connect.NewRequest(&rppv1.SubmitAggregationRequest{Tenant: "two", Inputs: inputs})))
-	denied(one.Get(ctx, connect.NewRequest(&rppv1.GetAggregationRequest{Tenant: "two", Id: digest(1)})))
-	denied(one.List(ctx, connect.NewRequest(&rppv1.ListAggregationsRequest{Tenant: "two"})))
-	denied(one.Cancel(ctx, connect.NewRequest(&rppv1.CancelAggregationRequest{Tenant: "two", Id: digest(1)})))
-	denied(one.Import(ctx, connect.NewRequest(&rppv1.ImportAggregateRequest{Tenant: "two", AggregateFile: []byte{1}})))
-	denied(one.ListHistories(ctx, connect.NewRequest(&rppv1.ListHistoriesRequest{Tenant: "two"})))
-	denied(one.GetHistory(ctx, connect.NewRequest(&rppv1.GetHistoryRequest{Tenant: "two", Name: "main"})))
-	denied(one.RemoveHistory(ctx, connect.NewRequest(&rppv1.RemoveHistoryRequest{Tenant: "two", Name: "main"})))
-	denied(one.RewindHistory(ctx, connect.NewRequest(&rppv1.RewindHistoryRequest{Tenant: "two", Name: "main", To: digest(1)})))
-	if _, err := operator.Submit(ctx, connect.NewRequest(&rppv1.SubmitAggregationRequest{Inputs: inputs})); !fault.Is(err, fault.CodeField) {
+	denied(one.Submit(ctx, &rppv1.SubmitAggregationRequest{Tenant: "two", Inputs: inputs}))
+	denied(one.Get(ctx, &rppv1.GetAggregationRequest{Tenant: "two", Id: digest(1)}))
+	denied(one.List(ctx, &rppv1.ListAggregationsRequest{Tenant: "two"}))
+	denied(one.Cancel(ctx, &rppv1.CancelAggregationRequest{Tenant: "two", Id: digest(1)}))
+	denied(one.Import(ctx, &rppv1.ImportAggregateRequest{Tenant: "two", AggregateFile: []byte{1}}))
+	denied(one.ListHistories(ctx, &rppv1.ListHistoriesRequest{Tenant: "two"}))
+	denied(one.GetHistory(ctx, &rppv1.GetHistoryRequest{Tenant: "two", Name: "main"}))
+	denied(one.RemoveHistory(ctx, &rppv1.RemoveHistoryRequest{Tenant: "two", Name: "main"}))
+	denied(one.RewindHistory(ctx, &rppv1.RewindHistoryRequest{Tenant: "two", Name: "main", To: digest(1)}))
+	if _, err := operator.Submit(ctx, &rppv1.SubmitAggregationRequest{Inputs: inputs}); !fault.Is(err, fault.CodeField) {
 		t.Errorf("an operator who names no tenant: %v", err)
 	}
 	if n.backend.count() != before {

@@ -24,8 +24,7 @@ type lossAccepter interface {
 // auditService handles the RPCs of AuditService. It validates each request, and passes it to the Audit backend.
 type auditService struct{ s *Server }
 
-func (a auditService) ReadAudit(ctx context.Context, req *connect.Request[rppv1.ReadAuditRequest], out *connect.ServerStream[rppv1.ReadAuditResponse]) error {
-	r := req.Msg
+func (a auditService) ReadAudit(ctx context.Context, r *rppv1.ReadAuditRequest, out *connect.ServerStream[rppv1.ReadAuditResponse]) error {
 	if err := checkPeriod(r.SinceMs, r.UntilMs); err != nil {
 		return a.s.toWire(ctx, err)
 	}
@@ -35,7 +34,7 @@ func (a auditService) ReadAudit(ctx context.Context, req *connect.Request[rppv1.
 	return a.s.streamError(ctx, a.s.Audit.ReadAudit(ctx, CallerOf(ctx), r, out.Send))
 }
 
-func (a auditService) AcceptLoss(ctx context.Context, req *connect.Request[rppv1.AcceptLossRequest]) (*connect.Response[rppv1.AcceptLossResponse], error) {
+func (a auditService) AcceptLoss(ctx context.Context, req *rppv1.AcceptLossRequest) (*rppv1.AcceptLossResponse, error) {
 	backend, ok := a.s.Audit.(lossAccepter)
 	if !ok {
 		return nil, a.s.toWire(ctx, fault.New(fault.CodeVersion, "this server cannot accept a loss of audit records"))

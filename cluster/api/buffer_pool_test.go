@@ -8,8 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
@@ -70,7 +68,7 @@ func TestSecretBodyOfAnySizeIsWiped(t *testing.T) {
 func TestRefusedOrBrokenUploadLeavesNoWitness(t *testing.T) {
 	w, n := solo(t)
 	witness := bytes.Repeat([]byte{7}, 5*bulkBytesMin)
-	_, err := w.client(identity.Validator, "acme", n).Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "unknown", Witness: witness}))
+	_, err := w.client(identity.Validator, "acme", n).Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: "unknown", Witness: witness})
 	wantFault(t, err, fault.CodeFamily)
 	if _, err := readDeclared(bytes.NewReader(witness), 2*len(witness), &n.buffers); err == nil {
 		t.Error("half of a body was accepted")

@@ -17,9 +17,9 @@ type Capacity interface {
 // capacityService handles the RPCs of CapacityService. It validates each request, and passes it to the Capacity backend.
 type capacityService struct{ s *Server }
 
-func (c capacityService) ReadLoad(ctx context.Context, req *connect.Request[rppv1.ReadLoadRequest], out *connect.ServerStream[rppv1.ReadLoadResponse]) error {
-	if err := checkPeriod(req.Msg.SinceMs, req.Msg.UntilMs); err != nil {
+func (c capacityService) ReadLoad(ctx context.Context, req *rppv1.ReadLoadRequest, out *connect.ServerStream[rppv1.ReadLoadResponse]) error {
+	if err := checkPeriod(req.SinceMs, req.UntilMs); err != nil {
 		return c.s.toWire(ctx, err)
 	}
-	return c.s.streamError(ctx, c.s.Capacity.ReadLoad(ctx, CallerOf(ctx), req.Msg, out.Send))
+	return c.s.streamError(ctx, c.s.Capacity.ReadLoad(ctx, CallerOf(ctx), req, out.Send))
 }

@@ -3,8 +3,6 @@ package api
 import (
 	"context"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 )
@@ -29,13 +27,13 @@ type pieceStore interface {
 // circuitService serves CircuitService.
 type circuitService struct{ s *Server }
 
-func (c circuitService) Register(ctx context.Context, req *connect.Request[rppv1.RegisterCircuitRequest]) (*connect.Response[rppv1.RegisterCircuitResponse], error) {
+func (c circuitService) Register(ctx context.Context, req *rppv1.RegisterCircuitRequest) (*rppv1.RegisterCircuitResponse, error) {
 	return handleUnary(ctx, c.s, req, func(r *rppv1.RegisterCircuitRequest) error {
 		return firstError(checkRegisterCircuit(r), resolveTenant(ctx, &r.Tenant, true))
 	}, c.s.Circuits.Register)
 }
 
-func (c circuitService) StorePiece(ctx context.Context, req *connect.Request[rppv1.StorePieceRequest]) (*connect.Response[rppv1.StorePieceResponse], error) {
+func (c circuitService) StorePiece(ctx context.Context, req *rppv1.StorePieceRequest) (*rppv1.StorePieceResponse, error) {
 	store, ok := c.s.Circuits.(pieceStore)
 	if !ok {
 		return nil, c.s.toWire(ctx, fault.New(fault.CodeVersion, "this server does not store preprocessed values in pieces"))
@@ -45,25 +43,25 @@ func (c circuitService) StorePiece(ctx context.Context, req *connect.Request[rpp
 	}, store.StorePiece)
 }
 
-func (c circuitService) Get(ctx context.Context, req *connect.Request[rppv1.GetCircuitRequest]) (*connect.Response[rppv1.GetCircuitResponse], error) {
+func (c circuitService) Get(ctx context.Context, req *rppv1.GetCircuitRequest) (*rppv1.GetCircuitResponse, error) {
 	return handleUnary(ctx, c.s, req, func(r *rppv1.GetCircuitRequest) error {
 		return firstError(checkRegistration(r.Tenant, r.Fingerprint), resolveTenant(ctx, &r.Tenant, true))
 	}, c.s.Circuits.Get)
 }
 
-func (c circuitService) List(ctx context.Context, req *connect.Request[rppv1.ListCircuitsRequest]) (*connect.Response[rppv1.ListCircuitsResponse], error) {
+func (c circuitService) List(ctx context.Context, req *rppv1.ListCircuitsRequest) (*rppv1.ListCircuitsResponse, error) {
 	return handleUnary(ctx, c.s, req, func(r *rppv1.ListCircuitsRequest) error {
 		return firstError(checkTenant("tenant", r.Tenant), resolveTenant(ctx, &r.Tenant, false))
 	}, c.s.Circuits.List)
 }
 
-func (c circuitService) Remove(ctx context.Context, req *connect.Request[rppv1.RemoveCircuitRequest]) (*connect.Response[rppv1.RemoveCircuitResponse], error) {
+func (c circuitService) Remove(ctx context.Context, req *rppv1.RemoveCircuitRequest) (*rppv1.RemoveCircuitResponse, error) {
 	return handleUnary(ctx, c.s, req, func(r *rppv1.RemoveCircuitRequest) error {
 		return firstError(checkRegistration(r.Tenant, r.Fingerprint), resolveTenant(ctx, &r.Tenant, true))
 	}, c.s.Circuits.Remove)
 }
 
-func (c circuitService) Configure(ctx context.Context, req *connect.Request[rppv1.ConfigureCircuitsRequest]) (*connect.Response[rppv1.ConfigureCircuitsResponse], error) {
+func (c circuitService) Configure(ctx context.Context, req *rppv1.ConfigureCircuitsRequest) (*rppv1.ConfigureCircuitsResponse, error) {
 	return handleUnary(ctx, c.s, req, checkConfigureCircuits, c.s.Circuits.Configure)
 }
 

@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
@@ -44,16 +42,16 @@ func TestCircuitCallsStayWithTheirTenant(t *testing.T) {
 	ctx := t.Context()
 	one, operator := w.client(identity.Validator, "one", n).Circuits, w.client(identity.Operator, "", n).Circuits
 
-	registered, err := one.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{Body: []byte{1}}))
-	if err != nil || registered.Msg.Circuit.Tenant != "one" {
+	registered, err := one.Register(ctx, &rppv1.RegisterCircuitRequest{Body: []byte{1}})
+	if err != nil || registered.Circuit.Tenant != "one" {
 		t.Errorf("a registration without a tenant: %v, %v", registered, err)
 	}
-	own, err := one.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{}))
-	if err != nil || own.Msg.Circuits[0].Tenant != "one" {
+	own, err := one.List(ctx, &rppv1.ListCircuitsRequest{})
+	if err != nil || own.Circuits[0].Tenant != "one" {
 		t.Errorf("a tenant's list: %v, %v", own, err)
 	}
-	all, err := operator.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{}))
-	if err != nil || all.Msg.Circuits[0].Tenant != "" {
+	all, err := operator.List(ctx, &rppv1.ListCircuitsRequest{})
+	if err != nil || all.Circuits[0].Tenant != "" {
 		t.Errorf("an operator's list: %v, %v", all, err)
 	}
 
@@ -64,12 +62,12 @@ func TestCircuitCallsStayWithTheirTenant(t *testing.T) {
 			t.Errorf("a call for another tenant: %v", err)
 		}
 	}
-	denied(one.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{Tenant: "two", Body: []byte{1}})))
-	denied(one.StorePiece(ctx, connect.NewRequest(&rppv1.StorePieceRequest{Tenant: "two", PiecesDigest: digest(1), Data: []byte{1}})))
-	denied(one.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Tenant: "two", Fingerprint: digest(1)})))
-	denied(one.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{Tenant: "two"})))
-	denied(one.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Tenant: "two", Fingerprint: digest(1)})))
-	if _, err := operator.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Fingerprint: digest(1)})); !fault.Is(err, fault.CodeField) {
+	denied(one.Register(ctx, &rppv1.RegisterCircuitRequest{Tenant: "two", Body: []byte{1}}))
+	denied(one.StorePiece(ctx, &rppv1.StorePieceRequest{Tenant: "two", PiecesDigest: digest(1), Data: []byte{1}}))
+	denied(one.Get(ctx, &rppv1.GetCircuitRequest{Tenant: "two", Fingerprint: digest(1)}))
+	denied(one.List(ctx, &rppv1.ListCircuitsRequest{Tenant: "two"}))
+	denied(one.Remove(ctx, &rppv1.RemoveCircuitRequest{Tenant: "two", Fingerprint: digest(1)}))
+	if _, err := operator.Get(ctx, &rppv1.GetCircuitRequest{Fingerprint: digest(1)}); !fault.Is(err, fault.CodeField) {
 		t.Errorf("an operator who names no tenant: %v", err)
 	}
 	if n.backend.count() != before {

@@ -2,6 +2,7 @@ package api
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"io"
 	"math/rand"
@@ -126,10 +127,20 @@ func NewClient(c ClientConfig) *Client {
 	client.Join = internalv1connect.NewJoinServiceClient(httpClient, placeholderURL, options)
 	client.Peer = peerClient{internalv1connect.NewPeerServiceClient(httpClient, placeholderURL, options)}
 	client.Workers = internalv1connect.NewWorkerServiceClient(httpClient, placeholderURL, options)
-	client.Shards = internalv1connect.NewShardServiceClient(httpClient, placeholderURL, options, connect.WithCodec(pieces.Codec{}))
+	client.Shards = internalv1connect.NewShardServiceClient(httpClient, placeholderURL, options, pieces.ReuseBuffers())
 	client.Health = grpchealth.NewClient(httpClient, placeholderURL, options)
 	return client
 }
+
+// WithHeader returns a context whose calls send a header. Only one call at a time may use that context.
+func WithHeader(ctx context.Context, name, value string) context.Context {
+	ctx, call := connect.NewClientContext(ctx)
+	call.RequestHeader().Set(name, value)
+	return ctx
+}
+
+// CloseIdleConnections closes the connections that no call uses.
+func (c *Client) CloseIdleConnections() { c.http.CloseIdleConnections() }
 
 // SetAddresses replaces the list of nodes, and makes the next call go to the first of them.
 func (c *Client) SetAddresses(addresses []string) {
@@ -226,7 +237,7 @@ func (a addressingClient) Do(r *http.Request) (*http.Response, error) {
 	}
 	r.URL.Scheme, r.URL.Host, r.Host = scheme, host, host
 	if current.requestID != "" && r.Header.Get(HeaderRequestID) == "" {
-		r.Header = r.Header.Clone() // The caller may use its request again, for a new call.
+		r.Header = r.Header.Clone() // connect keeps the original.
 		r.Header.Set(HeaderRequestID, current.requestID)
 	}
 	if current.resent {

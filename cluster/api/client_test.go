@@ -66,7 +66,7 @@ func virtual(t *testing.T, a *answers, waitsOnOverload bool, test func(c *Client
 
 func TestClientTriesAgain(t *testing.T) {
 	get := func(c *Client) error {
-		_, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: digest(1)}))
+		_, err := c.Jobs.Get(ctx, &rppv1.GetRequest{Id: digest(1)})
 		return err
 	}
 	send := func(c *Client) error {
@@ -74,7 +74,7 @@ func TestClientTriesAgain(t *testing.T) {
 		return err
 	}
 	token := func(c *Client) error {
-		_, err := c.Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: "worker"}))
+		_, err := c.Cluster.CreateToken(ctx, &rppv1.CreateTokenRequest{Role: "worker"})
 		return err
 	}
 	for _, c := range []struct {
@@ -137,7 +137,7 @@ func TestClientMovesOn(t *testing.T) {
 	}}
 	virtual(t, a, false, func(c *Client) {
 		for range 2 {
-			if _, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: digest(1)})); err != nil {
+			if _, err := c.Jobs.Get(ctx, &rppv1.GetRequest{Id: digest(1)}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -158,7 +158,7 @@ func TestClientGivesUp(t *testing.T) {
 	a := refusing(1<<30, fault.New(fault.CodeNoLeader, "x"))
 	virtual(t, a, false, func(c *Client) {
 		started := time.Now()
-		_, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: digest(1)}))
+		_, err := c.Jobs.Get(ctx, &rppv1.GetRequest{Id: digest(1)})
 		took := time.Since(started)
 		wantFault(t, err, fault.CodeNoLeader)
 		if took > stallLimitDefault || took < stallLimitDefault-2*backoffMax {
@@ -170,7 +170,7 @@ func TestClientGivesUp(t *testing.T) {
 		short, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
 		started = time.Now()
-		_, err = c.Jobs.Get(short, connect.NewRequest(&rppv1.GetRequest{Id: digest(1)}))
+		_, err = c.Jobs.Get(short, &rppv1.GetRequest{Id: digest(1)})
 		wantFault(t, err, fault.CodeNoLeader)
 		if took := time.Since(started); took > time.Second {
 			t.Errorf("gave up after %v", took)
@@ -193,7 +193,7 @@ func TestClientReportsTheAnswerOfTheRunningVoter(t *testing.T) {
 			virtual(t, a, false, func(c *Client) {
 				limited, cancel := context.WithTimeout(ctx, timeout)
 				defer cancel()
-				_, err := c.Jobs.Get(limited, connect.NewRequest(&rppv1.GetRequest{Id: digest(1)}))
+				_, err := c.Jobs.Get(limited, &rppv1.GetRequest{Id: digest(1)})
 				if !fault.Is(err, want) {
 					t.Errorf("after asking %v: %v, want %s", a.asked, err, want)
 				}
@@ -206,7 +206,7 @@ func TestClientWithoutAddresses(t *testing.T) {
 	c := NewClient(ClientConfig{HTTP: &http.Client{}, Rand: mathrand.New(mathrand.NewSource(1))})
 	short, cancel := context.WithTimeout(ctx, 50*time.Millisecond)
 	defer cancel()
-	_, err := c.Jobs.Get(short, connect.NewRequest(&rppv1.GetRequest{Id: digest(1)}))
+	_, err := c.Jobs.Get(short, &rppv1.GetRequest{Id: digest(1)})
 	wantFault(t, err, fault.CodeUnreachable)
 }
 

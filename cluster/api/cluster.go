@@ -15,7 +15,7 @@ import (
 // the Cluster backend, and remove other tenants' data from the answers.
 type clusterService struct{ s *Server }
 
-func (c clusterService) Status(ctx context.Context, req *connect.Request[rppv1.StatusRequest]) (*connect.Response[rppv1.StatusResponse], error) {
+func (c clusterService) Status(ctx context.Context, req *rppv1.StatusRequest) (*rppv1.StatusResponse, error) {
 	return handleUnary(ctx, c.s, req, noCheck[rppv1.StatusRequest], func(ctx context.Context, caller Caller, r *rppv1.StatusRequest) (*rppv1.StatusResponse, error) {
 		res, err := c.s.Cluster.Status(ctx, caller, r)
 		if err != nil {
@@ -24,7 +24,8 @@ func (c clusterService) Status(ctx context.Context, req *connect.Request[rppv1.S
 		// OtherJob is a second job that a scheduling decision mentions, and may belong to another tenant. A node that
 		// forwards this call sends redact.Header if it filters that field itself. A node of an older release does not,
 		// and would pass the field on to its client, because protobuf keeps unknown fields.
-		if caller.Role.Node() && req.Header().Get(redact.Header) == "" {
+		call, _ := connect.CallInfoForHandlerContext(ctx)
+		if caller.Role.Node() && call.RequestHeader().Get(redact.Header) == "" {
 			for _, d := range res.Decisions {
 				d.OtherJob = nil
 			}
@@ -33,7 +34,7 @@ func (c clusterService) Status(ctx context.Context, req *connect.Request[rppv1.S
 	})
 }
 
-func (c clusterService) Members(ctx context.Context, req *connect.Request[rppv1.MembersRequest]) (*connect.Response[rppv1.MembersResponse], error) {
+func (c clusterService) Members(ctx context.Context, req *rppv1.MembersRequest) (*rppv1.MembersResponse, error) {
 	return handleUnary(ctx, c.s, req, noCheck[rppv1.MembersRequest], func(ctx context.Context, caller Caller, r *rppv1.MembersRequest) (*rppv1.MembersResponse, error) {
 		res, err := c.s.Cluster.Members(ctx, caller, r)
 		if err != nil {
@@ -44,7 +45,7 @@ func (c clusterService) Members(ctx context.Context, req *connect.Request[rppv1.
 }
 
 // ListQuarantine returns only the entries of the tenants that the caller may access.
-func (c clusterService) ListQuarantine(ctx context.Context, req *connect.Request[rppv1.ListQuarantineRequest]) (*connect.Response[rppv1.ListQuarantineResponse], error) {
+func (c clusterService) ListQuarantine(ctx context.Context, req *rppv1.ListQuarantineRequest) (*rppv1.ListQuarantineResponse, error) {
 	return handleUnary(ctx, c.s, req, noCheck[rppv1.ListQuarantineRequest], func(ctx context.Context, caller Caller, r *rppv1.ListQuarantineRequest) (*rppv1.ListQuarantineResponse, error) {
 		res, err := c.s.Cluster.ListQuarantine(ctx, caller, r)
 		if err != nil {
@@ -61,22 +62,22 @@ func (c clusterService) ListQuarantine(ctx context.Context, req *connect.Request
 	})
 }
 
-func (c clusterService) Backup(ctx context.Context, req *connect.Request[rppv1.BackupRequest], out *connect.ServerStream[rppv1.BackupResponse]) error {
-	return c.s.streamError(ctx, c.s.Cluster.Backup(ctx, CallerOf(ctx), req.Msg, out.Send))
+func (c clusterService) Backup(ctx context.Context, req *rppv1.BackupRequest, out *connect.ServerStream[rppv1.BackupResponse]) error {
+	return c.s.streamError(ctx, c.s.Cluster.Backup(ctx, CallerOf(ctx), req, out.Send))
 }
 
-func (c clusterService) BackupVoter(ctx context.Context, req *connect.Request[rppv1.BackupVoterRequest], out *connect.ServerStream[rppv1.BackupVoterResponse]) error {
-	if err := checkBackupVoter(req.Msg); err != nil {
+func (c clusterService) BackupVoter(ctx context.Context, req *rppv1.BackupVoterRequest, out *connect.ServerStream[rppv1.BackupVoterResponse]) error {
+	if err := checkBackupVoter(req); err != nil {
 		return c.s.streamError(ctx, err)
 	}
-	return c.s.streamError(ctx, c.s.Cluster.BackupVoter(ctx, CallerOf(ctx), req.Msg, out.Send))
+	return c.s.streamError(ctx, c.s.Cluster.BackupVoter(ctx, CallerOf(ctx), req, out.Send))
 }
 
-func (c clusterService) RecordBackup(ctx context.Context, req *connect.Request[rppv1.RecordBackupRequest]) (*connect.Response[rppv1.RecordBackupResponse], error) {
+func (c clusterService) RecordBackup(ctx context.Context, req *rppv1.RecordBackupRequest) (*rppv1.RecordBackupResponse, error) {
 	return handleUnary(ctx, c.s, req, checkRecordBackup, c.s.Cluster.RecordBackup)
 }
 
-func (c clusterService) Restore(ctx context.Context, in *connect.ClientStream[rppv1.RestoreRequest]) (*connect.Response[rppv1.RestoreResponse], error) {
+func (c clusterService) Restore(ctx context.Context, in *connect.ClientStream[rppv1.RestoreRequest]) (*rppv1.RestoreResponse, error) {
 	var checker restoreChecker
 	res, err := c.s.Cluster.Restore(ctx, CallerOf(ctx), func() (*rppv1.RestoreRequest, error) {
 		if in.Receive() {
@@ -93,65 +94,65 @@ func (c clusterService) Restore(ctx context.Context, in *connect.ClientStream[rp
 	if err != nil {
 		return nil, c.s.toWire(ctx, err)
 	}
-	return connect.NewResponse(res), nil
+	return res, nil
 }
 
-func (c clusterService) RestoreProof(ctx context.Context, req *connect.Request[rppv1.RestoreProofRequest]) (*connect.Response[rppv1.RestoreProofResponse], error) {
+func (c clusterService) RestoreProof(ctx context.Context, req *rppv1.RestoreProofRequest) (*rppv1.RestoreProofResponse, error) {
 	return handleUnary(ctx, c.s, req, func(r *rppv1.RestoreProofRequest) error { return checkDigest("digest", r.Digest) }, c.s.Cluster.RestoreProof)
 }
 
-func (c clusterService) CreateToken(ctx context.Context, req *connect.Request[rppv1.CreateTokenRequest]) (*connect.Response[rppv1.CreateTokenResponse], error) {
+func (c clusterService) CreateToken(ctx context.Context, req *rppv1.CreateTokenRequest) (*rppv1.CreateTokenResponse, error) {
 	return handleUnary(ctx, c.s, req, checkCreateToken, c.s.Cluster.CreateToken)
 }
 
-func (c clusterService) ListTokens(ctx context.Context, req *connect.Request[rppv1.ListTokensRequest]) (*connect.Response[rppv1.ListTokensResponse], error) {
+func (c clusterService) ListTokens(ctx context.Context, req *rppv1.ListTokensRequest) (*rppv1.ListTokensResponse, error) {
 	return handleUnary(ctx, c.s, req, noCheck[rppv1.ListTokensRequest], c.s.Cluster.ListTokens)
 }
 
-func (c clusterService) RevokeToken(ctx context.Context, req *connect.Request[rppv1.RevokeTokenRequest]) (*connect.Response[rppv1.RevokeTokenResponse], error) {
+func (c clusterService) RevokeToken(ctx context.Context, req *rppv1.RevokeTokenRequest) (*rppv1.RevokeTokenResponse, error) {
 	return handleUnary(ctx, c.s, req, checkRevokeToken, c.s.Cluster.RevokeToken)
 }
 
-func (c clusterService) Drain(ctx context.Context, req *connect.Request[rppv1.DrainRequest]) (*connect.Response[rppv1.DrainResponse], error) {
+func (c clusterService) Drain(ctx context.Context, req *rppv1.DrainRequest) (*rppv1.DrainResponse, error) {
 	return handleUnary(ctx, c.s, req, checkDrain, c.s.Cluster.Drain)
 }
 
-func (c clusterService) Remove(ctx context.Context, req *connect.Request[rppv1.RemoveRequest]) (*connect.Response[rppv1.RemoveResponse], error) {
+func (c clusterService) Remove(ctx context.Context, req *rppv1.RemoveRequest) (*rppv1.RemoveResponse, error) {
 	return handleUnary(ctx, c.s, req, checkRemove, c.s.Cluster.Remove)
 }
 
-func (c clusterService) TransferLeadership(ctx context.Context, req *connect.Request[rppv1.TransferLeadershipRequest]) (*connect.Response[rppv1.TransferLeadershipResponse], error) {
+func (c clusterService) TransferLeadership(ctx context.Context, req *rppv1.TransferLeadershipRequest) (*rppv1.TransferLeadershipResponse, error) {
 	return handleUnary(ctx, c.s, req, checkTransferLeadership, c.s.Cluster.TransferLeadership)
 }
 
-func (c clusterService) Snapshot(ctx context.Context, req *connect.Request[rppv1.SnapshotRequest]) (*connect.Response[rppv1.SnapshotResponse], error) {
+func (c clusterService) Snapshot(ctx context.Context, req *rppv1.SnapshotRequest) (*rppv1.SnapshotResponse, error) {
 	return handleUnary(ctx, c.s, req, noCheck[rppv1.SnapshotRequest], c.s.Cluster.Snapshot)
 }
 
-func (c clusterService) Finalise(ctx context.Context, req *connect.Request[rppv1.FinaliseRequest]) (*connect.Response[rppv1.FinaliseResponse], error) {
+func (c clusterService) Finalise(ctx context.Context, req *rppv1.FinaliseRequest) (*rppv1.FinaliseResponse, error) {
 	return handleUnary(ctx, c.s, req, noCheck[rppv1.FinaliseRequest], c.s.Cluster.Finalise)
 }
 
-func (c clusterService) SetSetting(ctx context.Context, req *connect.Request[rppv1.SetSettingRequest]) (*connect.Response[rppv1.SetSettingResponse], error) {
+func (c clusterService) SetSetting(ctx context.Context, req *rppv1.SetSettingRequest) (*rppv1.SetSettingResponse, error) {
 	return handleUnary(ctx, c.s, req, checkSetSetting, c.s.Cluster.SetSetting)
 }
 
-func (c clusterService) SetMinVersion(ctx context.Context, req *connect.Request[rppv1.SetMinVersionRequest]) (*connect.Response[rppv1.SetMinVersionResponse], error) {
+func (c clusterService) SetMinVersion(ctx context.Context, req *rppv1.SetMinVersionRequest) (*rppv1.SetMinVersionResponse, error) {
 	return handleUnary(ctx, c.s, req, noCheck[rppv1.SetMinVersionRequest], c.s.Cluster.SetMinVersion)
 }
 
-func (c clusterService) RequestIssuer(ctx context.Context, req *connect.Request[rppv1.RequestIssuerRequest]) (*connect.Response[rppv1.RequestIssuerResponse], error) {
+func (c clusterService) RequestIssuer(ctx context.Context, req *rppv1.RequestIssuerRequest) (*rppv1.RequestIssuerResponse, error) {
 	return handleUnary(ctx, c.s, req, noCheck[rppv1.RequestIssuerRequest], c.s.Cluster.RequestIssuer)
 }
 
-func (c clusterService) TakeIssuer(ctx context.Context, req *connect.Request[rppv1.TakeIssuerRequest]) (*connect.Response[rppv1.TakeIssuerResponse], error) {
+func (c clusterService) TakeIssuer(ctx context.Context, req *rppv1.TakeIssuerRequest) (*rppv1.TakeIssuerResponse, error) {
 	return handleUnary(ctx, c.s, req, checkTakeIssuer, c.s.Cluster.TakeIssuer)
 }
 
-func (c clusterService) RotateGossipKey(ctx context.Context, req *connect.Request[rppv1.RotateGossipKeyRequest]) (*connect.Response[rppv1.RotateGossipKeyResponse], error) {
+func (c clusterService) RotateGossipKey(ctx context.Context, req *rppv1.RotateGossipKeyRequest) (*rppv1.RotateGossipKeyResponse, error) {
 	return handleUnary(ctx, c.s, req, noCheck[rppv1.RotateGossipKeyRequest], c.s.Cluster.RotateGossipKey)
 }
 
-func (c clusterService) LiftQuarantine(ctx context.Context, req *connect.Request[rppv1.LiftQuarantineRequest]) (*connect.Response[rppv1.LiftQuarantineResponse], error) {
+func (c clusterService) LiftQuarantine(ctx context.Context, req *rppv1.LiftQuarantineRequest) (*rppv1.LiftQuarantineResponse, error) {
 	return handleUnary(ctx, c.s, req, checkLiftQuarantine, c.s.Cluster.LiftQuarantine)
 }

@@ -4,8 +4,6 @@ import (
 	"context"
 	"crypto/ed25519"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
@@ -24,19 +22,19 @@ const approverCountMax = 16
 // controlService serves ControlService.
 type controlService struct{ s *Server }
 
-func (c controlService) GetControl(ctx context.Context, req *connect.Request[rppv1.GetControlRequest]) (*connect.Response[rppv1.GetControlResponse], error) {
+func (c controlService) GetControl(ctx context.Context, req *rppv1.GetControlRequest) (*rppv1.GetControlResponse, error) {
 	return handleUnary(ctx, c.s, req, noCheck[rppv1.GetControlRequest], c.s.Control.GetControl)
 }
 
-func (c controlService) SetApprovers(ctx context.Context, req *connect.Request[rppv1.SetApproversRequest]) (*connect.Response[rppv1.SetApproversResponse], error) {
+func (c controlService) SetApprovers(ctx context.Context, req *rppv1.SetApproversRequest) (*rppv1.SetApproversResponse, error) {
 	return handleUnary(ctx, c.s, req, checkApprovers, c.s.Control.SetApprovers)
 }
 
-func (c controlService) Approve(ctx context.Context, req *connect.Request[rppv1.ApproveRequest]) (*connect.Response[rppv1.ApproveResponse], error) {
+func (c controlService) Approve(ctx context.Context, req *rppv1.ApproveRequest) (*rppv1.ApproveResponse, error) {
 	return handleUnary(ctx, c.s, req, checkApprove, c.s.Control.Approve)
 }
 
-func (c controlService) Reject(ctx context.Context, req *connect.Request[rppv1.RejectRequest]) (*connect.Response[rppv1.RejectResponse], error) {
+func (c controlService) Reject(ctx context.Context, req *rppv1.RejectRequest) (*rppv1.RejectResponse, error) {
 	return handleUnary(ctx, c.s, req, noCheck[rppv1.RejectRequest], c.s.Control.Reject)
 }
 

@@ -28,10 +28,10 @@ func TestRepeatedSubmissionKeepsItsDeadline(t *testing.T) {
 			return refuse(host, w, r)
 		}
 		req := submit("pruning")
-		req.Msg.DeadlineInMs = deadline.Milliseconds()
+		req.DeadlineInMs = deadline.Milliseconds()
 		_, err := c.Jobs.Submit(ctx, req)
-		if !fault.Is(err, fault.CodeQueueFull) || len(a.asked) < 3 || time.Until(end) < -time.Second || req.Msg.DeadlineInMs != deadline.Milliseconds() {
-			t.Errorf("%v after %d tries, %v before the deadline; the request has %d ms", err, len(a.asked), time.Until(end), req.Msg.DeadlineInMs)
+		if !fault.Is(err, fault.CodeQueueFull) || len(a.asked) < 3 || time.Until(end) < -time.Second || req.DeadlineInMs != deadline.Milliseconds() {
+			t.Errorf("%v after %d tries, %v before the deadline; the request has %d ms", err, len(a.asked), time.Until(end), req.DeadlineInMs)
 		}
 	})
 }

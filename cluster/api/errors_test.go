@@ -39,7 +39,7 @@ func TestErrorsCrossTheWire(t *testing.T) {
 			sent := fault.New(code, "what happened to %s", "ünïcode").After(1500 * time.Millisecond)
 			n.backend.set(func(d *fakeBackend) { d.fail = fmt.Errorf("wrapped: %w", sent) })
 
-			_, err := jobs.Get(context.Background(), connect.NewRequest(&rppv1.GetRequest{Id: digest(1)}))
+			_, err := jobs.Get(context.Background(), &rppv1.GetRequest{Id: digest(1)})
 			same(t, name+" call", FromError(err), sent)
 			var asSent *connect.Error
 			if errors.As(err, &asSent); asSent.Meta().Get(headerRetryAfter) != "2" {
@@ -49,7 +49,7 @@ func TestErrorsCrossTheWire(t *testing.T) {
 				t.Errorf("%s: the observer saw %q, want %q", name, got, code)
 			}
 
-			stream, err := jobs.Watch(context.Background(), connect.NewRequest(&rppv1.WatchRequest{Id: digest(1)}))
+			stream, err := jobs.Watch(context.Background(), &rppv1.WatchRequest{Id: digest(1)})
 			if err == nil {
 				for stream.Receive() {
 					t.Errorf("%s %s: a message came", name, code)
@@ -96,7 +96,7 @@ func TestForeignErrorsAreNotShown(t *testing.T) {
 	w, n := solo(t)
 	client := w.client(identity.Operator, "", n)
 	n.backend.set(func(d *fakeBackend) { d.fail = errors.New("pebble: /secret/path: broken") })
-	_, err := client.Cluster.Members(context.Background(), connect.NewRequest(&rppv1.MembersRequest{}))
+	_, err := client.Cluster.Members(context.Background(), &rppv1.MembersRequest{})
 	wantFault(t, err, fault.CodeInternal)
 	if strings.Contains(err.Error(), "secret") {
 		t.Errorf("the caller is told %q", err)
@@ -114,7 +114,7 @@ func TestPanicFailsOneCall(t *testing.T) {
 	w, n := solo(t, func(c *Config) { c.Keys = panicking{c.Keys} })
 	client := w.client(identity.Operator, "", n)
 	for range 2 {
-		_, err := client.Keys.Coverage(context.Background(), connect.NewRequest(&rppv1.CoverageRequest{}))
+		_, err := client.Keys.Coverage(context.Background(), &rppv1.CoverageRequest{})
 		wantFault(t, err, fault.CodeInternal)
 	}
 	poll.True(t, "giving the slots back", func() bool { return n.admission.count(classSmall) == 0 })
@@ -127,7 +127,7 @@ func TestPanicIsLoggedWithoutValues(t *testing.T) {
 	}
 	defer log.Close()
 	w, n := solo(t, func(c *Config) { c.Keys, c.Log = panicking{c.Keys}, slog.New(slog.NewTextHandler(log, nil)) })
-	_, err = w.client(identity.Operator, "", n).Keys.Coverage(t.Context(), connect.NewRequest(&rppv1.CoverageRequest{}))
+	_, err = w.client(identity.Operator, "", n).Keys.Coverage(t.Context(), &rppv1.CoverageRequest{})
 	wantFault(t, err, fault.CodeInternal)
 	b, _ := os.ReadFile(log.Name())
 	if s := string(b); !strings.Contains(s, "a bug with cell ?") || !strings.Contains(s, "Coverage(...)") || strings.Contains(s, "0x") {

@@ -13,8 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
@@ -22,8 +20,8 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-func submit(family string) *connect.Request[rppv1.SubmitRequest] {
-	return connect.NewRequest(&rppv1.SubmitRequest{Family: family, Witness: []byte("w")})
+func submit(family string) *rppv1.SubmitRequest {
+	return &rppv1.SubmitRequest{Family: family, Witness: []byte("w")}
 }
 
 // A follower passes calls and streams on in every protocol; the leader knows who asked.
@@ -44,7 +42,7 @@ func TestFollowerPassesOn(t *testing.T) {
 		if !strings.HasPrefix(c.Origin, "127.0.0.1:") || strings.HasSuffix(c.Origin, leader.address) {
 			t.Errorf("%s: origin %q", name, c.Origin)
 		}
-		stream, err := jobs.Watch(context.Background(), connect.NewRequest(&rppv1.WatchRequest{Id: digest(1)}))
+		stream, err := jobs.Watch(context.Background(), &rppv1.WatchRequest{Id: digest(1)})
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
@@ -70,7 +68,7 @@ func TestFollowerAnswersWhatItCan(t *testing.T) {
 	w, leader := solo(t)
 	follower := w.node(identity.Voter)
 	client := w.client(identity.Operator, "", follower)
-	if _, err := client.Cluster.Status(context.Background(), connect.NewRequest(&rppv1.StatusRequest{})); err != nil {
+	if _, err := client.Cluster.Status(context.Background(), &rppv1.StatusRequest{}); err != nil {
 		t.Fatal(err)
 	}
 	if follower.backend.count() != 1 || leader.backend.count() != 0 {
@@ -83,7 +81,10 @@ func TestFollowerPassesOnStreamsOfRequests(t *testing.T) {
 	w, leader := solo(t)
 	follower := w.node(identity.Voter)
 	client := w.client(identity.Operator, "", follower)
-	stream := client.Cluster.Restore(context.Background())
+	stream, err := client.Cluster.Restore(context.Background())
+	if err != nil {
+		t.Fatal(err)
+	}
 	for i, data := range []string{"ab", "cd"} {
 		m := &rppv1.RestoreRequest{Data: []byte(data)}
 		if i == 0 {
@@ -94,7 +95,7 @@ func TestFollowerPassesOnStreamsOfRequests(t *testing.T) {
 		}
 	}
 	res, err := stream.CloseAndReceive()
-	if err != nil || res.Msg.Jobs != 7 || string(leader.backend.blob) != "abcd" {
+	if err != nil || res.Jobs != 7 || string(leader.backend.blob) != "abcd" {
 		t.Errorf("answer %v, %v; received %q", res, err, leader.backend.blob)
 	}
 }
@@ -104,7 +105,7 @@ func TestFollowerPassesOnAJoin(t *testing.T) {
 	w, leader := solo(t)
 	follower := w.node(identity.Voter)
 	client := w.client(identity.Anonymous, "", follower)
-	if _, err := client.Join.Join(context.Background(), connect.NewRequest(goodJoin)); err != nil {
+	if _, err := client.Join.Join(context.Background(), goodJoin); err != nil {
 		t.Fatal(err)
 	}
 	if c := leader.backend.lastCaller(); !c.Forwarded || c.Role != identity.Anonymous {
@@ -211,7 +212,7 @@ func TestNodesCallTheLeaderThemselves(t *testing.T) {
 	follower := w.node(identity.Voter)
 	for _, role := range []identity.Role{identity.Voter, identity.Worker} {
 		client := w.client(role, "", follower)
-		if _, err := client.Peer.Report(context.Background(), connect.NewRequest(&internalv1.ReportRequest{Version: "v1"})); err != nil {
+		if _, err := client.Peer.Report(context.Background(), &internalv1.ReportRequest{Version: "v1"}); err != nil {
 			t.Fatal(err)
 		}
 		if c := leader.backend.lastCaller(); c.Forwarded || c.Role != role {
@@ -410,9 +411,12 @@ func TestSessionIsWithTheLeaderOnly(t *testing.T) {
 	open := func() error {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
-		s := client.Workers.Session(ctx)
+		s, err := client.Workers.Session(ctx)
+		if err != nil {
+			return err
+		}
 		s.Send(&internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: &internalv1.Hello{Version: "v1"}}})
-		_, err := s.Receive()
+		_, err = s.Receive()
 		s.CloseRequest()
 		s.CloseResponse()
 		return err

@@ -24,26 +24,26 @@ type Incidents interface {
 // incidentService serves IncidentService.
 type incidentService struct{ s *Server }
 
-func (i incidentService) Contain(ctx context.Context, req *connect.Request[rppv1.ContainRequest]) (*connect.Response[rppv1.ContainResponse], error) {
+func (i incidentService) Contain(ctx context.Context, req *rppv1.ContainRequest) (*rppv1.ContainResponse, error) {
 	return handleUnary(ctx, i.s, req, i.s.checkContain, i.s.Incidents.Contain)
 }
 
-func (i incidentService) Recheck(ctx context.Context, req *connect.Request[rppv1.RecheckRequest], out *connect.ServerStream[rppv1.RecheckResponse]) error {
-	if err := checkName("id", req.Msg.Id); err != nil {
+func (i incidentService) Recheck(ctx context.Context, req *rppv1.RecheckRequest, out *connect.ServerStream[rppv1.RecheckResponse]) error {
+	if err := checkName("id", req.Id); err != nil {
 		return i.s.toWire(ctx, err)
 	}
-	return i.s.streamError(ctx, i.s.Incidents.Recheck(ctx, callerForMessage(ctx, req.Msg), req.Msg, out.Send))
+	return i.s.streamError(ctx, i.s.Incidents.Recheck(ctx, callerForMessage(ctx, req), req, out.Send))
 }
 
-func (i incidentService) ListIncidents(ctx context.Context, req *connect.Request[rppv1.ListIncidentsRequest]) (*connect.Response[rppv1.ListIncidentsResponse], error) {
+func (i incidentService) ListIncidents(ctx context.Context, req *rppv1.ListIncidentsRequest) (*rppv1.ListIncidentsResponse, error) {
 	return handleUnary(ctx, i.s, req, noCheck[rppv1.ListIncidentsRequest], i.s.Incidents.ListIncidents)
 }
 
-func (i incidentService) Lift(ctx context.Context, req *connect.Request[rppv1.LiftRequest]) (*connect.Response[rppv1.LiftResponse], error) {
+func (i incidentService) Lift(ctx context.Context, req *rppv1.LiftRequest) (*rppv1.LiftResponse, error) {
 	return handleUnary(ctx, i.s, req, func(r *rppv1.LiftRequest) error { return checkName("id", r.Id) }, i.s.Incidents.Lift)
 }
 
-func (i incidentService) Quarantine(ctx context.Context, req *connect.Request[rppv1.QuarantineRequest]) (*connect.Response[rppv1.QuarantineResponse], error) {
+func (i incidentService) Quarantine(ctx context.Context, req *rppv1.QuarantineRequest) (*rppv1.QuarantineResponse, error) {
 	return handleUnary(ctx, i.s, req, checkQuarantine, i.s.Incidents.Quarantine)
 }
 

@@ -12,7 +12,7 @@ import (
 // the jobs that it names (see tenant_access.go), and then calls the Jobs backend.
 type jobService struct{ s *Server }
 
-func (j jobService) Submit(ctx context.Context, req *connect.Request[rppv1.SubmitRequest]) (*connect.Response[rppv1.SubmitResponse], error) {
+func (j jobService) Submit(ctx context.Context, req *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error) {
 	return handleUnary(ctx, j.s, req, func(r *rppv1.SubmitRequest) error {
 		if err := firstError(j.s.checkSubmit(r), resolveTenant(ctx, &r.Tenant, true)); err != nil || len(r.Follows) == 0 {
 			return err
@@ -22,7 +22,7 @@ func (j jobService) Submit(ctx context.Context, req *connect.Request[rppv1.Submi
 	}, j.s.Jobs.Submit)
 }
 
-func (j jobService) Get(ctx context.Context, req *connect.Request[rppv1.GetRequest]) (*connect.Response[rppv1.GetResponse], error) {
+func (j jobService) Get(ctx context.Context, req *rppv1.GetRequest) (*rppv1.GetResponse, error) {
 	return handleUnary(ctx, j.s, req, func(r *rppv1.GetRequest) error {
 		if err := checkGet(r); err != nil {
 			return err
@@ -31,7 +31,7 @@ func (j jobService) Get(ctx context.Context, req *connect.Request[rppv1.GetReque
 	}, j.s.Jobs.Get)
 }
 
-func (j jobService) Cancel(ctx context.Context, req *connect.Request[rppv1.CancelRequest]) (*connect.Response[rppv1.CancelResponse], error) {
+func (j jobService) Cancel(ctx context.Context, req *rppv1.CancelRequest) (*rppv1.CancelResponse, error) {
 	return handleUnary(ctx, j.s, req, func(r *rppv1.CancelRequest) error {
 		if err := checkCancel(r); err != nil {
 			return err
@@ -50,23 +50,23 @@ func (j jobService) checkJobLookup(ctx context.Context, id []byte, tenant *strin
 	return j.s.checkJobVisible(ctx, id)
 }
 
-func (j jobService) Watch(ctx context.Context, req *connect.Request[rppv1.WatchRequest], out *connect.ServerStream[rppv1.WatchResponse]) error {
-	if err := checkWatch(req.Msg); err != nil {
+func (j jobService) Watch(ctx context.Context, req *rppv1.WatchRequest, out *connect.ServerStream[rppv1.WatchResponse]) error {
+	if err := checkWatch(req); err != nil {
 		return j.s.toWire(ctx, err)
 	}
-	if err := j.s.checkJobVisible(ctx, req.Msg.Id); err != nil {
+	if err := j.s.checkJobVisible(ctx, req.Id); err != nil {
 		return j.s.toWire(ctx, err)
 	}
 	send := func(res *rppv1.WatchResponse) error { return out.Send(redactResponse(ctx, j.s, res)) }
-	return j.s.streamError(ctx, j.s.Jobs.Watch(ctx, CallerOf(ctx), req.Msg, send))
+	return j.s.streamError(ctx, j.s.Jobs.Watch(ctx, CallerOf(ctx), req, send))
 }
 
 // Attend reports that a client which will send its job's traces straight to a worker is still present.
-func (j jobService) Attend(ctx context.Context, req *connect.Request[rppv1.AttendRequest]) (*connect.Response[rppv1.AttendResponse], error) {
+func (j jobService) Attend(ctx context.Context, req *rppv1.AttendRequest) (*rppv1.AttendResponse, error) {
 	return handleUnary(ctx, j.s, req, func(r *rppv1.AttendRequest) error { return j.checkJobReference(ctx, "id", r.Id) }, j.s.Jobs.Attend)
 }
 
-func (j jobService) List(ctx context.Context, req *connect.Request[rppv1.ListRequest]) (*connect.Response[rppv1.ListResponse], error) {
+func (j jobService) List(ctx context.Context, req *rppv1.ListRequest) (*rppv1.ListResponse, error) {
 	return handleUnary(ctx, j.s, req, func(r *rppv1.ListRequest) error {
 		if r.Limit == 0 {
 			r.Limit = listCountDefault
@@ -75,13 +75,13 @@ func (j jobService) List(ctx context.Context, req *connect.Request[rppv1.ListReq
 	}, j.s.Jobs.List)
 }
 
-func (j jobService) GetActivity(ctx context.Context, req *connect.Request[rppv1.GetActivityRequest]) (*connect.Response[rppv1.GetActivityResponse], error) {
+func (j jobService) GetActivity(ctx context.Context, req *rppv1.GetActivityRequest) (*rppv1.GetActivityResponse, error) {
 	return handleUnary(ctx, j.s, req, func(r *rppv1.GetActivityRequest) error {
 		return firstError(checkGetActivity(r), resolveTenant(ctx, &r.Tenant, false))
 	}, j.s.Jobs.GetActivity)
 }
 
-func (j jobService) FetchProof(ctx context.Context, req *connect.Request[rppv1.FetchProofRequest]) (*connect.Response[rppv1.FetchProofResponse], error) {
+func (j jobService) FetchProof(ctx context.Context, req *rppv1.FetchProofRequest) (*rppv1.FetchProofResponse, error) {
 	return handleUnary(ctx, j.s, req, func(r *rppv1.FetchProofRequest) error {
 		if err := checkFetchProof(r); err != nil || len(r.ConfirmedIds) > 0 { // A confirmation reveals nothing about a job.
 			return err
@@ -90,11 +90,11 @@ func (j jobService) FetchProof(ctx context.Context, req *connect.Request[rppv1.F
 	}, j.s.Jobs.FetchProof)
 }
 
-func (j jobService) Verify(ctx context.Context, req *connect.Request[rppv1.VerifyRequest]) (*connect.Response[rppv1.VerifyResponse], error) {
+func (j jobService) Verify(ctx context.Context, req *rppv1.VerifyRequest) (*rppv1.VerifyResponse, error) {
 	return handleUnary(ctx, j.s, req, checkVerify, j.s.Jobs.Verify)
 }
 
-func (j jobService) GetBundle(ctx context.Context, req *connect.Request[rppv1.GetBundleRequest]) (*connect.Response[rppv1.GetBundleResponse], error) {
+func (j jobService) GetBundle(ctx context.Context, req *rppv1.GetBundleRequest) (*rppv1.GetBundleResponse, error) {
 	return handleUnary(ctx, j.s, req, func(r *rppv1.GetBundleRequest) error {
 		return checkEach("ids", r.Ids, BundleCountMax, func(field string, id []byte) error { return j.checkJobReference(ctx, field, id) })
 	}, j.s.Jobs.GetBundle)

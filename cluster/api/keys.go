@@ -3,8 +3,6 @@ package api
 import (
 	"context"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
@@ -12,26 +10,26 @@ import (
 // handleUnary.
 type keyService struct{ s *Server }
 
-func (k keyService) Preload(ctx context.Context, req *connect.Request[rppv1.PreloadRequest]) (*connect.Response[rppv1.PreloadResponse], error) {
+func (k keyService) Preload(ctx context.Context, req *rppv1.PreloadRequest) (*rppv1.PreloadResponse, error) {
 	return handleUnary(ctx, k.s, req, k.s.checkPreload, k.s.Keys.Preload)
 }
 
-func (k keyService) Coverage(ctx context.Context, req *connect.Request[rppv1.CoverageRequest]) (*connect.Response[rppv1.CoverageResponse], error) {
+func (k keyService) Coverage(ctx context.Context, req *rppv1.CoverageRequest) (*rppv1.CoverageResponse, error) {
 	return handleUnary(ctx, k.s, req, noCheck[rppv1.CoverageRequest], k.s.Keys.Coverage)
 }
 
-func (k keyService) Rotate(ctx context.Context, req *connect.Request[rppv1.RotateRequest]) (*connect.Response[rppv1.RotateResponse], error) {
+func (k keyService) Rotate(ctx context.Context, req *rppv1.RotateRequest) (*rppv1.RotateResponse, error) {
 	return handleUnary(ctx, k.s, req, k.s.checkRotate, k.s.Keys.Rotate)
 }
 
-func (k keyService) RegisterValidator(ctx context.Context, req *connect.Request[rppv1.RegisterValidatorRequest]) (*connect.Response[rppv1.RegisterValidatorResponse], error) {
+func (k keyService) RegisterValidator(ctx context.Context, req *rppv1.RegisterValidatorRequest) (*rppv1.RegisterValidatorResponse, error) {
 	return handleUnary(ctx, k.s, req, checkRegisterValidator, k.s.Keys.RegisterValidator)
 }
 
-func (k keyService) SpendLeaf(ctx context.Context, req *connect.Request[rppv1.SpendLeafRequest]) (*connect.Response[rppv1.SpendLeafResponse], error) {
+func (k keyService) SpendLeaf(ctx context.Context, req *rppv1.SpendLeafRequest) (*rppv1.SpendLeafResponse, error) {
 	return handleUnary(ctx, k.s, req, checkSpendLeaf, k.s.Keys.SpendLeaf)
 }
 
-func (k keyService) ListValidators(ctx context.Context, req *connect.Request[rppv1.ListValidatorsRequest]) (*connect.Response[rppv1.ListValidatorsResponse], error) {
+func (k keyService) ListValidators(ctx context.Context, req *rppv1.ListValidatorsRequest) (*rppv1.ListValidatorsResponse, error) {
 	return handleUnary(ctx, k.s, req, noCheck[rppv1.ListValidatorsRequest], k.s.Keys.ListValidators)
 }

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/fault"
@@ -32,9 +30,9 @@ func TestAForwardedErrorIsCountedWithItsCode(t *testing.T) {
 	client := w.http(identity.Operator, "")
 	for name, option := range protocols {
 		jobs := rppv1connect.NewJobServiceClient(client, "https://"+follower.address, option)
-		_, err := jobs.List(context.Background(), connect.NewRequest(&rppv1.ListRequest{SinceMs: -1}))
+		_, err := jobs.List(context.Background(), &rppv1.ListRequest{SinceMs: -1})
 		wantFault(t, FromError(err), fault.CodeField)
-		stream, err := jobs.Watch(context.Background(), connect.NewRequest(&rppv1.WatchRequest{Id: []byte{1}}))
+		stream, err := jobs.Watch(context.Background(), &rppv1.WatchRequest{Id: []byte{1}})
 		if err == nil {
 			for stream.Receive() {
 				t.Errorf("%s: a message came", name)

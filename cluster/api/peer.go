@@ -18,78 +18,78 @@ import (
 // joinService serves JoinService, through which a newcomer joins the cluster.
 type joinService struct{ s *Server }
 
-func (j joinService) Join(ctx context.Context, req *connect.Request[internalv1.JoinRequest]) (*connect.Response[internalv1.JoinResponse], error) {
+func (j joinService) Join(ctx context.Context, req *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
 	return handleUnary(ctx, j.s, req, checkJoin, j.s.Joiner.Join)
 }
 
 // peerService serves PeerService.
 type peerService struct{ s *Server }
 
-func (p peerService) Renew(ctx context.Context, req *connect.Request[internalv1.RenewRequest]) (*connect.Response[internalv1.RenewResponse], error) {
+func (p peerService) Renew(ctx context.Context, req *internalv1.RenewRequest) (*internalv1.RenewResponse, error) {
 	return handleUnary(ctx, p.s, req, checkRenew, p.s.Peer.Renew)
 }
 
-func (p peerService) AdmitOperator(ctx context.Context, req *connect.Request[internalv1.AdmitOperatorRequest]) (*connect.Response[internalv1.AdmitOperatorResponse], error) {
+func (p peerService) AdmitOperator(ctx context.Context, req *internalv1.AdmitOperatorRequest) (*internalv1.AdmitOperatorResponse, error) {
 	return handleUnary(ctx, p.s, req, checkAdmitOperator, p.s.Peer.AdmitOperator)
 }
 
-func (p peerService) RenewIssuer(ctx context.Context, req *connect.Request[internalv1.RenewIssuerRequest]) (*connect.Response[internalv1.RenewIssuerResponse], error) {
+func (p peerService) RenewIssuer(ctx context.Context, req *internalv1.RenewIssuerRequest) (*internalv1.RenewIssuerResponse, error) {
 	return handleUnary(ctx, p.s, req, checkRenewIssuer, p.s.Peer.RenewIssuer)
 }
 
-func (p peerService) StoreWitness(ctx context.Context, req *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error) {
+func (p peerService) StoreWitness(ctx context.Context, req *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error) {
 	return handleUnary(ctx, p.s, req, checkStoreWitness, p.s.Peer.StoreWitness)
 }
 
-func (p peerService) StoreCircuit(ctx context.Context, req *connect.Request[internalv1.StoreCircuitRequest]) (*connect.Response[internalv1.StoreCircuitResponse], error) {
+func (p peerService) StoreCircuit(ctx context.Context, req *internalv1.StoreCircuitRequest) (*internalv1.StoreCircuitResponse, error) {
 	return handleUnary(ctx, p.s, req, checkStoreCircuit, p.s.Peer.StoreCircuit)
 }
 
-func (p peerService) Receipt(ctx context.Context, req *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error) {
+func (p peerService) Receipt(ctx context.Context, req *internalv1.ReceiptRequest) (*internalv1.ReceiptResponse, error) {
 	return handleUnary(ctx, p.s, req, checkReceipt, p.s.Peer.Receipt)
 }
 
-func (p peerService) Chunk(ctx context.Context, req *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error) {
+func (p peerService) Chunk(ctx context.Context, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
 	return handleUnary(ctx, p.s, req, checkChunk, p.s.Peer.Chunk)
 }
 
-func (p peerService) GossipKey(ctx context.Context, req *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error) {
+func (p peerService) GossipKey(ctx context.Context, req *internalv1.GossipKeyRequest) (*internalv1.GossipKeyResponse, error) {
 	return handleUnary(ctx, p.s, req, checkGossipKey, p.s.Peer.GossipKey)
 }
 
-func (p peerService) Report(ctx context.Context, req *connect.Request[internalv1.ReportRequest]) (*connect.Response[internalv1.ReportResponse], error) {
+func (p peerService) Report(ctx context.Context, req *internalv1.ReportRequest) (*internalv1.ReportResponse, error) {
 	return handleUnary(ctx, p.s, req, checkReport, p.s.Peer.Report)
 }
 
-func (p peerService) Timeline(ctx context.Context, req *connect.Request[internalv1.TimelineRequest]) (*connect.Response[internalv1.TimelineResponse], error) {
+func (p peerService) Timeline(ctx context.Context, req *internalv1.TimelineRequest) (*internalv1.TimelineResponse, error) {
 	return handleUnary(ctx, p.s, req, func(r *internalv1.TimelineRequest) error { return checkDigest("job", r.Job) }, p.s.Peer.Timeline)
 }
 
-func (p peerService) NoteFetched(ctx context.Context, req *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error) {
+func (p peerService) NoteFetched(ctx context.Context, req *internalv1.NoteFetchedRequest) (*internalv1.NoteFetchedResponse, error) {
 	return handleUnary(ctx, p.s, req, checkNoteFetched, p.s.Peer.NoteFetched)
 }
 
-func (p peerService) ReadIndex(ctx context.Context, req *connect.Request[internalv1.ReadIndexRequest]) (*connect.Response[internalv1.ReadIndexResponse], error) {
+func (p peerService) ReadIndex(ctx context.Context, req *internalv1.ReadIndexRequest) (*internalv1.ReadIndexResponse, error) {
 	return handleUnary(ctx, p.s, req, func(*internalv1.ReadIndexRequest) error { return nil }, p.s.Peer.ReadIndex)
 }
 
-func (p peerService) KeepFiles(ctx context.Context, req *connect.Request[internalv1.KeepFilesRequest]) (*connect.Response[internalv1.KeepFilesResponse], error) {
+func (p peerService) KeepFiles(ctx context.Context, req *internalv1.KeepFilesRequest) (*internalv1.KeepFilesResponse, error) {
 	return handleUnary(ctx, p.s, req, checkKeepFiles, p.s.Peer.KeepFiles)
 }
 
-func (p peerService) CountFiles(ctx context.Context, req *connect.Request[internalv1.CountFilesRequest]) (*connect.Response[internalv1.CountFilesResponse], error) {
+func (p peerService) CountFiles(ctx context.Context, req *internalv1.CountFilesRequest) (*internalv1.CountFilesResponse, error) {
 	return handleUnary(ctx, p.s, req, func(*internalv1.CountFilesRequest) error { return nil }, p.s.Peer.CountFiles)
 }
 
-func (p peerService) OfferIssuer(ctx context.Context, req *connect.Request[internalv1.OfferIssuerRequest]) (*connect.Response[internalv1.OfferIssuerResponse], error) {
+func (p peerService) OfferIssuer(ctx context.Context, req *internalv1.OfferIssuerRequest) (*internalv1.OfferIssuerResponse, error) {
 	return handleUnary(ctx, p.s, req, func(*internalv1.OfferIssuerRequest) error { return nil }, p.s.Peer.OfferIssuer)
 }
 
-func (p peerService) ReadTrust(ctx context.Context, req *connect.Request[internalv1.ReadTrustRequest]) (*connect.Response[internalv1.ReadTrustResponse], error) {
+func (p peerService) ReadTrust(ctx context.Context, req *internalv1.ReadTrustRequest) (*internalv1.ReadTrustResponse, error) {
 	return handleUnary(ctx, p.s, req, func(*internalv1.ReadTrustRequest) error { return nil }, p.s.Peer.ReadTrust)
 }
 
-func (p peerService) ReadHistory(ctx context.Context, req *connect.Request[internalv1.ReadHistoryRequest]) (*connect.Response[internalv1.ReadHistoryResponse], error) {
+func (p peerService) ReadHistory(ctx context.Context, req *internalv1.ReadHistoryRequest) (*internalv1.ReadHistoryResponse, error) {
 	return handleUnary(ctx, p.s, req, func(*internalv1.ReadHistoryRequest) error { return nil }, p.s.Peer.ReadHistory)
 }
 

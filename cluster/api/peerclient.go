@@ -2,9 +2,6 @@ package api
 
 import (
 	"context"
-	"maps"
-
-	"connectrpc.com/connect"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
@@ -18,8 +15,7 @@ type peerClient struct {
 }
 
 // StoreWitness encodes the request without the witness, and lets package upload add the witness to the HTTP body.
-func (p peerClient) StoreWitness(ctx context.Context, req *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error) {
-	rest := connect.NewRequest(&internalv1.StoreWitnessRequest{Digest: req.Msg.GetDigest(), Job: req.Msg.GetJob(), Tenant: req.Msg.GetTenant()})
-	maps.Copy(rest.Header(), req.Header())
-	return upload.Call(ctx, p.PeerServiceClient.StoreWitness, rest, req.Msg.GetWitness())
+func (p peerClient) StoreWitness(ctx context.Context, req *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error) {
+	rest := &internalv1.StoreWitnessRequest{Digest: req.GetDigest(), Job: req.GetJob(), Tenant: req.GetTenant()}
+	return upload.Call(ctx, internalv1connect.PeerServiceStoreWitnessProcedure, p.PeerServiceClient.StoreWitness, rest, req.GetWitness())
 }

@@ -3,17 +3,15 @@ package api
 import (
 	"context"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
 // Profile serves an operator's request for a CPU or heap profile of a node or a device.
-func (c clusterService) Profile(ctx context.Context, req *connect.Request[rppv1.ProfileRequest]) (*connect.Response[rppv1.ProfileResponse], error) {
+func (c clusterService) Profile(ctx context.Context, req *rppv1.ProfileRequest) (*rppv1.ProfileResponse, error) {
 	return handleUnary(ctx, c.s, req, checkProfileRequest, c.s.Cluster.Profile)
 }
 
 // TakeProfile serves a voter that relays such a request to the node that is to be profiled.
-func (p peerService) TakeProfile(ctx context.Context, req *connect.Request[rppv1.ProfileRequest]) (*connect.Response[rppv1.ProfileResponse], error) {
+func (p peerService) TakeProfile(ctx context.Context, req *rppv1.ProfileRequest) (*rppv1.ProfileResponse, error) {
 	return handleUnary(ctx, p.s, req, checkProfileRequest, p.s.Peer.TakeProfile)
 }

@@ -3,16 +3,14 @@ package api
 import (
 	"testing"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/profiling"
 )
 
-func heapRequest() *connect.Request[rppv1.ProfileRequest] {
-	return connect.NewRequest(&rppv1.ProfileRequest{Target: "w1", Kind: profiling.Heap})
+func heapRequest() *rppv1.ProfileRequest {
+	return &rppv1.ProfileRequest{Target: "w1", Kind: profiling.Heap}
 }
 
 func TestProfilesNeedAnOperator(t *testing.T) {

@@ -24,7 +24,7 @@ func TestEarlierReleaseDoesNotRunAUniqueCallTwice(t *testing.T) {
 		return io.ErrUnexpectedEOF
 	}}
 	virtual(t, earlier, false, func(c *Client) {
-		_, err := c.Keys.Rotate(context.Background(), connect.NewRequest(&rppv1.RotateRequest{}))
+		_, err := c.Keys.Rotate(context.Background(), &rppv1.RotateRequest{})
 		if runs != 1 || !fault.Is(err, fault.CodeUnreachable) || !errors.Is(err, ErrUncertain) {
 			t.Errorf("%v after %d runs", err, runs)
 		}
@@ -43,7 +43,7 @@ func TestUncertaintyOutlastsLaterRefusals(t *testing.T) {
 		return connect.NewErrorWriter().Write(w, r, toWire(fault.New(code, "x"), ""))
 	}
 	virtual(t, a, false, func(c *Client) {
-		req := connect.NewRequest(&rppv1.DrainRequest{})
+		req := &rppv1.DrainRequest{}
 		for i, want := range []fault.Code{fault.CodeNoQuorum, fault.CodeNoLeader} {
 			_, err := c.Cluster.Drain(context.Background(), req)
 			if !fault.Is(err, want) || errors.Is(err, ErrUncertain) != (i == 0) || len(ids) != i+1 {

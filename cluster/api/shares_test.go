@@ -8,8 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
@@ -138,7 +136,7 @@ func TestMinimumUploadRate(t *testing.T) {
 func TestAuditRecordsAreShared(t *testing.T) {
 	w, n := solo(t)
 	register := func(c *Client, key []byte) error {
-		_, err := c.Keys.RegisterValidator(ctx, connect.NewRequest(&rppv1.RegisterValidatorRequest{PublicKey: key, VrfRoot: key, Epoch: 1}))
+		_, err := c.Keys.RegisterValidator(ctx, &rppv1.RegisterValidatorRequest{PublicKey: key, VrfRoot: key, Epoch: 1})
 		return err
 	}
 	loud := w.client(identity.Validator, "loud", n)

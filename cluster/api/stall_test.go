@@ -13,8 +13,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/fault"
@@ -113,7 +111,7 @@ func (c *slowCluster) clientAt(at *node, rate int, waitsOnOverload bool) *Client
 }
 
 func submitBytes(c *Client, size int) error {
-	_, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Tenant: "acme", Witness: make([]byte, size)}))
+	_, err := c.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: "pruning", Tenant: "acme", Witness: make([]byte, size)})
 	return err
 }
 
@@ -131,8 +129,8 @@ func withLargeProofs(c *Config) { c.Jobs = largeProofs{c.Jobs, 4 << 20} }
 
 func fetchProof(c *slowCluster, client *Client) error {
 	c.leader.backend.set(func(d *fakeBackend) { d.tenants[job(1)] = nil })
-	resp, err := client.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: digest(1)}))
-	if err == nil && len(resp.Msg.ProofFile) != 4<<20 {
+	resp, err := client.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: digest(1)})
+	if err == nil && len(resp.ProofFile) != 4<<20 {
 		err = io.ErrUnexpectedEOF
 	}
 	return err
@@ -140,7 +138,10 @@ func fetchProof(c *slowCluster, client *Client) error {
 
 func restoreBytes(c *Client, size int) error {
 	return c.Stream(WithStallLimit(ctx, testLimit), rppv1connect.ClusterServiceRestoreProcedure, func(ctx context.Context) error {
-		stream := c.Cluster.Restore(ctx)
+		stream, err := c.Cluster.Restore(ctx)
+		if err != nil {
+			return err
+		}
 		m := &rppv1.RestoreRequest{Digest: digest(1), Size: uint64(size)}
 		for sent := 0; sent < size; sent += 256 << 10 {
 			m.Data = make([]byte, 256<<10)
@@ -149,7 +150,7 @@ func restoreBytes(c *Client, size int) error {
 			}
 			m = &rppv1.RestoreRequest{}
 		}
-		_, err := stream.CloseAndReceive()
+		_, err = stream.CloseAndReceive()
 		return err
 	})
 }
@@ -215,7 +216,7 @@ func TestStalledTransfersEnd(t *testing.T) {
 func TestSilentBackendEndsTheCall(t *testing.T) {
 	overSlowLinks(t, func(t *testing.T, c *slowCluster) {
 		c.leader.backend.gate = make(chan struct{})
-		request := connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Tenant: "acme", Witness: make([]byte, 1<<20)})
+		request := &rppv1.SubmitRequest{Family: "pruning", Tenant: "acme", Witness: make([]byte, 1<<20)}
 		began := time.Now()
 		_, err := c.clientAt(c.leader, 1<<30, false).Jobs.Submit(WithStallLimit(ctx, StallLimit{After: time.Minute}), request)
 		if took := time.Since(began).Round(time.Second); took != time.Minute || !errors.Is(err, ErrUncertain) {
@@ -230,7 +231,7 @@ func TestNodeNamesItsOwnLimit(t *testing.T) {
 		for _, at := range []*node{c.leader, c.follower} {
 			client := c.clientAt(at, 1<<30, false)
 			client.noRetry = true
-			request := connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Tenant: "acme", Witness: make([]byte, 1<<10)})
+			request := &rppv1.SubmitRequest{Family: "pruning", Tenant: "acme", Witness: make([]byte, 1<<10)}
 			_, err := client.Jobs.Submit(WithStallLimit(ctx, StallLimit{After: time.Hour}), request)
 			wantFault(t, err, fault.CodeUnreachable)
 			if !strings.Contains(err.Error(), "the node's limit of 2m0s") {
@@ -246,7 +247,7 @@ func TestSmallCallWaitsBehindAnUpload(t *testing.T) {
 		go func() { uploaded <- submitBytes(client, 2<<20) }()
 		time.Sleep(2 * time.Second)
 		began := time.Now()
-		_, err := client.Cluster.Members(ctx, connect.NewRequest(&rppv1.MembersRequest{}))
+		_, err := client.Cluster.Members(ctx, &rppv1.MembersRequest{})
 		took := time.Since(began)
 		if err = errors.Join(err, <-uploaded); err != nil || took < testLimit.After {
 			t.Errorf("after %s: %v", took, err)
@@ -281,7 +282,7 @@ func TestOwnWorkIsNoStall(t *testing.T) {
 	overSlowLinks(t, func(t *testing.T, c *slowCluster) {
 		limited := WithStallLimit(ctx, testLimit)
 		time.Sleep(time.Minute)
-		stream, err := c.clientAt(c.leader, 1<<20, false).Cluster.Backup(limited, connect.NewRequest(&rppv1.BackupRequest{}))
+		stream, err := c.clientAt(c.leader, 1<<20, false).Cluster.Backup(limited, &rppv1.BackupRequest{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -301,7 +302,7 @@ func TestDeadlineEndsAnAdvancingUpload(t *testing.T) {
 		limited, cancel := context.WithTimeout(WithStallLimit(ctx, testLimit), time.Minute)
 		defer cancel()
 		began := time.Now()
-		request := connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Tenant: "acme", Witness: make([]byte, 2<<20)})
+		request := &rppv1.SubmitRequest{Family: "pruning", Tenant: "acme", Witness: make([]byte, 2<<20)}
 		_, err := c.clientAt(c.leader, 8<<10, false).Jobs.Submit(limited, request)
 		if took := time.Since(began); took != time.Minute || !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("after %s: %v", took, err)

@@ -34,7 +34,7 @@ func TestWatchEndsWithItsCaller(t *testing.T) {
 	for _, at := range []*node{n, follower} {
 		ctx, cancel := context.WithCancel(context.Background())
 		n.backend.watch <- &rppv1.WatchResponse{Sequence: 1}
-		s, err := w.client(identity.Operator, "", at).Jobs.Watch(ctx, connect.NewRequest(&rppv1.WatchRequest{Id: digest(1)}))
+		s, err := w.client(identity.Operator, "", at).Jobs.Watch(ctx, &rppv1.WatchRequest{Id: digest(1)})
 		if err != nil || !s.Receive() {
 			t.Fatal(err, s.Err())
 		}
@@ -47,7 +47,10 @@ func TestWatchEndsWithItsCaller(t *testing.T) {
 func TestSessionChecksEveryMessage(t *testing.T) {
 	w, n := solo(t)
 	client := w.client(identity.Worker, "", n)
-	s := client.Workers.Session(context.Background())
+	s, err := client.Workers.Session(context.Background())
+	if err != nil {
+		t.Fatal(err)
+	}
 	hello := &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: &internalv1.Hello{Version: "v1"}}}
 	if err := s.Send(hello); err != nil {
 		t.Fatal(err)
@@ -58,7 +61,7 @@ func TestSessionChecksEveryMessage(t *testing.T) {
 	if err := s.Send(hello); err != nil { // a second one
 		t.Fatal(err)
 	}
-	_, err := s.Receive()
+	_, err = s.Receive()
 	wantFault(t, err, fault.CodeField)
 	s.CloseRequest()
 	s.CloseResponse()
@@ -69,7 +72,7 @@ func TestSessionChecksEveryMessage(t *testing.T) {
 
 func TestBackupStreams(t *testing.T) {
 	w, n := solo(t)
-	s, err := w.client(identity.Operator, "", n).Cluster.Backup(ctx, connect.NewRequest(&rppv1.BackupRequest{}))
+	s, err := w.client(identity.Operator, "", n).Cluster.Backup(ctx, &rppv1.BackupRequest{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"testing"
 
-	"connectrpc.com/connect"
 	"google.golang.org/protobuf/proto"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -48,13 +47,13 @@ func TestTenantOfARequest(t *testing.T) {
 			}
 		}
 		s := &rppv1.SubmitRequest{Family: "pruning", Witness: []byte("w"), Tenant: c.asked}
-		_, err := client.Jobs.Submit(ctx, connect.NewRequest(s))
+		_, err := client.Jobs.Submit(ctx, s)
 		check("submit", err, c.code, func(r any) string { return r.(*rppv1.SubmitRequest).Tenant }, c.submitted)
-		_, err = client.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Tenant: c.asked}))
+		_, err = client.Jobs.List(ctx, &rppv1.ListRequest{Tenant: c.asked})
 		check("list", err, c.listCode, func(r any) string { return r.(*rppv1.ListRequest).Tenant }, c.listed)
-		_, err = client.Jobs.GetActivity(ctx, connect.NewRequest(&rppv1.GetActivityRequest{Tenant: c.asked}))
+		_, err = client.Jobs.GetActivity(ctx, &rppv1.GetActivityRequest{Tenant: c.asked})
 		check("activity", err, c.listCode, func(r any) string { return r.(*rppv1.GetActivityRequest).Tenant }, c.listed)
-		_, err = client.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "k", Tenant: c.asked}))
+		_, err = client.Jobs.Get(ctx, &rppv1.GetRequest{IdempotencyKey: "k", Tenant: c.asked})
 		code := c.listCode
 		if c.asked == "" && c.own == "" {
 			code = fault.CodeField
@@ -77,16 +76,16 @@ func TestBackendGetsTheCallersTenant(t *testing.T) {
 			t.Errorf("%T has the tenant %q", n.backend.request, got)
 		}
 	}
-	own(one.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: digest(1)})))
-	own(one.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: digest(1)})))
-	own(one.Tenants.List(ctx, connect.NewRequest(&rppv1.ListTenantsRequest{})))
-	own(one.Tenants.Usage(ctx, connect.NewRequest(&rppv1.UsageRequest{})))
-	own(one.Tenants.CancelJobs(ctx, connect.NewRequest(&rppv1.CancelTenantJobsRequest{})))
-	own(one.Tenants.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Fetched: true})))
-	own(one.Aggregates.List(ctx, connect.NewRequest(&rppv1.ListAggregationsRequest{})))
-	own(one.Aggregates.ListHistories(ctx, connect.NewRequest(&rppv1.ListHistoriesRequest{})))
-	own(one.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: digest(1)})))
-	own(one.Circuits.StorePiece(ctx, connect.NewRequest(&rppv1.StorePieceRequest{PiecesDigest: digest(1), Data: []byte{1}})))
+	own(one.Jobs.Get(ctx, &rppv1.GetRequest{Id: digest(1)}))
+	own(one.Jobs.Cancel(ctx, &rppv1.CancelRequest{Id: digest(1)}))
+	own(one.Tenants.List(ctx, &rppv1.ListTenantsRequest{}))
+	own(one.Tenants.Usage(ctx, &rppv1.UsageRequest{}))
+	own(one.Tenants.CancelJobs(ctx, &rppv1.CancelTenantJobsRequest{}))
+	own(one.Tenants.DeleteJobs(ctx, &rppv1.DeleteJobsRequest{Fetched: true}))
+	own(one.Aggregates.List(ctx, &rppv1.ListAggregationsRequest{}))
+	own(one.Aggregates.ListHistories(ctx, &rppv1.ListHistoriesRequest{}))
+	own(one.Circuits.Remove(ctx, &rppv1.RemoveCircuitRequest{Fingerprint: digest(1)}))
+	own(one.Circuits.StorePiece(ctx, &rppv1.StorePieceRequest{PiecesDigest: digest(1), Data: []byte{1}}))
 }
 
 // Another tenant's job is refused in the very words of one that does not exist, by every
@@ -98,23 +97,23 @@ func TestAnotherTenantsJobDoesNotExist(t *testing.T) {
 	operator := w.client(identity.Operator, "", n)
 	routes := map[string]func(*Client, []byte) error{
 		"get": func(c *Client, id []byte) error {
-			_, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id}))
+			_, err := c.Jobs.Get(ctx, &rppv1.GetRequest{Id: id})
 			return err
 		},
 		"attend": func(c *Client, id []byte) error {
-			_, err := c.Jobs.Attend(ctx, connect.NewRequest(&rppv1.AttendRequest{Id: id}))
+			_, err := c.Jobs.Attend(ctx, &rppv1.AttendRequest{Id: id})
 			return err
 		},
 		"cancel": func(c *Client, id []byte) error {
-			_, err := c.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: id}))
+			_, err := c.Jobs.Cancel(ctx, &rppv1.CancelRequest{Id: id})
 			return err
 		},
 		"fetch": func(c *Client, id []byte) error {
-			_, err := c.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: id}))
+			_, err := c.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: id})
 			return err
 		},
 		"bundle": func(c *Client, id []byte) error {
-			_, err := c.Jobs.GetBundle(ctx, connect.NewRequest(&rppv1.GetBundleRequest{Ids: [][]byte{digest(3), id}}))
+			_, err := c.Jobs.GetBundle(ctx, &rppv1.GetBundleRequest{Ids: [][]byte{digest(3), id}})
 			return err
 		},
 		"follow": func(c *Client, id []byte) error {
@@ -122,11 +121,11 @@ func TestAnotherTenantsJobDoesNotExist(t *testing.T) {
 			if c == operator {
 				req.Tenant = "two"
 			}
-			_, err := c.Jobs.Submit(ctx, connect.NewRequest(req))
+			_, err := c.Jobs.Submit(ctx, req)
 			return err
 		},
 		"watch": func(c *Client, id []byte) error {
-			s, err := c.Jobs.Watch(ctx, connect.NewRequest(&rppv1.WatchRequest{Id: id}))
+			s, err := c.Jobs.Watch(ctx, &rppv1.WatchRequest{Id: id})
 			if err != nil {
 				return err
 			}
@@ -178,23 +177,23 @@ func TestAnswersAreCutToTheTenant(t *testing.T) {
 		{w.client(identity.Operator, "", n), 4, 2, 3},
 	} {
 		n.backend.set(func(d *fakeBackend) { d.status = proto.Clone(status).(*rppv1.StatusResponse) })
-		res, err := c.client.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+		res, err := c.client.Cluster.Status(ctx, &rppv1.StatusRequest{})
 		if err != nil {
 			t.Fatal(err)
 		}
 		running := 0
-		for _, d := range res.Msg.Members[0].Devices {
+		for _, d := range res.Members[0].Devices {
 			if len(d.Running) > 0 {
 				running++
 			}
 		}
-		list, err := c.client.Cluster.ListQuarantine(ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{}))
+		list, err := c.client.Cluster.ListQuarantine(ctx, &rppv1.ListQuarantineRequest{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(res.Msg.Decisions) != c.decisions || running != c.running || len(list.Msg.Entries) != c.entries {
+		if len(res.Decisions) != c.decisions || running != c.running || len(list.Entries) != c.entries {
 			t.Errorf("%d decisions, %d running, %d entries; want %d, %d, %d",
-				len(res.Msg.Decisions), running, len(list.Msg.Entries), c.decisions, c.running, c.entries)
+				len(res.Decisions), running, len(list.Entries), c.decisions, c.running, c.entries)
 		}
 	}
 }
@@ -205,13 +204,11 @@ func TestOnlyANodeWithTheFilterGetsTheOtherJobOfADecision(t *testing.T) {
 		n.backend.set(func(d *fakeBackend) {
 			d.status = &rppv1.StatusResponse{Decisions: []*rppv1.Decision{{Job: digest(1), OtherJob: digest(2)}}}
 		})
-		req := connect.NewRequest(&rppv1.StatusRequest{})
-		req.Header().Set(redact.Header, header)
-		res, err := w.client(identity.Voter, "", n).Cluster.Status(ctx, req)
+		res, err := w.client(identity.Voter, "", n).Cluster.Status(WithHeader(ctx, redact.Header, header), &rppv1.StatusRequest{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := res.Msg.Decisions[0].OtherJob; len(got) != want {
+		if got := res.Decisions[0].OtherJob; len(got) != want {
 			t.Errorf("with the header %q, the other job is %x", header, got)
 		}
 	}

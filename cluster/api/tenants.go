@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
@@ -27,13 +25,13 @@ type Tenants interface {
 // tenantService serves TenantService.
 type tenantService struct{ s *Server }
 
-func (t tenantService) List(ctx context.Context, req *connect.Request[rppv1.ListTenantsRequest]) (*connect.Response[rppv1.ListTenantsResponse], error) {
+func (t tenantService) List(ctx context.Context, req *rppv1.ListTenantsRequest) (*rppv1.ListTenantsResponse, error) {
 	return handleUnary(ctx, t.s, req, func(r *rppv1.ListTenantsRequest) error {
 		return firstError(checkTenant("tenant", r.Tenant), resolveTenant(ctx, &r.Tenant, false))
 	}, t.s.Tenants.List)
 }
 
-func (t tenantService) Set(ctx context.Context, req *connect.Request[rppv1.SetTenantRequest]) (*connect.Response[rppv1.SetTenantResponse], error) {
+func (t tenantService) Set(ctx context.Context, req *rppv1.SetTenantRequest) (*rppv1.SetTenantResponse, error) {
 	return handleUnary(ctx, t.s, req, func(r *rppv1.SetTenantRequest) error {
 		switch {
 		case r.Weight == nil && r.Jobs == nil && r.Devices == nil && r.StoredBytes == nil:
@@ -45,7 +43,7 @@ func (t tenantService) Set(ctx context.Context, req *connect.Request[rppv1.SetTe
 	}, t.s.Tenants.Set)
 }
 
-func (t tenantService) Suspend(ctx context.Context, req *connect.Request[rppv1.SuspendTenantRequest]) (*connect.Response[rppv1.SuspendTenantResponse], error) {
+func (t tenantService) Suspend(ctx context.Context, req *rppv1.SuspendTenantRequest) (*rppv1.SuspendTenantResponse, error) {
 	return handleUnary(ctx, t.s, req, func(r *rppv1.SuspendTenantRequest) error {
 		if r.Resume != (r.Reason == "") {
 			return badField("reason", "is required to suspend a tenant, and is not allowed with resume")
@@ -54,13 +52,13 @@ func (t tenantService) Suspend(ctx context.Context, req *connect.Request[rppv1.S
 	}, t.s.Tenants.Suspend)
 }
 
-func (t tenantService) CancelJobs(ctx context.Context, req *connect.Request[rppv1.CancelTenantJobsRequest]) (*connect.Response[rppv1.CancelTenantJobsResponse], error) {
+func (t tenantService) CancelJobs(ctx context.Context, req *rppv1.CancelTenantJobsRequest) (*rppv1.CancelTenantJobsResponse, error) {
 	return handleUnary(ctx, t.s, req, func(r *rppv1.CancelTenantJobsRequest) error {
 		return firstError(checkTenant("tenant", r.Tenant), resolveTenant(ctx, &r.Tenant, true))
 	}, t.s.Tenants.CancelJobs)
 }
 
-func (t tenantService) DeleteJobs(ctx context.Context, req *connect.Request[rppv1.DeleteJobsRequest]) (*connect.Response[rppv1.DeleteJobsResponse], error) {
+func (t tenantService) DeleteJobs(ctx context.Context, req *rppv1.DeleteJobsRequest) (*rppv1.DeleteJobsResponse, error) {
 	return handleUnary(ctx, t.s, req, func(r *rppv1.DeleteJobsRequest) error {
 		if r.Fetched != (len(r.Jobs) == 0) { // Fetched selects jobs whose proofs the tenant has downloaded.
 			return badField("jobs, fetched", "exactly one of them is required")
@@ -69,7 +67,7 @@ func (t tenantService) DeleteJobs(ctx context.Context, req *connect.Request[rppv
 	}, t.s.Tenants.DeleteJobs)
 }
 
-func (t tenantService) Usage(ctx context.Context, req *connect.Request[rppv1.UsageRequest]) (*connect.Response[rppv1.UsageResponse], error) {
+func (t tenantService) Usage(ctx context.Context, req *rppv1.UsageRequest) (*rppv1.UsageResponse, error) {
 	return handleUnary(ctx, t.s, req, func(r *rppv1.UsageRequest) error {
 		isEmptyPeriod := r.UntilMs != 0 && r.UntilMs <= r.SinceMs
 		if r.SinceMs < 0 || isEmptyPeriod {

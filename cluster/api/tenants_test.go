@@ -4,8 +4,6 @@ import (
 	"context"
 	"testing"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
@@ -51,24 +49,24 @@ func TestTenantCallsAreRefusedByTheMiddleware(t *testing.T) {
 		}
 	}
 	denied, invalid := refused(fault.CodeDenied), refused(fault.CodeField)
-	denied(one.List(ctx, connect.NewRequest(&rppv1.ListTenantsRequest{Tenant: "two"})))
-	denied(one.Usage(ctx, connect.NewRequest(&rppv1.UsageRequest{Tenant: "two"})))
-	denied(one.CancelJobs(ctx, connect.NewRequest(&rppv1.CancelTenantJobsRequest{Tenant: "two"})))
-	denied(one.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Tenant: "two", Fetched: true})))
-	denied(one.Set(ctx, connect.NewRequest(&rppv1.SetTenantRequest{Tenant: "one", Weight: new(uint32(9))})))
-	denied(one.Suspend(ctx, connect.NewRequest(&rppv1.SuspendTenantRequest{Tenant: "one", Resume: true})))
+	denied(one.List(ctx, &rppv1.ListTenantsRequest{Tenant: "two"}))
+	denied(one.Usage(ctx, &rppv1.UsageRequest{Tenant: "two"}))
+	denied(one.CancelJobs(ctx, &rppv1.CancelTenantJobsRequest{Tenant: "two"}))
+	denied(one.DeleteJobs(ctx, &rppv1.DeleteJobsRequest{Tenant: "two", Fetched: true}))
+	denied(one.Set(ctx, &rppv1.SetTenantRequest{Tenant: "one", Weight: new(uint32(9))}))
+	denied(one.Suspend(ctx, &rppv1.SuspendTenantRequest{Tenant: "one", Resume: true}))
 
-	invalid(operator.Set(ctx, connect.NewRequest(&rppv1.SetTenantRequest{Tenant: "one"})))
-	invalid(operator.Set(ctx, connect.NewRequest(&rppv1.SetTenantRequest{Weight: new(uint32(9))})))
-	invalid(operator.Suspend(ctx, connect.NewRequest(&rppv1.SuspendTenantRequest{Tenant: "one"})))
-	invalid(operator.Suspend(ctx, connect.NewRequest(&rppv1.SuspendTenantRequest{Tenant: "*", Reason: "all"})))
-	invalid(operator.CancelJobs(ctx, connect.NewRequest(&rppv1.CancelTenantJobsRequest{})))
-	invalid(operator.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Fetched: true})))
-	invalid(one.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{digest(1)}, Fetched: true})))
-	invalid(one.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{})))
-	invalid(one.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{{1}}})))
-	invalid(one.Usage(ctx, connect.NewRequest(&rppv1.UsageRequest{Period: "week"})))
-	invalid(one.Usage(ctx, connect.NewRequest(&rppv1.UsageRequest{SinceMs: 2, UntilMs: 1})))
+	invalid(operator.Set(ctx, &rppv1.SetTenantRequest{Tenant: "one"}))
+	invalid(operator.Set(ctx, &rppv1.SetTenantRequest{Weight: new(uint32(9))}))
+	invalid(operator.Suspend(ctx, &rppv1.SuspendTenantRequest{Tenant: "one"}))
+	invalid(operator.Suspend(ctx, &rppv1.SuspendTenantRequest{Tenant: "*", Reason: "all"}))
+	invalid(operator.CancelJobs(ctx, &rppv1.CancelTenantJobsRequest{}))
+	invalid(operator.DeleteJobs(ctx, &rppv1.DeleteJobsRequest{Fetched: true}))
+	invalid(one.DeleteJobs(ctx, &rppv1.DeleteJobsRequest{Jobs: [][]byte{digest(1)}, Fetched: true}))
+	invalid(one.DeleteJobs(ctx, &rppv1.DeleteJobsRequest{}))
+	invalid(one.DeleteJobs(ctx, &rppv1.DeleteJobsRequest{Jobs: [][]byte{{1}}}))
+	invalid(one.Usage(ctx, &rppv1.UsageRequest{Period: "week"}))
+	invalid(one.Usage(ctx, &rppv1.UsageRequest{SinceMs: 2, UntilMs: 1}))
 	if calls := n.backend.count(); calls != 0 {
 		t.Errorf("%d refused calls reached the backend", calls)
 	}

@@ -7,10 +7,10 @@ import (
 	"net/http"
 	"testing"
 
-	"connectrpc.com/connect"
 	"google.golang.org/protobuf/proto"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/upload"
 )
@@ -34,7 +34,7 @@ func TestEveryTryOfAnUploadHasTheWholeMessage(t *testing.T) {
 		return answer(host, w, r)
 	}
 	virtual(t, a, false, func(c *Client) {
-		if _, err := upload.Call(ctx, c.Jobs.Submit, connect.NewRequest(&rppv1.SubmitRequest{Tenant: "acme", IdempotencyKey: "key"}), pieces...); err != nil || len(a.asked) != 3 {
+		if _, err := upload.Call(ctx, rppv1connect.JobServiceSubmitProcedure, c.Jobs.Submit, &rppv1.SubmitRequest{Tenant: "acme", IdempotencyKey: "key"}, pieces...); err != nil || len(a.asked) != 3 {
 			t.Errorf("%d tries ended with %v", len(a.asked), err)
 		}
 	})
@@ -50,13 +50,13 @@ func TestOtherCallsGetNoUpload(t *testing.T) {
 	var client *Client
 	a.answer = func(host string, w http.ResponseWriter, r *http.Request) error {
 		if sizes = append(sizes, r.ContentLength); len(sizes) == 1 {
-			client.Keys.Coverage(r.Context(), connect.NewRequest(&rppv1.CoverageRequest{}))
+			client.Keys.Coverage(r.Context(), &rppv1.CoverageRequest{})
 		}
 		return answer(host, w, r)
 	}
 	virtual(t, a, false, func(c *Client) {
 		client = c
-		_, err := upload.Call(ctx, c.Jobs.Submit, connect.NewRequest(&rppv1.SubmitRequest{}), []byte("secret"))
+		_, err := upload.Call(ctx, rppv1connect.JobServiceSubmitProcedure, c.Jobs.Submit, &rppv1.SubmitRequest{}, []byte("secret"))
 		if err != nil || len(sizes) != 2 || sizes[0] == 0 || sizes[1] != 0 {
 			t.Errorf("the bodies have %v bytes, want a witness and then nothing (%v)", sizes, err)
 		}

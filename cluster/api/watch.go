@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 
-	"connectrpc.com/connect"
 	"google.golang.org/protobuf/proto"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -68,7 +67,7 @@ func (s *callbackError) Error() string { return s.err.Error() }
 func (c *Client) watchOnce(ctx context.Context, id [32]byte, last **rppv1.Job, onChange func(*rppv1.Job) error) (*rppv1.Job, error) {
 	ctx, cancel := context.WithCancel(ctx) // closes the stream on every return path
 	defer cancel()
-	stream, err := c.Jobs.Watch(ctx, connect.NewRequest(&rppv1.WatchRequest{Id: id[:]}))
+	stream, err := c.Jobs.Watch(ctx, &rppv1.WatchRequest{Id: id[:]})
 	if err != nil {
 		return nil, err
 	}

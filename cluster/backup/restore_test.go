@@ -33,7 +33,7 @@ type target struct {
 	present []byte // the cluster's own state, as Backup sends it
 }
 
-func (c *target) Backup(_ context.Context, _ *connect.Request[rppv1.BackupRequest], stream *connect.ServerStream[rppv1.BackupResponse]) error {
+func (c *target) Backup(_ context.Context, _ *rppv1.BackupRequest, stream *connect.ServerStream[rppv1.BackupResponse]) error {
 	digest := fsm.DigestOf(c.present)
 	return stream.Send(&rppv1.BackupResponse{Data: c.present, Digest: digest[:]})
 }
@@ -46,7 +46,7 @@ func (c *target) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), nil
 }
 
-func (c *target) RestoreProof(_ context.Context, r *connect.Request[rppv1.RestoreProofRequest]) (*connect.Response[rppv1.RestoreProofResponse], error) {
+func (c *target) RestoreProof(_ context.Context, r *rppv1.RestoreProofRequest) (*rppv1.RestoreProofResponse, error) {
 	if c.refusal != "" {
 		detail, err := connect.NewErrorDetail(&rppv1.ErrorDetail{Code: string(c.refusal)})
 		if err != nil {
@@ -56,19 +56,19 @@ func (c *target) RestoreProof(_ context.Context, r *connect.Request[rppv1.Restor
 		refusal.AddDetail(detail)
 		return nil, refusal
 	}
-	digest := fsm.Digest(r.Msg.Digest)
-	if len(r.Msg.ProofFile) > 0 {
-		c.files[digest] = r.Msg.ProofFile
-		c.uploads = append(c.uploads, r.Msg.CircuitBlob)
+	digest := fsm.Digest(r.Digest)
+	if len(r.ProofFile) > 0 {
+		c.files[digest] = r.ProofFile
+		c.uploads = append(c.uploads, r.CircuitBlob)
 	}
-	return connect.NewResponse(&rppv1.RestoreProofResponse{Stored: c.files[digest] != nil}), nil
+	return &rppv1.RestoreProofResponse{Stored: c.files[digest] != nil}, nil
 }
 
-func (c *target) Restore(_ context.Context, stream *connect.ClientStream[rppv1.RestoreRequest]) (*connect.Response[rppv1.RestoreResponse], error) {
+func (c *target) Restore(_ context.Context, stream *connect.ClientStream[rppv1.RestoreRequest]) (*rppv1.RestoreResponse, error) {
 	for stream.Receive() {
 		c.state = append(c.state, stream.Msg().Data...)
 	}
-	return connect.NewResponse(&rppv1.RestoreResponse{}), stream.Err()
+	return &rppv1.RestoreResponse{}, stream.Err()
 }
 
 // restore sends the sample to the target, as an operator of the named cluster.

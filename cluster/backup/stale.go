@@ -6,8 +6,6 @@ import (
 	"errors"
 	"log/slog"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/fault"
@@ -128,7 +126,7 @@ func (c Client) BeginStale(ctx context.Context, voter string) (*Draft, error) {
 
 func (c Client) downloadStale(ctx context.Context, req *rppv1.BackupVoterRequest) (got received, err error) {
 	err = c.Operator.Stream(c.limited(ctx), rppv1connect.ClusterServiceBackupVoterProcedure, func(ctx context.Context) error {
-		stream, err := c.Operator.Cluster.BackupVoter(ctx, connect.NewRequest(req))
+		stream, err := c.Operator.Cluster.BackupVoter(ctx, req)
 		if err == nil {
 			got, err = receive(stream, req.File)
 		}

@@ -66,7 +66,7 @@ func (c Client) Record(ctx context.Context, d *Draft) error {
 	if c.WithoutProofs {
 		return nil
 	}
-	_, err := c.Operator.Cluster.RecordBackup(ctx, connect.NewRequest(&rppv1.RecordBackupRequest{TakenMs: d.TakenMS, AllProofs: true}))
+	_, err := c.Operator.Cluster.RecordBackup(ctx, &rppv1.RecordBackupRequest{TakenMs: d.TakenMS, AllProofs: true})
 	if fault.Is(err, fault.CodeVersion) || fault.Is(err, fault.CodeNotFinalised) {
 		return nil
 	}
@@ -101,7 +101,7 @@ func unavailable(err error) bool {
 // download receives the state or a blob of a circuit from the leader.
 func (c Client) download(ctx context.Context, req *rppv1.BackupRequest) (got received, err error) {
 	err = c.Operator.Stream(c.limited(ctx), rppv1connect.ClusterServiceBackupProcedure, func(ctx context.Context) error {
-		stream, err := c.Operator.Cluster.Backup(ctx, connect.NewRequest(req))
+		stream, err := c.Operator.Cluster.Backup(ctx, req)
 		if err == nil {
 			got, err = receive(stream, req.CircuitBlob)
 		}

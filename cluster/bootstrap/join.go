@@ -10,8 +10,6 @@ import (
 	"slices"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/datadir"
@@ -21,7 +19,6 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/certs"
 	"rpp-node/cluster/internal/jitter"
-	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/cluster/internal/secrets"
 	"rpp-node/cluster/internal/settings"
 	"rpp-node/cluster/internal/trust"
@@ -162,16 +159,16 @@ func (j Joining) ask(ctx context.Context, req *internalv1.JoinRequest) (*interna
 	if len(j.Peers) > 0 { // they may come from the environment and belong to another cluster
 		voters = dialer.Nearest(voters)
 	}
-	client := peerapi.New(api.ClientConfig{HTTP: http, Addresses: voters, Rand: jitter.New(j.Rand), Retrying: j.Retrying})
+	client := api.NewClient(api.ClientConfig{HTTP: http, Addresses: voters, Rand: jitter.New(j.Rand), Retrying: j.Retrying})
 	// A node accepts a limited number of unauthenticated connections and drops the rest, and an election may
 	// interrupt the call. The token is bound to the new member's key when it is used, so a retry is safe whatever
 	// the outcome of the first attempt.
 	end, stop := context.WithTimeout(ctx, joinRetryTimeout)
 	defer stop()
 	for {
-		resp, err := client.Join.Join(ctx, connect.NewRequest(req))
+		resp, err := client.Join.Join(ctx, req)
 		if err == nil {
-			return resp.Msg, nil
+			return resp, nil
 		}
 		e := fault.Of(api.FromError(err))
 		if e.RetryAfter == 0 && e.Code != fault.CodeUnreachable && e.Code != fault.CodeNoQuorum && e.Code != fault.CodeOverload {

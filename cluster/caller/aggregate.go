@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api"
@@ -39,7 +38,7 @@ type Aggregation struct {
 // other aggregate. Only the previous head of a history is the cluster's choice, unless the request names it.
 func (c *Caller) SubmitAggregation(ctx context.Context, req *rppv1.SubmitAggregationRequest) (*Aggregation, error) {
 	expected, jobs := jobspec.SplitInputs(req)
-	resp, err := c.Aggregates.Submit(ctx, connect.NewRequest(req))
+	resp, err := c.Aggregates.Submit(ctx, req)
 	switch {
 	case fault.Is(err, fault.CodeVersion):
 		return nil, errOlderRelease("aggregations")
@@ -48,7 +47,7 @@ func (c *Caller) SubmitAggregation(ctx context.Context, req *rppv1.SubmitAggrega
 	case err != nil:
 		return nil, err
 	}
-	a := resp.Msg.GetAggregation()
+	a := resp.GetAggregation()
 	if len(a.GetId()) != len(spec.ID{}) {
 		return nil, fault.New(fault.CodeInternal, "the cluster's answer does not contain a valid aggregation")
 	}
@@ -61,11 +60,11 @@ func (c *Caller) SubmitAggregation(ctx context.Context, req *rppv1.SubmitAggrega
 		err.Remedy = "repeat the request with the software version that the cluster runs"
 		return nil, err
 	}
-	got, err := c.Aggregates.Get(ctx, connect.NewRequest(&rppv1.GetAggregationRequest{Id: a.Id, Specs: true}))
+	got, err := c.Aggregates.Get(ctx, &rppv1.GetAggregationRequest{Id: a.Id, Specs: true})
 	if err != nil {
 		return nil, err
 	}
-	inputs, err := inputsOf(req.History, jobs, a, got.Msg.Tree)
+	inputs, err := inputsOf(req.History, jobs, a, got.Tree)
 	if err != nil {
 		return nil, err
 	}
@@ -76,9 +75,9 @@ func (c *Caller) SubmitAggregation(ctx context.Context, req *rppv1.SubmitAggrega
 	if !bytes.Equal(plan.Root[:], a.Root) {
 		return nil, otherAggregation(a, "its root is job %x instead of job %s", a.Root, plan.Root)
 	}
-	accepted := &Aggregation{SubmitAggregationResponse: resp.Msg, Inputs: inputs}
+	accepted := &Aggregation{SubmitAggregationResponse: resp, Inputs: inputs}
 	if len(inputs) > len(jobs) {
-		accepted.PreviousHead = got.Msg.Tree[0].Job
+		accepted.PreviousHead = got.Tree[0].Job
 	}
 	if err := jobspec.CheckHead(expected, req.History, accepted.PreviousHead); err != nil {
 		return nil, otherAggregation(a, "%s", err.Message)
@@ -142,7 +141,7 @@ func (c *Caller) WatchAggregation(ctx context.Context, id []byte, see func(*rppv
 	var last *rppv1.Aggregation
 	for pause := leastAggregationPause; ; pause = min(2*pause, mostAggregationPause) {
 		asking := api.WithStallLimit(ctx, api.StallLimit{After: queryTimeout})
-		resp, err := c.Aggregates.Get(asking, connect.NewRequest(&rppv1.GetAggregationRequest{Id: id}))
+		resp, err := c.Aggregates.Get(asking, &rppv1.GetAggregationRequest{Id: id})
 		switch {
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
@@ -150,11 +149,11 @@ func (c *Caller) WatchAggregation(ctx context.Context, id []byte, see func(*rppv
 			if fault.Of(err).Kind != fault.Unavailable && !fault.Is(err, fault.CodeOverload) {
 				return nil, err
 			}
-		case last == nil || !proto.Equal(last, resp.Msg.Aggregation):
-			if err := SameAggregation(id, resp.Msg.Aggregation); err != nil {
+		case last == nil || !proto.Equal(last, resp.Aggregation):
+			if err := SameAggregation(id, resp.Aggregation); err != nil {
 				return nil, err
 			}
-			last, pause = resp.Msg.Aggregation, leastAggregationPause
+			last, pause = resp.Aggregation, leastAggregationPause
 			if err := see(last); err != nil || api.Final(last.State) {
 				return last, err
 			}
@@ -170,11 +169,11 @@ func (c *Caller) WatchAggregation(ctx context.Context, id []byte, see func(*rppv
 // history. It checks the root's proof but no leaves, for which [aggregate.Verified.AllLeaves] needs the items.
 // Unlike FetchProof, it refuses a node that covers only a part of a block.
 func (c *Caller) FetchAggregate(ctx context.Context, root []byte) ([]byte, error) {
-	resp, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: root}))
+	resp, err := c.Jobs.Get(ctx, &rppv1.GetRequest{Id: root})
 	if err != nil {
 		return nil, err
 	}
-	job := resp.Msg.Job
+	job := resp.Job
 	if err := SameJob(root, job); err != nil {
 		return nil, err
 	}
@@ -215,28 +214,28 @@ func (c *Caller) ImportAggregate(ctx context.Context, tenant string, file []byte
 	if err != nil {
 		return nil, err
 	}
-	resp, err := c.Aggregates.Import(ctx, connect.NewRequest(&rppv1.ImportAggregateRequest{Tenant: tenant, AggregateFile: file}))
+	resp, err := c.Aggregates.Import(ctx, &rppv1.ImportAggregateRequest{Tenant: tenant, AggregateFile: file})
 	if fault.Is(err, fault.CodeVersion) {
 		return nil, errOlderRelease("aggregations")
 	} else if err != nil {
 		return nil, err
 	}
 	id := want.ID()
-	if err := SameJob(id[:], resp.Msg.Job); err != nil {
+	if err := SameJob(id[:], resp.Job); err != nil {
 		return nil, err
 	}
-	return resp.Msg.Job, nil
+	return resp.Job, nil
 }
 
 // HistoryWithHead returns a history, or an error if its first aggregation has not been released yet. An empty tenant
 // means the caller's own.
 func (c *Caller) HistoryWithHead(ctx context.Context, tenant, name string) (*rppv1.AggregateHistory, error) {
-	resp, err := c.Aggregates.GetHistory(ctx, connect.NewRequest(&rppv1.GetHistoryRequest{Tenant: tenant, Name: name}))
+	resp, err := c.Aggregates.GetHistory(ctx, &rppv1.GetHistoryRequest{Tenant: tenant, Name: name})
 	if err != nil {
 		return nil, err
 	}
-	if resp.Msg.GetHistory().GetHead() == nil {
+	if resp.GetHistory().GetHead() == nil {
 		return nil, fault.New(fault.CodeHistoryBusy, "history %q has no head yet, because its first aggregation has not been released", name)
 	}
-	return resp.Msg.History, nil
+	return resp.History, nil
 }

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"testing"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
@@ -25,17 +23,17 @@ type fixedAggregation struct {
 	failures []error
 }
 
-func (f *fixedAggregation) Submit(context.Context, *connect.Request[rppv1.SubmitAggregationRequest]) (*connect.Response[rppv1.SubmitAggregationResponse], error) {
-	return connect.NewResponse(&rppv1.SubmitAggregationResponse{Aggregation: f.answer.Aggregation}), nil
+func (f *fixedAggregation) Submit(context.Context, *rppv1.SubmitAggregationRequest) (*rppv1.SubmitAggregationResponse, error) {
+	return &rppv1.SubmitAggregationResponse{Aggregation: f.answer.Aggregation}, nil
 }
 
-func (f *fixedAggregation) Get(context.Context, *connect.Request[rppv1.GetAggregationRequest]) (*connect.Response[rppv1.GetAggregationResponse], error) {
+func (f *fixedAggregation) Get(context.Context, *rppv1.GetAggregationRequest) (*rppv1.GetAggregationResponse, error) {
 	if len(f.failures) > 0 {
 		err := f.failures[0]
 		f.failures = f.failures[1:]
 		return nil, err
 	}
-	return connect.NewResponse(f.answer), nil
+	return f.answer, nil
 }
 
 func (f *fixedAggregation) caller() *Caller {

@@ -7,8 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
@@ -90,10 +88,10 @@ func (j *CircuitJob) stayPresent(ctx context.Context, leases *feeder) {
 	id := j.ID()
 	for pause := attendRetryPause; ctx.Err() == nil; {
 		asking, cancel := context.WithTimeout(ctx, attendTimeout)
-		resp, err := j.caller.Jobs.Attend(asking, connect.NewRequest(&rppv1.AttendRequest{Id: id[:]}))
+		resp, err := j.caller.Jobs.Attend(asking, &rppv1.AttendRequest{Id: id[:]})
 		if cancel(); err == nil {
-			leases.offer(resp.Msg.Job.GetFeed())
-			pause = min(max(time.Duration(resp.Msg.AgainMs)*time.Millisecond, leastAttendPause), mostAttendPause)
+			leases.offer(resp.Job.GetFeed())
+			pause = min(max(time.Duration(resp.AgainMs)*time.Millisecond, leastAttendPause), mostAttendPause)
 		} else {
 			pause = min(pause, attendRetryPause)
 		}

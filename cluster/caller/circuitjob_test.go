@@ -31,20 +31,20 @@ type forgetful struct {
 	attended  chan struct{}
 }
 
-func (l *forgetful) Submit(context.Context, *connect.Request[rppv1.SubmitRequest]) (*connect.Response[rppv1.SubmitResponse], error) {
+func (l *forgetful) Submit(context.Context, *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error) {
 	l.submitted.Add(1)
-	return connect.NewResponse(&rppv1.SubmitResponse{Job: &rppv1.Job{Id: l.id[:], Spec: &rppv1.Spec{KeyFingerprint: l.id[:]}}}), nil
+	return &rppv1.SubmitResponse{Job: &rppv1.Job{Id: l.id[:], Spec: &rppv1.Spec{KeyFingerprint: l.id[:]}}}, nil
 }
 
-func (l *forgetful) Attend(ctx context.Context, _ *connect.Request[rppv1.AttendRequest]) (*connect.Response[rppv1.AttendResponse], error) {
+func (l *forgetful) Attend(ctx context.Context, _ *rppv1.AttendRequest) (*rppv1.AttendResponse, error) {
 	select {
 	case l.attended <- struct{}{}:
 	case <-ctx.Done():
 	}
-	return connect.NewResponse(&rppv1.AttendResponse{AgainMs: 1}), nil
+	return &rppv1.AttendResponse{AgainMs: 1}, nil
 }
 
-func (l *forgetful) Watch(_ context.Context, _ *connect.Request[rppv1.WatchRequest], stream *connect.ServerStream[rppv1.WatchResponse]) error {
+func (l *forgetful) Watch(_ context.Context, _ *rppv1.WatchRequest, stream *connect.ServerStream[rppv1.WatchResponse]) error {
 	if l.full.Swap(false) {
 		refusal := connect.NewError(connect.CodeResourceExhausted, errors.New("too many streams"))
 		detail, err := connect.NewErrorDetail(&rppv1.ErrorDetail{Code: string(fault.CodeOverload)})

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"time"
 
-	"connectrpc.com/connect"
 	"github.com/zeebo/blake3"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -44,12 +43,12 @@ func (c *Caller) FetchProof(ctx context.Context, job *rppv1.Job, minVersion uint
 // FetchFile downloads the file that was released for a job, and checks its digest but not its content. If digest
 // is empty, only the digest in the answer is checked. The proof does not count as fetched before ConfirmFetched.
 func (c *Caller) FetchFile(ctx context.Context, job, digest []byte) ([]byte, error) {
-	resp, err := c.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: job, WillConfirm: true}))
+	resp, err := c.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: job, WillConfirm: true})
 	if err != nil {
 		return nil, err
 	}
-	b := resp.Msg.ProofFile
-	if sum := blake3.Sum256(b); !bytes.Equal(sum[:], resp.Msg.Digest) || len(digest) > 0 && !bytes.Equal(sum[:], digest) {
+	b := resp.ProofFile
+	if sum := blake3.Sum256(b); !bytes.Equal(sum[:], resp.Digest) || len(digest) > 0 && !bytes.Equal(sum[:], digest) {
 		return nil, fault.New(fault.CodeCorrupt, "the proof of job %x has digest %x, which differs from the released digest", job, sum)
 	}
 	return b, nil
@@ -65,7 +64,7 @@ const confirmTimeout = 5 * time.Second
 func (c *Caller) ConfirmFetched(ctx context.Context, jobs ...[]byte) {
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()
-	_, _ = c.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{ConfirmedIds: jobs}))
+	_, _ = c.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{ConfirmedIds: jobs})
 }
 
 func (c *Caller) checkProof(job *rppv1.Job, file []byte, minVersion uint32) error {

@@ -5,8 +5,6 @@ import (
 	"context"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -62,8 +60,8 @@ func (c *Caller) RegisterShowing(ctx context.Context, circuit *Circuit, tenant, 
 // workers, unless the values would replace others.
 func (c *Caller) checkRegistration(ctx context.Context, circuit *Circuit, tenant string) error {
 	if circuit.compare != nil && circuit.inPieces() {
-		resp, err := c.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Tenant: tenant, Fingerprint: circuit.fingerprint[:]}))
-		if err != nil || !circuit.differsFrom(resp.Msg.Circuit) {
+		resp, err := c.Circuits.Get(ctx, &rppv1.GetCircuitRequest{Tenant: tenant, Fingerprint: circuit.fingerprint[:]})
+		if err != nil || !circuit.differsFrom(resp.Circuit) {
 			return nil // The registration reports a lasting error.
 		}
 	}
@@ -74,13 +72,13 @@ func (c *Caller) register(ctx context.Context, req *rppv1.RegisterCircuitRequest
 	if _, limited := ctx.Deadline(); !limited && len(req.Values) >= checkFirstBytes {
 		ctx = api.WithStallLimit(ctx, c.stallLimit.AtLeast(sendTimeout))
 	}
-	resp, err := c.Circuits.Register(ctx, connect.NewRequest(req))
+	resp, err := c.Circuits.Register(ctx, req)
 	if fault.Is(err, fault.CodeVersion) {
 		return nil, errOlderRelease("registered circuits")
 	} else if err != nil {
 		return nil, err
 	}
-	return resp.Msg, nil
+	return resp, nil
 }
 
 // explainPieces replaces the refusal by a leader that knows no pieces, and so finds the values missing or too large.
@@ -88,8 +86,8 @@ func (c *Caller) explainPieces(ctx context.Context, refusal error) error {
 	if !fault.Is(refusal, fault.CodeCircuit) && !fault.Is(refusal, fault.CodeTooBig) {
 		return refusal
 	}
-	status, err := c.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
-	if err == nil && status.Msg.LogVersion < fsm.HeavyVersion {
+	status, err := c.Cluster.Status(ctx, &rppv1.StatusRequest{})
+	if err == nil && status.LogVersion < fsm.HeavyVersion {
 		return errOlderRelease("definitions of more than 72 MiB")
 	}
 	return refusal
@@ -124,7 +122,7 @@ func (c *Caller) sendPiece(ctx context.Context, req *rppv1.StorePieceRequest) er
 	limit := c.stallLimit.AtLeast(sendTimeout)
 	ctx = api.WithStallLimit(ctx, limit)
 	for began := time.Now(); ; {
-		_, err := c.Circuits.StorePiece(ctx, connect.NewRequest(req))
+		_, err := c.Circuits.StorePiece(ctx, req)
 		if !fault.Is(err, fault.CodeOverload) || time.Since(began) > limit.After {
 			return err
 		}
@@ -176,19 +174,19 @@ func (j *CircuitJob) checkIfReleased(ctx context.Context) error {
 	if circuit.compare == nil || !circuit.inPieces() {
 		return nil
 	}
-	resp, err := j.caller.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id[:]}))
-	if err != nil || resp.Msg.Job.GetState() != rppv1.JobState_JOB_STATE_RELEASED {
+	resp, err := j.caller.Jobs.Get(ctx, &rppv1.GetRequest{Id: id[:]})
+	if err != nil || resp.Job.GetState() != rppv1.JobState_JOB_STATE_RELEASED {
 		return nil
 	}
 	return circuit.checkValues()
 }
 
 func (j *CircuitJob) registration(ctx context.Context) (*rppv1.Circuit, error) {
-	resp, err := j.caller.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Tenant: j.submission.Tenant, Fingerprint: j.submission.CircuitFingerprint}))
+	resp, err := j.caller.Circuits.Get(ctx, &rppv1.GetCircuitRequest{Tenant: j.submission.Tenant, Fingerprint: j.submission.CircuitFingerprint})
 	if err != nil {
 		return nil, err
 	}
-	return resp.Msg.Circuit, nil
+	return resp.Circuit, nil
 }
 
 // register registers the job's circuit, unless the job is below the cluster's floor.

@@ -3,8 +3,6 @@ package caller
 import (
 	"context"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/jobspec"
@@ -70,17 +68,17 @@ func (j *CircuitJob) submitRegistering(ctx context.Context) (*rppv1.SubmitRespon
 
 // checkFloors refuses a job that the cluster would refuse for its security, so that its circuit is not registered in vain.
 func (j *CircuitJob) checkFloors(ctx context.Context) error {
-	resp, err := j.caller.Circuits.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{Tenant: j.submission.Tenant}))
-	if err != nil || !resp.Msg.Settings.GetEnabled() {
+	resp, err := j.caller.Circuits.List(ctx, &rppv1.ListCircuitsRequest{Tenant: j.submission.Tenant})
+	if err != nil || !resp.Settings.GetEnabled() {
 		return nil // The registration reports the cause.
 	}
-	belowFloor := jobspec.CheckFloors(&j.soundness, resp.Msg.Settings.FloorConjecturedBits, resp.Msg.Settings.FloorProvenBits)
+	belowFloor := jobspec.CheckFloors(&j.soundness, resp.Settings.FloorConjecturedBits, resp.Settings.FloorProvenBits)
 	if belowFloor == nil {
 		return nil
 	}
 	// A cluster first refuses a circuit that it cannot read yet, whatever its security.
-	if status, err := j.caller.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{})); err == nil && status.Msg.LogVersion != 0 {
-		if refusal := jobspec.CheckNeeds(j.needs, status.Msg.LogVersion); refusal != nil {
+	if status, err := j.caller.Cluster.Status(ctx, &rppv1.StatusRequest{}); err == nil && status.LogVersion != 0 {
+		if refusal := jobspec.CheckNeeds(j.needs, status.LogVersion); refusal != nil {
 			return refusal
 		}
 	}
@@ -122,13 +120,13 @@ func (c *Caller) FetchCircuitProof(ctx context.Context, circuit *Circuit, id []b
 
 // fetchRegistered fetches the proof of a job whose definition the caller does not have.
 func (c *Caller) fetchRegistered(ctx context.Context, job *rppv1.Job) ([]byte, error) {
-	resp, err := c.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{
+	resp, err := c.Circuits.Get(ctx, &rppv1.GetCircuitRequest{
 		Tenant: job.Spec.Tenant, Fingerprint: job.Spec.KeyFingerprint, WithBody: true,
-	}))
+	})
 	if err != nil {
 		return nil, err
 	}
-	circuit, err := openCircuit(resp.Msg.Body)
+	circuit, err := openCircuit(resp.Body)
 	if err != nil {
 		return nil, err
 	}

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/datadir"
@@ -45,14 +43,14 @@ func Readmit(ctx context.Context, data string, o Options) (identity.Identity, er
 	if err != nil {
 		return identity.Identity{}, err
 	}
-	resp, err := client.Peer.AdmitOperator(ctx, connect.NewRequest(&internalv1.AdmitOperatorRequest{Csr: csr}))
+	resp, err := client.Peer.AdmitOperator(ctx, &internalv1.AdmitOperatorRequest{Csr: csr})
 	if fault.Is(err, fault.CodeRevoked) {
 		return identity.Identity{}, fmt.Errorf("the operator in %[1]s was permanently removed from the cluster: to create a new operator, move %[1]s away and renew again: %[2]w", home, err)
 	}
 	if err != nil {
 		return identity.Identity{}, err
 	}
-	c, err := certs.CredentialOf(m.Cluster, key, resp.Msg, voter.Roots())
+	c, err := certs.CredentialOf(m.Cluster, key, resp, voter.Roots())
 	if err != nil {
 		return identity.Identity{}, err
 	}
@@ -131,11 +129,11 @@ func Renew(ctx context.Context, o Options) (identity.Identity, error) {
 	if err != nil {
 		return identity.Identity{}, err
 	}
-	resp, err := to.Peer.Renew(ctx, connect.NewRequest(&internalv1.RenewRequest{Csr: csr}))
+	resp, err := to.Peer.Renew(ctx, &internalv1.RenewRequest{Csr: csr})
 	if err != nil {
 		return identity.Identity{}, api.FromError(err)
 	}
-	c, err := certs.CredentialOf(to.Membership.Cluster, old.Key(), resp.Msg, old.Roots())
+	c, err := certs.CredentialOf(to.Membership.Cluster, old.Key(), resp, old.Roots())
 	if err != nil {
 		return identity.Identity{}, err
 	}

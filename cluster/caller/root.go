@@ -5,8 +5,6 @@ import (
 	"crypto/x509"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -16,11 +14,11 @@ import (
 
 // RootConsent signs an approval request with the root key. The key does not leave this process.
 func RootConsent(ctx context.Context, to *Caller, root *identity.CA, id uint64) ([]byte, error) {
-	control, err := to.Control.GetControl(ctx, connect.NewRequest(&rppv1.GetControlRequest{}))
+	control, err := to.Control.GetControl(ctx, &rppv1.GetControlRequest{})
 	if err != nil {
 		return nil, err
 	}
-	text, err := certs.ConsentText(control.Msg, id)
+	text, err := certs.ConsentText(control, id)
 	if err != nil {
 		return nil, err
 	}
@@ -45,21 +43,21 @@ func SignIssuer(ctx context.Context, to *Caller, root *identity.CA) (SignedIssue
 	}
 	var err error
 	for range signTries {
-		var asked *connect.Response[rppv1.RequestIssuerResponse]
-		if asked, err = to.Cluster.RequestIssuer(ctx, connect.NewRequest(&rppv1.RequestIssuerRequest{})); err != nil {
+		var asked *rppv1.RequestIssuerResponse
+		if asked, err = to.Cluster.RequestIssuer(ctx, &rppv1.RequestIssuerRequest{}); err != nil {
 			return SignedIssuer{}, api.FromError(err)
 		}
-		if len(asked.Msg.Owner) != len(identity.NodeID{}) {
-			return SignedIssuer{}, fault.New(fault.CodeField, "owner: invalid length of %d bytes", len(asked.Msg.Owner))
+		if len(asked.Owner) != len(identity.NodeID{}) {
+			return SignedIssuer{}, fault.New(fault.CodeField, "owner: invalid length of %d bytes", len(asked.Owner))
 		}
 		var chain []*x509.Certificate
-		if chain, err = root.IssueIssuer(asked.Msg.Csr, identity.NodeID(asked.Msg.Owner)); err != nil {
+		if chain, err = root.IssueIssuer(asked.Csr, identity.NodeID(asked.Owner)); err != nil {
 			return SignedIssuer{}, err
 		}
-		var taken *connect.Response[rppv1.TakeIssuerResponse]
-		taken, err = to.Cluster.TakeIssuer(ctx, connect.NewRequest(&rppv1.TakeIssuerRequest{Chain: identity.EncodeChain(chain), Root: root.Root().Raw}))
+		var taken *rppv1.TakeIssuerResponse
+		taken, err = to.Cluster.TakeIssuer(ctx, &rppv1.TakeIssuerRequest{Chain: identity.EncodeChain(chain), Root: root.Root().Raw})
 		if err == nil {
-			m := taken.Msg
+			m := taken
 			return SignedIssuer{Node: m.Node, NotAfter: time.UnixMilli(m.NotAfterMs).UTC(), StoredBy: int(m.StoredBy), Voters: int(m.Voters)}, nil
 		}
 		if !fault.Is(api.FromError(err), fault.CodeIssuer) {

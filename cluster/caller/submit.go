@@ -5,9 +5,8 @@ import (
 	"cmp"
 	"context"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/upload"
@@ -38,20 +37,20 @@ func (c *Caller) submit(ctx context.Context, req *rppv1.SubmitRequest, u Urgency
 		return nil, err
 	}
 	if len(pieces) > 0 {
-		return validSubmission(upload.Call(ctx, c.Jobs.Submit, connect.NewRequest(req), pieces...))
+		return validSubmission(upload.Call(ctx, rppv1connect.JobServiceSubmitProcedure, c.Jobs.Submit, req, pieces...))
 	}
-	return validSubmission(c.Jobs.Submit(ctx, connect.NewRequest(req)))
+	return validSubmission(c.Jobs.Submit(ctx, req))
 }
 
 // validSubmission takes the result of a submission, and refuses an answer without a valid job.
-func validSubmission(resp *connect.Response[rppv1.SubmitResponse], err error) (*rppv1.SubmitResponse, error) {
+func validSubmission(resp *rppv1.SubmitResponse, err error) (*rppv1.SubmitResponse, error) {
 	if err != nil {
 		return nil, err
 	}
-	if job := resp.Msg.GetJob(); len(job.GetId()) != len(fsm.JobID{}) || len(job.GetSpec().GetKeyFingerprint()) != len(key.Digest{}) {
+	if job := resp.GetJob(); len(job.GetId()) != len(fsm.JobID{}) || len(job.GetSpec().GetKeyFingerprint()) != len(key.Digest{}) {
 		return nil, fault.New(fault.CodeInternal, "the cluster's answer does not contain a valid job")
 	}
-	return resp.Msg, nil
+	return resp, nil
 }
 
 // checkJob computes the identifier that the request must have and compares the job's with it.

@@ -4,8 +4,6 @@ import (
 	"context"
 	"testing"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
@@ -25,8 +23,8 @@ type fixedJob struct {
 	job *rppv1.Job
 }
 
-func (f fixedJob) Submit(context.Context, *connect.Request[rppv1.SubmitRequest]) (*connect.Response[rppv1.SubmitResponse], error) {
-	return connect.NewResponse(&rppv1.SubmitResponse{Job: f.job}), nil
+func (f fixedJob) Submit(context.Context, *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error) {
+	return &rppv1.SubmitResponse{Job: f.job}, nil
 }
 
 // jobTerms are what a transaction job is made from.

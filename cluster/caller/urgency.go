@@ -4,8 +4,6 @@ import (
 	"context"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
@@ -49,11 +47,11 @@ func (c *Caller) prepareUrgency(ctx context.Context, u Urgency, req *rppv1.Submi
 		return nil
 	}
 	if !c.knowsUrgency.Load() {
-		status, err := c.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+		status, err := c.Cluster.Status(ctx, &rppv1.StatusRequest{})
 		if err != nil {
 			return err
 		}
-		if status.Msg.LogVersion < fsm.TenantsVersion {
+		if status.LogVersion < fsm.TenantsVersion {
 			refusal := fault.New(fault.CodeNotFinalised, "the cluster does not support deadlines, priorities and limits on workers yet, so the job was not submitted")
 			refusal.Remedy = "submit the job without them, or ask the operator to upgrade the cluster and to run 'rpp-node cluster finalise'"
 			return refusal

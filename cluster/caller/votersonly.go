@@ -6,8 +6,6 @@ import (
 	"net/http"
 	"sync"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/identity"
@@ -42,7 +40,7 @@ func (o *onlyVoters) RoundTrip(r *http.Request) (*http.Response, error) {
 	o.mu.Unlock()
 	c := api.NewClient(api.ClientConfig{HTTP: o.any, Addresses: []string{r.URL.Host}, Rand: random, Once: true})
 	// Every role may make this call, and only the leader answers it. Other nodes redirect.
-	_, advice := c.Keys.Coverage(r.Context(), connect.NewRequest(&rppv1.CoverageRequest{}))
+	_, advice := c.Keys.Coverage(r.Context(), &rppv1.CoverageRequest{})
 	if api.LeaderIn(advice) != "" {
 		return nil, advice
 	}

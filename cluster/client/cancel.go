@@ -5,20 +5,18 @@ import (
 	"fmt"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
 // Cancel withdraws the tenant's request for a job. The job ends, unless another tenant has requested the same proof.
 func (c *Client) Cancel(ctx context.Context, id ID) error {
-	_, err := c.caller.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: id[:]}))
+	_, err := c.caller.Jobs.Cancel(ctx, &rppv1.CancelRequest{Id: id[:]})
 	return err
 }
 
 // CancelAggregation ends an aggregation, but not its inputs.
 func (c *Client) CancelAggregation(ctx context.Context, id ID) error {
-	_, err := c.caller.Aggregates.Cancel(ctx, connect.NewRequest(&rppv1.CancelAggregationRequest{Id: id[:]}))
+	_, err := c.caller.Aggregates.Cancel(ctx, &rppv1.CancelAggregationRequest{Id: id[:]})
 	return err
 }
 

@@ -6,8 +6,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/client"
 	"rpp-node/cluster/test/poll"
@@ -83,7 +81,7 @@ func TestInterruptedBundleNamesItsAcceptedJobs(t *testing.T) {
 		witnesses = append(witnesses, w.Binary())
 	}
 	accepted := func() []*rppv1.Job {
-		return must(c.API().Jobs.List(t.Context(), connect.NewRequest(&rppv1.ListRequest{Family: "state"}))).Msg.Jobs
+		return must(c.API().Jobs.List(t.Context(), &rppv1.ListRequest{Family: "state"})).Jobs
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()

@@ -5,7 +5,6 @@ import (
 	"io"
 	"net/http"
 
-	"connectrpc.com/connect"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
@@ -54,13 +53,9 @@ type pointerTo[T any] interface {
 }
 
 // Pass makes a Call that forwards to a method of the cluster's API.
-func Pass[Req, Resp any, PReq pointerTo[Req], PResp pointerTo[Resp]](f func(context.Context, *connect.Request[Req]) (*connect.Response[Resp], error)) Call {
+func Pass[Req, Resp any, PReq pointerTo[Req], PResp pointerTo[Resp]](f func(context.Context, *Req) (*Resp, error)) Call {
 	return Answer(func(ctx context.Context, req PReq) (PResp, error) {
-		resp, err := f(ctx, connect.NewRequest[Req](req))
-		if err != nil {
-			return nil, err
-		}
-		return resp.Msg, nil
+		return f(ctx, req)
 	})
 }
 

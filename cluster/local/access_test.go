@@ -16,7 +16,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/api"
@@ -74,7 +73,7 @@ func TestRolesAndTenants(t *testing.T) {
 		strangers[at] = stranger(t, "test", k.Root, w.Node(at).APIAddress())
 	}
 	watching := func(ctx context.Context, c *api.Client) error {
-		s, err := c.Jobs.Watch(ctx, connect.NewRequest(&rppv1.WatchRequest{Id: job.Id}))
+		s, err := c.Jobs.Watch(ctx, &rppv1.WatchRequest{Id: job.Id})
 		if err != nil {
 			return err
 		}
@@ -90,57 +89,57 @@ func TestRolesAndTenants(t *testing.T) {
 		call func(context.Context, *api.Client) error
 	}{
 		"get the job": {"acme operator auditor", func(ctx context.Context, c *api.Client) error {
-			_, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: job.Id}))
+			_, err := c.Jobs.Get(ctx, &rppv1.GetRequest{Id: job.Id})
 			return err
 		}},
 		"fetch the proof": {"acme operator auditor", func(ctx context.Context, c *api.Client) error {
-			p, err := c.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: job.Id}))
-			if err == nil && !bytes.Equal(p.Msg.ProofFile, file) {
+			p, err := c.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: job.Id})
+			if err == nil && !bytes.Equal(p.ProofFile, file) {
 				err = fmt.Errorf("another proof")
 			}
 			return err
 		}},
 		"watch the job": {"acme operator auditor", watching},
 		"list acme's": {"acme operator auditor", func(ctx context.Context, c *api.Client) error {
-			_, err := c.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Tenant: "acme"}))
+			_, err := c.Jobs.List(ctx, &rppv1.ListRequest{Tenant: "acme"})
 			return err
 		}},
 		"submit as acme": {"acme operator", func(ctx context.Context, c *api.Client) error {
-			_, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Witness: []byte("no witness"), Tenant: "acme"}))
+			_, err := c.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: "pruning", Witness: []byte("no witness"), Tenant: "acme"})
 			if fault.Is(err, fault.CodeWitness) {
 				return nil // it was let in, and found wanting
 			}
 			return err
 		}},
 		"cancel the job": {"acme operator", func(ctx context.Context, c *api.Client) error {
-			_, err := c.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: job.Id, Tenant: "acme"}))
+			_, err := c.Jobs.Cancel(ctx, &rppv1.CancelRequest{Id: job.Id, Tenant: "acme"})
 			if fault.Is(err, fault.CodeFinal) {
 				return nil
 			}
 			return err
 		}},
 		"verify": {"acme other operator auditor", func(ctx context.Context, c *api.Client) error {
-			_, err := c.Jobs.Verify(ctx, connect.NewRequest(&rppv1.VerifyRequest{ProofFile: file}))
+			_, err := c.Jobs.Verify(ctx, &rppv1.VerifyRequest{ProofFile: file})
 			return err
 		}},
 		"status": {"acme other operator auditor worker voter", func(ctx context.Context, c *api.Client) error {
-			_, err := c.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+			_, err := c.Cluster.Status(ctx, &rppv1.StatusRequest{})
 			return err
 		}},
 		"make a token": {"operator", func(ctx context.Context, c *api.Client) error {
-			_, err := c.Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: "operator", TtlMs: 1000}))
+			_, err := c.Cluster.CreateToken(ctx, &rppv1.CreateTokenRequest{Role: "operator", TtlMs: 1000})
 			return err
 		}},
 		"list tokens": {"operator auditor", func(ctx context.Context, c *api.Client) error {
-			_, err := c.Cluster.ListTokens(ctx, connect.NewRequest(&rppv1.ListTokensRequest{}))
+			_, err := c.Cluster.ListTokens(ctx, &rppv1.ListTokensRequest{})
 			return err
 		}},
 		"drain": {"operator", func(ctx context.Context, c *api.Client) error {
-			_, err := c.Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: "worker-1", Undo: true}))
+			_, err := c.Cluster.Drain(ctx, &rppv1.DrainRequest{Node: "worker-1", Undo: true})
 			return err
 		}},
 		"back up": {"operator", func(ctx context.Context, c *api.Client) error {
-			s, err := c.Cluster.Backup(ctx, connect.NewRequest(&rppv1.BackupRequest{}))
+			s, err := c.Cluster.Backup(ctx, &rppv1.BackupRequest{})
 			if err != nil {
 				return err
 			}
@@ -150,34 +149,34 @@ func TestRolesAndTenants(t *testing.T) {
 			return s.Err()
 		}},
 		"coverage": {"acme other operator auditor worker voter", func(ctx context.Context, c *api.Client) error {
-			_, err := c.Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
+			_, err := c.Keys.Coverage(ctx, &rppv1.CoverageRequest{})
 			return err
 		}},
 		"store a witness": {"voter", func(ctx context.Context, c *api.Client) error {
-			_, err := c.Peer.StoreWitness(ctx, connect.NewRequest(&internalv1.StoreWitnessRequest{Witness: []byte("w"), Digest: digest[:], Job: digest[:]}))
+			_, err := c.Peer.StoreWitness(ctx, &internalv1.StoreWitnessRequest{Witness: []byte("w"), Digest: digest[:], Job: digest[:]})
 			if fault.Is(err, fault.CodeCorrupt) || fault.Is(err, fault.CodeDenied) && strings.Contains(err.Error(), "only voters store") {
 				return nil
 			}
 			return err
 		}},
 		"a receipt": {mayNot, func(ctx context.Context, c *api.Client) error {
-			_, err := c.Peer.Receipt(ctx, connect.NewRequest(&internalv1.ReceiptRequest{Job: job.Id, ProofFile: []byte("x"), ProofDigest: digest[:]}))
+			_, err := c.Peer.Receipt(ctx, &internalv1.ReceiptRequest{Job: job.Id, ProofFile: []byte("x"), ProofDigest: digest[:]})
 			return err
 		}},
 		"the witness": {mayNot, func(ctx context.Context, c *api.Client) error {
-			_, err := c.Peer.Chunk(ctx, connect.NewRequest(&internalv1.ChunkRequest{Digest: job.Spec.WitnessDigest, Job: job.Id, Fence: &internalv1.Fence{Term: 1, Sequence: 1}}))
+			_, err := c.Peer.Chunk(ctx, &internalv1.ChunkRequest{Digest: job.Spec.WitnessDigest, Job: job.Id, Fence: &internalv1.Fence{Term: 1, Sequence: 1}})
 			return err
 		}},
 		"a gossip step": {mayNot, func(ctx context.Context, c *api.Client) error {
-			_, err := c.Peer.GossipKey(ctx, connect.NewRequest(&internalv1.GossipKeyRequest{Step: "use", Key: make([]byte, 32), Version: 99}))
+			_, err := c.Peer.GossipKey(ctx, &internalv1.GossipKeyRequest{Step: "use", Key: make([]byte, 32), Version: 99})
 			return err
 		}},
 		"another's certificate": {mayNot, func(ctx context.Context, c *api.Client) error {
-			_, err := c.Peer.Renew(ctx, connect.NewRequest(&internalv1.RenewRequest{Csr: []byte("no request")}))
+			_, err := c.Peer.Renew(ctx, &internalv1.RenewRequest{Csr: []byte("no request")})
 			return err
 		}},
 		"join without a token": {mayNot, func(ctx context.Context, c *api.Client) error {
-			_, err := c.Join.Join(ctx, connect.NewRequest(&internalv1.JoinRequest{Token: "rpp1.AAAA", Csr: []byte("x"), Name: "x"}))
+			_, err := c.Join.Join(ctx, &internalv1.JoinRequest{Token: "rpp1.AAAA", Csr: []byte("x"), Name: "x"})
 			return err
 		}},
 	} {
@@ -261,7 +260,7 @@ func (w *world) checkWitnessAccess(ctx context.Context, t *testing.T) error {
 			digest = second.Spec.WitnessDigest
 		}
 		c := w.callAt(t, filepath.Join(w.opt.Dir, name), leader.APIAddress())
-		return errorOf(c.Peer.Chunk(ctx, connect.NewRequest(&internalv1.ChunkRequest{Digest: digest, Job: job, Fence: f})))
+		return errorOf(c.Peer.Chunk(ctx, &internalv1.ChunkRequest{Digest: digest, Job: job, Fence: f}))
 	}
 	if err := ask(holder, first.Id, fence); err != nil {
 		return fmt.Errorf("the holder of the lease is refused: %w", err)

@@ -8,8 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
@@ -136,16 +134,12 @@ func appendTo(history string, jobs ...[]byte) *rppv1.SubmitAggregationRequest {
 }
 
 func submitAggregation(ctx context.Context, c *caller.Caller, req *rppv1.SubmitAggregationRequest) (*rppv1.SubmitAggregationResponse, error) {
-	resp, err := c.Aggregates.Submit(ctx, connect.NewRequest(req))
-	if err != nil {
-		return nil, err
-	}
-	return resp.Msg, nil
+	return c.Aggregates.Submit(ctx, req)
 }
 
 func (a *aggregateWorld) get(ctx context.Context, t *testing.T, id []byte) *rppv1.GetAggregationResponse {
 	t.Helper()
-	return must(a.acme.Aggregates.Get(ctx, connect.NewRequest(&rppv1.GetAggregationRequest{Id: id, Specs: true})))(t).Msg
+	return must(a.acme.Aggregates.Get(ctx, &rppv1.GetAggregationRequest{Id: id, Specs: true}))(t)
 }
 
 // await waits until an aggregation has ended, and fails the test unless it has ended in the given state.
@@ -172,12 +166,12 @@ func (a *aggregateWorld) result(ctx context.Context, t *testing.T, req *rppv1.Su
 
 func (a *aggregateWorld) fetch(ctx context.Context, t *testing.T, id []byte) []byte {
 	t.Helper()
-	return must(a.acme.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: id})))(t).Msg.ProofFile
+	return must(a.acme.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: id}))(t).ProofFile
 }
 
 func (a *aggregateWorld) history(ctx context.Context, t *testing.T, name string) *rppv1.AggregateHistory {
 	t.Helper()
-	return must(a.acme.Aggregates.GetHistory(ctx, connect.NewRequest(&rppv1.GetHistoryRequest{Name: name})))(t).Msg.History
+	return must(a.acme.Aggregates.GetHistory(ctx, &rppv1.GetHistoryRequest{Name: name}))(t).History
 }
 
 // aloneAggregate returns the aggregate that one process makes of some proof files.
@@ -200,5 +194,5 @@ func (w *world) refusesAggregates(ctx context.Context, t *testing.T, submitCode,
 	t.Helper()
 	acme, nothing := w.validator(ctx, t, "acme"), fsm.DigestOf(nil)
 	wantCode(t, "an aggregation", errorOf(submitAggregation(ctx, acme, aggregationOf(nothing[:]))), submitCode)
-	wantCode(t, "an import", errorOf(acme.Aggregates.Import(ctx, connect.NewRequest(&rppv1.ImportAggregateRequest{AggregateFile: nothing[:]}))), importCode)
+	wantCode(t, "an import", errorOf(acme.Aggregates.Import(ctx, &rppv1.ImportAggregateRequest{AggregateFile: nothing[:]})), importCode)
 }

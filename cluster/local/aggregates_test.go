@@ -11,7 +11,6 @@ import (
 	"strings"
 	"testing"
 
-	"connectrpc.com/connect"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
@@ -104,11 +103,11 @@ func (a *aggregateWorld) sameBytes(ctx context.Context, t *testing.T) {
 func (a *aggregateWorld) needsItems(ctx context.Context, t *testing.T) {
 	inputs := must(a.acme.SubmitAggregation(ctx, aggregationOf(a.leaves...)))(t).Inputs
 	req := &rppv1.VerifyRequest{ProofFile: a.file}
-	if r := must(a.acme.Jobs.Verify(ctx, connect.NewRequest(req)))(t).Msg; r.Accepted || r.Code != string(aggregate.CodeLeaves) {
+	if r := must(a.acme.Jobs.Verify(ctx, req))(t); r.Accepted || r.Code != string(aggregate.CodeLeaves) {
 		t.Errorf("without items: %v", r)
 	}
 	req.Items = [][]byte{must(aggregate.EncodeJobItems(inputs))(t)}
-	if r := must(a.acme.Jobs.Verify(ctx, connect.NewRequest(req)))(t).Msg; !r.Accepted {
+	if r := must(a.acme.Jobs.Verify(ctx, req))(t); !r.Accepted {
 		t.Errorf("with its items: %v", r)
 	}
 }
@@ -126,21 +125,21 @@ func (a *aggregateWorld) nodesAreJobs(ctx context.Context, t *testing.T) {
 		}
 		return nil
 	})
-	if nodes := must(a.acme.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Family: "aggregate"})))(t).Msg.Jobs; len(nodes) != 5 {
+	if nodes := must(a.acme.Jobs.List(ctx, &rppv1.ListRequest{Family: "aggregate"}))(t).Jobs; len(nodes) != 5 {
 		t.Errorf("%d jobs of the family aggregate, want 5", len(nodes))
 	}
 	for job, want := range map[string]uint32{string(tree[0].Job): 1, string(tree[5].Job): 1, string(root.ProofDigest): 0} {
-		if list := must(a.acme.Aggregates.List(ctx, connect.NewRequest(&rppv1.ListAggregationsRequest{Job: []byte(job)})))(t).Msg; list.Total != want {
+		if list := must(a.acme.Aggregates.List(ctx, &rppv1.ListAggregationsRequest{Job: []byte(job)}))(t); list.Total != want {
 			t.Errorf("the aggregations with job %x: %v", job, list)
 		}
 	}
-	wantCode(t, "a bundle", errorOf(a.acme.Jobs.GetBundle(ctx, connect.NewRequest(&rppv1.GetBundleRequest{Ids: [][]byte{root.Id}}))), fault.CodeField)
-	wantCode(t, "a node as a submission", errorOf(a.acme.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "aggregate", Witness: a.file}))), fault.CodeFamily)
+	wantCode(t, "a bundle", errorOf(a.acme.Jobs.GetBundle(ctx, &rppv1.GetBundleRequest{Ids: [][]byte{root.Id}})), fault.CodeField)
+	wantCode(t, "a node as a submission", errorOf(a.acme.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: "aggregate", Witness: a.file})), fault.CodeFamily)
 }
 
 func (a *aggregateWorld) refusals(ctx context.Context, t *testing.T) {
 	job := func(req *rppv1.SubmitRequest) []byte {
-		return must(a.acme.Jobs.Submit(ctx, connect.NewRequest(req)))(t).Msg.Job.Id
+		return must(a.acme.Jobs.Submit(ctx, req))(t).Job.Id
 	}
 	a.configureCircuits(ctx, t, &rppv1.CircuitSettings{Enabled: true})
 	for _, c := range []struct {
@@ -159,7 +158,7 @@ func (a *aggregateWorld) refusals(ctx context.Context, t *testing.T) {
 		}
 		must(watch(ctx, a.acme, c.input))(t) // a later step needs all jobs to have ended
 	}
-	if list := must(a.acme.Aggregates.List(ctx, connect.NewRequest(&rppv1.ListAggregationsRequest{})))(t).Msg; list.Total != 1 {
+	if list := must(a.acme.Aggregates.List(ctx, &rppv1.ListAggregationsRequest{}))(t); list.Total != 1 {
 		t.Errorf("a refused aggregation is listed: %v", list)
 	}
 }
@@ -186,7 +185,7 @@ func (a *aggregateWorld) verifiersDisagree(ctx context.Context, t *testing.T) {
 		}
 		return errors.New("no voter has counted one disagreement")
 	})
-	if blamed := must(a.op.Cluster.ListQuarantine(ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{})))(t).Msg.Entries; len(blamed) > 0 {
+	if blamed := must(a.op.Cluster.ListQuarantine(ctx, &rppv1.ListQuarantineRequest{}))(t).Entries; len(blamed) > 0 {
 		t.Errorf("quarantined: %v", blamed)
 	}
 
@@ -196,7 +195,7 @@ func (a *aggregateWorld) verifiersDisagree(ctx context.Context, t *testing.T) {
 		t.Errorf("the repeated aggregation has made %s of %d leaves", sealed.Program, sealed.Count)
 	}
 	wantCode(t, "a seal as an input", errorOf(submitAggregation(ctx, a.acme, aggregationOf(failed.Root))), fault.CodeAggregateInput)
-	wantCode(t, "the import of a seal", errorOf(a.acme.Aggregates.Import(ctx, connect.NewRequest(&rppv1.ImportAggregateRequest{AggregateFile: file}))), fault.CodeAggregateInput)
+	wantCode(t, "the import of a seal", errorOf(a.acme.Aggregates.Import(ctx, &rppv1.ImportAggregateRequest{AggregateFile: file})), fault.CodeAggregateInput)
 }
 
 func (a *aggregateWorld) cancellation(ctx context.Context, t *testing.T) {
@@ -204,14 +203,14 @@ func (a *aggregateWorld) cancellation(ctx context.Context, t *testing.T) {
 	id := must(submitAggregation(ctx, a.acme, appendTo("brief", leaf)))(t).Aggregation.Id
 	wantCode(t, "a second append", errorOf(submitAggregation(ctx, a.acme, appendTo("brief", a.first.Root))), fault.CodeHistoryBusy)
 	for range 2 {
-		cancelled := must(a.acme.Aggregates.Cancel(ctx, connect.NewRequest(&rppv1.CancelAggregationRequest{Id: id})))(t).Msg.Aggregation
+		cancelled := must(a.acme.Aggregates.Cancel(ctx, &rppv1.CancelAggregationRequest{Id: id}))(t).Aggregation
 		if input := a.get(ctx, t, id).Tree[0]; cancelled.State != rppv1.JobState_JOB_STATE_CANCELLED || input.FinishedMs != 0 {
 			t.Errorf("the cancelled aggregation: %v; its input: %v", cancelled, input)
 		}
 	}
 
 	id = must(submitAggregation(ctx, a.acme, aggregationOf(a.first.Root, leaf)))(t).Aggregation.Id
-	must(a.acme.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: leaf})))(t)
+	must(a.acme.Jobs.Cancel(ctx, &rppv1.CancelRequest{Id: leaf}))(t)
 	if failed := a.await(ctx, t, id, rppv1.JobState_JOB_STATE_FAILED); failed.Code != string(fault.CodeChildFailed) || !bytes.Equal(failed.FailedJob, leaf) {
 		t.Errorf("the aggregation of a cancelled job: %v", failed)
 	}
@@ -220,9 +219,9 @@ func (a *aggregateWorld) cancellation(ctx context.Context, t *testing.T) {
 func (a *aggregateWorld) importStartsHistory(ctx context.Context, t *testing.T) {
 	forged := must(aggregate.Decode(bytes.Clone(a.file)))(t)
 	forged.Count++
-	wantCode(t, "a false record", errorOf(a.acme.Aggregates.Import(ctx, connect.NewRequest(&rppv1.ImportAggregateRequest{AggregateFile: forged.Encode()}))), fault.CodeProofRejected)
+	wantCode(t, "a false record", errorOf(a.acme.Aggregates.Import(ctx, &rppv1.ImportAggregateRequest{AggregateFile: forged.Encode()})), fault.CodeProofRejected)
 
-	imported := must(a.acme.Aggregates.Import(ctx, connect.NewRequest(&rppv1.ImportAggregateRequest{AggregateFile: a.file})))(t).Msg.Job
+	imported := must(a.acme.Aggregates.Import(ctx, &rppv1.ImportAggregateRequest{AggregateFile: a.file}))(t).Job
 	if _, file := a.result(ctx, t, appendTo("chain", imported.Id)); !bytes.Equal(file, a.file) {
 		t.Error("the cluster has changed the imported file")
 	}
@@ -263,9 +262,9 @@ func (a *aggregateWorld) secondTenant(ctx context.Context, t *testing.T) {
 			}
 		}
 	}
-	wantCode(t, "acme's history", errorOf(spy.Aggregates.GetHistory(ctx, connect.NewRequest(&rppv1.GetHistoryRequest{Name: "chain"}))), fault.CodeNoHistory)
-	wantCode(t, "its removal", errorOf(spy.Aggregates.RemoveHistory(ctx, connect.NewRequest(&rppv1.RemoveHistoryRequest{Name: "chain"}))), fault.CodeNoHistory)
-	if seen := must(a.op.Aggregates.Get(ctx, connect.NewRequest(&rppv1.GetAggregationRequest{Id: a.first.Id})))(t).Msg.Aggregation; seen.Tenant != "acme" {
+	wantCode(t, "acme's history", errorOf(spy.Aggregates.GetHistory(ctx, &rppv1.GetHistoryRequest{Name: "chain"})), fault.CodeNoHistory)
+	wantCode(t, "its removal", errorOf(spy.Aggregates.RemoveHistory(ctx, &rppv1.RemoveHistoryRequest{Name: "chain"})), fault.CodeNoHistory)
+	if seen := must(a.op.Aggregates.Get(ctx, &rppv1.GetAggregationRequest{Id: a.first.Id}))(t).Aggregation; seen.Tenant != "acme" {
 		t.Errorf("an operator sees %v", seen)
 	}
 }
@@ -276,7 +275,7 @@ func (a *aggregateWorld) incident(ctx context.Context, t *testing.T) {
 		family string
 		root   bool // the incident covers the first aggregation; an import may hide leaves of any family
 	}{{"pruning", true}, {"aggregate", true}, {"uptime", false}} {
-		incident := must(a.op.Incidents.Contain(ctx, connect.NewRequest(&rppv1.ContainRequest{Family: c.family, SinceMs: 1})))(t).Msg.Incident
+		incident := must(a.op.Incidents.Contain(ctx, &rppv1.ContainRequest{Family: c.family, SinceMs: 1}))(t).Incident
 		lists := func(id []byte) bool {
 			return slices.ContainsFunc(incident.Aggregates, func(listed []byte) bool { return bytes.Equal(listed, id) })
 		}
@@ -291,7 +290,7 @@ func (a *aggregateWorld) incident(ctx context.Context, t *testing.T) {
 				t.Errorf("the recheck: %v", checked)
 			}
 		}
-		must(a.op.Incidents.Lift(ctx, connect.NewRequest(&rppv1.LiftRequest{Id: incident.Id})))(t)
+		must(a.op.Incidents.Lift(ctx, &rppv1.LiftRequest{Id: incident.Id}))(t)
 	}
 }
 
@@ -300,18 +299,18 @@ func (a *aggregateWorld) historySurvives(ctx context.Context, t *testing.T) {
 	leafProof := fsm.DigestOf(a.fetch(ctx, t, a.leaves[0]))
 	a.ahead.Store(int64(2 * keepProofs))
 	poll.Until(ctx, t, "all other jobs expire", waitLimit, func() error {
-		resp, err := a.acme.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{}))
-		if err == nil && (len(resp.Msg.Jobs) != 1 || !bytes.Equal(resp.Msg.Jobs[0].Id, head)) {
-			err = fmt.Errorf("%d jobs are retained", len(resp.Msg.Jobs))
+		resp, err := a.acme.Jobs.List(ctx, &rppv1.ListRequest{})
+		if err == nil && (len(resp.Jobs) != 1 || !bytes.Equal(resp.Jobs[0].Id, head)) {
+			err = fmt.Errorf("%d jobs are retained", len(resp.Jobs))
 		}
 		return err
 	})
-	wantCode(t, "an expired aggregation", errorOf(a.acme.Aggregates.Get(ctx, connect.NewRequest(&rppv1.GetAggregationRequest{Id: a.first.Id}))), fault.CodeNoAggregation)
+	wantCode(t, "an expired aggregation", errorOf(a.acme.Aggregates.Get(ctx, &rppv1.GetAggregationRequest{Id: a.first.Id})), fault.CodeNoAggregation)
 	a.ahead.Add(int64(keepProofs)) // so that the next collection is due at once
 	for _, name := range a.names[:3] {
 		voter := a.callAt(t, filepath.Join(a.opt.Dir, name), a.Node(name).APIAddress())
 		poll.Until(ctx, t, name+" deletes the proof of an expired leaf", waitLimit, func() error {
-			if _, err := voter.Peer.Chunk(ctx, connect.NewRequest(&internalv1.ChunkRequest{Digest: leafProof[:]})); !fault.Is(err, fault.CodeNotFound) {
+			if _, err := voter.Peer.Chunk(ctx, &internalv1.ChunkRequest{Digest: leafProof[:]}); !fault.Is(err, fault.CodeNotFound) {
 				return fmt.Errorf("it still has the proof (%v)", err)
 			}
 			return nil
@@ -319,8 +318,8 @@ func (a *aggregateWorld) historySurvives(ctx context.Context, t *testing.T) {
 	}
 
 	backup := a.backup(ctx, t)
-	must(a.acme.Aggregates.RemoveHistory(ctx, connect.NewRequest(&rppv1.RemoveHistoryRequest{Name: "chain"})))(t)
-	wantCode(t, "a removed history", errorOf(a.acme.Aggregates.GetHistory(ctx, connect.NewRequest(&rppv1.GetHistoryRequest{Name: "chain"}))), fault.CodeNoHistory)
+	must(a.acme.Aggregates.RemoveHistory(ctx, &rppv1.RemoveHistoryRequest{Name: "chain"}))(t)
+	wantCode(t, "a removed history", errorOf(a.acme.Aggregates.GetHistory(ctx, &rppv1.GetHistoryRequest{Name: "chain"})), fault.CodeNoHistory)
 	a.restore(ctx, t, backup)
 	if !bytes.Equal(a.fetch(ctx, t, a.history(ctx, t, "chain").Head.GetId()), a.file) {
 		t.Fatal("the head has changed")

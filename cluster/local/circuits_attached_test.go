@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/api"
@@ -138,7 +137,7 @@ func TestAttachedTraces(t *testing.T) {
 		if v := job.Violation; v.GetTable() != "squares" || v.Row != 60 {
 			t.Errorf("the violation is %v", v)
 		}
-		if q := must(w.op.Cluster.ListQuarantine(ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{})))(t).Msg.Entries; len(q) != 0 {
+		if q := must(w.op.Cluster.ListQuarantine(ctx, &rppv1.ListQuarantineRequest{}))(t).Entries; len(q) != 0 {
 			t.Errorf("quarantined: %v", q)
 		}
 		prove(t, g)
@@ -148,7 +147,7 @@ func TestAttachedTraces(t *testing.T) {
 		g := secretCounter(t)
 		// A voter encrypts the witnesses that it stores, so a search of its files alone would miss them.
 		stores := func(job *rppv1.Job) bool {
-			return must(w.op.Cluster.RestoreProof(ctx, connect.NewRequest(&rppv1.RestoreProofRequest{Digest: job.Spec.WitnessDigest})))(t).Msg.Stored
+			return must(w.op.Cluster.RestoreProof(ctx, &rppv1.RestoreProofRequest{Digest: job.Spec.WitnessDigest}))(t).Stored
 		}
 		if job := prove(t, g); !job.Spec.Attached || stores(job) {
 			t.Errorf("attached: %t; the voter stores the witness: %t", job.Spec.Attached, stores(job))
@@ -176,7 +175,7 @@ func TestAttachedTraces(t *testing.T) {
 			"files":       {CircuitFingerprint: g.fingerprint(), Statement: g.Statement, Traces: g.Traces, Seed: g.Seed[:]},
 			"one witness": {CircuitFingerprint: g.fingerprint(), Witness: witness},
 		} {
-			_, err := user.Jobs.Submit(ctx, connect.NewRequest(req))
+			_, err := user.Jobs.Submit(ctx, req)
 			digest := blake3.Sum256(witness)
 			isStored := stores(&rppv1.Job{Spec: &rppv1.Spec{WitnessDigest: digest[:]}})
 			if !fault.Is(err, fault.CodeField) || !strings.Contains(fault.Of(err).Remedy, "store_hiding_traces") || isStored {
@@ -214,7 +213,7 @@ func TestAttachedJobAfterTheFounderIsRemoved(t *testing.T) {
 	defer asFounder.CloseIdleConnections()
 	callWorker := func(worker string) error {
 		c := api.NewClient(api.ClientConfig{HTTP: asFounder, Addresses: []string{w.Node(worker).APIAddress()}, Once: true})
-		_, err := c.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+		_, err := c.Cluster.Status(ctx, &rppv1.StatusRequest{})
 		return err
 	}
 	poll.Until(ctx, t, "a worker accepts the founder", waitLimit, func() error { return callWorker("worker-1") })

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -24,13 +22,13 @@ func (c *circuitWorld) unfedJob(ctx context.Context, t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	submit := func(by *caller.Caller, statement []byte) (*connect.Response[rppv1.SubmitResponse], error) {
-		return by.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{
+	submit := func(by *caller.Caller, statement []byte) (*rppv1.SubmitResponse, error) {
+		return by.Jobs.Submit(ctx, &rppv1.SubmitRequest{
 			CircuitFingerprint: g.fingerprint(), Statement: statement, WitnessDigest: stored.Spec.WitnessDigest,
-		}))
+		})
 	}
-	attend := func(by *caller.Caller, id []byte) (*connect.Response[rppv1.AttendResponse], error) {
-		return by.Jobs.Attend(ctx, connect.NewRequest(&rppv1.AttendRequest{Id: id}))
+	attend := func(by *caller.Caller, id []byte) (*rppv1.AttendResponse, error) {
+		return by.Jobs.Attend(ctx, &rppv1.AttendRequest{Id: id})
 	}
 	wantCode(t, "half a statement", errorOf(submit(c.acme, g.Statement[:len(g.Statement)/2])), fault.CodeWitness)
 	wantCode(t, "another tenant's circuit", errorOf(submit(other, g.Statement)), fault.CodeNoCircuit)
@@ -38,7 +36,7 @@ func (c *circuitWorld) unfedJob(ctx context.Context, t *testing.T) {
 	wantCode(t, "test parameters", errorOf(submit(c.acme, g.Statement)), fault.CodeFloor)
 	c.configureCircuits(ctx, t, &rppv1.CircuitSettings{Enabled: true})
 
-	job := must(submit(c.acme, g.Statement))(t).Msg.Job
+	job := must(submit(c.acme, g.Statement))(t).Job
 	if size := len(registered.EncodeWitness(g.Statement, g.Traces)); !job.Spec.Attached || job.WitnessBytes == 0 || job.WitnessBytes > uint64(size) {
 		t.Errorf("the job of a witness of %d bytes: %v", size, job)
 	}
@@ -50,20 +48,20 @@ func (c *circuitWorld) unfedJob(ctx context.Context, t *testing.T) {
 		if err != nil {
 			return err
 		}
-		if feed = resp.Msg.Job.Feed; feed == nil || resp.Msg.AgainMs <= 0 {
-			return errors.New(resp.Msg.Job.Decision)
+		if feed = resp.Job.Feed; feed == nil || resp.AgainMs <= 0 {
+			return errors.New(resp.Job.Decision)
 		}
 		return nil
 	})
 
 	holder := c.callAt(t, filepath.Join(c.opt.Dir, feed.Worker), c.Node(c.leaderName(ctx, t)).APIAddress())
-	_, err = holder.Peer.Chunk(ctx, connect.NewRequest(&internalv1.ChunkRequest{
+	_, err = holder.Peer.Chunk(ctx, &internalv1.ChunkRequest{
 		Digest: stored.Spec.WitnessDigest, Job: job.Id, Fence: &internalv1.Fence{Term: feed.Term, Sequence: feed.Sequence},
-	}))
+	})
 	if err == nil || !strings.Contains(err.Error(), "does not belong to that job") {
 		t.Errorf("the lease of an attached job opens a stored witness: %v", err)
 	}
-	if ended := must(c.acme.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: job.Id})))(t).Msg.Job; ended.Feed != nil {
+	if ended := must(c.acme.Jobs.Cancel(ctx, &rppv1.CancelRequest{Id: job.Id}))(t).Job; ended.Feed != nil {
 		t.Errorf("a cancelled job asks for its traces: %v", ended)
 	}
 }

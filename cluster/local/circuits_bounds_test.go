@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
 	"golang.org/x/sync/errgroup"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -81,7 +80,7 @@ func usedOnce(t *testing.T) (figures string) {
 		t.Errorf("the proof that was not fetched: %v", err)
 	}
 	circuits := circuitsOf(ctx, t, acme)
-	jobs := must(acme.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Limit: 1000})))(t).Msg.Jobs
+	jobs := must(acme.Jobs.List(ctx, &rppv1.ListRequest{Limit: 1000}))(t).Jobs
 	state := w.backup(ctx, t).Size
 	if len(circuits) != fsm.MaxTenantCircuits || len(jobs) != len(circuits) || state > 512<<10 || growth > growthMax {
 		t.Errorf("%d circuits and %d jobs in a state of %d bytes; the heap has grown by %d MiB", len(circuits), len(jobs), state, growth>>20)
@@ -222,7 +221,7 @@ func costliest(t *testing.T) (figures string) {
 			return proveDespiteKills(ctx, own, r)
 		})
 	}
-	if q := must(w.op.Cluster.ListQuarantine(ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{})))(t).Msg.Entries; len(q) != 0 {
+	if q := must(w.op.Cluster.ListQuarantine(ctx, &rppv1.ListQuarantineRequest{}))(t).Entries; len(q) != 0 {
 		t.Errorf("quarantined: %v", q)
 	}
 	return fmt.Sprintf("costly_jobs=%d other_jobs=%d other_longest_s=%.1f", loudJobs.Load(), 2*rounds, longest.Seconds())

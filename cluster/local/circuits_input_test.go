@@ -9,8 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -24,20 +22,20 @@ import (
 func (c *circuitWorld) wholeFiles(ctx context.Context, t *testing.T) {
 	user := c.validator(ctx, t, "by-hand")
 	for _, g := range append(c.all[:len(c.all):len(c.all)], squares(t, 6, 2, 8)) {
-		circuit := must(user.Circuits.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{Body: g.definition})))(t).Msg.Circuit
+		circuit := must(user.Circuits.Register(ctx, &rppv1.RegisterCircuitRequest{Body: g.definition}))(t).Circuit
 		r := g.CircuitRequest
 		r.Seed, r.Delivery = &[32]byte{1}, caller.Stored
-		job := must(user.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{
+		job := must(user.Jobs.Submit(ctx, &rppv1.SubmitRequest{
 			CircuitFingerprint: circuit.Fingerprint, Statement: g.Statement, Traces: g.Traces, Seed: r.Seed[:], StoreHidingTraces: true,
-		})))(t).Msg.Job
+		}))(t).Job
 		if want := must(user.NewCircuitJob(r))(t).ID(); [32]byte(job.Id) != want {
 			t.Errorf("%s: the job is %x, want %x", g.Name, job.Id, want)
 		}
 		must(user.Watch(ctx, [32]byte(job.Id), func(*rppv1.Job) error { return nil }))(t)
 		remove := &rppv1.RemoveCircuitRequest{Fingerprint: circuit.Fingerprint}
-		wantCode(t, "removing a circuit with an unfetched proof", errorOf(user.Circuits.Remove(ctx, connect.NewRequest(remove))), fault.CodeCircuitInUse)
-		must(user.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: job.Id})))(t)
-		must(user.Circuits.Remove(ctx, connect.NewRequest(remove)))(t)
+		wantCode(t, "removing a circuit with an unfetched proof", errorOf(user.Circuits.Remove(ctx, remove)), fault.CodeCircuitInUse)
+		must(user.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: job.Id}))(t)
+		must(user.Circuits.Remove(ctx, remove))(t)
 	}
 }
 
@@ -52,9 +50,9 @@ func (c *circuitWorld) failedFetch(ctx context.Context, t *testing.T) {
 	remove := &rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()}
 
 	wantCode(t, "a download with another digest", errorOf(user.FetchFile(ctx, id[:], make([]byte, 32))), fault.CodeCorrupt)
-	wantCode(t, "removing the circuit after that download", errorOf(user.Circuits.Remove(ctx, connect.NewRequest(remove))), fault.CodeCircuitInUse)
+	wantCode(t, "removing the circuit after that download", errorOf(user.Circuits.Remove(ctx, remove)), fault.CodeCircuitInUse)
 	g.check(t, must(program.FetchCircuit(ctx, r.Circuit, id))(t))
-	must(user.Circuits.Remove(ctx, connect.NewRequest(remove)))(t)
+	must(user.Circuits.Remove(ctx, remove))(t)
 }
 
 // shrinkingTraces cuts a mapped traces file before it is hashed, before it is uploaded, and before it is fed.
@@ -88,8 +86,8 @@ func (c *circuitWorld) shrinkingTraces(ctx context.Context, t *testing.T) {
 		wantLost("uploading", errorOf(stored.Submit(ctx)))
 	}
 	wantLost("feeding", errorOf(attached.Wait(ctx, nil)))
-	must(user.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: job.Id})))(t)
-	must(user.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()})))(t)
+	must(user.Jobs.Cancel(ctx, &rppv1.CancelRequest{Id: job.Id}))(t)
+	must(user.Circuits.Remove(ctx, &rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()}))(t)
 }
 
 // urgency passes a deadline and a priority through the Go client.
@@ -104,8 +102,8 @@ func (c *circuitWorld) urgency(ctx context.Context, t *testing.T) {
 	if job.Priority != -api.PriorityMax || time.UnixMilli(job.DeadlineMs).Sub(r.Deadline).Abs() > time.Minute {
 		t.Errorf("priority %d and deadline %v, want %d and %v", job.Priority, time.UnixMilli(job.DeadlineMs), r.Priority, r.Deadline)
 	}
-	must(user.Tenants.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}})))(t)
-	must(user.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()})))(t)
+	must(user.Tenants.DeleteJobs(ctx, &rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}}))(t)
+	must(user.Circuits.Remove(ctx, &rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()}))(t)
 }
 
 // refusesUrgency checks that a cluster whose upgrade is not finalised drops neither a deadline nor a priority.

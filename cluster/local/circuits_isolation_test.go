@@ -13,7 +13,6 @@ import (
 	"strings"
 	"testing"
 
-	"connectrpc.com/connect"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -208,12 +207,12 @@ func firstEvent(ctx context.Context, t *testing.T, url string) string {
 func (c *circuitWorld) borrowedTraces(ctx context.Context, t *testing.T) {
 	spy, g := c.validator(ctx, t, "spy"), c.all[0]
 	must(spy.RegisterCircuit(ctx, g.Circuit, "", ""))(t)
-	resp := must(spy.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{
+	resp := must(spy.Jobs.Submit(ctx, &rppv1.SubmitRequest{
 		CircuitFingerprint: g.fingerprint(), Statement: g.Statement, WitnessDigest: c.jobs[0].Spec.WitnessDigest,
-	})))(t).Msg
+	}))(t)
 	id := resp.Job.Id
 	poll.Until(ctx, t, "a worker waits for the traces", waitLimit, func() error {
-		if job := must(spy.Jobs.Attend(ctx, connect.NewRequest(&rppv1.AttendRequest{Id: id})))(t).Msg.Job; job.Feed == nil {
+		if job := must(spy.Jobs.Attend(ctx, &rppv1.AttendRequest{Id: id}))(t).Job; job.Feed == nil {
 			return fmt.Errorf("the job is %s", job.State)
 		}
 		return nil
@@ -221,8 +220,8 @@ func (c *circuitWorld) borrowedTraces(ctx context.Context, t *testing.T) {
 	if _, _, err := circuitProof(ctx, c.acme, g.job(t, 600)); err != nil { // meanwhile, a whole proof is made
 		t.Error(err)
 	}
-	if job := must(spy.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: id})))(t).Msg.Job; resp.Existing || job.State != rppv1.JobState_JOB_STATE_CANCELLED {
+	if job := must(spy.Jobs.Cancel(ctx, &rppv1.CancelRequest{Id: id}))(t).Job; resp.Existing || job.State != rppv1.JobState_JOB_STATE_CANCELLED {
 		t.Errorf("existing: %v; the job: %v", resp.Existing, job)
 	}
-	must(spy.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()})))(t)
+	must(spy.Circuits.Remove(ctx, &rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()}))(t)
 }

@@ -15,8 +15,6 @@ import (
 	"strings"
 	"testing"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/test/poll"
@@ -148,7 +146,7 @@ func (g golden) check(t *testing.T, file []byte) {
 // configureCircuits replaces the cluster's settings. The golden circuits have test parameters, so they need floors of 0.
 func (w *world) configureCircuits(ctx context.Context, t *testing.T, settings *rppv1.CircuitSettings) {
 	t.Helper()
-	must(w.op.Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: settings})))(t)
+	must(w.op.Circuits.Configure(ctx, &rppv1.ConfigureCircuitsRequest{Settings: settings}))(t)
 }
 
 // circuitProof submits a job of a user's circuit and returns its verified proof file.
@@ -178,7 +176,7 @@ func finishCircuit(ctx context.Context, c *caller.Caller, circuit *caller.Circui
 
 func circuitsOf(ctx context.Context, t *testing.T, c *caller.Caller) []*rppv1.Circuit {
 	t.Helper()
-	return must(c.Circuits.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{})))(t).Msg.Circuits
+	return must(c.Circuits.List(ctx, &rppv1.ListCircuitsRequest{}))(t).Circuits
 }
 
 // errorOf drops the result of a call.
@@ -236,7 +234,7 @@ func startOf(number int) challenger.State {
 func (w *world) backup(ctx context.Context, t *testing.T) *rppv1.RestoreRequest {
 	t.Helper()
 	backup := &rppv1.RestoreRequest{}
-	stream := must(w.op.Cluster.Backup(ctx, connect.NewRequest(&rppv1.BackupRequest{})))(t)
+	stream := must(w.op.Cluster.Backup(ctx, &rppv1.BackupRequest{}))(t)
 	for stream.Receive() {
 		backup.Data, backup.Digest = append(backup.Data, stream.Msg().Data...), stream.Msg().Digest
 	}
@@ -251,7 +249,10 @@ func (w *world) backup(ctx context.Context, t *testing.T) *rppv1.RestoreRequest 
 func (w *world) restore(ctx context.Context, t *testing.T, backup *rppv1.RestoreRequest) {
 	t.Helper()
 	poll.Until(ctx, t, "the restore", waitLimit, func() error { // an election may come in between
-		restore := w.op.Cluster.Restore(ctx)
+		restore, err := w.op.Cluster.Restore(ctx)
+		if err != nil {
+			return err
+		}
 		if err := restore.Send(backup); err != nil && !errors.Is(err, io.EOF) {
 			return err
 		}
@@ -262,7 +263,7 @@ func (w *world) restore(ctx context.Context, t *testing.T, backup *rppv1.Restore
 // recheck has the voters verify the proofs of an incident again, and returns the incident with the result.
 func (w *world) recheck(ctx context.Context, t *testing.T, id string) (checked *rppv1.Incident) {
 	t.Helper()
-	stream := must(w.op.Incidents.Recheck(ctx, connect.NewRequest(&rppv1.RecheckRequest{Id: id})))(t)
+	stream := must(w.op.Incidents.Recheck(ctx, &rppv1.RecheckRequest{Id: id}))(t)
 	for stream.Receive() {
 		checked = stream.Msg().Incident
 	}

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
@@ -78,12 +76,12 @@ func digestsAreNotEnough(ctx context.Context, t *testing.T, other *caller.Caller
 	pieces := fsm.PiecesOf(values)
 	digest := pieces.Digest()
 	store := func(index uint32, data []byte) error {
-		return errorOf(other.Circuits.StorePiece(ctx, connect.NewRequest(&rppv1.StorePieceRequest{PiecesDigest: digest[:], Index: index, Data: data})))
+		return errorOf(other.Circuits.StorePiece(ctx, &rppv1.StorePieceRequest{PiecesDigest: digest[:], Index: index, Data: data}))
 	}
 	if err := store(0, values[:1]); !fault.Is(err, fault.CodeNoCircuit) {
 		t.Errorf("a piece without a registration: %v", err)
 	}
-	resp := must(other.Circuits.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{Body: body, PieceDigests: []byte(pieces)})))(t).Msg
+	resp := must(other.Circuits.Register(ctx, &rppv1.RegisterCircuitRequest{Body: body, PieceDigests: []byte(pieces)}))(t)
 	if !slices.Equal(resp.MissingPieces, []uint32{0, 1, 2, 3, 4}) || len(circuitsOf(ctx, t, other)) > 0 {
 		t.Errorf("a registration by digests: %v", resp)
 	}

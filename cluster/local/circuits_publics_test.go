@@ -7,16 +7,14 @@ import (
 	"slices"
 	"testing"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
 // checkPublicValues compares what Get says about a released job with the job's statement file.
 func (c *circuitWorld) checkPublicValues(ctx context.Context, t *testing.T, g golden, job *rppv1.Job) {
 	var got, want []string
-	resp := must(c.acme.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: job.Id, PublicValues: true})))(t)
-	for _, v := range resp.Msg.Job.Spec.Statement {
+	resp := must(c.acme.Jobs.Get(ctx, &rppv1.GetRequest{Id: job.Id, PublicValues: true}))(t)
+	for _, v := range resp.Job.Spec.Statement {
 		got = append(got, "["+v.Value+"]")
 	}
 	statement := must(g.Circuit.Circuit().ReadStatement(bytes.NewReader(g.Statement), int64(len(g.Statement))))(t)

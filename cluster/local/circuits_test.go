@@ -12,8 +12,6 @@ import (
 	"testing"
 	"unicode"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -71,7 +69,7 @@ func TestRegisteredCircuits(t *testing.T) {
 
 func (c *circuitWorld) refusals(ctx context.Context, t *testing.T) {
 	g := c.all[0]
-	settings := must(c.acme.Circuits.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{})))(t).Msg.Settings
+	settings := must(c.acme.Circuits.List(ctx, &rppv1.ListCircuitsRequest{}))(t).Settings
 	if !settings.Enabled || settings.FloorConjecturedBits != 80 || settings.FloorProvenBits != 0 {
 		t.Errorf("the settings of a new local cluster: %v", settings)
 	}
@@ -81,24 +79,24 @@ func (c *circuitWorld) refusals(ctx context.Context, t *testing.T) {
 		t.Errorf("a floor of proven bits: %v", err)
 	}
 	get := &rppv1.GetCircuitRequest{Fingerprint: g.fingerprint()}
-	wantCode(t, "the circuit of refused jobs", errorOf(c.acme.Circuits.Get(ctx, connect.NewRequest(get))), fault.CodeNoCircuit)
+	wantCode(t, "the circuit of refused jobs", errorOf(c.acme.Circuits.Get(ctx, get)), fault.CodeNoCircuit)
 	must(c.acme.RegisterCircuit(ctx, g.Circuit, "", g.Name))(t)
 	wantCode(t, "a registered circuit below the floor", errorOf(c.acme.SubmitCircuit(ctx, g.CircuitRequest)), fault.CodeFloor)
 	c.configureCircuits(ctx, t, &rppv1.CircuitSettings{})
 	wantCode(t, "a job while disabled", errorOf(c.acme.SubmitCircuit(ctx, g.CircuitRequest)), fault.CodeCircuitsOff)
 	wantCode(t, "a registration while disabled", errorOf(c.acme.RegisterCircuit(ctx, c.all[1].Circuit, "", "")), fault.CodeCircuitsOff)
 	enable := &rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}
-	wantCode(t, "a tenant enables", errorOf(c.acme.Circuits.Configure(ctx, connect.NewRequest(enable))), fault.CodeDenied)
+	wantCode(t, "a tenant enables", errorOf(c.acme.Circuits.Configure(ctx, enable)), fault.CodeDenied)
 	c.configureCircuits(ctx, t, enable.Settings)
 
 	body := definition.EncodeBody(g.system(t))
-	wantCode(t, "half a definition", errorOf(c.acme.Circuits.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{Body: body[:len(body)/2]}))), fault.CodeCircuit)
+	wantCode(t, "half a definition", errorOf(c.acme.Circuits.Register(ctx, &rppv1.RegisterCircuitRequest{Body: body[:len(body)/2]})), fault.CodeCircuit)
 	greedy := g.system(t)
 	greedy.FRI.NumQueries = registered.MaxQueries + 1
-	wantCode(t, "too many queries", errorOf(c.acme.Circuits.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{Body: definition.EncodeBody(greedy)}))), fault.CodeTooBig)
-	wantCode(t, "half of the traces", errorOf(c.acme.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{
+	wantCode(t, "too many queries", errorOf(c.acme.Circuits.Register(ctx, &rppv1.RegisterCircuitRequest{Body: definition.EncodeBody(greedy)})), fault.CodeTooBig)
+	wantCode(t, "half of the traces", errorOf(c.acme.Jobs.Submit(ctx, &rppv1.SubmitRequest{
 		CircuitFingerprint: g.fingerprint(), Witness: registered.EncodeWitness(g.Statement, g.Traces[:len(g.Traces)/2]),
-	}))), fault.CodeWitness)
+	})), fault.CodeWitness)
 }
 
 func (c *circuitWorld) sameBytes(ctx context.Context, t *testing.T) {
@@ -155,7 +153,7 @@ func (c *circuitWorld) brokenTrace(ctx context.Context, t *testing.T) {
 			t.Fatalf("a broken trace: %v", err)
 		}
 	}
-	if q := must(c.op.Cluster.ListQuarantine(ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{})))(t).Msg.Entries; len(q) != 0 {
+	if q := must(c.op.Cluster.ListQuarantine(ctx, &rppv1.ListQuarantineRequest{}))(t).Entries; len(q) != 0 {
 		t.Errorf("quarantined: %v", q)
 	}
 	if _, _, err := circuitProof(ctx, c.acme, g.job(t, 0)); err != nil {
@@ -176,23 +174,23 @@ func (c *circuitWorld) secondTenant(ctx context.Context, t *testing.T) {
 		}
 	}
 	same("get the circuit", fault.CodeNoCircuit, g.fingerprint(), func(d []byte) error {
-		return errorOf(spy.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Fingerprint: d, WithBody: true})))
+		return errorOf(spy.Circuits.Get(ctx, &rppv1.GetCircuitRequest{Fingerprint: d, WithBody: true}))
 	})
 	same("get the circuit in acme's name", fault.CodeDenied, g.fingerprint(), func(d []byte) error {
-		return errorOf(spy.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Tenant: "acme", Fingerprint: d})))
+		return errorOf(spy.Circuits.Get(ctx, &rppv1.GetCircuitRequest{Tenant: "acme", Fingerprint: d}))
 	})
 	same("remove the circuit", fault.CodeNoCircuit, g.fingerprint(), func(d []byte) error {
-		return errorOf(spy.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: d})))
+		return errorOf(spy.Circuits.Remove(ctx, &rppv1.RemoveCircuitRequest{Fingerprint: d}))
 	})
 	same("use the circuit", fault.CodeNoCircuit, g.fingerprint(), func(d []byte) error {
-		return errorOf(spy.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{CircuitFingerprint: d, Witness: registered.EncodeWitness(g.Statement, g.Traces)})))
+		return errorOf(spy.Jobs.Submit(ctx, &rppv1.SubmitRequest{CircuitFingerprint: d, Witness: registered.EncodeWitness(g.Statement, g.Traces)}))
 	})
 	same("get the job", fault.CodeNoJob, id, func(d []byte) error {
-		return errorOf(spy.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: d, Timeline: true})))
+		return errorOf(spy.Jobs.Get(ctx, &rppv1.GetRequest{Id: d, Timeline: true}))
 	})
 	same("watch the job", fault.CodeNoJob, id, func(d []byte) error { return errorOf(watch(ctx, spy, d)) })
 	same("fetch the proof", fault.CodeNoJob, id, func(d []byte) error { return errorOf(spy.FetchFile(ctx, d, nil)) })
-	jobs := must(spy.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Family: "registered"})))(t).Msg.Jobs
+	jobs := must(spy.Jobs.List(ctx, &rppv1.ListRequest{Family: "registered"}))(t).Jobs
 	if circuits := circuitsOf(ctx, t, spy); len(circuits)+len(jobs) != 0 {
 		t.Errorf("the second tenant sees %v and %v", circuits, jobs)
 	}
@@ -209,13 +207,13 @@ func (c *circuitWorld) secondTenant(ctx context.Context, t *testing.T) {
 	if n := len(circuitsOf(ctx, t, auditor)); n != len(c.all)+1 {
 		t.Errorf("an auditor sees %d circuits, want %d", n, len(c.all)+1)
 	}
-	must(spy.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()})))(t)
+	must(spy.Circuits.Remove(ctx, &rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()}))(t)
 	g.check(t, must(auditor.FetchProofOf(ctx, id, c.jobs[0], 0))(t))
 }
 
 func (c *circuitWorld) reports(ctx context.Context, t *testing.T) {
 	job := c.jobs[0]
-	listed := must(c.acme.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Family: "registered", State: rppv1.JobState_JOB_STATE_RELEASED})))(t).Msg.Jobs
+	listed := must(c.acme.Jobs.List(ctx, &rppv1.ListRequest{Family: "registered", State: rppv1.JobState_JOB_STATE_RELEASED}))(t).Jobs
 	if len(listed) != len(c.all)+2 || listed[0].Spec.Tenant != "acme" || len(listed[0].Spec.LogHeights) == 0 {
 		t.Errorf("the released jobs: %v", listed)
 	}
@@ -226,8 +224,8 @@ func (c *circuitWorld) reports(ctx context.Context, t *testing.T) {
 		return nil
 	})
 	file := must(c.acme.FetchFile(ctx, job.Id, job.ProofDigest))(t)
-	wantCode(t, "the Verify call", errorOf(c.acme.Jobs.Verify(ctx, connect.NewRequest(&rppv1.VerifyRequest{ProofFile: file}))), fault.CodeField)
-	wantCode(t, "a bundle", errorOf(c.acme.Jobs.GetBundle(ctx, connect.NewRequest(&rppv1.GetBundleRequest{Ids: [][]byte{job.Id}}))), fault.CodeField)
+	wantCode(t, "the Verify call", errorOf(c.acme.Jobs.Verify(ctx, &rppv1.VerifyRequest{ProofFile: file})), fault.CodeField)
+	wantCode(t, "a bundle", errorOf(c.acme.Jobs.GetBundle(ctx, &rppv1.GetBundleRequest{Ids: [][]byte{job.Id}})), fault.CodeField)
 
 	const verified = `rpp_runtime_proof_verification_latency_ms_count{backend="plonky3",proof="registered"} `
 	counted, records := false, map[string]int{}
@@ -244,19 +242,19 @@ func (c *circuitWorld) reports(ctx context.Context, t *testing.T) {
 }
 
 func (c *circuitWorld) incident(ctx context.Context, t *testing.T) {
-	incident := must(c.op.Incidents.Contain(ctx, connect.NewRequest(&rppv1.ContainRequest{Family: "registered", Reason: "a test", SinceMs: 1})))(t).Msg.Incident
+	incident := must(c.op.Incidents.Contain(ctx, &rppv1.ContainRequest{Family: "registered", Reason: "a test", SinceMs: 1}))(t).Incident
 	wantCode(t, "a job during an incident", errorOf(c.acme.SubmitCircuit(ctx, c.all[0].job(t, 100))), fault.CodeFrozen)
 	// The second tenant's proof was removed with its circuit.
 	if checked := c.recheck(ctx, t, incident.Id); int(checked.GetProofs()) != len(c.all)+2 || checked.Unchecked != 0 || len(checked.Suspects) != 0 {
 		t.Errorf("the recheck: %v", checked)
 	}
-	must(c.op.Incidents.Lift(ctx, connect.NewRequest(&rppv1.LiftRequest{Id: incident.Id})))(t)
+	must(c.op.Incidents.Lift(ctx, &rppv1.LiftRequest{Id: incident.Id}))(t)
 }
 
 func (c *circuitWorld) removeAndRestore(ctx context.Context, t *testing.T) {
 	backup := c.backup(ctx, t)
 	for _, g := range c.all[:2] {
-		must(c.acme.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()})))(t)
+		must(c.acme.Circuits.Remove(ctx, &rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()}))(t)
 	}
 	g, job := c.all[0], c.jobs[0]
 	wantCode(t, "the proof of a removed circuit", errorOf(c.acme.FetchCircuitProof(ctx, g.Circuit, job.Id, job)), fault.CodeNoJob)
@@ -294,12 +292,12 @@ func (c *circuitWorld) wipedVoter(ctx context.Context, t *testing.T) {
 	// RestoreProof without a file says whether the leader stores a digest, and fetches nothing.
 	poll.Until(ctx, t, victim+" leads and has every circuit", waitLimit, func() error {
 		if !c.Node(victim).Leading() {
-			_, err := c.op.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{Node: victim}))
+			_, err := c.op.Cluster.TransferLeadership(ctx, &rppv1.TransferLeadershipRequest{Node: victim})
 			return errors.Join(errors.New("it does not lead"), err)
 		}
 		for _, blob := range blobs {
-			resp, err := c.op.Cluster.RestoreProof(ctx, connect.NewRequest(&rppv1.RestoreProofRequest{Digest: blob[:]}))
-			if err != nil || !resp.Msg.Stored {
+			resp, err := c.op.Cluster.RestoreProof(ctx, &rppv1.RestoreProofRequest{Digest: blob[:]})
+			if err != nil || !resp.Stored {
 				return fmt.Errorf("blob %s is missing (%v)", blob, err)
 			}
 		}

@@ -13,8 +13,6 @@ import (
 	"sync"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/bootstrap"
@@ -212,10 +210,10 @@ func (c *Cluster) enableCircuits(ctx context.Context) error {
 		return err
 	}
 	defer o.Close()
-	list, err := o.Circuits.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{}))
+	list, err := o.Circuits.List(ctx, &rppv1.ListCircuitsRequest{})
 	if err == nil {
-		list.Msg.Settings.Enabled = true
-		_, err = o.Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: list.Msg.Settings}))
+		list.Settings.Enabled = true
+		_, err = o.Circuits.Configure(ctx, &rppv1.ConfigureCircuitsRequest{Settings: list.Settings})
 	}
 	if err != nil {
 		return fmt.Errorf("enabling registered circuits: %w", err)
@@ -400,9 +398,9 @@ func (c *Cluster) token(ctx context.Context, role identity.Role, tenant string) 
 		return identity.Token{}, err
 	}
 	defer o.Close()
-	var resp *connect.Response[rppv1.CreateTokenResponse]
+	var resp *rppv1.CreateTokenResponse
 	err = despiteElections(func() (err error) { // A token that is created twice does no harm, and expires.
-		if resp, err = o.Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: role.String(), Tenant: tenant})); err != nil {
+		if resp, err = o.Cluster.CreateToken(ctx, &rppv1.CreateTokenRequest{Role: role.String(), Tenant: tenant}); err != nil {
 			return api.FromError(err)
 		}
 		return nil
@@ -410,5 +408,5 @@ func (c *Cluster) token(ctx context.Context, role identity.Role, tenant string) 
 	if err != nil {
 		return identity.Token{}, err
 	}
-	return identity.ParseToken(resp.Msg.Token)
+	return identity.ParseToken(resp.Token)
 }

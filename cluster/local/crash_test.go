@@ -11,8 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
@@ -156,10 +154,10 @@ func (w *world) crashes(ctx context.Context, t *testing.T, jobs int, names ...st
 		},
 		"transfer": func() {
 			before := w.leaderName(ctx, t)
-			resp, err := w.op.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{}))
+			resp, err := w.op.Cluster.TransferLeadership(ctx, &rppv1.TransferLeadershipRequest{})
 			if err != nil {
 				t.Error(err)
-			} else if resp.Msg.Leader == before {
+			} else if resp.Leader == before {
 				t.Errorf("%s still leads", before)
 			}
 		},
@@ -173,7 +171,7 @@ func (w *world) crashes(ctx context.Context, t *testing.T, jobs int, names ...st
 // others: nothing is derived a second time.
 func wiped(ctx context.Context, t *testing.T, w *world) {
 	t.Helper()
-	if _, err := w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Wait: true})); err != nil {
+	if _, err := w.op.Keys.Preload(ctx, &rppv1.PreloadRequest{Wait: true}); err != nil {
 		t.Fatal(err)
 	}
 	derived := w.log.count(`msg="key derived"`)
@@ -203,11 +201,11 @@ func wiped(ctx context.Context, t *testing.T, w *world) {
 			t.Errorf("%s is %s again", name, id)
 		}
 		poll.Until(ctx, t, name+" has every key", waitLimit, func() error {
-			resp, err := w.op.Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
+			resp, err := w.op.Keys.Coverage(ctx, &rppv1.CoverageRequest{})
 			if err != nil {
 				return err
 			}
-			return complete(resp.Msg.Keys, w.names)
+			return complete(resp.Keys, w.names)
 		})
 	}
 	poll.Until(ctx, t, "three voters", waitLimit, func() error {

@@ -12,8 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/test/poll"
@@ -42,14 +40,14 @@ func flipAll(ctx context.Context, t *testing.T, w *world, each int) (r flips) {
 	for range 4 {
 		proveOne()
 	}
-	if _, err := w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Wait: true})); err != nil {
+	if _, err := w.op.Keys.Preload(ctx, &rppv1.PreloadRequest{Wait: true}); err != nil {
 		t.Fatal(err)
 	}
 	victim := "voter-3"
 	if w.leaderName(ctx, t) == victim {
 		victim = "voter-2"
 	}
-	if _, err := w.op.Cluster.Snapshot(ctx, connect.NewRequest(&rppv1.SnapshotRequest{})); err != nil {
+	if _, err := w.op.Cluster.Snapshot(ctx, &rppv1.SnapshotRequest{}); err != nil {
 		t.Fatal(err)
 	}
 	w.Kill(victim)
@@ -212,23 +210,23 @@ func serves(ctx context.Context, t *testing.T, w *world, name string, proofs map
 	c := w.callAt(t, w.operatorDir(), n.APIAddress())
 	for id, want := range proofs {
 		short, cancel := context.WithTimeout(ctx, 5*time.Second)
-		p, err := c.Jobs.FetchProof(short, connect.NewRequest(&rppv1.FetchProofRequest{Id: id[:]}))
+		p, err := c.Jobs.FetchProof(short, &rppv1.FetchProofRequest{Id: id[:]})
 		cancel()
 		if err != nil {
 			return err
 		}
-		if !bytes.Equal(p.Msg.ProofFile, want) {
+		if !bytes.Equal(p.ProofFile, want) {
 			t.Fatalf("%s serves a false proof of %x", name, id[:6])
 		}
 	}
 	if err := n.Check(ctx); err != nil {
 		return err
 	}
-	resp, err := w.op.Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
+	resp, err := w.op.Keys.Coverage(ctx, &rppv1.CoverageRequest{})
 	if err != nil {
 		return err
 	}
-	for _, k := range resp.Msg.Keys {
+	for _, k := range resp.Keys {
 		if k.Nodes[name] != "ready" {
 			return fault.New(fault.CodeKeyMissing, "%s is %s", k.Variant, k.Nodes[name])
 		}

@@ -16,8 +16,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -246,11 +244,11 @@ func witnesses(t *testing.T, seeds []uint64) [][]byte {
 
 // release submits a witness and waits for its release.
 func release(ctx context.Context, v *caller.Caller, witness []byte) error {
-	resp, err := v.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: gateFamily(), Witness: witness}))
+	resp, err := v.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: gateFamily(), Witness: witness})
 	if err != nil {
 		return api.FromError(err)
 	}
-	j, err := v.Watch(ctx, [32]byte(resp.Msg.Job.Id), func(*rppv1.Job) error { return nil })
+	j, err := v.Watch(ctx, [32]byte(resp.Job.Id), func(*rppv1.Job) error { return nil })
 	if err == nil && j.State != rppv1.JobState_JOB_STATE_RELEASED {
 		err = fmt.Errorf("job %x is %s: %s %s", j.Id, j.State, j.Code, j.Reason)
 	}

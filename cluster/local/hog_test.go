@@ -9,8 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -77,7 +75,7 @@ func TestTenantHoldsAllItCan(t *testing.T) {
 		t.Errorf("another tenant's job: %v", err)
 	}
 	remove := &rppv1.RemoveRequest{Node: credential.Identity().ID.String()}
-	if _, err := w.callAt(t, w.operatorDir(), address).Cluster.Remove(ctx, connect.NewRequest(remove)); err != nil {
+	if _, err := w.callAt(t, w.operatorDir(), address).Cluster.Remove(ctx, remove); err != nil {
 		t.Errorf("the operator's removal: %v", api.FromError(err))
 	}
 }

@@ -7,8 +7,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
@@ -71,19 +69,19 @@ func TestByzantineDevice(t *testing.T) {
 		}
 		return fmt.Errorf("%s is not, after %d lies", liar, lies.Load())
 	})
-	list, err := w.op.Cluster.ListQuarantine(ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{}))
+	list, err := w.op.Cluster.ListQuarantine(ctx, &rppv1.ListQuarantineRequest{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(list.Msg.Entries) != 1 || list.Msg.Entries[0].Kind != "device" || list.Msg.Entries[0].Subject != liar {
-		t.Errorf("quarantined: %v", list.Msg.Entries)
+	if len(list.Entries) != 1 || list.Entries[0].Kind != "device" || list.Entries[0].Subject != liar {
+		t.Errorf("quarantined: %v", list.Entries)
 	}
 	told := lies.Load()
 	if _, _, err := proofOf(ctx, v, w.witness(t)); err != nil || lies.Load() != told {
 		t.Errorf("the liar was asked again: %d, %v", lies.Load()-told, err)
 	}
 	w.rules.set(nil)
-	if _, err := w.op.Cluster.LiftQuarantine(ctx, connect.NewRequest(&rppv1.LiftQuarantineRequest{Kind: "device", Subject: liar})); err != nil {
+	if _, err := w.op.Cluster.LiftQuarantine(ctx, &rppv1.LiftQuarantineRequest{Kind: "device", Subject: liar}); err != nil {
 		t.Fatal(err)
 	}
 	earlier := w.log.count("target=plonky3 device=" + liar)

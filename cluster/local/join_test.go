@@ -11,8 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/bootstrap"
@@ -25,15 +23,15 @@ import (
 // newToken has an operator make a token.
 func (w *world) newToken(ctx context.Context, t *testing.T, req *rppv1.CreateTokenRequest) (identity.Token, string) {
 	t.Helper()
-	resp, err := w.op.Cluster.CreateToken(ctx, connect.NewRequest(req))
+	resp, err := w.op.Cluster.CreateToken(ctx, req)
 	if err != nil {
 		t.Fatal(api.FromError(err))
 	}
-	k, err := identity.ParseToken(resp.Msg.Token)
+	k, err := identity.ParseToken(resp.Token)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return k, resp.Msg.Id
+	return k, resp.Id
 }
 
 var newcomers atomic.Int32
@@ -55,7 +53,7 @@ func joinFault(ctx context.Context, j bootstrap.Joining) error {
 // remove takes a member out again.
 func (w *world) remove(ctx context.Context, t *testing.T, name string) {
 	t.Helper()
-	if _, err := w.op.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: name})); err != nil {
+	if _, err := w.op.Cluster.Remove(ctx, &rppv1.RemoveRequest{Node: name}); err != nil {
 		t.Errorf("removing %s: %v", name, api.FromError(err))
 	}
 }

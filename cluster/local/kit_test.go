@@ -16,8 +16,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -283,11 +281,11 @@ func (w *world) witness(t *testing.T) []byte {
 }
 
 func submit(ctx context.Context, c *caller.Caller, witness []byte, key string) (*rppv1.SubmitResponse, error) {
-	resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Witness: witness, IdempotencyKey: key}))
+	resp, err := c.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: "pruning", Witness: witness, IdempotencyKey: key})
 	if err != nil {
 		return nil, api.FromError(err)
 	}
-	return resp.Msg, nil
+	return resp, nil
 }
 
 // watch waits for a job's end.
@@ -313,11 +311,11 @@ func finish(ctx context.Context, c *caller.Caller, id []byte) (*rppv1.Job, []byt
 	if j.State != rppv1.JobState_JOB_STATE_RELEASED {
 		return j, nil, fmt.Errorf("job %x is %s: %s %s", j.Id[:6], j.State, j.Code, j.Reason)
 	}
-	p, err := c.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: id}))
+	p, err := c.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: id})
 	if err != nil {
 		return j, nil, api.FromError(err)
 	}
-	return j, p.Msg.ProofFile, nil
+	return j, p.ProofFile, nil
 }
 
 // single is what a process proves that is no cluster.
@@ -363,7 +361,7 @@ func (w *world) changeLeader(ctx context.Context, t *testing.T) {
 	t.Helper()
 	former := w.leaderName(ctx, t)
 	poll.Until(ctx, t, "another leader", waitLimit, func() error {
-		_, err := w.op.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{}))
+		_, err := w.op.Cluster.TransferLeadership(ctx, &rppv1.TransferLeadershipRequest{})
 		if err == nil && w.leaderName(ctx, t) == former {
 			err = fmt.Errorf("%s still leads", former)
 		}

@@ -11,8 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/datadir"
@@ -108,7 +106,7 @@ func TestAllVotersMove(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer o.Close()
-	if _, err := o.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{})); err != nil {
+	if _, err := o.Cluster.Status(ctx, &rppv1.StatusRequest{}); err != nil {
 		t.Errorf("a call from the directory of a voter that is down: %v", err)
 	}
 	mu.Lock()

@@ -19,8 +19,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -77,14 +75,14 @@ func TestPreloadAndRotate(t *testing.T) {
 	ctx, w := shared(t)
 	preload := func() *rppv1.PreloadResponse {
 		t.Helper()
-		resp, err := w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Wait: true}))
+		resp, err := w.op.Keys.Preload(ctx, &rppv1.PreloadRequest{Wait: true})
 		if err != nil {
 			t.Fatal(api.FromError(err))
 		}
-		if err := complete(resp.Msg.Keys, w.names); err != nil {
+		if err := complete(resp.Keys, w.names); err != nil {
 			t.Fatal(err)
 		}
-		return resp.Msg
+		return resp
 	}
 	derivations := func() int { return w.log.count(`msg="key derived"`) }
 	all, ofPruning := 0, 0
@@ -106,23 +104,23 @@ func TestPreloadAndRotate(t *testing.T) {
 	if again.Derived != 0 || int(again.Present) != all || derivations() != all {
 		t.Errorf("the second time: derived %d, present %d, %d derivations in all", again.Derived, again.Present, derivations())
 	}
-	_, err := w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Families: []string{"no-such"}}))
+	_, err := w.op.Keys.Preload(ctx, &rppv1.PreloadRequest{Families: []string{"no-such"}})
 	wantCode(t, "an unknown family", api.FromError(err), fault.CodeFamily)
 
-	rotated, err := w.op.Keys.Rotate(ctx, connect.NewRequest(&rppv1.RotateRequest{Family: "pruning"}))
+	rotated, err := w.op.Keys.Rotate(ctx, &rppv1.RotateRequest{Family: "pruning"})
 	if err != nil {
 		t.Fatal(api.FromError(err))
 	}
-	if rotated.Msg.Epoch != 2 {
-		t.Errorf("epoch %d, want 2", rotated.Msg.Epoch)
+	if rotated.Epoch != 2 {
+		t.Errorf("epoch %d, want 2", rotated.Epoch)
 	}
 	poll.Until(ctx, t, "the new epoch is everywhere", waitLimit, func() error {
-		resp, err := w.op.Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
+		resp, err := w.op.Keys.Coverage(ctx, &rppv1.CoverageRequest{})
 		if err != nil {
 			return err
 		}
 		current := 0
-		for _, k := range resp.Msg.Keys {
+		for _, k := range resp.Keys {
 			if k.Epoch == 2 {
 				current++
 			}
@@ -130,12 +128,12 @@ func TestPreloadAndRotate(t *testing.T) {
 		if current != ofPruning {
 			return fmt.Errorf("%d keys of epoch 2", current)
 		}
-		return complete(resp.Msg.Keys, w.names)
+		return complete(resp.Keys, w.names)
 	})
 	if j, _, err := proofOf(ctx, w.validator(ctx, t, "acme"), w.witness(t)); err != nil || j.KeyEpoch != 2 {
 		t.Errorf("under the new epoch: job of epoch %d, %v", j.GetKeyEpoch(), err)
 	}
-	since := fmt.Sprintf(`"last_key_rotation_ms": %d`, rotated.Msg.RotatedMs)
+	since := fmt.Sprintf(`"last_key_rotation_ms": %d`, rotated.RotatedMs)
 	for _, name := range w.names {
 		poll.Until(ctx, t, name+" shows the rotation", waitLimit, func() error {
 			if body := get(t, "http://"+w.Node(name).HTTPAddress()+"/status/node"); !strings.Contains(body, since) {
@@ -152,11 +150,11 @@ func TestPreloadAndRotate(t *testing.T) {
 		}
 	}
 	poll.Until(ctx, t, "keys after a restart", waitLimit, func() error {
-		resp, err := w.op.Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
+		resp, err := w.op.Keys.Coverage(ctx, &rppv1.CoverageRequest{})
 		if err != nil {
 			return err
 		}
-		return complete(resp.Msg.Keys, w.names)
+		return complete(resp.Keys, w.names)
 	})
 	if derivations() != n {
 		t.Errorf("%d derivations by a restart", derivations()-n)
@@ -179,12 +177,12 @@ func TestRotateGossipKey(t *testing.T) {
 		before[name] = read(name)
 	}
 	w.underLoad(ctx, t, func() {
-		resp, err := w.op.Cluster.RotateGossipKey(ctx, connect.NewRequest(&rppv1.RotateGossipKeyRequest{}))
+		resp, err := w.op.Cluster.RotateGossipKey(ctx, &rppv1.RotateGossipKeyRequest{})
 		if err != nil {
 			t.Fatal(api.FromError(err))
 		}
-		if int(resp.Msg.Nodes) != len(w.names) {
-			t.Errorf("%d nodes took it, want %d", resp.Msg.Nodes, len(w.names))
+		if int(resp.Nodes) != len(w.names) {
+			t.Errorf("%d nodes took it, want %d", resp.Nodes, len(w.names))
 		}
 	})
 	for _, name := range w.names {
@@ -195,7 +193,7 @@ func TestRotateGossipKey(t *testing.T) {
 	}
 	w.Kill("worker-2")
 	// A rotation does not go on while a member does not answer: it would be cut off.
-	_, err := w.op.Cluster.RotateGossipKey(ctx, connect.NewRequest(&rppv1.RotateGossipKeyRequest{}))
+	_, err := w.op.Cluster.RotateGossipKey(ctx, &rppv1.RotateGossipKeyRequest{})
 	wantCode(t, "with a node down", api.FromError(err), fault.CodeKeyring)
 	if err := w.Restart(ctx, "worker-2"); err != nil {
 		t.Fatal(err)
@@ -211,12 +209,12 @@ func TestRotateGossipKey(t *testing.T) {
 	poll.Until(ctx, t, "gossip finds the node again", waitLimit, everybody)
 	// It goes on under another leader, with the key that some nodes have already.
 	w.changeLeader(ctx, t)
-	resp, err := w.op.Cluster.RotateGossipKey(ctx, connect.NewRequest(&rppv1.RotateGossipKeyRequest{}))
+	resp, err := w.op.Cluster.RotateGossipKey(ctx, &rppv1.RotateGossipKeyRequest{})
 	if err != nil {
 		t.Fatal(api.FromError(err))
 	}
-	if resp.Msg.Version != 2 {
-		t.Errorf("version %d, want 2", resp.Msg.Version)
+	if resp.Version != 2 {
+		t.Errorf("version %d, want 2", resp.Version)
 	}
 	for _, name := range w.names {
 		if b := read(name); !bytes.Equal(b, read("voter-1")) || bytes.Count(b, []byte("\n")) != 4 {
@@ -238,14 +236,14 @@ func TestBackupAndRestore(t *testing.T) {
 	lists := func(limit time.Duration) error {
 		limited, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
-		_, err := w.callAt(t, auditor, w.Addresses()...).Jobs.List(limited, connect.NewRequest(&rppv1.ListRequest{}))
+		_, err := w.callAt(t, auditor, w.Addresses()...).Jobs.List(limited, &rppv1.ListRequest{})
 		return err
 	}
 	if err := lists(waitLimit); err != nil {
 		t.Fatal(err)
 	}
 	var backup, digest []byte
-	s, err := w.op.Cluster.Backup(ctx, connect.NewRequest(&rppv1.BackupRequest{}))
+	s, err := w.op.Cluster.Backup(ctx, &rppv1.BackupRequest{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -268,7 +266,10 @@ func TestBackupAndRestore(t *testing.T) {
 	gone := w.callAt(t, w.person(ctx, t, "operator"), w.Addresses()...)
 	w.remove(ctx, t, gone.Identity.ID.String())
 	restore := func(data, digest []byte) error {
-		s := w.op.Cluster.Restore(ctx)
+		s, err := w.op.Cluster.Restore(ctx)
+		if err != nil {
+			return err
+		}
 		for i := 0; i < len(data) || i == 0; i += 64 << 10 {
 			m := &rppv1.RestoreRequest{Data: data[i:min(len(data), i+64<<10)]}
 			if i == 0 {
@@ -288,7 +289,7 @@ func TestBackupAndRestore(t *testing.T) {
 	wantCode(t, "a damaged backup", restore(flipped, digest), fault.CodeBackup)
 	wantCode(t, "half of it", restore(backup[:len(backup)/2], digest), fault.CodeBackup, fault.CodeField)
 	get := func(id []byte) error {
-		_, err := v.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id}))
+		_, err := v.Jobs.Get(ctx, &rppv1.GetRequest{Id: id})
 		if err != nil {
 			return api.FromError(err)
 		}
@@ -311,19 +312,19 @@ func TestBackupAndRestore(t *testing.T) {
 	}
 	short, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	if _, err := gone.Cluster.ListTokens(short, connect.NewRequest(&rppv1.ListTokensRequest{})); err == nil {
+	if _, err := gone.Cluster.ListTokens(short, &rppv1.ListTokensRequest{}); err == nil {
 		t.Error("an operator that joined and was removed after the backup is back")
 	}
-	p, err := v.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: early.Id}))
-	if err != nil || !bytes.Equal(p.Msg.ProofFile, file) {
+	p, err := v.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: early.Id})
+	if err != nil || !bytes.Equal(p.ProofFile, file) {
 		t.Errorf("the proof that was in the backup: %v", err)
 	}
 	poll.Until(ctx, t, "jobs are proved again", waitLimit, func() error {
 		_, _, err := proofOf(ctx, v, w.witness(t))
 		return err
 	})
-	snapshot, err := w.op.Cluster.Snapshot(ctx, connect.NewRequest(&rppv1.SnapshotRequest{}))
-	if err != nil || snapshot.Msg.Bytes == 0 || snapshot.Msg.Index == 0 {
+	snapshot, err := w.op.Cluster.Snapshot(ctx, &rppv1.SnapshotRequest{})
+	if err != nil || snapshot.Bytes == 0 || snapshot.Index == 0 {
 		t.Errorf("snapshot: %v, %v", snapshot, err)
 	}
 }
@@ -447,11 +448,11 @@ func TestRenewOwnOnly(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		resp, err := c.Peer.Renew(ctx, connect.NewRequest(&internalv1.RenewRequest{Csr: csr}))
+		resp, err := c.Peer.Renew(ctx, &internalv1.RenewRequest{Csr: csr})
 		if err != nil {
 			return api.FromError(err)
 		}
-		chain, err := identity.ParseChain(resp.Msg.Chain)
+		chain, err := identity.ParseChain(resp.Chain)
 		if err != nil {
 			return err
 		}

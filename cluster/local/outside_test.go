@@ -14,8 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/caller"
@@ -109,7 +107,7 @@ func TestWorkerBehindNATAndLoadBalancer(t *testing.T) {
 		return string(b)
 	}
 	before := keyFile(name)
-	if _, err := w.op.Cluster.RotateGossipKey(ctx, connect.NewRequest(&rppv1.RotateGossipKeyRequest{})); err != nil {
+	if _, err := w.op.Cluster.RotateGossipKey(ctx, &rppv1.RotateGossipKeyRequest{}); err != nil {
 		t.Fatal(err)
 	}
 	poll.Until(ctx, t, "the new gossip key on the worker", waitLimit, func() error {
@@ -125,12 +123,12 @@ func TestWorkerBehindNATAndLoadBalancer(t *testing.T) {
 	if w.leaderName(ctx, t) == leaving {
 		leaving = "voter-2"
 	}
-	if _, err := w.op.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: leaving})); err != nil {
+	if _, err := w.op.Cluster.Remove(ctx, &rppv1.RemoveRequest{Node: leaving}); err != nil {
 		t.Fatal(err)
 	}
 	w.Kill(leaving)
 	poll.Until(ctx, t, "the present voters in the validator's directory", waitLimit, func() error {
-		if _, err := validator.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{})); err != nil {
+		if _, err := validator.Jobs.List(ctx, &rppv1.ListRequest{}); err != nil {
 			return err
 		}
 		m, err := datadir.ReadMembership(identity.OS, me)

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"testing"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/test/poll"
@@ -32,7 +30,7 @@ func (w *world) firstJobsLoadNoKey(ctx context.Context, t *testing.T, coverage [
 	}
 	// With two workers at work, a job may be hedged. The slower device loses its process and its keys if it does not stop in time.
 	drain := func(undo bool) {
-		if _, err := w.op.Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: "worker-2", Undo: undo})); err != nil {
+		if _, err := w.op.Cluster.Drain(ctx, &rppv1.DrainRequest{Node: "worker-2", Undo: undo}); err != nil {
 			t.Error(err)
 		}
 	}
@@ -53,7 +51,7 @@ func (w *world) firstJobsLoadNoKey(ctx context.Context, t *testing.T, coverage [
 			t.Errorf("%d jobs found their key %d times, and changed the key loads from %v to %v", jobs, hits-hitsBefore, loadsBefore, loads)
 		}
 		if interrupted {
-			must(w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Wait: true})))(t)
+			must(w.op.Keys.Preload(ctx, &rppv1.PreloadRequest{Wait: true}))(t)
 			waiting[0].seed++
 		}
 	}
@@ -93,14 +91,14 @@ func (w *world) provesInOneAttempt(ctx context.Context, t *testing.T, j firstJob
 	const sessionEnded = `msg="session with the leader ended" node=worker-1`
 	v, sessions := w.validator(ctx, t, "acme"), w.log.count(sessionEnded)
 	witness := must(j.family.SampleOf(circuit.SampleOptions{Variant: j.variant, Size: j.size, Seed: j.seed, Chain: new(uint64)}))(t)
-	job := must(v.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: j.family.Name, Witness: witness.Binary()})))(t).Msg.Job
+	job := must(v.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: j.family.Name, Witness: witness.Binary()}))(t).Job
 	if job.Spec.Variant != j.variant {
 		t.Fatalf("a sample of %s/%s has the variant %s", j.family.Name, j.variant, job.Spec.Variant)
 	}
 	if _, _, err := finish(ctx, v, job.Id); err != nil {
 		t.Fatal(err)
 	}
-	spans := must(v.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: job.Id, Timeline: true})))(t).Msg.Timeline.GetSpans()
+	spans := must(v.Jobs.Get(ctx, &rppv1.GetRequest{Id: job.Id, Timeline: true}))(t).Timeline.GetSpans()
 	leases := slices.DeleteFunc(spans, func(s *rppv1.Span) bool { return s.Kind != "lease" })
 	if len(leases) == 1 && w.log.count(sessionEnded) == sessions {
 		return true

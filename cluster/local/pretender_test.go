@@ -13,8 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/identity"
@@ -104,7 +102,7 @@ func TestWorkerThatSaysItIsAVoter(t *testing.T) {
 	}
 	op := w.callAt(t, w.operatorDir(), i.address)
 	short, cancel = context.WithTimeout(ctx, 3*time.Second)
-	_, err = op.Cluster.CreateToken(short, connect.NewRequest(&rppv1.CreateTokenRequest{Role: "operator"}))
+	_, err = op.Cluster.CreateToken(short, &rppv1.CreateTokenRequest{Role: "operator"})
 	cancel()
 	if err == nil || i.has([]byte("operator")) {
 		t.Errorf("an operator asked a worker for a token: %v", err)

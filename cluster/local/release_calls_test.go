@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api"
@@ -42,10 +41,9 @@ func checkTrustRecords(t *testing.T, dir string) {
 // keepsOutcomes repeats a request that the release has answered, and fails if the request takes effect again.
 func (w *world) keepsOutcomes(ctx context.Context, t *testing.T) {
 	t.Helper()
-	request := connect.NewRequest(&rppv1.SetTenantRequest{Tenant: "once", Weight: proto.Uint32(2)})
-	request.Header().Set(api.HeaderRequestID, "request-of-the-release")
-	must(w.op.Tenants.Set(ctx, request))(t)
-	tenants := must(w.op.Tenants.List(ctx, connect.NewRequest(&rppv1.ListTenantsRequest{})))(t).Msg.Tenants
+	request := &rppv1.SetTenantRequest{Tenant: "once", Weight: proto.Uint32(2)}
+	must(w.op.Tenants.Set(api.WithHeader(ctx, api.HeaderRequestID, "request-of-the-release"), request))(t)
+	tenants := must(w.op.Tenants.List(ctx, &rppv1.ListTenantsRequest{}))(t).Tenants
 	if !slices.ContainsFunc(tenants, func(tenant *rppv1.Tenant) bool { return tenant.Name == "once" && tenant.Limits.GetWeight() == 5 }) {
 		t.Errorf("the repeated request has replaced the later weight of 5: %v", tenants)
 	}
@@ -59,7 +57,7 @@ func (w *world) refusesRemovedOperator(ctx context.Context, t *testing.T, dir st
 	poll.Until(ctx, t, "the voters refuse the removed operator's certificate", waitLimit, func() error {
 		ctx, cancel := context.WithTimeout(ctx, time.Second) // The caller would try the other voters for ever.
 		defer cancel()
-		_, err := retired.Cluster.ListTokens(ctx, connect.NewRequest(&rppv1.ListTokensRequest{}))
+		_, err := retired.Cluster.ListTokens(ctx, &rppv1.ListTokensRequest{})
 		if err == nil {
 			t.Fatal("the removed operator has listed the tokens")
 		}
@@ -102,7 +100,7 @@ func (w *world) restoresCircuitInPieces(ctx context.Context, t *testing.T, dir s
 			t.Fatal(err)
 		}
 		request := &rppv1.RestoreProofRequest{Digest: digest[:], ProofFile: blob, CircuitBlob: !bytes.Equal(blob, onlyProof)}
-		must(w.op.Cluster.RestoreProof(ctx, connect.NewRequest(request)))(t)
+		must(w.op.Cluster.RestoreProof(ctx, request))(t)
 	}
 	digest := fsm.DigestOf(file.Restorable)
 	w.restore(ctx, t, &rppv1.RestoreRequest{Digest: digest[:], Size: uint64(len(file.Restorable)), Data: file.Restorable})

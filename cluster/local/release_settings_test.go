@@ -11,8 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fsm"
@@ -59,22 +57,22 @@ func TestUpgradeKeepsTheLongestRetention(t *testing.T) {
 				if w.leaderName(ctx, t) == leader {
 					return nil
 				}
-				_, err := w.op.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{Node: leader}))
+				_, err := w.op.Cluster.TransferLeadership(ctx, &rppv1.TransferLeadershipRequest{Node: leader})
 				return cmp.Or(err, errors.New("another voter has led"))
 			})
 			w.awaitRetention(ctx, t, "the new leader keeps it", longest)
 
 			poll.Until(ctx, t, "the cluster is finalised", poll.DefaultLimit, func() error {
 				// The call finalises only the version that every voter has announced so far.
-				resp, err := w.op.Cluster.Finalise(ctx, connect.NewRequest(&rppv1.FinaliseRequest{}))
-				if err == nil && resp.Msg.LogVersion != fsm.CommandVersion {
-					err = fmt.Errorf("the log version is %d", resp.Msg.LogVersion)
+				resp, err := w.op.Cluster.Finalise(ctx, &rppv1.FinaliseRequest{})
+				if err == nil && resp.LogVersion != fsm.CommandVersion {
+					err = fmt.Errorf("the log version is %d", resp.LogVersion)
 				}
 				return err
 			})
 			w.awaitRetention(ctx, t, "every voter reports", longest)
 			// Any change of a setting first completes the migration.
-			must(w.op.Cluster.SetSetting(ctx, connect.NewRequest(&rppv1.SetSettingRequest{Key: "limits.split_max", Value: "8"})))(t)
+			must(w.op.Cluster.SetSetting(ctx, &rppv1.SetSettingRequest{Key: "limits.split_max", Value: "8"}))(t)
 			edited.Store(true)
 			if err := w.Stop("voter-2"); err != nil {
 				t.Fatal(err)
@@ -90,9 +88,9 @@ func TestUpgradeKeepsTheLongestRetention(t *testing.T) {
 func (w *world) awaitRetention(ctx context.Context, t *testing.T, what string, holds func(*rppv1.Setting) bool) {
 	t.Helper()
 	poll.Until(ctx, t, what, poll.DefaultLimit, func() error {
-		status, err := w.op.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
-		if err == nil && !slices.ContainsFunc(status.Msg.Settings, func(s *rppv1.Setting) bool { return s.Key == "store.keep_proofs" && holds(s) }) {
-			err = fmt.Errorf("the settings are %v", status.Msg.Settings)
+		status, err := w.op.Cluster.Status(ctx, &rppv1.StatusRequest{})
+		if err == nil && !slices.ContainsFunc(status.Settings, func(s *rppv1.Setting) bool { return s.Key == "store.keep_proofs" && holds(s) }) {
+			err = fmt.Errorf("the settings are %v", status.Settings)
 		}
 		return err
 	})

@@ -16,7 +16,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
 	"github.com/klauspost/compress/zstd"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
@@ -178,19 +177,19 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				w.refusesLargeCircuit(ctx, t)
 			}
 			poll.Until(ctx, t, "every voter has announced what it reads", poll.DefaultLimit, func() error {
-				s, err := w.op.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
-				if err == nil && s.Msg.LogVersionReadable < fsm.CommandVersion {
-					err = fmt.Errorf("version %d", s.Msg.LogVersionReadable)
+				s, err := w.op.Cluster.Status(ctx, &rppv1.StatusRequest{})
+				if err == nil && s.LogVersionReadable < fsm.CommandVersion {
+					err = fmt.Errorf("version %d", s.LogVersionReadable)
 				}
 				return err
 			})
-			var f *connect.Response[rppv1.FinaliseResponse]
+			var f *rppv1.FinaliseResponse
 			poll.Until(ctx, t, "every worker has, too", poll.DefaultLimit, func() (err error) {
-				f, err = w.op.Cluster.Finalise(ctx, connect.NewRequest(&rppv1.FinaliseRequest{}))
+				f, err = w.op.Cluster.Finalise(ctx, &rppv1.FinaliseRequest{})
 				return err
 			})
-			if f.Msg.Former != release.logVersion || f.Msg.LogVersion != fsm.CommandVersion {
-				t.Errorf("finalised from %d to %d", f.Msg.Former, f.Msg.LogVersion)
+			if f.Former != release.logVersion || f.LogVersion != fsm.CommandVersion {
+				t.Errorf("finalised from %d to %d", f.Former, f.LogVersion)
 			}
 			w.goesOn(ctx, t)
 			if release.logVersion >= 5 {
@@ -247,12 +246,12 @@ func (w *world) serves(ctx context.Context, t *testing.T, dir string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		j, err := v.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: family + "-1"}))
+		j, err := v.Jobs.Get(ctx, &rppv1.GetRequest{IdempotencyKey: family + "-1"})
 		if err != nil {
 			t.Errorf("%s: %v", family, api.FromError(err))
 			continue
 		}
-		_, got, err := finish(ctx, v, j.Msg.Job.Id)
+		_, got, err := finish(ctx, v, j.Job.Id)
 		if err != nil || !bytes.Equal(got, want) {
 			t.Errorf("%s: another proof than the one that was released: %v", family, err)
 			continue
@@ -265,12 +264,12 @@ func (w *world) serves(ctx context.Context, t *testing.T, dir string) {
 // minimum may have that result.
 func verifiesStored(ctx context.Context, t *testing.T, v *caller.Caller, file []byte) {
 	t.Helper()
-	r := must(v.Jobs.Verify(ctx, connect.NewRequest(&rppv1.VerifyRequest{ProofFile: file})))(t).Msg
+	r := must(v.Jobs.Verify(ctx, &rppv1.VerifyRequest{ProofFile: file}))(t)
 	if r.Spec.GetWeakness() != "" {
 		if r.Accepted || r.Code != string(proving.CodeMinVersion) {
 			t.Errorf("a superseded version, by default: %v", r)
 		}
-		r = must(v.Jobs.Verify(ctx, connect.NewRequest(&rppv1.VerifyRequest{ProofFile: file, MinVersion: 1})))(t).Msg
+		r = must(v.Jobs.Verify(ctx, &rppv1.VerifyRequest{ProofFile: file, MinVersion: 1}))(t)
 	}
 	if !r.Accepted {
 		t.Errorf("the proof is refused: %v", r)
@@ -283,7 +282,7 @@ func (w *world) endsSupersededJob(ctx context.Context, t *testing.T, dir string)
 	t.Helper()
 	v := w.validator(ctx, t, "acme")
 	idOf := func(key string) []byte {
-		return must(v.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: key})))(t).Msg.Job.Id
+		return must(v.Jobs.Get(ctx, &rppv1.GetRequest{IdempotencyKey: key}))(t).Job.Id
 	}
 	_, file, err := finish(ctx, v, idOf("unsound-1"))
 	if err != nil || !bytes.Equal(file, userFile(t, dir, "unsound.proof")) {
@@ -305,9 +304,9 @@ func (w *world) servesRecords(ctx context.Context, t *testing.T, dir string) {
 	t.Helper()
 	v := w.validator(ctx, t, "acme")
 	poll.Until(ctx, t, "the stored timeline is served", poll.DefaultLimit, func() error {
-		j, err := v.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "state-1", Timeline: true}))
-		if err == nil && !slices.ContainsFunc(j.Msg.Timeline.GetSpans(), func(s *rppv1.Span) bool { return s.Kind == "lease" }) {
-			err = fmt.Errorf("no lease in %v", j.Msg.Timeline)
+		j, err := v.Jobs.Get(ctx, &rppv1.GetRequest{IdempotencyKey: "state-1", Timeline: true})
+		if err == nil && !slices.ContainsFunc(j.Timeline.GetSpans(), func(s *rppv1.Span) bool { return s.Kind == "lease" }) {
+			err = fmt.Errorf("no lease in %v", j.Timeline)
 		}
 		return err
 	})
@@ -317,7 +316,7 @@ func (w *world) servesRecords(ctx context.Context, t *testing.T, dir string) {
 		t.Fatalf("the load that the release exported has no jobs: %v", err)
 	}
 	poll.Until(ctx, t, "the stored load is served", poll.DefaultLimit, func() error {
-		stream, err := w.op.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{}))
+		stream, err := w.op.Capacity.ReadLoad(ctx, &rppv1.ReadLoadRequest{})
 		if err != nil {
 			return err
 		}
@@ -336,11 +335,11 @@ func (w *world) servesRecords(ctx context.Context, t *testing.T, dir string) {
 		return stream.Err()
 	})
 
-	keys, err := v.Keys.ListValidators(ctx, connect.NewRequest(&rppv1.ListValidatorsRequest{Own: true}))
+	keys, err := v.Keys.ListValidators(ctx, &rppv1.ListValidatorsRequest{Own: true})
 	if err != nil {
 		t.Fatal(api.FromError(err))
 	}
-	if list := keys.Msg.Validators; len(list) != 1 || list[0].Epoch != 5 {
+	if list := keys.Validators; len(list) != 1 || list[0].Epoch != 5 {
 		t.Errorf("registered keys: %v, want those of epoch 5", list)
 	}
 }
@@ -361,7 +360,7 @@ func (w *world) keepsCircuit(ctx context.Context, t *testing.T, dir string) {
 	if list := circuitsOf(ctx, t, v); len(list) != 1 || !bytes.Equal(list[0].Fingerprint, g.fingerprint()) {
 		t.Errorf("registered circuits: %v, want only %x", list, g.fingerprint())
 	}
-	job := must(v.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "mine-1"})))(t).Msg.Job
+	job := must(v.Jobs.Get(ctx, &rppv1.GetRequest{IdempotencyKey: "mine-1"}))(t).Job
 	if _, got, err := finishCircuit(ctx, v, g.Circuit, job.Id); err != nil || !bytes.Equal(got, userFile(t, dir, "mine.proof")) {
 		t.Errorf("the circuit's job does not have the proof that was released: %v", err)
 	}
@@ -374,7 +373,7 @@ func (w *world) keepsCircuit(ctx context.Context, t *testing.T, dir string) {
 // its deadline, its priority and its limit on workers.
 func (w *world) keepsTenants(ctx context.Context, t *testing.T, dir string) {
 	t.Helper()
-	list := must(w.op.Tenants.List(ctx, connect.NewRequest(&rppv1.ListTenantsRequest{})))(t).Msg
+	list := must(w.op.Tenants.List(ctx, &rppv1.ListTenantsRequest{}))(t)
 	tenants := map[string]*rppv1.Tenant{}
 	for _, tenant := range list.Tenants {
 		tenants[tenant.Name] = tenant
@@ -388,12 +387,12 @@ func (w *world) keepsTenants(ctx context.Context, t *testing.T, dir string) {
 	if err := protojson.Unmarshal(userFile(t, dir, "usage.json"), &want); err != nil || len(want.Usage) != 1 || want.Usage[0].DeviceMs == 0 {
 		t.Fatalf("the usage that the release reported has no device time: %v", err)
 	}
-	got := must(w.op.Tenants.Usage(ctx, connect.NewRequest(&rppv1.UsageRequest{Tenant: "gold", Period: "total"})))(t).Msg
+	got := must(w.op.Tenants.Usage(ctx, &rppv1.UsageRequest{Tenant: "gold", Period: "total"}))(t)
 	if len(got.Usage) != 1 || !proto.Equal(got.Usage[0], want.Usage[0]) {
 		t.Errorf("usage: %v, want %v", got.Usage, want.Usage)
 	}
 
-	job := must(w.validator(ctx, t, "acme").Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "pruning-2"})))(t).Msg.Job
+	job := must(w.validator(ctx, t, "acme").Jobs.Get(ctx, &rppv1.GetRequest{IdempotencyKey: "pruning-2"}))(t).Job
 	if job.Priority != 10 || job.MaxWorkers != 1 || time.UnixMilli(job.DeadlineMs).Sub(w.opt.Now()).Round(time.Hour) != 2*time.Hour {
 		t.Errorf("the waiting job has other settings: %v", job)
 	}
@@ -403,9 +402,9 @@ func (w *world) keepsTenants(ctx context.Context, t *testing.T, dir string) {
 func (w *world) hasSetting(ctx context.Context, t *testing.T, key, want string) {
 	t.Helper()
 	poll.Until(ctx, t, key+" is "+want, poll.DefaultLimit, func() error {
-		status, err := w.op.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
-		if err == nil && !slices.ContainsFunc(status.Msg.Settings, func(s *rppv1.Setting) bool { return s.Key == key && s.Value == want }) {
-			err = fmt.Errorf("the settings are %v", status.Msg.Settings)
+		status, err := w.op.Cluster.Status(ctx, &rppv1.StatusRequest{})
+		if err == nil && !slices.ContainsFunc(status.Settings, func(s *rppv1.Setting) bool { return s.Key == key && s.Value == want }) {
+			err = fmt.Errorf("the settings are %v", status.Settings)
 		}
 		return err
 	})
@@ -415,7 +414,7 @@ func (w *world) hasSetting(ctx context.Context, t *testing.T, key, want string) 
 func (w *world) keepsGoldilocksJob(ctx context.Context, t *testing.T, dir string) {
 	t.Helper()
 	v, circuit := w.validator(ctx, t, "gold"), must(caller.NewCircuit(userFile(t, dir, "gold.circuit")))(t)
-	job := must(v.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "gold-1"})))(t).Msg.Job
+	job := must(v.Jobs.Get(ctx, &rppv1.GetRequest{IdempotencyKey: "gold-1"}))(t).Job
 	_, got, err := finishCircuit(ctx, v, circuit, job.Id)
 	if err != nil || job.Spec.Field != "goldilocks" || !bytes.Equal(got, userFile(t, dir, "gold.proof")) {
 		t.Errorf("the job over %s does not have the proof that was released: %v", job.Spec.Field, err)
@@ -436,7 +435,7 @@ func (w *world) keepsHistory(ctx context.Context, t *testing.T, dir string) {
 	}
 	wantHead(userFile(t, dir, "main.aggregate"), 1)
 	if testenv.InGate() {
-		job := must(a.acme.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "state-1"})))(t).Msg.Job
+		job := must(a.acme.Jobs.Get(ctx, &rppv1.GetRequest{IdempotencyKey: "state-1"}))(t).Job
 		_, file := a.result(ctx, t, appendTo("main", job.Id))
 		wantHead(file, 2)
 	}
@@ -451,7 +450,7 @@ func (w *world) keepsPool(ctx context.Context, t *testing.T, dir string) {
 	if err := joinFault(ctx, worker); err != nil {
 		t.Fatalf("joining the pool: %v", err)
 	}
-	tokens := must(w.op.Cluster.ListTokens(ctx, connect.NewRequest(&rppv1.ListTokensRequest{})))(t).Msg.Tokens
+	tokens := must(w.op.Cluster.ListTokens(ctx, &rppv1.ListTokensRequest{}))(t).Tokens
 	if !slices.ContainsFunc(tokens, func(k *rppv1.Token) bool { return k.Pool == "spot" && k.Limit == 1 && k.Workers == 1 }) {
 		t.Errorf("tokens: %v, want the full pool spot", tokens)
 	}
@@ -462,14 +461,14 @@ func (w *world) keepsPool(ctx context.Context, t *testing.T, dir string) {
 // snapshot, and the approval that it left in its log.
 func (w *world) endsDualControl(ctx context.Context, t *testing.T) {
 	t.Helper()
-	c, err := w.op.Control.GetControl(ctx, connect.NewRequest(&rppv1.GetControlRequest{}))
+	c, err := w.op.Control.GetControl(ctx, &rppv1.GetControlRequest{})
 	if err != nil {
 		t.Fatal(api.FromError(err))
 	}
-	if len(c.Msg.Approvers) != 2 {
-		t.Errorf("approvers: %q, want two", c.Msg.Approvers)
+	if len(c.Approvers) != 2 {
+		t.Errorf("approvers: %q, want two", c.Approvers)
 	}
-	if _, err := w.op.Control.SetApprovers(ctx, connect.NewRequest(&rppv1.SetApproversRequest{})); err != nil {
+	if _, err := w.op.Control.SetApprovers(ctx, &rppv1.SetApproversRequest{}); err != nil {
 		t.Fatalf("the stored approval does not count: %v", api.FromError(err))
 	}
 }
@@ -477,15 +476,15 @@ func (w *world) endsDualControl(ctx context.Context, t *testing.T) {
 // goesOn fails unless what was accepted is proved, and something new as well.
 func (w *world) goesOn(ctx context.Context, t *testing.T) {
 	t.Helper()
-	if _, err := w.op.Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: "worker-1", Undo: true})); err != nil {
+	if _, err := w.op.Cluster.Drain(ctx, &rppv1.DrainRequest{Node: "worker-1", Undo: true}); err != nil {
 		t.Fatal(api.FromError(err))
 	}
 	v := w.validator(ctx, t, "acme")
-	j, err := v.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "pruning-2"}))
+	j, err := v.Jobs.Get(ctx, &rppv1.GetRequest{IdempotencyKey: "pruning-2"})
 	if err != nil {
 		t.Fatal(api.FromError(err))
 	}
-	if _, _, err := finish(ctx, v, j.Msg.Job.Id); err != nil {
+	if _, _, err := finish(ctx, v, j.Job.Id); err != nil {
 		t.Error(err)
 	}
 	if _, _, err := proofOf(ctx, v, w.witness(t)); err != nil {

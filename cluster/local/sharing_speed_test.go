@@ -10,8 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
@@ -140,12 +138,12 @@ func oneCoreWorkers(t *testing.T, workers int, gigabit *atomic.Bool) (context.Co
 
 // timeBlock times a block from its acceptance to its release. So many devices must take part.
 func timeBlock(ctx context.Context, t *testing.T, c *caller.Caller, witness []byte, devices int) (k took) {
-	resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "state", Witness: witness}))
+	resp, err := c.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: "state", Witness: witness})
 	if err != nil {
 		t.Fatal(err)
 	}
-	job, _, err := finish(ctx, c, resp.Msg.Job.Id)
-	leases := spansOf(ctx, t, c, resp.Msg.Job.Id, "lease")
+	job, _, err := finish(ctx, c, resp.Job.Id)
+	leases := spansOf(ctx, t, c, resp.Job.Id, "lease")
 	if err != nil || len(leases) != devices {
 		t.Fatalf("want %d devices: %v: %v", devices, leases, err)
 	}
@@ -220,7 +218,7 @@ func TestMeasureBundle(t *testing.T) {
 	on := func(workers int) func() paired.Times {
 		return func() paired.Times {
 			ctx := t.Context()
-			if _, err := operator.Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: "worker-2", Undo: workers == 2})); err != nil {
+			if _, err := operator.Cluster.Drain(ctx, &rppv1.DrainRequest{Node: "worker-2", Undo: workers == 2}); err != nil {
 				t.Fatal(err)
 			}
 			seed++

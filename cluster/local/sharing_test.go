@@ -10,8 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
@@ -41,11 +39,11 @@ func chainOf(t *testing.T, family string, count int, seed uint64) (all [][]byte)
 // spansOf are those of one kind in a job's timeline.
 func spansOf(ctx context.Context, t *testing.T, c *caller.Caller, id []byte, kind string) []*rppv1.Span {
 	t.Helper()
-	resp, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id, Timeline: true}))
+	resp, err := c.Jobs.Get(ctx, &rppv1.GetRequest{Id: id, Timeline: true})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return slices.DeleteFunc(resp.Msg.Timeline.GetSpans(), func(s *rppv1.Span) bool { return s.Kind != kind })
+	return slices.DeleteFunc(resp.Timeline.GetSpans(), func(s *rppv1.Span) bool { return s.Kind != kind })
 }
 
 // Voters check the links themselves, and tell no tenant of another's jobs. A timeline outlasts its leader's term.
@@ -60,22 +58,21 @@ func TestBundleAndTimeline(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	get := func(c *caller.Caller, ids ...[]byte) (*connect.Response[rppv1.GetBundleResponse], error) {
-		return c.Jobs.GetBundle(ctx, connect.NewRequest(&rppv1.GetBundleRequest{Ids: ids}))
+	get := func(c *caller.Caller, ids ...[]byte) (*rppv1.GetBundleResponse, error) {
+		return c.Jobs.GetBundle(ctx, &rppv1.GetBundleRequest{Ids: ids})
 	}
 	proved, err1 := proof.VerifyBundle(file, 0)
 	told, err2 := get(acme, ids...)
-	if err := errors.Join(err1, err2); err != nil || told.Msg.State != rppv1.JobState_JOB_STATE_RELEASED || proved.After.String() != hex.EncodeToString(told.Msg.After) {
+	if err := errors.Join(err1, err2); err != nil || told.State != rppv1.JobState_JOB_STATE_RELEASED || proved.After.String() != hex.EncodeToString(told.After) {
 		t.Fatalf("%v, %v: %v", proved, told, err)
 	}
 	children, _ := bundle.Decode(file)
 	swapped, _ := bundle.Encode([][]byte{children[1], children[0]})
 	for want, file := range map[fault.Code][]byte{"": file, fault.CodeLink: swapped} {
-		resp, err := acme.Jobs.Verify(ctx, connect.NewRequest(&rppv1.VerifyRequest{ProofFile: file}))
+		r, err := acme.Jobs.Verify(ctx, &rppv1.VerifyRequest{ProofFile: file})
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := resp.Msg
 		if r.Code != string(want) || r.Accepted != (want == "") || r.Accepted && (len(r.Children) != 2 || len(r.Children[1].Spec.Statement) == 0) {
 			t.Errorf("the verdict on a bundle: %v, want code %q", r, want)
 		}
@@ -85,7 +82,7 @@ func TestBundleAndTimeline(t *testing.T) {
 	other := w.validator(ctx, t, "onlooker")
 	_, err = get(other, ids...)
 	wantCode(t, "another tenant's", err, fault.CodeNoJob)
-	_, err = other.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Witness: chain[1], Follows: ids[0]}))
+	_, err = other.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: "pruning", Witness: chain[1], Follows: ids[0]})
 	wantCode(t, "after another tenant's", err, fault.CodeNoJob)
 
 	before := len(spansOf(ctx, t, acme, ids[0], "step"))
@@ -123,13 +120,13 @@ func TestProofIsShared(t *testing.T) {
 	if leases := spansOf(ctx, t, acme, job.Id, "lease"); len(leases) < 2 || leases[0].Name != "conduct" || leases[0].RowsExtended == 0 {
 		t.Errorf("not shared: %v", leases)
 	}
-	if resp, err := acme.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: job.Id})); err != nil || resp.Msg.Job.Workers != 2 {
+	if resp, err := acme.Jobs.Get(ctx, &rppv1.GetRequest{Id: job.Id}); err != nil || resp.Job.Workers != 2 {
 		t.Errorf("the released job does not show its two workers: %v, %v", resp, err)
 	}
 	for _, lease := range spansOf(ctx, t, acme, job.Id, "lease") {
 		worker, _, _ := strings.Cut(lease.Device, "/")
-		resp, err := acme.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Worker: worker}))
-		if err != nil || len(resp.Msg.Jobs) != 1 || len(resp.Msg.Jobs[0].WorkerNames) != 2 {
+		resp, err := acme.Jobs.List(ctx, &rppv1.ListRequest{Worker: worker})
+		if err != nil || len(resp.Jobs) != 1 || len(resp.Jobs[0].WorkerNames) != 2 {
 			t.Errorf("the jobs of %s lack the split job with its two workers: %v, %v", worker, resp, err)
 		}
 	}

@@ -10,8 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -34,11 +32,11 @@ func prove(ctx context.Context, t *testing.T, v *caller.Caller, seed uint64) *rp
 	if err != nil {
 		t.Fatal(err)
 	}
-	resp, err := v.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: f.Name, Witness: w.Binary()}))
+	resp, err := v.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: f.Name, Witness: w.Binary()})
 	if err != nil {
 		t.Fatal(api.FromError(err))
 	}
-	job, err := v.Watch(ctx, [32]byte(resp.Msg.Job.Id), func(*rppv1.Job) error { return nil })
+	job, err := v.Watch(ctx, [32]byte(resp.Job.Id), func(*rppv1.Job) error { return nil })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,19 +93,19 @@ func TestVotersComeAndGo(t *testing.T) {
 			return err
 		}
 		defer one.Close()
-		p, err := one.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: job.Id}))
-		if err == nil && !bytes.Equal(p.Msg.Digest, job.ProofDigest) {
-			t.Fatalf("digest %x, want %x", p.Msg.Digest, job.ProofDigest)
+		p, err := one.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: job.Id})
+		if err == nil && !bytes.Equal(p.Digest, job.ProofDigest) {
+			t.Fatalf("digest %x, want %x", p.Digest, job.ProofDigest)
 		}
 		return err
 	})
 
 	poll.Until(ctx, t, "another leader than the founder", waitLimit, func() error {
-		_, err := o.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{Node: "voter-2"}))
+		_, err := o.Cluster.TransferLeadership(ctx, &rppv1.TransferLeadershipRequest{Node: "voter-2"})
 		return err
 	})
 	poll.Until(ctx, t, "removing the founder", waitLimit, func() error {
-		_, err := o.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: "voter-1"}))
+		_, err := o.Cluster.Remove(ctx, &rppv1.RemoveRequest{Node: "voter-1"})
 		return err
 	})
 	c.Kill("voter-1")
@@ -159,12 +157,12 @@ func TestStartedAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer v.Close()
-	p, err := v.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: job.Id}))
+	p, err := v.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: job.Id})
 	if err != nil {
 		t.Fatal(api.FromError(err))
 	}
-	if !bytes.Equal(p.Msg.Digest, job.ProofDigest) {
-		t.Errorf("digest %x, want %x", p.Msg.Digest, job.ProofDigest)
+	if !bytes.Equal(p.Digest, job.ProofDigest) {
+		t.Errorf("digest %x, want %x", p.Digest, job.ProofDigest)
 	}
 	prove(ctx, t, v, 2)
 }

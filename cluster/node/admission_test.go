@@ -11,8 +11,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -38,7 +36,7 @@ type admissions struct {
 func startAdmissions(t *testing.T) *admissions {
 	_, w := start(t, 1, 2)
 	w.held()
-	_, err := w.op.Circuits.Configure(t.Context(), connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}))
+	_, err := w.op.Circuits.Configure(t.Context(), &rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}})
 	check(t, err)
 	return &admissions{world: w, ctx: t.Context()}
 }

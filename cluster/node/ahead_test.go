@@ -7,8 +7,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/test/poll"
@@ -40,7 +38,7 @@ func TestClocksWereAhead(t *testing.T) {
 		dir := l.tenants["early"]
 		early := l.validator("early")
 		defer early.Close()
-		if _, err := early.Jobs.List(l.ctx, connect.NewRequest(&rppv1.ListRequest{})); err != nil || l.tenants["early"] != dir {
+		if _, err := early.Jobs.List(l.ctx, &rppv1.ListRequest{}); err != nil || l.tenants["early"] != dir {
 			t.Errorf("the validator with a certificate from the future did not renew it: %v", err)
 		}
 	})

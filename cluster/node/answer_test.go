@@ -6,8 +6,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
@@ -22,7 +20,7 @@ func TestRepeatedCallGetsALongAnswer(t *testing.T) {
 		creator := s.caller(dir, true)
 		const tokens = 520
 		for range tokens {
-			_, err := creator.Cluster.CreateToken(s.ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: "worker"}))
+			_, err := creator.Cluster.CreateToken(s.ctx, &rppv1.CreateTokenRequest{Role: "worker"})
 			check(t, err)
 		}
 		s.between = func() {

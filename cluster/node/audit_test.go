@@ -10,8 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
@@ -86,7 +84,7 @@ func TestRolledBackNodeContinuesOnceTheLossIsAccepted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLife(t, 3, 1)
 		accept := func(name string) error {
-			_, err := l.op.Audit.AcceptLoss(l.ctx, connect.NewRequest(&rppv1.AcceptLossRequest{Node: name, Reason: "a snapshot"}))
+			_, err := l.op.Audit.AcceptLoss(l.ctx, &rppv1.AcceptLossRequest{Node: name, Reason: "a snapshot"})
 			return err
 		}
 		for i, name := range []string{"voter-2", "worker-1", "voter-3"} {

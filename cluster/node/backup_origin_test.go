@@ -8,8 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/backup"
 	"rpp-node/cluster/bootstrap"
@@ -124,7 +122,7 @@ func TestCopyCapturesNoIdentity(t *testing.T) {
 			defer c.Close()
 			ctx, cancel := context.WithTimeout(l.ctx, 10*time.Second)
 			defer cancel()
-			_, err = c.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{}))
+			_, err = c.Jobs.List(ctx, &rppv1.ListRequest{})
 			return err
 		}
 		original := stored()
@@ -202,7 +200,7 @@ func TestPlanCountsJobsThatTheBackupOnlyResembles(t *testing.T) {
 		_, err = client.Plan(l.ctx, report)
 		wantCode(t, "the other cluster's backup", err, fault.CodeWrongCluster)
 
-		_, err = acme.Jobs.Cancel(l.ctx, connect.NewRequest(&rppv1.CancelRequest{Id: id[:]}))
+		_, err = acme.Jobs.Cancel(l.ctx, &rppv1.CancelRequest{Id: id[:]})
 		check(t, err)
 		own, err := saveBackup(l.ctx, l.op)
 		check(t, err)

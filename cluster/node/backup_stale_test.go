@@ -10,8 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/backup"
 	"rpp-node/cluster/bootstrap"
@@ -59,7 +57,7 @@ func (l *life) fileOf(d *backup.Draft, err error) []byte {
 
 // askVoterFor requests one file as a stale backup does.
 func (l *life) askVoterFor(c *caller.Caller, file []byte) error {
-	stream, err := c.Cluster.BackupVoter(l.ctx, connect.NewRequest(&rppv1.BackupVoterRequest{File: file}))
+	stream, err := c.Cluster.BackupVoter(l.ctx, &rppv1.BackupVoterRequest{File: file})
 	if err != nil {
 		return err
 	}

@@ -15,8 +15,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/backup"
 	"rpp-node/cluster/bootstrap"
@@ -80,9 +78,9 @@ func (b *savedBackup) damages(t *testing.T) (list []damage) {
 func (b *savedBackup) wantProofs(ctx context.Context, t *testing.T, n *Node, c *caller.Caller, d damage) {
 	t.Helper()
 	for i, p := range b.proofs {
-		resp, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: p.job[:]}))
+		resp, err := c.Jobs.Get(ctx, &rppv1.GetRequest{Id: p.job[:]})
 		check(t, err)
-		job := resp.Msg.Job
+		job := resp.Job
 		if !d.spares(p) {
 			if job.Code != string(fault.CodeLost) {
 				t.Fatalf("damage %+v: job %d has the code %q, want %s", d, i, job.Code, fault.CodeLost)
@@ -154,7 +152,7 @@ func TestRestoreOfADamagedBackup(t *testing.T) {
 			for _, o := range refused {
 				wantCode(t, fmt.Sprintf("damage %+v", d), restoreFile(l.ctx, l.op, bad, o), fault.CodeBackup)
 			}
-			_, err = acme.Jobs.Cancel(l.ctx, connect.NewRequest(&rppv1.CancelRequest{Id: later.Job.Id}))
+			_, err = acme.Jobs.Cancel(l.ctx, &rppv1.CancelRequest{Id: later.Job.Id})
 			if err != nil || n.replica.Has(fsm.Digest(saved.digestOf(saved.proofs[0]))) {
 				t.Fatalf("damage %+v: the refused restore has uploaded a proof, or discarded the later job: %v", d, err)
 			}
@@ -221,7 +219,7 @@ func TestLostVotersDiskGivesNoAccessAfterARecovery(t *testing.T) {
 			l.leader()
 			ctx, cancel := context.WithTimeout(l.ctx, 20*time.Second)
 			lost := l.callAt(datadir.OperatorDir(l.data("voter-1")), address)
-			if _, err := lost.Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: "voter"})); (err == nil) != keep {
+			if _, err := lost.Cluster.CreateToken(ctx, &rppv1.CreateTokenRequest{Role: "voter"}); (err == nil) != keep {
 				t.Errorf("keep %v: the lost voter's operator creates a token: %v", keep, err)
 			}
 			cancel()

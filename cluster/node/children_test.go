@@ -7,8 +7,6 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -55,9 +53,9 @@ func TestLeaseOpensTheProofsOfChildren(t *testing.T) {
 		}
 		var lift []byte
 		until("the aggregation is accepted", func() error {
-			resp, err := acme.Aggregates.Submit(ctx, connect.NewRequest(&rppv1.SubmitAggregationRequest{Inputs: []*rppv1.AggregationInput{{Job: ids[0]}}}))
+			resp, err := acme.Aggregates.Submit(ctx, &rppv1.SubmitAggregationRequest{Inputs: []*rppv1.AggregationInput{{Job: ids[0]}}})
 			if err == nil {
-				lift = resp.Msg.Aggregation.Root
+				lift = resp.Aggregation.Root
 			}
 			return err
 		})

@@ -7,8 +7,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
@@ -82,7 +80,7 @@ func TestDeletedAndExpiredWitnessesAreInNoFile(t *testing.T) {
 		wantKeys("while the jobs exist", voters, [2]bool{true, true})
 
 		w.kill(voters[2])
-		_, err := user.Tenants.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}}))
+		_, err := user.Tenants.DeleteJobs(ctx, &rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}})
 		check(t, err)
 		time.Sleep(promised)
 		wantKeys("after the deletion", voters[:2], [2]bool{false, true})

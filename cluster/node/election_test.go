@@ -6,8 +6,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -16,7 +14,7 @@ import (
 
 func (w *world) transferLeadership(ctx context.Context) {
 	w.t.Helper()
-	_, err := w.op.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{}))
+	_, err := w.op.Cluster.TransferLeadership(ctx, &rppv1.TransferLeadershipRequest{})
 	check(w.t, err)
 }
 
@@ -25,14 +23,14 @@ func TestKeysAreKnownRightAfterAnElection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 3, 1)
 		preload := func(wait bool) []*rppv1.KeyCoverage {
-			resp, err := w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Families: []string{"transaction"}, Wait: wait}))
+			resp, err := w.op.Keys.Preload(ctx, &rppv1.PreloadRequest{Families: []string{"transaction"}, Wait: wait})
 			check(t, err)
-			return resp.Msg.Keys
+			return resp.Keys
 		}
 		coverage := func() []*rppv1.KeyCoverage {
-			resp, err := w.op.Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
+			resp, err := w.op.Keys.Coverage(ctx, &rppv1.CoverageRequest{})
 			check(t, err)
-			return resp.Msg.Keys
+			return resp.Keys
 		}
 		want := func(call string, list []*rppv1.KeyCoverage, onWorker string) {
 			t.Helper()
@@ -90,7 +88,7 @@ func TestDeposedLeaderWritesNoBackup(t *testing.T) {
 func (w *world) recording(ctx context.Context) *load.Recording {
 	w.t.Helper()
 	stream, err := w.callAt(w.operatorDir(), w.hosts[w.leader().Name()].api.Address()).
-		Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{Own: true}))
+		Capacity.ReadLoad(ctx, &rppv1.ReadLoadRequest{Own: true})
 	check(w.t, err)
 	defer stream.Close()
 	r := &load.Recording{}

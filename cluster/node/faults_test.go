@@ -10,8 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/backup"
 	"rpp-node/cluster/bootstrap"
@@ -37,7 +35,7 @@ func TestFaultIsAFindingWithItsCause(t *testing.T) {
 			w.stop(name)
 			time.Sleep(2 * time.Second)
 			w.wantFinding(health.NodeDown, health.Degraded, name+" has stopped on a fault: store: write failed:  [2Jinput/output error")
-			_, err := w.callAt(w.operatorDir(), w.leader().APIAddress()).Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{}))
+			_, err := w.callAt(w.operatorDir(), w.leader().APIAddress()).Cluster.TransferLeadership(ctx, &rppv1.TransferLeadershipRequest{})
 			check(t, err)
 			time.Sleep(time.Minute)
 			w.wantFinding(health.NodeDown, health.Degraded, name, "input/output error")
@@ -85,7 +83,7 @@ func TestRemovedVoterThatCallsIsAFinding(t *testing.T) {
 	testenv.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 3, 1)
-		_, err := w.op.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: "voter-3"}))
+		_, err := w.op.Cluster.Remove(ctx, &rppv1.RemoveRequest{Node: "voter-3"})
 		check(t, err)
 		<-w.node("voter-3").Faulted()
 		w.stop("voter-3")

@@ -30,10 +30,10 @@ type holder struct {
 	asked int
 }
 
-func (h *holder) Chunk(context.Context, *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error) {
+func (h *holder) Chunk(context.Context, *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
 	h.asked++
 	r, err := h.serve()
-	return connect.NewResponse(r), err
+	return r, err
 }
 
 // at has the holder listen with a certificate of the cluster, for a role.

@@ -11,8 +11,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/identity"
@@ -62,7 +60,7 @@ func TestCallLeavesAVoterWithoutALeaderBehindALoadBalancer(t *testing.T) {
 			}
 			return "voter-2"
 		})
-		_, err := c.Cluster.ListTokens(ctx, connect.NewRequest(&rppv1.ListTokensRequest{}))
+		_, err := c.Cluster.ListTokens(ctx, &rppv1.ListTokensRequest{})
 		if err != nil || connections.Load() < 2 {
 			t.Errorf("after %d connections: %v", connections.Load(), err)
 		}
@@ -75,7 +73,7 @@ func TestRetriesOfALongCallAreLimited(t *testing.T) {
 		w.kill("voter-1")
 		c := w.behindForward(2*time.Second, func() string { return "voter-2" })
 		began := time.Now()
-		_, err := c.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: "voter-1"}))
+		_, err := c.Cluster.Remove(ctx, &rppv1.RemoveRequest{Node: "voter-1"})
 		if took := time.Since(began); err == nil || took > 5*time.Second {
 			t.Errorf("after %s: %v", took, err)
 		}

@@ -9,8 +9,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/backup"
 	"rpp-node/cluster/fault"
@@ -43,7 +41,7 @@ func (w *world) wantMayFail(want uint32) {
 }
 
 func (w *world) requestTransfer(ctx context.Context, req *rppv1.TransferLeadershipRequest) error {
-	_, err := w.op.Cluster.TransferLeadership(ctx, connect.NewRequest(req))
+	_, err := w.op.Cluster.TransferLeadership(ctx, req)
 	return err
 }
 
@@ -73,9 +71,9 @@ func TestLeaderThatCannotServeHandsOver(t *testing.T) {
 			}
 			job, proof := w.release(ctx, w.caller(w.data("acme"), true, leader.APIAddress()), w.witness())
 			if c.cause == health.DiskFull { // Users still call the former leader, which cannot store the proof.
-				got, err := w.callAt(w.data("acme"), w.node("voter-1").APIAddress()).Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: job.Id}))
+				got, err := w.callAt(w.data("acme"), w.node("voter-1").APIAddress()).Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: job.Id})
 				check(t, err)
-				if !bytes.Equal(got.Msg.ProofFile, proof) {
+				if !bytes.Equal(got.ProofFile, proof) {
 					t.Error("the full voter serves another proof")
 				}
 			}

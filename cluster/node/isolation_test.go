@@ -12,8 +12,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
@@ -54,7 +52,7 @@ func startIsolation(t *testing.T, seed uint64) *isolation {
 		w.add(name)
 		poll.True(t, "the worker has a session", func() bool { return w.leader().Connected(ctx, name) })
 	}
-	_, err := w.op.Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}))
+	_, err := w.op.Circuits.Configure(ctx, &rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}})
 	check(t, err)
 	s.users = []*tenantUser{s.newUser("aardvark", "07-uni-babybear-poseidon2"), s.newUser("zeppelin", "07-uni-babybear-w16")}
 	return s
@@ -87,9 +85,9 @@ func (s *isolation) file(u *tenantUser, extension string) []byte {
 
 func (s *isolation) newUser(name, circuit string) *tenantUser {
 	u := &tenantUser{Caller: s.validator(name), w: s.world, name: name, files: "../../prover/definition/testdata/" + circuit, read: map[string][]byte{}}
-	resp, err := u.Circuits.Register(s.ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{Name: name + "-circuit", Body: s.file(u, ".circuit")}))
+	resp, err := u.Circuits.Register(s.ctx, &rppv1.RegisterCircuitRequest{Name: name + "-circuit", Body: s.file(u, ".circuit")})
 	check(s.t, err)
-	u.circuit = resp.Msg.Circuit.Fingerprint
+	u.circuit = resp.Circuit.Fingerprint
 	u.secrets = append(u.secrets, []byte(name)) // Its keys and its circuit's name begin with it.
 	u.addID(u.circuit)
 	u.addID(u.Identity.ID[:])
@@ -98,10 +96,10 @@ func (s *isolation) newUser(name, circuit string) *tenantUser {
 
 func (s *isolation) submit(u *tenantUser, req *rppv1.SubmitRequest) []byte {
 	req.IdempotencyKey = fmt.Sprintf("%s-key-%d", u.name, len(u.jobs))
-	resp, err := u.Jobs.Submit(s.ctx, connect.NewRequest(req))
+	resp, err := u.Jobs.Submit(s.ctx, req)
 	check(s.t, err)
-	u.keepMessage(identity.JobSubmit, resp.Msg, nil)
-	job := resp.Msg.Job
+	u.keepMessage(identity.JobSubmit, resp, nil)
+	job := resp.Job
 	u.jobs = append(u.jobs, job.Id)
 	u.addID(job.Id)
 	u.addID(job.Spec.WitnessDigest)
@@ -129,8 +127,8 @@ func (s *isolation) look(destroy bool) {
 
 // hasSpan reports whether an operator finds a span in a job's timeline.
 func (s *isolation) hasSpan(job []byte, matches func(*rppv1.Span) bool) bool {
-	resp, err := s.op.Jobs.Get(s.ctx, connect.NewRequest(&rppv1.GetRequest{Id: job, Timeline: true}))
-	return err == nil && slices.ContainsFunc(resp.Msg.Timeline.GetSpans(), matches)
+	resp, err := s.op.Jobs.Get(s.ctx, &rppv1.GetRequest{Id: job, Timeline: true})
+	return err == nil && slices.ContainsFunc(resp.Timeline.GetSpans(), matches)
 }
 
 func (s *isolation) awaitSpan(what string, job []byte, matches func(*rppv1.Span) bool) {
@@ -164,7 +162,7 @@ func (s *isolation) wantDecisionAtEveryNode(reason string) {
 
 func (s *isolation) cancelAll() {
 	for _, u := range s.users {
-		_, err := u.Tenants.CancelJobs(s.ctx, connect.NewRequest(&rppv1.CancelTenantJobsRequest{}))
+		_, err := u.Tenants.CancelJobs(s.ctx, &rppv1.CancelTenantJobsRequest{})
 		check(s.t, err)
 	}
 	s.watchers.Wait()

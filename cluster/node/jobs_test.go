@@ -11,8 +11,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -26,11 +24,11 @@ import (
 
 // cancelJob takes a tenant's subscription back.
 func cancelJob(ctx context.Context, c *caller.Caller, id []byte) (*rppv1.Job, error) {
-	resp, err := c.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: id}))
+	resp, err := c.Jobs.Cancel(ctx, &rppv1.CancelRequest{Id: id})
 	if err != nil {
 		return nil, api.FromError(err)
 	}
-	return resp.Msg.Job, nil
+	return resp.Job, nil
 }
 
 func TestIdempotency(t *testing.T) {
@@ -67,8 +65,8 @@ func TestIdempotency(t *testing.T) {
 		}
 		_, err = cancelJob(ctx, acme, first.Job.Id)
 		wantCode(t, "cancelling what is released", err, fault.CodeFinal)
-		got, err := acme.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "order-1"}))
-		if err != nil || !bytes.Equal(got.Msg.Job.Id, first.Job.Id) {
+		got, err := acme.Jobs.Get(ctx, &rppv1.GetRequest{IdempotencyKey: "order-1"})
+		if err != nil || !bytes.Equal(got.Job.Id, first.Job.Id) {
 			t.Errorf("by its key: %v, %v", got, err)
 		}
 	})
@@ -91,7 +89,7 @@ func TestCancelAndRevive(t *testing.T) {
 		if err != nil || j.State != rppv1.JobState_JOB_STATE_CANCELLED || j.FinishedMs == 0 {
 			t.Fatalf("one of two subscriptions taken back: %v, %v", j, err)
 		}
-		if seen, err := other.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id})); err != nil || api.Final(seen.Msg.Job.State) {
+		if seen, err := other.Jobs.Get(ctx, &rppv1.GetRequest{Id: id}); err != nil || api.Final(seen.Job.State) {
 			t.Fatalf("the job of the other tenant: %v, %v", seen, err)
 		}
 		if j, err = cancelJob(ctx, other, id); err != nil || j.State != rppv1.JobState_JOB_STATE_CANCELLED {
@@ -100,7 +98,7 @@ func TestCancelAndRevive(t *testing.T) {
 		if _, err = cancelJob(ctx, other, id); err != nil && !fault.Is(err, fault.CodeFinal) {
 			t.Errorf("taken back twice: %v", err)
 		}
-		_, err = acme.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: id}))
+		_, err = acme.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: id})
 		wantCode(t, "the proof of a cancelled job", api.FromError(err), fault.CodeNotReleased)
 		revived, err := submit(ctx, acme, b, "")
 		if err != nil || revived.Job.Revived != 1 || api.Final(revived.Job.State) {
@@ -186,12 +184,12 @@ func TestCrashingSpecs(t *testing.T) {
 		w.setRule(nil)
 		// The same witness of another tenant is another matter, and so are other specs of it.
 		w.release(ctx, acme, all[0])
-		list, err := w.op.Cluster.ListQuarantine(ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{}))
+		list, err := w.op.Cluster.ListQuarantine(ctx, &rppv1.ListQuarantineRequest{})
 		check(t, err)
 		kinds := map[string]int{}
-		for _, e := range list.Msg.Entries {
+		for _, e := range list.Entries {
 			kinds[e.Kind]++
-			_, err := w.op.Cluster.LiftQuarantine(ctx, connect.NewRequest(&rppv1.LiftQuarantineRequest{Kind: e.Kind, Subject: e.Subject, Tenant: e.Tenant}))
+			_, err := w.op.Cluster.LiftQuarantine(ctx, &rppv1.LiftQuarantineRequest{Kind: e.Kind, Subject: e.Subject, Tenant: e.Tenant})
 			if err != nil {
 				t.Errorf("lifting %v: %v", e, api.FromError(err))
 			}
@@ -209,17 +207,17 @@ func TestListShowsOwnKeys(t *testing.T) {
 		ctx, w := start(t, 1, 1)
 		one, other, both := w.validator("lister"), w.validator("neighbour"), w.witness()
 		submit := func(c *caller.Caller, witness []byte, key string) {
-			resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Witness: witness, IdempotencyKey: key}))
+			resp, err := c.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: "pruning", Witness: witness, IdempotencyKey: key})
 			if err == nil {
-				_, err = watch(ctx, c, resp.Msg.Job.Id)
+				_, err = watch(ctx, c, resp.Job.Id)
 			}
 			check(t, err)
 		}
 		list := func(req *rppv1.ListRequest, want ...string) (page string) {
-			resp, err := one.Jobs.List(ctx, connect.NewRequest(req))
+			resp, err := one.Jobs.List(ctx, req)
 			check(t, err)
 			var keys []string
-			for _, j := range resp.Msg.Jobs {
+			for _, j := range resp.Jobs {
 				for _, s := range j.Subscriptions {
 					keys = append(keys, s.IdempotencyKey)
 				}
@@ -227,7 +225,7 @@ func TestListShowsOwnKeys(t *testing.T) {
 			if !slices.Equal(keys, want) {
 				t.Errorf("%v: %q, want %q", req, keys, want)
 			}
-			return resp.Msg.Page
+			return resp.Page
 		}
 		submit(other, both, "secret")
 		submit(one, both, "Mine")
@@ -240,17 +238,17 @@ func TestListShowsOwnKeys(t *testing.T) {
 
 		// The filters by worker and by time show no more than the plain list does.
 		submit(other, w.witness(), "foreign")
-		all, err := one.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{WithWorkers: true}))
+		all, err := one.Jobs.List(ctx, &rppv1.ListRequest{WithWorkers: true})
 		check(t, err)
-		later := all.Msg.Jobs[0]
+		later := all.Jobs[0]
 		if !slices.Equal(later.WorkerNames, []string{later.Device}) {
 			t.Fatalf("the workers are %q, want %s", later.WorkerNames, later.Device)
 		}
 		list(&rppv1.ListRequest{Worker: later.Device}, "later", "Mine")
 		list(&rppv1.ListRequest{Worker: "absent"})
-		first, err := one.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Worker: later.Device, Limit: 1}))
+		first, err := one.Jobs.List(ctx, &rppv1.ListRequest{Worker: later.Device, Limit: 1})
 		check(t, err)
-		list(&rppv1.ListRequest{Worker: later.Device, Page: first.Msg.NextPage}, "Mine")
+		list(&rppv1.ListRequest{Worker: later.Device, Page: first.NextPage}, "Mine")
 		list(&rppv1.ListRequest{SinceMs: later.AcceptedMs}, "later")
 		list(&rppv1.ListRequest{UntilMs: later.AcceptedMs}, "Mine")
 	})

@@ -14,8 +14,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -38,7 +36,7 @@ func TestRefusedNewcomers(t *testing.T) {
 
 		short := token(&rppv1.CreateTokenRequest{Role: "worker", TtlMs: 300})
 		revoked, id := w.newToken(worker)
-		if _, err := w.op.Cluster.RevokeToken(ctx, connect.NewRequest(&rppv1.RevokeTokenRequest{Id: id})); err != nil {
+		if _, err := w.op.Cluster.RevokeToken(ctx, &rppv1.RevokeTokenRequest{Id: id}); err != nil {
 			t.Fatal(err)
 		}
 		otherCluster, otherRoot, otherSecret, asVoter := token(worker), token(worker), token(worker), token(worker)
@@ -124,7 +122,7 @@ func TestJoinRepeated(t *testing.T) {
 			for _, name := range w.names {
 				c := w.callAt(j.Data, w.node(name).APIAddress())
 				short, cancel := context.WithTimeout(ctx, time.Second)
-				_, err := c.Cluster.Status(short, connect.NewRequest(&rppv1.StatusRequest{}))
+				_, err := c.Cluster.Status(short, &rppv1.StatusRequest{})
 				cancel()
 				if err == nil {
 					return fmt.Errorf("%s answers it", name)
@@ -164,20 +162,20 @@ func TestTokensEndWithTheirAuthority(t *testing.T) {
 			}
 			people = append(people, w.callAt(j.Data))
 		}
-		made, err := people[0].Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: "operator"}))
+		made, err := people[0].Cluster.CreateToken(ctx, &rppv1.CreateTokenRequest{Role: "operator"})
 		check(t, err)
-		removed, err := w.op.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: people[0].Identity.ID.String()}))
-		if err != nil || !slices.Equal(removed.Msg.RevokedTokens, []string{made.Msg.Id}) {
+		removed, err := w.op.Cluster.Remove(ctx, &rppv1.RemoveRequest{Node: people[0].Identity.ID.String()})
+		if err != nil || !slices.Equal(removed.RevokedTokens, []string{made.Id}) {
 			t.Fatalf("removing the operator: %v, %v", removed, err)
 		}
-		own, err := identity.ParseToken(made.Msg.Token)
+		own, err := identity.ParseToken(made.Token)
 		check(t, err)
 		wantCode(t, "the token of a removed operator", join(ctx, w.joining(own, "")), fault.CodeToken)
 
 		voter, _ := w.newToken(&rppv1.CreateTokenRequest{Role: "voter"})
 		worker, _ := w.newToken(&rppv1.CreateTokenRequest{Role: "worker"})
 		approvers := []string{people[1].Identity.ID.String(), people[2].Identity.ID.String()}
-		if _, err := w.op.Control.SetApprovers(ctx, connect.NewRequest(&rppv1.SetApproversRequest{Approvers: approvers})); err != nil {
+		if _, err := w.op.Control.SetApprovers(ctx, &rppv1.SetApproversRequest{Approvers: approvers}); err != nil {
 			t.Fatal(err)
 		}
 		wantCode(t, "a voter's token from before dual control", join(ctx, w.joining(voter, "late")), fault.CodeToken)

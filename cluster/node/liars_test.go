@@ -12,8 +12,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/bootstrap"
@@ -79,9 +77,9 @@ func TestLeaderLies(t *testing.T) {
 			}
 			to := w.callAt(w.data("acme"), other.APIAddress())
 			poll.Until(ctx, t, name+" refuses to hand out what is no proof", poll.DefaultLimit, func() error {
-				p, err := to.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: job[:]}))
+				p, err := to.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: job[:]})
 				if err == nil {
-					t.Fatalf("%s hands out %q", name, p.Msg.ProofFile)
+					t.Fatalf("%s hands out %q", name, p.ProofFile)
 				}
 				if !fault.Is(api.FromError(err), fault.CodeProofRejected) {
 					return api.FromError(err)
@@ -103,12 +101,12 @@ func TestLeaderLies(t *testing.T) {
 			return nil
 		})
 		// Whoever contains the family learns of it.
-		contained, err := w.op.Incidents.Contain(ctx, connect.NewRequest(&rppv1.ContainRequest{Family: "pruning", SinceMs: 1, Reason: "a liar"}))
+		contained, err := w.op.Incidents.Contain(ctx, &rppv1.ContainRequest{Family: "pruning", SinceMs: 1, Reason: "a liar"})
 		if err != nil {
 			t.Fatal(api.FromError(err))
 		}
-		incident := contained.Msg.Incident
-		again, err := w.op.Incidents.Recheck(ctx, connect.NewRequest(&rppv1.RecheckRequest{Id: incident.Id}))
+		incident := contained.Incident
+		again, err := w.op.Incidents.Recheck(ctx, &rppv1.RecheckRequest{Id: incident.Id})
 		check(t, err)
 		for again.Receive() {
 			incident = again.Msg().Incident
@@ -116,12 +114,12 @@ func TestLeaderLies(t *testing.T) {
 		if err := again.Err(); err != nil || incident == nil || len(incident.Suspects) != 1 || fsm.JobID(incident.Suspects[0]) != job {
 			t.Errorf("verified again: %v, %v; want that job %s is no proof", incident, err, job)
 		}
-		if _, err := w.op.Incidents.Lift(ctx, connect.NewRequest(&rppv1.LiftRequest{Id: contained.Msg.Incident.Id})); err != nil {
+		if _, err := w.op.Incidents.Lift(ctx, &rppv1.LiftRequest{Id: contained.Incident.Id}); err != nil {
 			t.Fatal(api.FromError(err))
 		}
 
 		done := submit()
-		if _, err := v.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: done[:]})); err != nil {
+		if _, err := v.Jobs.Cancel(ctx, &rppv1.CancelRequest{Id: done[:]}); err != nil {
 			t.Fatal(err)
 		}
 		liar = w.leader()
@@ -138,10 +136,10 @@ func TestLeaderLies(t *testing.T) {
 			}
 			return nil
 		})
-		if _, err := v.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: done[:]})); err != nil {
+		if _, err := v.Jobs.Get(ctx, &rppv1.GetRequest{Id: done[:]}); err != nil {
 			t.Errorf("a job of today is forgotten: %v", api.FromError(err))
 		}
-		if _, err := w.op.Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: "worker"})); err != nil {
+		if _, err := w.op.Cluster.CreateToken(ctx, &rppv1.CreateTokenRequest{Role: "worker"}); err != nil {
 			t.Errorf("nobody can join: %v", api.FromError(err))
 		}
 	})

@@ -8,8 +8,6 @@ import (
 	"net/http"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/datadir"
@@ -75,7 +73,7 @@ func (l *life) credential(dir string) *identity.Credential {
 func (l *life) serves(node string, as *identity.Credential) error {
 	client, done := l.clientAt(l.node(node), as)
 	defer done()
-	_, err := client.Cluster.Status(l.ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+	_, err := client.Cluster.Status(l.ctx, &rppv1.StatusRequest{})
 	if fault.Is(err, fault.CodeNoLeader) { // A worker has admitted a validator, and refers it to the leader.
 		return nil
 	}

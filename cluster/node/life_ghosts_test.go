@@ -8,8 +8,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -38,7 +36,7 @@ func (l *life) haunt(name, dir string, removed bool) *ghost {
 	g := &ghost{name: name, c: c, removed: removed}
 	g.open, g.close = l.clientOf(c)
 	l.t.Cleanup(g.close)
-	_, _ = g.open.Cluster.Members(l.ctx, connect.NewRequest(&rppv1.MembersRequest{})) // opens the connection
+	_, _ = g.open.Cluster.Members(l.ctx, &rppv1.MembersRequest{}) // opens the connection
 	l.ghosts = append(l.ghosts, g)
 	return g
 }
@@ -103,22 +101,22 @@ func (l *life) attempts(g *ghost, c *api.Client) map[string]error {
 	ctx, cancel := context.WithTimeout(l.ctx, 10*time.Second)
 	defer cancel()
 	tries := map[string]error{}
-	_, tries["list members"] = c.Cluster.Members(ctx, connect.NewRequest(&rppv1.MembersRequest{}))
+	_, tries["list members"] = c.Cluster.Members(ctx, &rppv1.MembersRequest{})
 	id := g.c.Identity()
 	switch id.Role {
 	case identity.Operator:
-		_, tries["make a token"] = c.Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: "operator"}))
+		_, tries["make a token"] = c.Cluster.CreateToken(ctx, &rppv1.CreateTokenRequest{Role: "operator"})
 	case identity.Validator:
-		_, tries["list jobs"] = c.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{}))
+		_, tries["list jobs"] = c.Jobs.List(ctx, &rppv1.ListRequest{})
 	default:
-		_, tries["report"] = c.Peer.Report(ctx, connect.NewRequest(&internalv1.ReportRequest{}))
+		_, tries["report"] = c.Peer.Report(ctx, &internalv1.ReportRequest{})
 	}
 	if g.removed || !id.Role.Node() && l.now().Sub(id.NotAfter) > identity.ReturnMax {
 		csr, err := identity.NewCSR(g.c.Key())
 		if err != nil {
 			l.fatal(err)
 		}
-		_, tries["renew"] = c.Peer.Renew(ctx, connect.NewRequest(&internalv1.RenewRequest{Csr: csr}))
+		_, tries["renew"] = c.Peer.Renew(ctx, &internalv1.RenewRequest{Csr: csr})
 	}
 	if id.Role == identity.Voter {
 		tries["speak Raft"] = l.raftAs(ctx, g.c)

@@ -11,8 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/bootstrap"
@@ -178,9 +176,9 @@ func (l *life) token(role, tenant string) identity.Token {
 
 func (l *life) requestToken(request *rppv1.CreateTokenRequest) (k identity.Token) {
 	l.asOperator("making a token", func(ctx context.Context, o *caller.Caller) error {
-		resp, err := o.Cluster.CreateToken(ctx, connect.NewRequest(request))
+		resp, err := o.Cluster.CreateToken(ctx, request)
 		if err == nil {
-			k, err = identity.ParseToken(resp.Msg.Token)
+			k, err = identity.ParseToken(resp.Token)
 		}
 		return err
 	})

@@ -9,8 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -114,7 +112,7 @@ func (s *story) resetSetting() {
 
 func (s *story) requestSetting(request *rppv1.SetSettingRequest) {
 	s.mutate(s.admin, func(ctx context.Context, c *api.Client) (string, error) {
-		_, err := c.Cluster.SetSetting(ctx, connect.NewRequest(request))
+		_, err := c.Cluster.SetSetting(ctx, request)
 		return "settings.change " + request.Key, err
 	})
 }
@@ -124,15 +122,15 @@ func (s *story) shortenUnconfirmed() {
 	s.fetchProofs()
 	s.asOperator("shortening the retention", func(ctx context.Context, o *caller.Caller) error {
 		request := &rppv1.SetSettingRequest{Key: retentionKey, Value: "1m", DryRun: true}
-		preview, err := o.Cluster.SetSetting(ctx, connect.NewRequest(request))
+		preview, err := o.Cluster.SetSetting(ctx, request)
 		if err != nil {
 			return err
 		}
-		if int(preview.Msg.DeletedProofs) != len(s.jobs) {
-			s.fail("settings: the preview counts %d proofs, want %d", preview.Msg.DeletedProofs, len(s.jobs))
+		if int(preview.DeletedProofs) != len(s.jobs) {
+			s.fail("settings: the preview counts %d proofs, want %d", preview.DeletedProofs, len(s.jobs))
 		}
 		request.DryRun = false
-		_, err = o.Cluster.SetSetting(ctx, connect.NewRequest(request))
+		_, err = o.Cluster.SetSetting(ctx, request)
 		if err == nil {
 			s.fail("settings: a retention that deletes proofs was accepted without a confirmation")
 		}

@@ -15,7 +15,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api"
@@ -202,9 +201,9 @@ func (s *story) mutate(dir string, call func(context.Context, *api.Client) (reco
 func (s *story) job() {
 	witness := s.witness()
 	s.mutate(s.tenants["acme"], func(ctx context.Context, c *api.Client) (string, error) {
-		resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Witness: witness}))
+		resp, err := c.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: "pruning", Witness: witness})
 		if err == nil {
-			s.jobs = append(s.jobs, resp.Msg.Job.Id)
+			s.jobs = append(s.jobs, resp.Job.Id)
 		}
 		return "job.accept", err
 	})
@@ -212,16 +211,16 @@ func (s *story) job() {
 
 func (s *story) setTenant() {
 	s.mutate(s.admin, func(ctx context.Context, c *api.Client) (string, error) {
-		_, err := c.Tenants.Set(ctx, connect.NewRequest(&rppv1.SetTenantRequest{Tenant: "acme", Weight: proto.Uint32(2)}))
+		_, err := c.Tenants.Set(ctx, &rppv1.SetTenantRequest{Tenant: "acme", Weight: proto.Uint32(2)})
 		return "tenant.set", err
 	})
 }
 
 func (s *story) incident() {
 	s.mutate(s.admin, func(ctx context.Context, c *api.Client) (string, error) {
-		resp, err := c.Incidents.Contain(ctx, connect.NewRequest(&rppv1.ContainRequest{Family: "state"}))
+		resp, err := c.Incidents.Contain(ctx, &rppv1.ContainRequest{Family: "state"})
 		if err == nil {
-			s.incidents = append(s.incidents, resp.Msg.Incident.Id)
+			s.incidents = append(s.incidents, resp.Incident.Id)
 		}
 		return "incident.contain", err
 	})
@@ -230,7 +229,7 @@ func (s *story) incident() {
 func (s *story) liftIncidents() {
 	for _, id := range slices.Compact(s.incidents) {
 		s.mutate(s.admin, func(ctx context.Context, c *api.Client) (string, error) {
-			_, err := c.Incidents.Lift(ctx, connect.NewRequest(&rppv1.LiftRequest{Id: id}))
+			_, err := c.Incidents.Lift(ctx, &rppv1.LiftRequest{Id: id})
 			return "incident.lift", err
 		})
 	}
@@ -252,12 +251,12 @@ func (s *story) removeMember(name, dir string) {
 	s.haunt(name, dir, true)
 	s.mutate(s.admin, func(ctx context.Context, c *api.Client) (string, error) {
 		for {
-			_, err := c.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: name}))
+			_, err := c.Cluster.Remove(ctx, &rppv1.RemoveRequest{Node: name})
 			if !fault.Is(err, fault.CodeLastVoter) {
 				return "node.remove " + name, err
 			}
 			// The voter leads, or the new leader has not heard from a majority yet.
-			_, _ = c.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{}))
+			_, _ = c.Cluster.TransferLeadership(ctx, &rppv1.TransferLeadershipRequest{})
 			time.Sleep(time.Second)
 		}
 	})
@@ -391,7 +390,7 @@ func (s *story) fetchProofs() {
 	for _, id := range s.jobs {
 		job, err := watch(ctx, v, id)
 		if err == nil {
-			_, err = v.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: id}))
+			_, err = v.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: id})
 		}
 		if err != nil {
 			s.fail("proof: job %x (%s %s): %v", id[:8], job.GetCode(), job.GetReason(), err)

@@ -11,8 +11,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/backup"
 	"rpp-node/cluster/bootstrap"
@@ -147,7 +145,7 @@ func (l *life) moveLeadershipFrom(ctx context.Context, o *caller.Caller, name st
 	case n.Name() != name:
 		return nil
 	}
-	_, err := o.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{}))
+	_, err := o.Cluster.TransferLeadership(ctx, &rppv1.TransferLeadershipRequest{})
 	return err
 }
 
@@ -157,7 +155,7 @@ func (l *life) remove(name string) {
 		if err := l.moveLeadershipFrom(ctx, o, name); err != nil {
 			return err
 		}
-		_, err := o.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: name}))
+		_, err := o.Cluster.Remove(ctx, &rppv1.RemoveRequest{Node: name})
 		return err
 	})
 	l.kill(name)
@@ -195,7 +193,7 @@ func (l *life) backedUpState() []byte {
 func (l *life) disaster() {
 	v := l.validator("acme")
 	defer v.Close()
-	before, err := v.Jobs.List(l.ctx, connect.NewRequest(&rppv1.ListRequest{}))
+	before, err := v.Jobs.List(l.ctx, &rppv1.ListRequest{})
 	if err != nil {
 		l.fatal(err)
 	}
@@ -206,9 +204,9 @@ func (l *life) disaster() {
 	l.rebuildFrom(saved)
 	again := l.validator("acme")
 	defer again.Close()
-	after, err := again.Jobs.List(l.ctx, connect.NewRequest(&rppv1.ListRequest{}))
-	if err != nil || len(after.Msg.Jobs) != len(before.Msg.Jobs) {
-		l.fail("after the loss of all voters: %v, %d jobs, before it %d", err, len(after.Msg.GetJobs()), len(before.Msg.Jobs))
+	after, err := again.Jobs.List(l.ctx, &rppv1.ListRequest{})
+	if err != nil || len(after.Jobs) != len(before.Jobs) {
+		l.fail("after the loss of all voters: %v, %d jobs, before it %d", err, len(after.GetJobs()), len(before.Jobs))
 		return
 	}
 	l.work()

@@ -8,8 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -35,22 +33,22 @@ func TestLiveStepsReachOnlyTheirTenantAlsoAfterAChangeOfLeader(t *testing.T) {
 		submitted, err := submit(ctx, acme, w.witness(), "")
 		check(t, err)
 		lanes := func(c *caller.Caller, devices ...string) []*rppv1.ActivityLane {
-			resp, err := c.Jobs.GetActivity(ctx, connect.NewRequest(&rppv1.GetActivityRequest{Devices: devices}))
+			resp, err := c.Jobs.GetActivity(ctx, &rppv1.GetActivityRequest{Devices: devices})
 			check(t, err)
-			return resp.Msg.Lanes
+			return resp.Lanes
 		}
 		wantSteps := func() {
 			t.Helper()
-			resp, err := acme.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: submitted.Job.Id, Timeline: true}))
+			resp, err := acme.Jobs.Get(ctx, &rppv1.GetRequest{Id: submitted.Job.Id, Timeline: true})
 			check(t, err)
 			names := map[string]int{}
-			for _, s := range resp.Msg.Timeline.Spans {
+			for _, s := range resp.Timeline.Spans {
 				names[s.Name]++
 			}
 			if names["trace"] != count || names["open"] != 1 || names["unreported"] > 0 {
 				t.Errorf("the timeline has %v", names)
 			}
-			device := resp.Msg.Job.Device
+			device := resp.Job.Device
 			if own := lanes(acme, device); len(own) != 1 || len(own[0].Runs) != 1 || !bytes.Equal(own[0].Runs[0].Job, submitted.Job.Id) || len(own[0].Steps) == 0 {
 				t.Errorf("the job's tenant sees %v", own)
 			}
@@ -81,17 +79,17 @@ func TestJobsAreSortedAcrossPages(t *testing.T) {
 			ids = append(ids, resp.Job.Id)
 			time.Sleep(100 * time.Millisecond)
 		}
-		_, err := acme.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: ids[3]}))
+		_, err := acme.Jobs.Cancel(ctx, &rppv1.CancelRequest{Id: ids[3]})
 		check(t, err)
 		time.Sleep(time.Second)
 		order := func(c *caller.Caller, req *rppv1.ListRequest) (numbers []int) {
 			for req.Limit = 2; ; {
-				resp, err := c.Jobs.List(ctx, connect.NewRequest(req))
+				resp, err := c.Jobs.List(ctx, req)
 				check(t, err)
-				for _, j := range resp.Msg.Jobs {
+				for _, j := range resp.Jobs {
 					numbers = append(numbers, slices.IndexFunc(ids, func(id []byte) bool { return bytes.Equal(id, j.Id) }))
 				}
-				if req.Page = resp.Msg.NextPage; req.Page == "" {
+				if req.Page = resp.NextPage; req.Page == "" {
 					return numbers
 				}
 			}

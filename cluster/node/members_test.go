@@ -10,8 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -23,7 +21,7 @@ import (
 
 func (w *world) remove(name string) {
 	w.t.Helper()
-	_, err := w.op.Cluster.Remove(w.t.Context(), connect.NewRequest(&rppv1.RemoveRequest{Node: name}))
+	_, err := w.op.Cluster.Remove(w.t.Context(), &rppv1.RemoveRequest{Node: name})
 	check(w.t, err)
 }
 
@@ -45,7 +43,7 @@ func TestDrain(t *testing.T) {
 		v := w.validator("acme")
 		drain := func(undo bool) {
 			t.Helper()
-			if _, err := w.op.Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: "worker-1", Undo: undo})); err != nil {
+			if _, err := w.op.Cluster.Drain(ctx, &rppv1.DrainRequest{Node: "worker-1", Undo: undo}); err != nil {
 				t.Fatal(api.FromError(err))
 			}
 		}
@@ -63,7 +61,7 @@ func TestDrain(t *testing.T) {
 		}
 		drain(true)
 		drain(true) // twice is as once
-		_, err := w.op.Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: "nobody"}))
+		_, err := w.op.Cluster.Drain(ctx, &rppv1.DrainRequest{Node: "nobody"})
 		wantCode(t, "a node that there is not", api.FromError(err), fault.CodeNoMember)
 	})
 }
@@ -77,10 +75,10 @@ func TestWorkerThatLeftBlocksNothing(t *testing.T) {
 		w.stop("worker-2")
 		left := func() error { return w.hasLeft("worker-2") }
 		poll.Until(ctx, t, "the worker has left", time.Minute, left)
-		if _, err := w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Families: []string{"pruning"}, Wait: true})); err != nil {
+		if _, err := w.op.Keys.Preload(ctx, &rppv1.PreloadRequest{Families: []string{"pruning"}, Wait: true}); err != nil {
 			t.Errorf("preload: %v", err)
 		}
-		if _, err := w.op.Cluster.RotateGossipKey(ctx, connect.NewRequest(&rppv1.RotateGossipKeyRequest{})); err != nil {
+		if _, err := w.op.Cluster.RotateGossipKey(ctx, &rppv1.RotateGossipKeyRequest{}); err != nil {
 			t.Errorf("rotating the gossip key: %v", err)
 		}
 		w.kill("voter-1")
@@ -106,7 +104,7 @@ func TestLateReportDoesNotUndoAShutdown(t *testing.T) {
 		worker := w.node("worker-1")
 		late := &internalv1.ReportRequest{ApiAddress: worker.APIAddress(), GossipAddress: w.config("worker-1").Listen.Gossip}
 		w.stop("worker-1")
-		_, err := w.callAt(w.data("worker-1")).Peer.Report(ctx, connect.NewRequest(late))
+		_, err := w.callAt(w.data("worker-1")).Peer.Report(ctx, late)
 		check(t, err)
 		time.Sleep(30 * time.Second)
 		check(t, w.hasLeft("worker-1"))
@@ -122,7 +120,7 @@ func TestPoolOfWorkers(t *testing.T) {
 			t.Fatal(err)
 		}
 		worker := w.callAt(first.Data)
-		if _, err := worker.Peer.Report(ctx, connect.NewRequest(&internalv1.ReportRequest{Leaving: true})); err != nil {
+		if _, err := worker.Peer.Report(ctx, &internalv1.ReportRequest{Leaving: true}); err != nil {
 			t.Fatal(err)
 		}
 		if err := join(ctx, third); err != nil {
@@ -131,7 +129,7 @@ func TestPoolOfWorkers(t *testing.T) {
 		poll.Until(ctx, t, "the open connection of the removed worker ends", time.Minute, func() error {
 			short, cancel := context.WithTimeout(ctx, time.Second) // the client asks again after a refusal
 			defer cancel()
-			if _, err := worker.Cluster.Status(short, connect.NewRequest(&rppv1.StatusRequest{})); err == nil {
+			if _, err := worker.Cluster.Status(short, &rppv1.StatusRequest{}); err == nil {
 				return errors.New("its call is answered")
 			}
 			if w.log.count(string(fault.CodeRetired)) == 0 {
@@ -147,7 +145,7 @@ func TestPoolOfWorkers(t *testing.T) {
 		}
 		third.Again = true
 		wantCode(t, "a worker that the operator removed", join(ctx, third), fault.CodeRevoked)
-		if _, err := w.op.Cluster.RevokeToken(ctx, connect.NewRequest(&rppv1.RevokeTokenRequest{Id: id})); err != nil {
+		if _, err := w.op.Cluster.RevokeToken(ctx, &rppv1.RevokeTokenRequest{Id: id}); err != nil {
 			t.Fatal(err)
 		}
 		wantCode(t, "a revoked pool token", join(ctx, w.joining(k, "fourth")), fault.CodeToken)
@@ -159,7 +157,7 @@ func TestPoolOfWorkers(t *testing.T) {
 			"a name with a space":   {Role: "worker", Pool: "a b", Limit: 1},
 			"valid for three years": {Role: "worker", Pool: "spot", Limit: 1, TtlMs: (3 * 365 * 24 * time.Hour).Milliseconds()},
 		} {
-			_, err := w.op.Cluster.CreateToken(ctx, connect.NewRequest(req))
+			_, err := w.op.Cluster.CreateToken(ctx, req)
 			wantCode(t, name, api.FromError(err), fault.CodeField)
 		}
 	})
@@ -170,19 +168,19 @@ func TestPoolOfWorkers(t *testing.T) {
 func TestFoundedClusterIsFinalised(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 3, 2)
-		s, err := w.op.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+		s, err := w.op.Cluster.Status(ctx, &rppv1.StatusRequest{})
 		if err != nil {
 			t.Fatal(api.FromError(err))
 		}
-		if s.Msg.LogVersion != fsm.CommandVersion {
-			t.Errorf("version %d of the log is in force, want %d", s.Msg.LogVersion, fsm.CommandVersion)
+		if s.LogVersion != fsm.CommandVersion {
+			t.Errorf("version %d of the log is in force, want %d", s.LogVersion, fsm.CommandVersion)
 		}
-		f, err := w.op.Cluster.Finalise(ctx, connect.NewRequest(&rppv1.FinaliseRequest{}))
+		f, err := w.op.Cluster.Finalise(ctx, &rppv1.FinaliseRequest{})
 		if err != nil {
 			t.Fatal(api.FromError(err))
 		}
-		if f.Msg.LogVersion != fsm.CommandVersion || f.Msg.Former != fsm.CommandVersion {
-			t.Errorf("finalised from %d to %d", f.Msg.Former, f.Msg.LogVersion)
+		if f.LogVersion != fsm.CommandVersion || f.Former != fsm.CommandVersion {
+			t.Errorf("finalised from %d to %d", f.Former, f.LogVersion)
 		}
 	})
 }

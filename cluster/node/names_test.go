@@ -4,8 +4,6 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 )
@@ -17,7 +15,7 @@ func TestAmbiguousNameRemovesNoMember(t *testing.T) {
 		shortID := id[:16]
 		check(t, join(l.ctx, l.joining(l.token("worker", ""), shortID)))
 		remove := func(name string) error {
-			_, err := l.op.Cluster.Remove(l.ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: name}))
+			_, err := l.op.Cluster.Remove(l.ctx, &rppv1.RemoveRequest{Node: name})
 			return err
 		}
 		wantCode(t, "one worker's name, which begins another worker's ID", remove(shortID), fault.CodeField)

@@ -11,7 +11,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api"
@@ -74,14 +73,14 @@ func (s *losses) lose(call func() error, actions ...string) {
 	}
 }
 
-func lost[Req, Res any](s *losses, call func(context.Context, *connect.Request[Req]) (*connect.Response[Res], error), req *Req, actions ...string) *Res {
+func lost[Req, Res any](s *losses, call func(context.Context, *Req) (*Res, error), req *Req, actions ...string) *Res {
 	s.t.Helper()
-	var res *connect.Response[Res]
+	var res *Res
 	s.lose(func() (err error) {
-		res, err = call(s.ctx, connect.NewRequest(req))
+		res, err = call(s.ctx, req)
 		return err
 	}, actions...)
-	return res.Msg
+	return res
 }
 
 func (s *losses) want(what string, got, want any) {
@@ -145,9 +144,9 @@ func (s *losses) membership() {
 	s.want("the former value", lost(s, c.SetSetting, &rppv1.SetSettingRequest{Key: "limits.split_max", ToDefault: true}, "settings.change").Former, "3")
 	s.want("the gossip key", lost(s, c.RotateGossipKey, &rppv1.RotateGossipKeyRequest{}, "gossip.rotate").Version, 1)
 
-	asked, err := c.RequestIssuer(s.ctx, connect.NewRequest(&rppv1.RequestIssuerRequest{}))
+	asked, err := c.RequestIssuer(s.ctx, &rppv1.RequestIssuerRequest{})
 	check(s.t, err)
-	chain, err := s.root.IssueIssuer(asked.Msg.Csr, identity.NodeID(asked.Msg.Owner))
+	chain, err := s.root.IssueIssuer(asked.Csr, identity.NodeID(asked.Owner))
 	check(s.t, err)
 	lost(s, c.TakeIssuer, &rppv1.TakeIssuerRequest{Chain: identity.EncodeChain(chain), Root: s.root.Root().Raw}, "issuer.take")
 }
@@ -167,7 +166,7 @@ func (s *losses) keys() {
 	lost(s, s.tenant.Keys.RegisterValidator, &rppv1.RegisterValidatorRequest{PublicKey: key, VrfRoot: key, Epoch: 1}, "vrf.rotate")
 	spend := &rppv1.SpendLeafRequest{PublicKey: key}
 	lost(s, s.tenant.Keys.SpendLeaf, spend)
-	_, err := s.tenant.Keys.SpendLeaf(s.ctx, connect.NewRequest(spend))
+	_, err := s.tenant.Keys.SpendLeaf(s.ctx, spend)
 	wantCode(s.t, "a new call for the same leaf", err, fault.CodeLeafSpent)
 	key = bytes.Repeat([]byte{2}, 32)
 	next := &rppv1.RegisterValidatorRequest{PublicKey: key, VrfRoot: key, Epoch: 2, RevokeReason: "leaked", Fresh: true}
@@ -260,7 +259,7 @@ func (s *losses) incidents() {
 	id := lost(s, c.Contain, &rppv1.ContainRequest{Family: "state"}, "incident.contain").Incident.Id
 	s.lose(func() error {
 		return s.admin.Stream(s.ctx, rppv1connect.IncidentServiceRecheckProcedure, func(ctx context.Context) error {
-			stream, err := c.Recheck(ctx, connect.NewRequest(&rppv1.RecheckRequest{Id: id}))
+			stream, err := c.Recheck(ctx, &rppv1.RecheckRequest{Id: id})
 			if err != nil {
 				return err
 			}
@@ -286,9 +285,12 @@ func (s *losses) restore() {
 	digest = fsm.DigestOf(saved)
 	s.lose(func() error {
 		return s.admin.Stream(s.ctx, rppv1connect.ClusterServiceRestoreProcedure, func(ctx context.Context) error {
-			stream := s.admin.Cluster.Restore(ctx)
+			stream, err := s.admin.Cluster.Restore(ctx)
+			if err != nil {
+				return err
+			}
 			_ = stream.Send(&rppv1.RestoreRequest{Size: uint64(len(saved)), Digest: digest[:], Data: saved}) // Closing returns the cause.
-			_, err := stream.CloseAndReceive()
+			_, err = stream.CloseAndReceive()
 			return err
 		})
 	}, "cluster.restore")
@@ -305,12 +307,12 @@ func (s *losses) dualControl() {
 	lost(s, s.admin.Control.SetApprovers, &rppv1.SetApproversRequest{Approvers: names}, "control.set")
 	dangerous := &rppv1.CreateTokenRequest{Role: "operator"}
 	ask := func() uint64 {
-		_, err := s.admin.Cluster.CreateToken(s.ctx, connect.NewRequest(dangerous))
+		_, err := s.admin.Cluster.CreateToken(s.ctx, dangerous)
 		wantCode(s.t, "a call without approval", err, fault.CodeApproval)
 		s.audit["control.ask"]++
-		control, err := s.admin.Control.GetControl(s.ctx, connect.NewRequest(&rppv1.GetControlRequest{}))
+		control, err := s.admin.Control.GetControl(s.ctx, &rppv1.GetControlRequest{})
 		check(s.t, err)
-		return control.Msg.Requests[0].Id
+		return control.Requests[0].Id
 	}
 	id := ask()
 	for i, approver := range approvers {

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/worker"
 )
@@ -38,9 +36,9 @@ func TestProgressReachesTheCallerAlsoAfterAChangeOfLeader(t *testing.T) {
 				if err != late {
 					t.Fatalf("the stream ended with %v", err)
 				}
-				list, err := acme.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{}))
+				list, err := acme.Jobs.List(ctx, &rppv1.ListRequest{})
 				check(t, err)
-				if p := list.Msg.Jobs[0].Progress; p.GetStage() != "trace" || p.Percent != percent || p.LeftMs < 5000 {
+				if p := list.Jobs[0].Progress; p.GetStage() != "trace" || p.Percent != percent || p.LeftMs < 5000 {
 					t.Errorf("the progress is %v, want %d %%", p, percent)
 				}
 			}

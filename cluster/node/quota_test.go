@@ -7,8 +7,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -38,17 +36,17 @@ func TestUnfinishedUploadCountsAfterAnElectionAndARestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 3, 0)
 		operator := w.caller(w.operatorDir(), true)
-		_, err := operator.Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}))
+		_, err := operator.Circuits.Configure(ctx, &rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}})
 		check(t, err)
 		limit := func(bytes uint64) {
-			_, err := operator.Tenants.Set(ctx, connect.NewRequest(&rppv1.SetTenantRequest{Tenant: "one", StoredBytes: &bytes}))
+			_, err := operator.Tenants.Set(ctx, &rppv1.SetTenantRequest{Tenant: "one", StoredBytes: &bytes})
 			check(t, err)
 		}
 		wantStored := func(when string, want uint64) {
 			t.Helper()
-			list, err := operator.Tenants.List(ctx, connect.NewRequest(&rppv1.ListTenantsRequest{Tenant: "one"}))
+			list, err := operator.Tenants.List(ctx, &rppv1.ListTenantsRequest{Tenant: "one"})
 			check(t, err)
-			v, onDisk := list.Msg.Tenants[0], w.leader().stores.Artifacts.Usage().ByKind[artifact.Witness]
+			v, onDisk := list.Tenants[0], w.leader().stores.Artifacts.Usage().ByKind[artifact.Witness]
 			if v.StoredBytes != want || v.CircuitBytes != want || v.UnusedBytes != want || uint64(onDisk) != want {
 				t.Errorf("%s: the disk has %d bytes, and the tenant is %v; want %d bytes", when, onDisk, v, want)
 			}

@@ -8,8 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/identity"
@@ -38,7 +36,7 @@ func TestRemovalOfAVoterClosesConnectionsUnderItsIssuer(t *testing.T) {
 		thief, done := l.clientOf(l.forgeOperator(stolen))
 		defer done()
 		list := func() error {
-			_, err := thief.Cluster.Members(l.ctx, connect.NewRequest(&rppv1.MembersRequest{}))
+			_, err := thief.Cluster.Members(l.ctx, &rppv1.MembersRequest{})
 			return err
 		}
 		poll.Until(l.ctx, t, "the forged certificate is accepted before the removal", 40*time.Second, list)

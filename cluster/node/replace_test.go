@@ -9,8 +9,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
@@ -29,13 +27,13 @@ func (w *world) votes(name string) bool {
 func (w *world) lead(ctx context.Context, name string) {
 	w.t.Helper()
 	poll.True(w.t, name+" has a vote", func() bool { return w.votes(name) })
-	_, err := w.op.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{Node: name}))
+	_, err := w.op.Cluster.TransferLeadership(ctx, &rppv1.TransferLeadershipRequest{Node: name})
 	check(w.t, err)
 	poll.True(w.t, name+" leads", w.node(name).Leading)
 }
 
 func (w *world) tryRemove(ctx context.Context, req *rppv1.RemoveRequest) error {
-	_, err := w.op.Cluster.Remove(ctx, connect.NewRequest(req))
+	_, err := w.op.Cluster.Remove(ctx, req)
 	return err
 }
 
@@ -137,7 +135,7 @@ func TestLostFilesAreReportedAndBlockNothing(t *testing.T) {
 		}
 		check(t, w.tryRemove(ctx, &rppv1.RemoveRequest{Node: "voter-3", Force: true}))
 		w.awaitCause(health.FilesLost, true)
-		_, err = v.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: job.Id}))
+		_, err = v.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: job.Id})
 		wantCode(t, "fetching the proof", err, fault.CodeFileLost)
 		if ended, err := watch(ctx, v, waiting.Job.Id); ended.GetCode() != string(fault.CodeLost) {
 			t.Errorf("the job without a witness: %v, %v", ended, err)
@@ -154,7 +152,7 @@ func TestLostFilesAreReportedAndBlockNothing(t *testing.T) {
 
 		// The remedy works.
 		letGo()
-		_, err = v.Tenants.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}}))
+		_, err = v.Tenants.DeleteJobs(ctx, &rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}})
 		check(t, err)
 		w.awaitCause(health.FilesLost, false)
 		w.release(ctx, v, first)
@@ -172,21 +170,22 @@ func TestRestoredProofSurvivesAChangeOfLeader(t *testing.T) {
 		job, proof := w.release(ctx, v, w.witness())
 		w.awaitCopies(proof, founders...)
 		saved := l.backedUpState()
-		_, err := v.Tenants.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}}))
+		_, err := v.Tenants.DeleteJobs(ctx, &rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}})
 		check(t, err)
 		w.lose(ctx, proof, founders...)
 		w.snapshot(ctx, "voter-3") // After its restart, this voter has no reason to fetch the proof.
 		w.stop("voter-3")
 
 		digest := fsm.DigestOf(proof)
-		_, err = w.op.Cluster.RestoreProof(ctx, connect.NewRequest(&rppv1.RestoreProofRequest{Digest: digest[:], ProofFile: proof}))
+		_, err = w.op.Cluster.RestoreProof(ctx, &rppv1.RestoreProofRequest{Digest: digest[:], ProofFile: proof})
 		check(t, err)
 		n := w.open("voter-3")
 		poll.True(t, "voter-3 is ready", func() bool { return len(n.services.health.Ready()) == 0 })
 		w.lead(ctx, "voter-3")
 		w.kill("voter-1")
 
-		stream := w.callAt(w.operatorDir(), n.APIAddress()).Cluster.Restore(ctx)
+		stream, err := w.callAt(w.operatorDir(), n.APIAddress()).Cluster.Restore(ctx)
+		check(t, err)
 		digest = fsm.DigestOf(saved)
 		check(t, stream.Send(&rppv1.RestoreRequest{Size: uint64(len(saved)), Digest: digest[:], Data: saved}))
 		_, err = stream.CloseAndReceive()

@@ -10,8 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
@@ -69,9 +67,9 @@ func addPreloadedWorker(ctx context.Context, t *testing.T, w *world, capacity in
 	d = &keyHolder{standIn: standIn{w, "worker-1/0"}, capacity: capacity}
 	w.device = d
 	w.add("worker-1")
-	resp, err := w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Families: []string{"pruning"}, Wait: true}))
+	resp, err := w.op.Keys.Preload(ctx, &rppv1.PreloadRequest{Families: []string{"pruning"}, Wait: true})
 	check(t, err)
-	loaded = min(capacity, len(resp.Msg.Keys))
+	loaded = min(capacity, len(resp.Keys))
 	poll.True(t, "the keys are loaded", func() bool { return len(d.Keys().Held) == loaded })
 	return d, loaded
 }
@@ -97,7 +95,7 @@ func TestPreloadedKeysReturnToAnIdleDevice(t *testing.T) {
 		if len(d.Keys().Held) > 0 {
 			t.Error("a busy device was given keys")
 		}
-		_, err = acme.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: job.Job.Id}))
+		_, err = acme.Jobs.Cancel(ctx, &rppv1.CancelRequest{Id: job.Job.Id})
 		check(t, err)
 		poll.True(t, "the keys have returned", hasAll)
 

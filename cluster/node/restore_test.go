@@ -8,8 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -29,13 +27,14 @@ func (w *world) savedState(ctx context.Context) (saved []byte) {
 }
 
 func (w *world) restoreState(ctx context.Context, saved []byte, digest fsm.Digest) (*rppv1.RestoreResponse, error) {
-	stream := w.callAt(w.operatorDir(), w.leader().APIAddress()).Cluster.Restore(ctx)
+	stream, err := w.callAt(w.operatorDir(), w.leader().APIAddress()).Cluster.Restore(ctx)
+	check(w.t, err)
 	check(w.t, stream.Send(&rppv1.RestoreRequest{Size: uint64(len(saved)), Digest: digest[:], Data: saved}))
 	resp, err := stream.CloseAndReceive()
 	if err != nil {
 		return nil, api.FromError(err)
 	}
-	return resp.Msg, nil
+	return resp, nil
 }
 
 func TestRestoreFailsOnlyJobsWhoseProofNoVoterCanHave(t *testing.T) {
@@ -59,7 +58,7 @@ func TestRestoreFailsOnlyJobsWhoseProofNoVoterCanHave(t *testing.T) {
 				w.lead(ctx, "voter-1")
 				saved := w.savedState(ctx)
 				if c.deleted {
-					_, err := acme.Tenants.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}}))
+					_, err := acme.Tenants.DeleteJobs(ctx, &rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}})
 					check(t, err)
 					time.Sleep(time.Second)
 				}
@@ -75,10 +74,10 @@ func TestRestoreFailsOnlyJobsWhoseProofNoVoterCanHave(t *testing.T) {
 				}
 				resp, err := w.restoreState(ctx, saved, fsm.DigestOf(saved))
 				check(t, err)
-				got, err := acme.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: job.Id}))
+				got, err := acme.Jobs.Get(ctx, &rppv1.GetRequest{Id: job.Id})
 				check(t, err)
-				if released := got.Msg.Job.State == rppv1.JobState_JOB_STATE_RELEASED; resp.Lost != c.lost || released != (c.lost == 0) {
-					t.Errorf("the restore answers %v, and the job is %s", resp, got.Msg.Job.State)
+				if released := got.Job.State == rppv1.JobState_JOB_STATE_RELEASED; resp.Lost != c.lost || released != (c.lost == 0) {
+					t.Errorf("the restore answers %v, and the job is %s", resp, got.Job.State)
 				}
 			})
 		})

@@ -7,8 +7,6 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -41,7 +39,7 @@ func TestBackAfterAHundredDays(t *testing.T) {
 				return err
 			}
 			defer c.Close()
-			_, err = c.Cluster.ListTokens(l.ctx, connect.NewRequest(&rppv1.ListTokensRequest{}))
+			_, err = c.Cluster.ListTokens(l.ctx, &rppv1.ListTokensRequest{})
 			return err
 		}
 		for _, data := range []string{home, away} { // one had an operator, the other gets one
@@ -65,7 +63,7 @@ func TestBackAfterAHundredDays(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer o.Close()
-		if _, err := o.Cluster.Remove(l.ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: c.Identity().ID.String()})); err != nil {
+		if _, err := o.Cluster.Remove(l.ctx, &rppv1.RemoveRequest{Node: c.Identity().ID.String()}); err != nil {
 			t.Fatal(api.FromError(err))
 		}
 		if _, err := caller.Readmit(l.ctx, away, l.calling("")); !fault.Is(err, fault.CodeRevoked) {

@@ -6,8 +6,6 @@ import (
 	"sync"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -130,17 +128,17 @@ func (w *world) proof(ctx context.Context, c *caller.Caller, id []byte) []byte {
 	if job, err := watch(ctx, c, id); err != nil || job.State != rppv1.JobState_JOB_STATE_RELEASED {
 		w.t.Fatalf("the job is not released: %v, %v", job, err)
 	}
-	p, err := c.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: id}))
+	p, err := c.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: id})
 	check(w.t, err)
-	return p.Msg.ProofFile
+	return p.ProofFile
 }
 
 func submit(ctx context.Context, c *caller.Caller, witness []byte, key string) (*rppv1.SubmitResponse, error) {
-	resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Witness: witness, IdempotencyKey: key}))
+	resp, err := c.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: "pruning", Witness: witness, IdempotencyKey: key})
 	if err != nil {
 		return nil, api.FromError(err)
 	}
-	return resp.Msg, nil
+	return resp, nil
 }
 
 // watch waits for a job's end.

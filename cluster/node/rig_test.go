@@ -15,8 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/caller"
@@ -237,11 +235,11 @@ func (w *world) audited(n *Node, action string) (count int) {
 
 func (w *world) newToken(req *rppv1.CreateTokenRequest) (k identity.Token, id string) {
 	w.t.Helper()
-	resp, err := w.op.Cluster.CreateToken(w.t.Context(), connect.NewRequest(req))
+	resp, err := w.op.Cluster.CreateToken(w.t.Context(), req)
 	check(w.t, err)
-	k, err = identity.ParseToken(resp.Msg.Token)
+	k, err = identity.ParseToken(resp.Token)
 	check(w.t, err)
-	return k, resp.Msg.Id
+	return k, resp.Id
 }
 
 // joining describes a newcomer with its own directory, and with an address at which nothing listens.

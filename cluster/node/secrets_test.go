@@ -8,8 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -38,15 +36,15 @@ func TestVotersWipeAStoredWitness(t *testing.T) {
 		w.setDelay(time.Millisecond, 20*time.Millisecond)
 		setFloor := func(bits uint32) {
 			settings := &rppv1.CircuitSettings{Enabled: true, FloorProvenBits: bits}
-			_, err := w.op.Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: settings}))
+			_, err := w.op.Circuits.Configure(ctx, &rppv1.ConfigureCircuitsRequest{Settings: settings})
 			check(t, err)
 		}
 		setFloor(0)
-		circuit, err := w.validator("acme").Circuits.Register(ctx, connect.NewRequest(&rppv1.RegisterCircuitRequest{Body: file("circuit")}))
+		circuit, err := w.validator("acme").Circuits.Register(ctx, &rppv1.RegisterCircuitRequest{Body: file("circuit")})
 		check(t, err)
 		submit := func(what, tenant string, seed byte) (*rppv1.SubmitResponse, error) {
 			req := &rppv1.SubmitRequest{
-				Tenant: tenant, CircuitFingerprint: circuit.Msg.Circuit.Fingerprint,
+				Tenant: tenant, CircuitFingerprint: circuit.Circuit.Fingerprint,
 				Statement: file("statement"), Traces: file("traces"), Seed: bytes.Repeat([]byte{seed}, 32), StoreHidingTraces: true,
 			}
 			resp, err := w.leader().services.jobs.Submit(ctx, api.Caller{}, req)

@@ -7,8 +7,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/health"
@@ -19,9 +17,9 @@ import (
 // warningOf returns the warning of a dry run.
 func (w *world) warningOf(key, value string) string {
 	w.t.Helper()
-	resp, err := w.op.Cluster.SetSetting(w.t.Context(), connect.NewRequest(&rppv1.SetSettingRequest{Key: key, Value: value, DryRun: true}))
+	resp, err := w.op.Cluster.SetSetting(w.t.Context(), &rppv1.SetSettingRequest{Key: key, Value: value, DryRun: true})
 	check(w.t, err)
-	return resp.Msg.Setting.Shortfall
+	return resp.Setting.Shortfall
 }
 
 func TestFloorThatRefusesJobsIsReported(t *testing.T) {

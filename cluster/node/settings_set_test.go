@@ -8,8 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
@@ -20,7 +18,7 @@ import (
 )
 
 func (w *world) trySetting(req *rppv1.SetSettingRequest) error {
-	_, err := w.op.Cluster.SetSetting(w.t.Context(), connect.NewRequest(req))
+	_, err := w.op.Cluster.SetSetting(w.t.Context(), req)
 	return err
 }
 
@@ -56,7 +54,7 @@ func TestSetValueLastsUntilAResetGivesTheDefault(t *testing.T) {
 			t.Errorf("the defaults in the files cause the note %v", f)
 		}
 
-		_, err := w.op.Cluster.Snapshot(ctx, connect.NewRequest(&rppv1.SnapshotRequest{}))
+		_, err := w.op.Cluster.Snapshot(ctx, &rppv1.SnapshotRequest{})
 		check(t, err)
 		f.edit(w, func(c *config.Config) { c.Limits.TenantJobs = 7 }, "voter-1", "voter-2", "voter-3")
 		w.wantSetting(key, "1", settings.FromCommand)
@@ -113,9 +111,9 @@ func TestHigherFloorRefusesNewJobsAndLetsAcceptedJobsFinish(t *testing.T) {
 		file := w.proof(ctx, tenant, accepted.Job.Id)
 		time.Sleep(5 * time.Second)
 		for _, name := range w.names {
-			verdict, err := w.callAt(w.data("acme"), w.node(name).APIAddress()).Jobs.Verify(ctx, connect.NewRequest(&rppv1.VerifyRequest{ProofFile: file}))
-			if check(t, err); !strings.Contains(verdict.Msg.Code, "below-floor") {
-				t.Errorf("%s judges a file below the floor as %v", name, verdict.Msg)
+			verdict, err := w.callAt(w.data("acme"), w.node(name).APIAddress()).Jobs.Verify(ctx, &rppv1.VerifyRequest{ProofFile: file})
+			if check(t, err); !strings.Contains(verdict.Code, "below-floor") {
+				t.Errorf("%s judges a file below the floor as %v", name, verdict)
 			}
 		}
 		if floor := w.node("voter-4").policy.LowestFloor(); floor != 100 {
@@ -150,7 +148,7 @@ func TestDangerousSettingsNeedApproval(t *testing.T) {
 			check(t, join(ctx, j))
 			approvers = append(approvers, w.callAt(j.Data).Identity.ID.String())
 		}
-		_, err := w.op.Control.SetApprovers(ctx, connect.NewRequest(&rppv1.SetApproversRequest{Approvers: approvers}))
+		_, err := w.op.Control.SetApprovers(ctx, &rppv1.SetApproversRequest{Approvers: approvers})
 		check(t, err)
 		for key, safer := range map[string]string{settings.SecurityFloor: "110", settings.KeepProofs: "90d"} {
 			w.mustSet(key, safer)

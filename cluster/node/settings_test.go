@@ -9,8 +9,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
@@ -69,7 +67,7 @@ func (w *world) keptProof(ctx context.Context) (kept func() bool) {
 	time.Sleep(2 * time.Minute)
 	return func() bool {
 		time.Sleep(3 * expirePause)
-		_, err := tenant.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: job.Id}))
+		_, err := tenant.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: job.Id})
 		if !fault.Is(err, fault.CodeNoJob) {
 			check(w.t, err)
 		}
@@ -112,7 +110,7 @@ func TestRemovalOfAVoterShortensNothing(t *testing.T) {
 		f.edit(w, keepProofs(time.Minute), "voter-1", "voter-2")
 		kept := w.keptProof(ctx)
 		w.lead(ctx, "voter-1")
-		_, err := w.op.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: "voter-3"}))
+		_, err := w.op.Cluster.Remove(ctx, &rppv1.RemoveRequest{Node: "voter-3"})
 		check(t, err)
 		w.kill("voter-3")
 		f.edit(w, keepProofs(time.Minute), "voter-1", "voter-2") // a restart with unchanged files
@@ -157,9 +155,9 @@ func TestElectionKeepsEverySetting(t *testing.T) {
 				t.Errorf("the leader refuses a job by its own limits: %v", err)
 			}
 		}
-		rotated, err := w.op.Keys.Rotate(ctx, connect.NewRequest(&rppv1.RotateRequest{Family: "pruning"}))
+		rotated, err := w.op.Keys.Rotate(ctx, &rppv1.RotateRequest{Family: "pruning"})
 		check(t, err)
-		if grace := rotated.Msg.GraceUntilMs - rotated.Msg.RotatedMs; grace < (59 * time.Minute).Milliseconds() {
+		if grace := rotated.GraceUntilMs - rotated.RotatedMs; grace < (59 * time.Minute).Milliseconds() {
 			t.Errorf("the former keys have a grace of %d ms", grace)
 		}
 	})

@@ -11,8 +11,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -48,7 +46,7 @@ func TestVoterServesWhileItsDeviceStarts(t *testing.T) {
 		n, err := w.openFounderWithDevice(takes, nil)
 		check(t, err)
 		w.leader()
-		_, err = w.caller(w.operatorDir(), true).Cluster.Status(t.Context(), connect.NewRequest(&rppv1.StatusRequest{}))
+		_, err = w.caller(w.operatorDir(), true).Cluster.Status(t.Context(), &rppv1.StatusRequest{})
 		if took := time.Since(began); err != nil || took > 5*time.Second {
 			t.Errorf("the voter has answered after %v: %v", took, err)
 		}
@@ -85,9 +83,9 @@ func TestDrainAppliesToADeviceThatStartsLater(t *testing.T) {
 		}
 		check(t, err)
 		time.Sleep(10 * time.Second)
-		got, err := w.op.Jobs.Get(t.Context(), connect.NewRequest(&rppv1.GetRequest{Id: resp.Job.Id}))
+		got, err := w.op.Jobs.Get(t.Context(), &rppv1.GetRequest{Id: resp.Job.Id})
 		check(t, err)
-		if job := got.Msg.Job; job.Attempts > 0 {
+		if job := got.Job; job.Attempts > 0 {
 			t.Errorf("the drained device has taken a job: %v", job)
 		}
 	})

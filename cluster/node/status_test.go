@@ -33,12 +33,12 @@ func TestHistoryOutlastsTheLeader(t *testing.T) {
 		other := slices.DeleteFunc(slices.Clone(w.names[:3]), func(name string) bool { return name == leader })[0]
 		follower := w.callAt(w.operatorDir(), w.node(other).APIAddress())
 		hasTheJob := func() error {
-			resp, err := follower.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{History: &rppv1.HistoryQuery{Own: true}}))
+			resp, err := follower.Cluster.Status(ctx, &rppv1.StatusRequest{History: &rppv1.HistoryQuery{Own: true}})
 			if err != nil {
 				return err
 			}
-			if !slices.ContainsFunc(resp.Msg.History.GetSamples(), func(s *rppv1.HistorySample) bool { return s.Released == 1 && s.LatencyP95Ms > 0 }) {
-				return fmt.Errorf("no sample has the job: %v", resp.Msg)
+			if !slices.ContainsFunc(resp.History.GetSamples(), func(s *rppv1.HistorySample) bool { return s.Released == 1 && s.LatencyP95Ms > 0 }) {
+				return fmt.Errorf("no sample has the job: %v", resp)
 			}
 			return nil
 		}
@@ -58,7 +58,7 @@ func TestRecordedLoad(t *testing.T) {
 		follower := w.callAt(w.operatorDir(), w.node(others[0]).APIAddress())
 		w.kill(others[1])
 		poll.Until(ctx, t, "the job's line", time.Minute, func() error {
-			stream, err := follower.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{}))
+			stream, err := follower.Capacity.ReadLoad(ctx, &rppv1.ReadLoadRequest{})
 			if err != nil {
 				return err
 			}

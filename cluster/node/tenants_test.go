@@ -5,8 +5,6 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
@@ -28,9 +26,9 @@ func TestTenantAtItsLimitFreesSpaceByDeleting(t *testing.T) {
 		first, second, other := w.witness(), w.witness(), w.witness()
 		job, proof := w.release(ctx, one, first)
 		limit := uint64(len(second) + 1<<20)
-		set, err := operator.Tenants.Set(ctx, connect.NewRequest(&rppv1.SetTenantRequest{Tenant: "one", StoredBytes: &limit}))
+		set, err := operator.Tenants.Set(ctx, &rppv1.SetTenantRequest{Tenant: "one", StoredBytes: &limit})
 		check(t, err)
-		if v := set.Msg.Tenant; v.ProofBytes != uint64(len(proof)) || v.WitnessBytes != uint64(len(first)) || v.Limits.StoredBytes != limit {
+		if v := set.Tenant; v.ProofBytes != uint64(len(proof)) || v.WitnessBytes != uint64(len(first)) || v.Limits.StoredBytes != limit {
 			t.Errorf("tenant %v", v)
 		}
 		_, err = submit(ctx, w.callAt(w.data("one")), second, "")
@@ -42,9 +40,9 @@ func TestTenantAtItsLimitFreesSpaceByDeleting(t *testing.T) {
 		check(t, err)
 		w.release(ctx, two, other)
 
-		_, err = two.Tenants.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}}))
+		_, err = two.Tenants.DeleteJobs(ctx, &rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}})
 		wantCode(t, "deleting another tenant's job", err, fault.CodeNoJob)
-		_, err = one.Tenants.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}}))
+		_, err = one.Tenants.DeleteJobs(ctx, &rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}})
 		check(t, err)
 		w.release(ctx, one, second) // A caller that retries waits for the space.
 		if w.stores(first) || w.stores(proof) || !w.stores(other) {
@@ -95,7 +93,7 @@ func TestRefusedJobStoresNothing(t *testing.T) {
 		check(t, err)
 		_, err = submit(ctx, one, second, "key")
 		wantCode(t, "a used key", err, fault.CodeIdemKey)
-		_, err = operator.Tenants.Suspend(ctx, connect.NewRequest(&rppv1.SuspendTenantRequest{Tenant: "one", Reason: "unpaid"}))
+		_, err = operator.Tenants.Suspend(ctx, &rppv1.SuspendTenantRequest{Tenant: "one", Reason: "unpaid"})
 		check(t, err)
 		_, err = submit(ctx, one, second, "")
 		wantCode(t, "a suspended tenant", err, fault.CodeSuspended)
@@ -117,19 +115,19 @@ func TestTenantsOfASharedJobActOnlyForThemselves(t *testing.T) {
 			check(t, err)
 			id = resp.Job.Id
 		}
-		_, err := tenants["one"].Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: id}))
+		_, err := tenants["one"].Jobs.Cancel(ctx, &rppv1.CancelRequest{Id: id})
 		check(t, err)
-		all, err := tenants["two"].Tenants.CancelJobs(ctx, connect.NewRequest(&rppv1.CancelTenantJobsRequest{}))
+		all, err := tenants["two"].Tenants.CancelJobs(ctx, &rppv1.CancelTenantJobsRequest{})
 		check(t, err)
-		if all.Msg.Cancelled != 1 {
-			t.Errorf("%d jobs are cancelled", all.Msg.Cancelled)
+		if all.Cancelled != 1 {
+			t.Errorf("%d jobs are cancelled", all.Cancelled)
 		}
 		for name, c := range tenants {
-			got, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: "key"}))
+			got, err := c.Jobs.Get(ctx, &rppv1.GetRequest{IdempotencyKey: "key"})
 			check(t, err)
-			list, err := c.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{}))
+			list, err := c.Jobs.List(ctx, &rppv1.ListRequest{})
 			check(t, err)
-			for _, job := range []*rppv1.Job{got.Msg.Job, list.Msg.Jobs[0]} {
+			for _, job := range []*rppv1.Job{got.Job, list.Jobs[0]} {
 				cancelled := job.State == rppv1.JobState_JOB_STATE_CANCELLED
 				if cancelled != (name == "one" || name == "two") || len(job.Subscriptions) != 1 || job.Subscriptions[0].Tenant != name {
 					t.Errorf("tenant %s sees the state %s and the subscriptions %v", name, job.State, job.Subscriptions)
@@ -141,26 +139,26 @@ func TestTenantsOfASharedJobActOnlyForThemselves(t *testing.T) {
 		w.proof(ctx, tenants["three"], id)
 		deleteJobs := func(req *rppv1.DeleteJobsRequest, want uint32) {
 			t.Helper()
-			resp, err := tenants["three"].Tenants.DeleteJobs(ctx, connect.NewRequest(req))
+			resp, err := tenants["three"].Tenants.DeleteJobs(ctx, req)
 			check(t, err)
-			if resp.Msg.Deleted != want {
-				t.Errorf("%v deletes %d jobs, want %d", req, resp.Msg.Deleted, want)
+			if resp.Deleted != want {
+				t.Errorf("%v deletes %d jobs, want %d", req, resp.Deleted, want)
 			}
 		}
 		deleteJobs(&rppv1.DeleteJobsRequest{Fetched: true}, 0) // Only the proofs of registered circuits count as fetched.
 		deleteJobs(&rppv1.DeleteJobsRequest{Jobs: [][]byte{id}}, 1)
-		_, err = tenants["three"].Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: id}))
+		_, err = tenants["three"].Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: id})
 		wantCode(t, "a deleted job", err, fault.CodeNoJob)
 		w.proof(ctx, tenants["four"], id)
 
-		usage, err := tenants["four"].Tenants.Usage(ctx, connect.NewRequest(&rppv1.UsageRequest{Period: "total"}))
+		usage, err := tenants["four"].Tenants.Usage(ctx, &rppv1.UsageRequest{Period: "total"})
 		check(t, err)
-		if rows := usage.Msg.Usage; len(rows) != 1 || rows[0].Tenant != "four" {
+		if rows := usage.Usage; len(rows) != 1 || rows[0].Tenant != "four" {
 			t.Errorf("tenant four sees the usage %v", rows)
 		}
-		list, err := tenants["four"].Tenants.List(ctx, connect.NewRequest(&rppv1.ListTenantsRequest{}))
+		list, err := tenants["four"].Tenants.List(ctx, &rppv1.ListTenantsRequest{})
 		check(t, err)
-		if m := list.Msg; len(m.Tenants) != 1 || m.Tenants[0].Name != "four" || len(m.Users) != 1 || m.Users[0].Tenant != "four" {
+		if m := list; len(m.Tenants) != 1 || m.Tenants[0].Name != "four" || len(m.Users) != 1 || m.Users[0].Tenant != "four" {
 			t.Errorf("tenant four sees %v", m)
 		}
 	})
@@ -173,9 +171,9 @@ func TestSettingOneLimitKeepsTheOthers(t *testing.T) {
 		var got *rppv1.TenantLimits
 		for _, req := range []*rppv1.SetTenantRequest{{StoredBytes: new(uint64(1 << 30))}, {Jobs: new(uint32(2))}, {Devices: new(uint32(3))}, {Weight: new(uint32(4))}} {
 			req.Tenant = "one"
-			resp, err := operator.Tenants.Set(ctx, connect.NewRequest(req))
+			resp, err := operator.Tenants.Set(ctx, req)
 			check(t, err)
-			got = resp.Msg.Tenant.OwnLimits
+			got = resp.Tenant.OwnLimits
 		}
 		if got.StoredBytes != 1<<30 || got.Jobs != 2 || got.Devices != 3 || got.Weight != 4 {
 			t.Errorf("the limits are %v", got)

@@ -6,8 +6,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
@@ -48,7 +46,7 @@ func TestReplacingTheRootInvalidatesNoToken(t *testing.T) {
 			check(t, join(l.ctx, l.joining(token, fmt.Sprint("spot-", i))))
 		}
 		wantCode(t, "a third replacement", l.replaceRoot(), fault.CodeIssuer)
-		_, err := l.op.Cluster.RevokeToken(l.ctx, connect.NewRequest(&rppv1.RevokeTokenRequest{Id: firstID}))
+		_, err := l.op.Cluster.RevokeToken(l.ctx, &rppv1.RevokeTokenRequest{Id: firstID})
 		check(t, err)
 		check(t, l.replaceRoot())
 	})
@@ -96,11 +94,11 @@ func TestOperatorLeavesWithItsVoter(t *testing.T) {
 				l.lead(l.ctx, "voter-2")
 				l.kill("voter-1")
 				c.req.Node = "voter-1"
-				resp, err := l.caller(admin, true).Cluster.Remove(l.ctx, connect.NewRequest(c.req))
+				resp, err := l.caller(admin, true).Cluster.Remove(l.ctx, c.req)
 				check(t, err)
 				err = l.serves("voter-2", l.credential(l.operatorDir()))
-				if (err == nil) != c.operator || resp.Msg.Operator == "" || (resp.Msg.OperatorKept != "") != c.operator {
-					t.Errorf("the operator: %v, after the answer %v", err, resp.Msg)
+				if (err == nil) != c.operator || resp.Operator == "" || (resp.OperatorKept != "") != c.operator {
+					t.Errorf("the operator: %v, after the answer %v", err, resp)
 				}
 				if err := join(l.ctx, l.joining(unused, "")); (err == nil) != c.operator {
 					t.Errorf("its operator token: %v", err)

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/health"
@@ -104,9 +102,9 @@ func TestUnreachableWorkerIsUnknown(t *testing.T) {
 		ctx, w := start(t, 1, 1)
 		w.release(ctx, w.validator("acme"), w.witness())
 		drain := func(undo bool) *rppv1.DrainResponse {
-			resp, err := w.op.Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: "worker-1", Undo: undo}))
+			resp, err := w.op.Cluster.Drain(ctx, &rppv1.DrainRequest{Node: "worker-1", Undo: undo})
 			check(t, err)
-			return resp.Msg
+			return resp
 		}
 		if r := drain(true); r.Unknown != "" {
 			t.Errorf("a connected worker: %v", r)

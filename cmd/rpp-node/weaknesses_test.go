@@ -18,8 +18,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/client"
@@ -298,15 +296,15 @@ func proveWithClient(t *testing.T, identity string, c *weakCircuit, accept []str
 
 // submitToAPI makes the two calls of a program that has no client library, so only the leader can refuse them.
 func submitToAPI(t *testing.T, to *caller.Caller, c *weakCircuit, accept []string) error {
-	registered, err := to.Circuits.Register(t.Context(), connect.NewRequest(&rppv1.RegisterCircuitRequest{Body: c.Definition}))
+	registered, err := to.Circuits.Register(t.Context(), &rppv1.RegisterCircuitRequest{Body: c.Definition})
 	if err != nil {
 		return err
 	}
-	submitted, err := to.Jobs.Submit(t.Context(), connect.NewRequest(&rppv1.SubmitRequest{
-		CircuitFingerprint: registered.Msg.Circuit.Fingerprint, Statement: c.Statement, WitnessDigest: bytes.Repeat([]byte{1}, 32), AcceptWeaknesses: accept,
-	}))
+	submitted, err := to.Jobs.Submit(t.Context(), &rppv1.SubmitRequest{
+		CircuitFingerprint: registered.Circuit.Fingerprint, Statement: c.Statement, WitnessDigest: bytes.Repeat([]byte{1}, 32), AcceptWeaknesses: accept,
+	})
 	if err == nil { // Nobody will send the traces.
-		_, err = to.Jobs.Cancel(t.Context(), connect.NewRequest(&rppv1.CancelRequest{Id: submitted.Msg.Job.Id}))
+		_, err = to.Jobs.Cancel(t.Context(), &rppv1.CancelRequest{Id: submitted.Job.Id})
 	}
 	return err
 }

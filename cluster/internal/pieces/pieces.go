@@ -1,6 +1,7 @@
 package pieces
 
 import (
+	"context"
 	"fmt"
 
 	"connectrpc.com/connect"
@@ -10,29 +11,43 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
-// Receiver receives the pieces of a stream whose client uses Codec into two buffers in turn. A new buffer for each piece
-// would cost more in page faults and garbage collection than the piece's decryption. The zero value is ready for use.
-type Receiver struct {
+// ReuseBuffers is an option for a client whose streams receive pieces. The data of a received piece stays valid until a
+// second later piece has been received into the buffers. Pieces without data or with an extent do not use the buffers.
+func ReuseBuffers() connect.ClientOption {
+	return connect.WithClientOptions(connect.WithCodec(codec{}), connect.WithInterceptors(interceptor{}))
+}
+
+// interceptor gives each stream its own receiver.
+type interceptor struct{}
+
+func (interceptor) WrapUnary(next connect.UnaryFunc) connect.UnaryFunc { return next }
+
+func (interceptor) WrapStreamingHandler(next connect.StreamingHandlerFunc) connect.StreamingHandlerFunc {
+	return next
+}
+
+func (interceptor) WrapStreamingClient(next connect.StreamingClientFunc) connect.StreamingClientFunc {
+	return func(ctx context.Context, spec connect.Spec) connect.StreamingClientConn {
+		return &receiver{StreamingClientConn: next(ctx, spec)}
+	}
+}
+
+// receiver receives the pieces of a stream into two buffers in turn. A new buffer for each piece would cost more in
+// page faults and garbage collection than the piece's decryption.
+type receiver struct {
+	connect.StreamingClientConn
 	piece          *internalv1.Piece // that is being received
 	next, previous []byte
 }
 
-// Receive returns the next piece. Its data stays valid until a second later piece has been received into the buffers. Pieces
-// without data or with an extent do not use the buffers.
-func (r *Receiver) Receive(stream *connect.BidiStreamForClient[internalv1.Piece, internalv1.Piece]) (*internalv1.Piece, error) {
-	conn, err := stream.Conn()
-	if err != nil {
-		return nil, err
-	}
-	r.piece = new(internalv1.Piece)
-	if err := conn.Receive(r); err != nil {
-		return nil, err
-	}
-	return r.piece, nil
+// Receive passes the receiver to the codec in place of the piece.
+func (r *receiver) Receive(message any) error {
+	r.piece = message.(*internalv1.Piece)
+	return r.StreamingClientConn.Receive(r)
 }
 
 // unmarshal uses the buffers for a piece that has no other field than its data, as the pieces of a long transfer do.
-func (r *Receiver) unmarshal(encoded []byte) error {
+func (r *receiver) unmarshal(encoded []byte) error {
 	const dataField = 2
 	if number, kind, tagBytes := protowire.ConsumeTag(encoded); number == dataField && kind == protowire.BytesType {
 		if data, n := protowire.ConsumeBytes(encoded[tagBytes:]); len(data) > 0 && tagBytes+n == len(encoded) {
@@ -44,15 +59,15 @@ func (r *Receiver) unmarshal(encoded []byte) error {
 	return proto.Unmarshal(encoded, r.piece)
 }
 
-// Codec is connect's protobuf codec, except that it also fills a Receiver.
-type Codec struct{}
+// codec is connect's protobuf codec, except that it also fills a receiver.
+type codec struct{}
 
-func (Codec) Name() string { return "proto" }
+func (codec) Name() string { return "proto" }
 
-func (c Codec) Marshal(message any) ([]byte, error) { return c.MarshalAppend(nil, message) }
+func (c codec) Marshal(message any) ([]byte, error) { return c.MarshalAppend(nil, message) }
 
 // MarshalAppend lets connect reuse its buffers.
-func (Codec) MarshalAppend(b []byte, message any) ([]byte, error) {
+func (codec) MarshalAppend(b []byte, message any) ([]byte, error) {
 	m, ok := message.(proto.Message)
 	if !ok {
 		return nil, fmt.Errorf("%T is not a protobuf message", message)
@@ -60,9 +75,9 @@ func (Codec) MarshalAppend(b []byte, message any) ([]byte, error) {
 	return proto.MarshalOptions{}.MarshalAppend(b, m)
 }
 
-func (Codec) Unmarshal(encoded []byte, message any) error {
+func (codec) Unmarshal(encoded []byte, message any) error {
 	switch m := message.(type) {
-	case *Receiver:
+	case *receiver:
 		return m.unmarshal(encoded)
 	case proto.Message:
 		return proto.Unmarshal(encoded, m)

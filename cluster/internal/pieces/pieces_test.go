@@ -9,9 +9,9 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
-func decodePiece(t *testing.T, r *Receiver, encoded []byte) *internalv1.Piece {
+func decodePiece(t *testing.T, r *receiver, encoded []byte) *internalv1.Piece {
 	r.piece = new(internalv1.Piece)
-	if err := (Codec{}).Unmarshal(encoded, r); err != nil {
+	if err := (codec{}).Unmarshal(encoded, r); err != nil {
 		t.Fatal(err)
 	}
 	return r.piece
@@ -19,7 +19,7 @@ func decodePiece(t *testing.T, r *Receiver, encoded []byte) *internalv1.Piece {
 
 func TestReceivedPieceSurvivesTheNextPiece(t *testing.T) {
 	data := func(b byte) []byte { return bytes.Repeat([]byte{b}, 300) }
-	var r Receiver
+	var r receiver
 	var earlier, earlierSent *internalv1.Piece
 	for i, sent := range []*internalv1.Piece{
 		{Data: data(1)}, {Data: data(2)}, {}, {Data: data(3), Extent: &internalv1.Extent{Run: 1}}, {Data: data(4)},
@@ -39,7 +39,7 @@ func TestReceivedPieceSurvivesTheNextPiece(t *testing.T) {
 
 func TestLongTransferAllocatesNoData(t *testing.T) {
 	encoded, _ := proto.Marshal(&internalv1.Piece{Data: make([]byte, 256<<10)})
-	var r Receiver
+	var r receiver
 	buffers := map[*byte]bool{}
 	for range 10 {
 		buffers[&decodePiece(t, &r, encoded).Data[0]] = true
@@ -48,7 +48,7 @@ func TestLongTransferAllocatesNoData(t *testing.T) {
 		t.Errorf("the pieces have used %d buffers, want 2", len(buffers))
 	}
 	for _, damaged := range [][]byte{encoded[:1], encoded[:3], encoded[:len(encoded)-1]} {
-		if (Codec{}).Unmarshal(damaged, &r) == nil {
+		if (codec{}).Unmarshal(damaged, &r) == nil {
 			t.Errorf("the first %d bytes of a piece are accepted", len(damaged))
 		}
 	}

@@ -7,8 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -78,11 +76,11 @@ func (c *Census) countOn(ctx context.Context, voter fsm.NodeID, req *internalv1.
 	if !ok {
 		return nil, fault.New(fault.CodeNoMember, "voter %s has no address", voter)
 	}
-	resp, err := client.Peer.CountFiles(ctx, connect.NewRequest(req))
+	resp, err := client.Peer.CountFiles(ctx, req)
 	if err != nil {
 		return nil, api.FromError(err)
 	}
-	return resp.Msg, nil
+	return resp, nil
 }
 
 // MayVote reports whether a server of Raft has every file, apart from those that the leader cannot get either.

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -98,7 +96,7 @@ func (rep *Replica) storeCircuitOn(ctx context.Context, voter fsm.NodeID, req *i
 	if !ok {
 		return fault.New(fault.CodeNoMember, "voter %s has no address", voter)
 	}
-	if _, err := c.Peer.StoreCircuit(replicating(ctx), connect.NewRequest(req)); err != nil {
+	if _, err := c.Peer.StoreCircuit(replicating(ctx), req); err != nil {
 		return api.FromError(err)
 	}
 	return nil

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -41,13 +39,13 @@ func (col *Collector) Receipt(ctx context.Context, voter fsm.NodeID, request rel
 	if !ok {
 		return r, fault.New(fault.CodeNoMember, "voter %s has no address", voter)
 	}
-	resp, err := c.Peer.Receipt(replicating(ctx), connect.NewRequest(&internalv1.ReceiptRequest{
+	resp, err := c.Peer.Receipt(replicating(ctx), &internalv1.ReceiptRequest{
 		Job: request.Job[:], ProofFile: request.File, ProofDigest: request.Digest[:], AppliedIndex: col.Raft.AppliedIndex(),
-	}))
+	})
 	if err != nil {
 		return r, api.FromError(err)
 	}
-	return col.checkReceipt(voter, request, resp.Msg)
+	return col.checkReceipt(voter, request, resp)
 }
 
 // checkReceipt converts a voter's answer to a receipt, and verifies the receipt.

@@ -5,15 +5,14 @@ import (
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/peerapi"
 )
 
 // Peers is the part of peers.Pool that this package uses.
 type Peers interface {
-	AnyAt(address string) *peerapi.Client
+	AnyAt(address string) *api.Client
 	Holders(withWorkers bool) []string
-	Of(id fsm.NodeID) (*peerapi.Client, bool)
-	VoterAt(address string) *peerapi.Client
+	Of(id fsm.NodeID) (*api.Client, bool)
+	VoterAt(address string) *api.Client
 }
 
 // Recorder is the part of auditlog.Recorder that this package uses.

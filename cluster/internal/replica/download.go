@@ -4,14 +4,11 @@ import (
 	"context"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/pacing"
-	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/store/artifact"
 )
 
@@ -21,11 +18,11 @@ const pieceTime = time.Second
 // download reads the chunks of one artifact. A worker requests each chunk in pieces that suit the speed of its
 // link. A whole chunk could exceed the call's timeout, and delay the lease renewals of the worker's session.
 type download struct {
-	client *peerapi.Client
+	client *api.Client
 	window *pacing.Window // if nil, whole chunks are requested
 }
 
-func (rep *Replica) newDownload(client *peerapi.Client) download {
+func (rep *Replica) newDownload(client *api.Client) download {
 	return download{client, rep.newWindow()}
 }
 
@@ -72,7 +69,7 @@ func (d download) piece(ctx context.Context, req *internalv1.ChunkRequest) (*int
 	if d.window != nil {
 		req.Length = uint32(d.window.Size(sent))
 	}
-	resp, err := d.client.Peer.Chunk(ctx, connect.NewRequest(req))
+	resp, err := d.client.Peer.Chunk(ctx, req)
 	if err != nil && time.Since(sent) >= chunkTimeout {
 		return nil, fault.New(fault.CodeUnreachable, "the limit of %s for one piece of a download has expired: %w", chunkTimeout, err)
 	}
@@ -80,9 +77,9 @@ func (d download) piece(ctx context.Context, req *internalv1.ChunkRequest) (*int
 		return nil, api.FromError(err)
 	}
 	if d.window != nil {
-		d.window.Delivered(len(resp.Msg.Data), sent, time.Now())
+		d.window.Delivered(len(resp.Data), sent, time.Now())
 	}
-	return resp.Msg, nil
+	return resp, nil
 }
 
 // pieceOf returns the part of a chunk that req asks for, and the number of bytes after it.

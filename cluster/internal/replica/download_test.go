@@ -7,13 +7,11 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
+	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/store/artifact"
 )
 
@@ -23,14 +21,14 @@ type slowHolder struct {
 	answer func(*internalv1.ChunkRequest) ([]byte, uint32, error)
 }
 
-func (h slowHolder) Chunk(ctx context.Context, req *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error) {
-	data, remaining, err := h.answer(req.Msg)
+func (h slowHolder) Chunk(ctx context.Context, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
+	data, remaining, err := h.answer(req)
 	select {
 	case <-time.After(time.Duration(len(data)) * time.Second / 32_000):
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	return connect.NewResponse(&internalv1.ChunkResponse{Data: bytes.Clone(data), Remaining: remaining}), err
+	return &internalv1.ChunkResponse{Data: bytes.Clone(data), Remaining: remaining}, err
 }
 
 func TestSlowDownload(t *testing.T) {
@@ -41,7 +39,7 @@ func TestSlowDownload(t *testing.T) {
 		}
 		get := func(answer func(*internalv1.ChunkRequest) ([]byte, uint32, error)) ([]byte, error) {
 			worker := &Replica{Role: identity.Worker}
-			resp, err := worker.newDownload(&peerapi.Client{Peer: slowHolder{answer: answer}}).chunk(t.Context(), &internalv1.ChunkRequest{})
+			resp, err := worker.newDownload(&api.Client{Peer: slowHolder{answer: answer}}).chunk(t.Context(), &internalv1.ChunkRequest{})
 			return resp.GetData(), err
 		}
 		if got, err := get(func(r *internalv1.ChunkRequest) ([]byte, uint32, error) { return pieceOf(chunk, r) }); err != nil || !bytes.Equal(got, chunk) {

@@ -7,11 +7,11 @@ import (
 	"sync"
 	"time"
 
+	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/pacing"
-	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/store/artifact"
 )
 
@@ -137,13 +137,13 @@ func (rep *Replica) fetchFrom(ctx context.Context, address string, t transfer) (
 }
 
 // FetchLeased downloads the witness of a grant that did not include it. It asks the leader, which knows the lease.
-func (rep *Replica) FetchLeased(ctx context.Context, leader *peerapi.Client, g *internalv1.Grant) ([]byte, error) {
+func (rep *Replica) FetchLeased(ctx context.Context, leader *api.Client, g *internalv1.Grant) ([]byte, error) {
 	return rep.FetchUnderLease(ctx, leader, g, g.WitnessDigest)
 }
 
 // FetchUnderLease downloads the witness of a grant's job, a blob of its registered circuit, or the proof of one
 // of its children. The caller must check the digest.
-func (rep *Replica) FetchUnderLease(ctx context.Context, leader *peerapi.Client, g *internalv1.Grant, digest []byte) ([]byte, error) {
+func (rep *Replica) FetchUnderLease(ctx context.Context, leader *api.Client, g *internalv1.Grant, digest []byte) ([]byte, error) {
 	return rep.newDownload(leader).whole(ctx, &internalv1.ChunkRequest{Digest: digest, Job: g.Job, Fence: g.Fence})
 }
 

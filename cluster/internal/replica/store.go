@@ -7,8 +7,6 @@ import (
 	"log/slog"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -110,7 +108,7 @@ func (rep *Replica) StoreWitnessOn(ctx context.Context, voter fsm.NodeID, tenant
 	if !ok {
 		return fault.New(fault.CodeNoMember, "voter %s has no address", voter)
 	}
-	_, err := c.Peer.StoreWitness(replicating(ctx), connect.NewRequest(&internalv1.StoreWitnessRequest{Witness: b, Digest: digest[:], Job: job[:], Tenant: tenant}))
+	_, err := c.Peer.StoreWitness(replicating(ctx), &internalv1.StoreWitnessRequest{Witness: b, Digest: digest[:], Job: job[:], Tenant: tenant})
 	if err != nil {
 		return api.FromError(err)
 	}

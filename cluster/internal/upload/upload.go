@@ -9,7 +9,6 @@ import (
 	"slices"
 	"sync"
 
-	"connectrpc.com/connect"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
@@ -18,16 +17,16 @@ import (
 
 // Call makes a unary call whose field "witness" consists of the given pieces, in place of the message's own value.
 // The pieces go from where they are into the connection, whereas protobuf would first copy them into a new buffer.
-// They are not read after Call has returned, so they may be a mapping. The call must be one of an api.Client.
-func Call[Request, Response any](
-	ctx context.Context, call func(context.Context, *connect.Request[Request]) (*connect.Response[Response], error),
-	request *connect.Request[Request], witness ...[]byte,
-) (*connect.Response[Response], error) {
-	u := &upload{request: request}
+// They are not read after Call has returned, so they may be a mapping. The call must be that procedure of an api.Client.
+func Call[Request proto.Message, Response any](
+	ctx context.Context, procedure string, call func(context.Context, Request) (*Response, error),
+	request Request, witness ...[]byte,
+) (*Response, error) {
+	u := &upload{procedure: procedure}
 	for _, piece := range witness {
 		u.size += int64(len(piece))
 	}
-	field := request.Any().(proto.Message).ProtoReflect().Descriptor().Fields().ByName("witness")
+	field := request.ProtoReflect().Descriptor().Fields().ByName("witness")
 	head := protowire.AppendVarint(protowire.AppendTag(nil, field.Number(), protowire.BytesType), uint64(u.size))
 	u.pieces, u.size = append([][]byte{head}, witness...), u.size+int64(len(head))
 	ctx, u.abandon = context.WithCancelCause(ctx)
@@ -44,10 +43,10 @@ type key struct{}
 
 // upload is an encoded field that follows the encoded message in the body of each try of a call.
 type upload struct {
-	request connect.AnyRequest
-	pieces  [][]byte
-	size    int64
-	abandon context.CancelCauseFunc // ends the call, which would otherwise be tried again
+	procedure string
+	pieces    [][]byte
+	size      int64
+	abandon   context.CancelCauseFunc // ends the call, which would otherwise be tried again
 
 	mu    sync.Mutex // held while the pieces are read
 	ended bool       // guarded by mu
@@ -64,7 +63,7 @@ func (u *upload) end() {
 // witness: they may go to a node that must not see it, such as a worker that is asked for the leader.
 func Complete(r *http.Request) (*http.Request, error) {
 	u, ok := r.Context().Value(key{}).(*upload)
-	if !ok || r.URL.Path != u.request.Spec().Procedure {
+	if !ok || r.URL.Path != u.procedure {
 		return r, nil
 	}
 	r = r.WithContext(r.Context()) // connect keeps the original

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"connectrpc.com/connect"
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api"
@@ -13,7 +12,6 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/fsm"
 	pki "rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/peerapi"
 )
 
 // The bubble's network loses a call without retransmitting it, so a call gives up much sooner than
@@ -27,12 +25,12 @@ const (
 // peers connects the parts of one voter to the other voters. A voter's name is its address.
 type peers struct{ l *life }
 
-func (p peers) VoterAt(name string) *peerapi.Client {
-	return &peerapi.Client{Peer: peer{from: p.l, to: name}}
+func (p peers) VoterAt(name string) *api.Client {
+	return &api.Client{Peer: peer{from: p.l, to: name}}
 }
-func (p peers) AnyAt(name string) *peerapi.Client { return p.VoterAt(name) }
+func (p peers) AnyAt(name string) *api.Client { return p.VoterAt(name) }
 
-func (p peers) Of(id fsm.NodeID) (*peerapi.Client, bool) {
+func (p peers) Of(id fsm.NodeID) (*api.Client, bool) {
 	v := p.l.c.voterByID(id)
 	if v == nil {
 		return nil, false
@@ -57,7 +55,7 @@ func (p peers) LeadersIndex(ctx context.Context) (uint64, bool) {
 	if err != nil {
 		return 0, false
 	}
-	return resp.Msg.Index, true
+	return resp.Index, true
 }
 
 // peer carries calls of PeerService over the bubble's network to the handlers of another voter.
@@ -72,33 +70,33 @@ func (p peer) caller() api.Caller {
 	return api.Caller{Identity: pki.Identity{ID: pki.NodeID(p.from.id), Role: pki.Voter}}
 }
 
-func (p peer) StoreWitness(ctx context.Context, req *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error) {
-	sent := proto.CloneOf(req.Msg) // The receiver wipes its request.
+func (p peer) StoreWitness(ctx context.Context, req *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error) {
+	sent := proto.CloneOf(req) // The receiver wipes its request.
 	return ask(ctx, p, storeTimeout, func(ctx context.Context, l *life) (*internalv1.StoreWitnessResponse, error) {
 		return l.server.StoreWitness(ctx, p.caller(), sent)
 	})
 }
 
-func (p peer) Chunk(ctx context.Context, req *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error) {
-	sent := proto.CloneOf(req.Msg) // The caller reuses the request, even while a late call still runs.
+func (p peer) Chunk(ctx context.Context, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
+	sent := proto.CloneOf(req) // The caller reuses the request, even while a late call still runs.
 	return ask(ctx, p, chunkTimeout, func(ctx context.Context, l *life) (*internalv1.ChunkResponse, error) {
 		return l.server.Chunk(ctx, p.caller(), sent)
 	})
 }
 
-func (p peer) Receipt(ctx context.Context, req *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error) {
+func (p peer) Receipt(ctx context.Context, req *internalv1.ReceiptRequest) (*internalv1.ReceiptResponse, error) {
 	return ask(ctx, p, storeTimeout, func(ctx context.Context, l *life) (*internalv1.ReceiptResponse, error) {
-		resp, err := l.signer.Receipt(ctx, p.caller(), req.Msg)
+		resp, err := l.signer.Receipt(ctx, p.caller(), req)
 		if err == nil && resp.Rejected == "" {
 			r := fsm.Receipt{Voter: l.id, Signature: [64]byte(resp.Signature), Build: resp.Build}
-			l.c.oracle.signed(l.name, fsm.JobID(req.Msg.Job), req.Msg.ProofFile, r)
+			l.c.oracle.signed(l.name, fsm.JobID(req.Job), req.ProofFile, r)
 		}
 		return resp, err
 	})
 }
 
 // ask runs a handler on the voter that p calls.
-func ask[R any](ctx context.Context, p peer, timeout time.Duration, handle func(context.Context, *life) (*R, error)) (*connect.Response[R], error) {
+func ask[R any](ctx context.Context, p peer, timeout time.Duration, handle func(context.Context, *life) (*R, error)) (*R, error) {
 	i := slices.IndexFunc(p.from.c.voters, func(v *Voter) bool { return v.name == p.to })
 	if i < 0 {
 		return nil, errNoAnswer
@@ -115,5 +113,5 @@ func ask[R any](ctx context.Context, p peer, timeout time.Duration, handle func(
 	if err != nil {
 		return nil, err
 	}
-	return connect.NewResponse(resp), nil
+	return resp, nil
 }

@@ -18,8 +18,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
@@ -154,9 +152,9 @@ func (g *aggregateGate) awaitRelease(a *rppv1.Aggregation) {
 
 // nodes counts the nodes of an aggregation that are released, and those that a device has.
 func (g *aggregateGate) nodes(a *rppv1.Aggregation) (released, running int) {
-	resp, err := g.user.Aggregates.Get(g.ctx, connect.NewRequest(&rppv1.GetAggregationRequest{Id: a.Id, Tree: true}))
+	resp, err := g.user.Aggregates.Get(g.ctx, &rppv1.GetAggregationRequest{Id: a.Id, Tree: true})
 	g.must(err)
-	for _, node := range resp.Msg.Tree[a.Inputs:] {
+	for _, node := range resp.Tree[a.Inputs:] {
 		if node.State == rppv1.JobState_JOB_STATE_RELEASED {
 			released++
 		} else if node.Device != "" {

@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
 	"golang.org/x/sys/unix"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -69,7 +68,7 @@ func newAttachedGate(t *testing.T) *attachedGate {
 	g.circuit, g.user = newNoiseCircuit(t, logRows, merkle.Keccak), filepath.Join(g.dir, "user")
 	debug.FreeOSMemory() // The worker needs the memory in which the trace was made.
 	g.must(g.join(g.token(&rppv1.CreateTokenRequest{Role: "validator", Tenant: "acme"}), g.user, "user", ""))
-	_, err := g.operator.Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}))
+	_, err := g.operator.Circuits.Configure(ctx, &rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}})
 	g.must(err)
 	return g
 }
@@ -202,23 +201,23 @@ func (g *attachedGate) killCaller(r *route) {
 	}
 	poll.True(g.t, "the worker frees the partial witness", func() bool { return !r.worker.holdsWitness() })
 
-	list, err := g.operator.Jobs.List(g.ctx, connect.NewRequest(&rppv1.ListRequest{Tenant: "acme"}))
+	list, err := g.operator.Jobs.List(g.ctx, &rppv1.ListRequest{Tenant: "acme"})
 	g.must(err)
-	i := slices.IndexFunc(list.Msg.Jobs, func(j *rppv1.Job) bool {
+	i := slices.IndexFunc(list.Jobs, func(j *rppv1.Job) bool {
 		return j.State != rppv1.JobState_JOB_STATE_RELEASED && j.State != rppv1.JobState_JOB_STATE_FAILED && j.State != rppv1.JobState_JOB_STATE_CANCELLED
 	})
 	if i < 0 {
 		g.t.Fatalf("%s: the killed caller has no unfinished job", r.name)
 	}
-	id := list.Msg.Jobs[i].Id
+	id := list.Jobs[i].Id
 	if !testenv.FullSize(g.t) {
-		_, err := g.operator.Jobs.Cancel(g.ctx, connect.NewRequest(&rppv1.CancelRequest{Id: id, Tenant: "acme"}))
+		_, err := g.operator.Jobs.Cancel(g.ctx, &rppv1.CancelRequest{Id: id, Tenant: "acme"})
 		g.must(err)
 		return
 	}
 	failed := poll.Holds(waitTimeout, func() bool {
-		resp, err := g.operator.Jobs.Get(g.ctx, connect.NewRequest(&rppv1.GetRequest{Id: id}))
-		return err == nil && resp.Msg.Job.Code == string(fault.CodeCallerAbsent) && resp.Msg.Job.Feed == nil
+		resp, err := g.operator.Jobs.Get(g.ctx, &rppv1.GetRequest{Id: id})
+		return err == nil && resp.Job.Code == string(fault.CodeCallerAbsent) && resp.Job.Feed == nil
 	})
 	if !failed {
 		g.t.Errorf("%s: the job of a killed caller has not failed, or has kept its lease", r.name)

@@ -14,8 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/prover/device"
@@ -80,9 +78,9 @@ func (r *trial) prove(witness []byte) (ms float64) {
 	var job *rppv1.Job
 	var err error
 	if r.await("a released job", func() bool {
-		var resp *connect.Response[rppv1.SubmitResponse]
-		if resp, err = c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Profile: "fast", Hash: "keccak", Witness: witness})); err == nil {
-			job, err = c.Watch(ctx, [32]byte(resp.Msg.Job.Id), func(*rppv1.Job) error { return nil })
+		var resp *rppv1.SubmitResponse
+		if resp, err = c.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: family, Profile: "fast", Hash: "keccak", Witness: witness}); err == nil {
+			job, err = c.Watch(ctx, [32]byte(resp.Job.Id), func(*rppv1.Job) error { return nil })
 		}
 		return err == nil
 	}) != nil || job.State != rppv1.JobState_JOB_STATE_RELEASED {

@@ -19,7 +19,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
 	"golang.org/x/sys/unix"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -105,7 +104,7 @@ func newCrashGate(ctx context.Context, t *testing.T) *crashGate {
 	t.Chdir(g.dir) // A core file would be written here.
 	g.user = filepath.Join(g.dir, "user")
 	g.must(g.join(g.token(&rppv1.CreateTokenRequest{Role: "validator", Tenant: "acme"}), g.user, "user", ""))
-	_, err := g.operator.Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}))
+	_, err := g.operator.Circuits.Configure(ctx, &rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}})
 	g.must(err)
 	s, data := g.newSlot("worker"), filepath.Join(g.dir, "worker")
 	g.must(g.configure(s, data))
@@ -171,13 +170,13 @@ func (g *crashGate) duringJob(transfer string, signal syscall.Signal, crash func
 	crash(device)
 	caller.end(signal)
 
-	list, err := g.operator.Jobs.List(g.ctx, connect.NewRequest(&rppv1.ListRequest{Tenant: "acme"}))
+	list, err := g.operator.Jobs.List(g.ctx, &rppv1.ListRequest{Tenant: "acme"})
 	g.must(err)
-	id := list.Msg.Jobs[0].Id // the newest job
-	status, err := g.operator.Jobs.Get(g.ctx, connect.NewRequest(&rppv1.GetRequest{Id: id}))
+	id := list.Jobs[0].Id // the newest job
+	status, err := g.operator.Jobs.Get(g.ctx, &rppv1.GetRequest{Id: id})
 	g.must(err)
-	g.must(os.WriteFile(caller.data+"-status.log", fmt.Appendln(nil, status.Msg, list.Msg), 0o600))
-	g.operator.Jobs.Cancel(g.ctx, connect.NewRequest(&rppv1.CancelRequest{Id: id, Tenant: "acme"})) // The job may have ended.
+	g.must(os.WriteFile(caller.data+"-status.log", fmt.Appendln(nil, status, list), 0o600))
+	g.operator.Jobs.Cancel(g.ctx, &rppv1.CancelRequest{Id: id, Tenant: "acme"}) // The job may have ended.
 	poll.True(g.t, "the worker frees the witness", func() bool { return !g.worker.holdsWitness() })
 }
 

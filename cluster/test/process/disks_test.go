@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"connectrpc.com/connect"
 	"golang.org/x/sys/unix"
 
 	"rpp-node/cluster/api"
@@ -55,7 +54,7 @@ func (r *rig) refuses() {
 		ctx, cancel := context.WithTimeout(r.t.Context(), time.Minute)
 		defer cancel()
 		body := witness(r.load.size, r.random.Uint64())
-		_, err := r.access(tenants[0]).Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Witness: body}))
+		_, err := r.access(tenants[0]).Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: family, Witness: body})
 		if err == nil {
 			return false
 		}

@@ -18,8 +18,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/bootstrap"
@@ -203,9 +201,9 @@ func (f *fleet) call(dir string, addresses ...string) (*caller.Caller, error) {
 }
 
 func (f *fleet) token(req *rppv1.CreateTokenRequest) string {
-	resp, err := f.operator.Cluster.CreateToken(f.ctx, connect.NewRequest(req))
+	resp, err := f.operator.Cluster.CreateToken(f.ctx, req)
 	f.must(err)
-	return resp.Msg.Token
+	return resp.Token
 }
 
 // join joins as the command does, without starting a process.
@@ -228,11 +226,11 @@ func (f *fleet) await(what string, ok func(*rppv1.StatusResponse) bool) *rppv1.S
 	defer cancel()
 	var last *rppv1.StatusResponse
 	if poll.Retry(ctx, poll.DefaultLimit, func() error {
-		resp, err := f.operator.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+		resp, err := f.operator.Cluster.Status(ctx, &rppv1.StatusRequest{})
 		if err != nil {
 			return err
 		}
-		if last = resp.Msg; last.Leader == "" || !ok(last) {
+		if last = resp; last.Leader == "" || !ok(last) {
 			return errors.New("the status is not as wanted")
 		}
 		return nil
@@ -253,7 +251,7 @@ func having(s *rppv1.StatusResponse, wanted func(*rppv1.Member) bool) (names []s
 
 // membershipBytes is the size of the members, tokens and revocations in a backup.
 func (f *fleet) membershipBytes() int {
-	stream, err := f.operator.Cluster.Backup(f.ctx, connect.NewRequest(&rppv1.BackupRequest{}))
+	stream, err := f.operator.Cluster.Backup(f.ctx, &rppv1.BackupRequest{})
 	f.must(err)
 	defer stream.Close()
 	var file []io.Reader

@@ -17,8 +17,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
@@ -184,7 +182,7 @@ func (c *churn) liveSimulated(slot int) (string, error) {
 	// A report that fails, as during an election, makes this one more worker that never started.
 	ctx, cancel := context.WithTimeout(c.ctx, 20*time.Second)
 	defer cancel()
-	worker.Peer.Report(ctx, connect.NewRequest(&internalv1.ReportRequest{CommandVersion: fsm.CommandVersion, Leaving: serial%2 == 0}))
+	worker.Peer.Report(ctx, &internalv1.ReportRequest{CommandVersion: fsm.CommandVersion, Leaving: serial%2 == 0})
 	return data, nil
 }
 
@@ -217,9 +215,9 @@ func (c *churn) runJobs() (end func() (jobs, lost int)) {
 	var client sync.WaitGroup
 	client.Go(func() {
 		for seed := uint64(1); submitting.Err() == nil; seed++ {
-			resp, err := validator.Jobs.Submit(submitting, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Witness: witness(16, seed)}))
+			resp, err := validator.Jobs.Submit(submitting, &rppv1.SubmitRequest{Family: family, Witness: witness(16, seed)})
 			if err == nil {
-				accepted = append(accepted, [32]byte(resp.Msg.Job.Id))
+				accepted = append(accepted, [32]byte(resp.Job.Id))
 			}
 			wait(submitting, 400*time.Millisecond)
 		}

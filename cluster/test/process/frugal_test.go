@@ -10,8 +10,6 @@ import (
 	"slices"
 	"testing"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/prover/testenv"
 )
@@ -64,10 +62,10 @@ func (g *aggregateGate) read(name string) []byte {
 
 // checkFrugal compares the peak memory of a job's leases with the limit of the worker's device.
 func (g *aggregateGate) checkFrugal(name string, job []byte, sameAsLocal bool) {
-	resp, err := g.operator.Jobs.Get(g.ctx, connect.NewRequest(&rppv1.GetRequest{Id: job, Timeline: true}))
+	resp, err := g.operator.Jobs.Get(g.ctx, &rppv1.GetRequest{Id: job, Timeline: true})
 	g.must(err)
 	peaks := []uint64{0}
-	for _, span := range resp.Msg.Timeline.GetSpans() {
+	for _, span := range resp.Timeline.GetSpans() {
 		peaks = append(peaks, span.PeakBytes)
 	}
 	peak := slices.Max(peaks)

@@ -10,8 +10,6 @@ import (
 	"slices"
 	"testing"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
@@ -51,7 +49,7 @@ func TestCancelledJobsKeepTheGPUProcessGate(t *testing.T) {
 	}})}
 	s.validator("acme")
 	s.validator("cpu")
-	_, err := s.operator().Circuits.Configure(t.Context(), connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}))
+	_, err := s.operator().Circuits.Configure(t.Context(), &rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}})
 	s.must(err)
 	quick := shapetest.Design{
 		Ext: field.KoalaBear4, Hash: merkle.Poseidon2, LogBlowup: 2, LogArity: 1,
@@ -86,7 +84,7 @@ func TestCancelledJobsKeepTheGPUProcessGate(t *testing.T) {
 			ended <- err
 		}()
 		s.must(s.await("work on the GPU", func() bool { return calls("launch") > launches && calls("alloc") > calls("free") }))
-		_, err := s.access("acme").Jobs.Cancel(t.Context(), connect.NewRequest(&rppv1.CancelRequest{Id: id[:]}))
+		_, err := s.access("acme").Jobs.Cancel(t.Context(), &rppv1.CancelRequest{Id: id[:]})
 		s.must(err)
 		if <-ended == nil {
 			t.Fatal("a cancelled job has a proof")

@@ -11,7 +11,6 @@ import (
 	"regexp"
 	"time"
 
-	"connectrpc.com/connect"
 	"golang.org/x/sys/unix"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -28,7 +27,7 @@ func (s *sharing) submitCircuit(c *noiseCircuit, tenant string, delivery caller.
 	ctx, cancel := context.WithTimeout(s.t.Context(), 5*time.Minute)
 	s.t.Cleanup(cancel)
 	s.validator(tenant)
-	_, err := s.operator().Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}))
+	_, err := s.operator().Circuits.Configure(ctx, &rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}})
 	s.must(err)
 	r := caller.CircuitRequest{Statement: c.statement(0), Traces: make([]byte, c.size), Delivery: delivery}
 	r.Circuit, err = caller.NewCircuit(c.definition)

@@ -16,8 +16,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/health"
@@ -202,7 +200,7 @@ func TestMeasureBusyGPU(t *testing.T) {
 // joinCPU lets a GPU worker join a proof that the second worker has begun alone on its CPU. It returns the GPU's tasks.
 func (s *sharing) joinCPU(p *process, c *noiseCircuit, want []byte) (tasks uint64) {
 	s.only(2)
-	_, err := s.operator().Cluster.Drain(s.t.Context(), connect.NewRequest(&rppv1.DrainRequest{Node: p.name}))
+	_, err := s.operator().Cluster.Drain(s.t.Context(), &rppv1.DrainRequest{Node: p.name})
 	s.must(err)
 	s.must(os.WriteFile(filepath.Join(s.notes, "crawl"), nil, 0o600))
 	crawls := func() bool { _, err := os.Stat(filepath.Join(s.notes, "crawls")); return err == nil }

@@ -18,8 +18,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/test/poll"
@@ -42,7 +40,7 @@ func newHeavyFleet(t *testing.T, bin string, changes ...func(*config.Config)) *h
 	h := &heavyFleet{fleet: newFleetOf(ctx, t, bin, changes...), workers: map[string]*instance{}}
 	h.user = filepath.Join(h.dir, "user")
 	h.must(h.join(h.token(&rppv1.CreateTokenRequest{Role: "validator", Tenant: "acme"}), h.user, "user", ""))
-	_, err := h.operator.Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}))
+	_, err := h.operator.Circuits.Configure(ctx, &rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}})
 	h.must(err)
 	return h
 }
@@ -165,9 +163,9 @@ func (p *instance) writtenByChildren() (sum int64) {
 }
 
 func (h *heavyFleet) newJob() []byte {
-	list, err := h.operator.Jobs.List(h.ctx, connect.NewRequest(&rppv1.ListRequest{Tenant: "acme"}))
+	list, err := h.operator.Jobs.List(h.ctx, &rppv1.ListRequest{Tenant: "acme"})
 	h.must(err)
-	for _, j := range list.Msg.Jobs {
+	for _, j := range list.Jobs {
 		if !slices.ContainsFunc(h.known, func(id []byte) bool { return bytes.Equal(id, j.Id) }) {
 			h.known = append(h.known, j.Id)
 			return j.Id
@@ -177,9 +175,9 @@ func (h *heavyFleet) newJob() []byte {
 }
 
 func (h *heavyFleet) leases(id []byte) []*rppv1.Span {
-	resp, err := h.operator.Jobs.Get(h.ctx, connect.NewRequest(&rppv1.GetRequest{Id: id, Timeline: true}))
+	resp, err := h.operator.Jobs.Get(h.ctx, &rppv1.GetRequest{Id: id, Timeline: true})
 	h.must(err)
-	return slices.DeleteFunc(resp.Msg.Timeline.GetSpans(), func(s *rppv1.Span) bool { return s.Kind != "lease" })
+	return slices.DeleteFunc(resp.Timeline.GetSpans(), func(s *rppv1.Span) bool { return s.Kind != "lease" })
 }
 
 func named(leases []*rppv1.Span, role string) []*rppv1.Span {

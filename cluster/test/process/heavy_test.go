@@ -13,8 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/test/poll"
@@ -198,10 +196,10 @@ func TestHeavyFaultsGate(t *testing.T) {
 	h.prove(nil)
 	liar, err := os.ReadFile(filepath.Join(notes, "liar"))
 	h.must(err)
-	quarantine, err := h.operator.Cluster.ListQuarantine(h.ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{}))
+	quarantine, err := h.operator.Cluster.ListQuarantine(h.ctx, &rppv1.ListQuarantineRequest{})
 	h.must(err)
 	var blamed []string
-	for _, e := range quarantine.Msg.Entries {
+	for _, e := range quarantine.Entries {
 		blamed = append(blamed, e.Subject)
 	}
 	if len(blamed) != 1 || strconv.Itoa(h.workers[filepath.Dir(blamed[0])].cmd.Process.Pid) != string(liar) {

@@ -16,8 +16,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -86,27 +84,27 @@ func (r *rig) knocks(who string, certificates []tls.Certificate) {
 		digest := make([]byte, 32)
 		for name, call := range map[string]func(context.Context) error{
 			"submit": func(ctx context.Context) error {
-				_, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Witness: witness(16, 1), Tenant: tenants[0]}))
+				_, err := c.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: family, Witness: witness(16, 1), Tenant: tenants[0]})
 				return err
 			},
 			"status": func(ctx context.Context) error {
-				_, err := c.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+				_, err := c.Cluster.Status(ctx, &rppv1.StatusRequest{})
 				return err
 			},
 			"token": func(ctx context.Context) error {
-				_, err := c.Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: "voter"}))
+				_, err := c.Cluster.CreateToken(ctx, &rppv1.CreateTokenRequest{Role: "voter"})
 				return err
 			},
 			"chunk": func(ctx context.Context) error {
-				_, err := c.Peer.Chunk(ctx, connect.NewRequest(&internalv1.ChunkRequest{Digest: digest}))
+				_, err := c.Peer.Chunk(ctx, &internalv1.ChunkRequest{Digest: digest})
 				return err
 			},
 			"witness": func(ctx context.Context) error {
-				_, err := c.Peer.StoreWitness(ctx, connect.NewRequest(&internalv1.StoreWitnessRequest{Witness: []byte{1}, Digest: digest, Job: digest}))
+				_, err := c.Peer.StoreWitness(ctx, &internalv1.StoreWitnessRequest{Witness: []byte{1}, Digest: digest, Job: digest})
 				return err
 			},
 			"join": func(ctx context.Context) error {
-				_, err := c.Join.Join(ctx, connect.NewRequest(&internalv1.JoinRequest{Token: "rpp1-none", Name: "stranger"}))
+				_, err := c.Join.Join(ctx, &internalv1.JoinRequest{Token: "rpp1-none", Name: "stranger"})
 				return err
 			},
 		} {

@@ -12,8 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/shapetest"
@@ -23,16 +21,16 @@ import (
 )
 
 func (h *heavyFleet) drain(worker string, on bool) {
-	_, err := h.operator.Cluster.Drain(h.ctx, connect.NewRequest(&rppv1.DrainRequest{Node: worker, Undo: !on}))
+	_, err := h.operator.Cluster.Drain(h.ctx, &rppv1.DrainRequest{Node: worker, Undo: !on})
 	h.must(err)
 }
 
 // awaitProving waits until the job's first device has its traces, and returns when that was.
 func (h *heavyFleet) awaitProving(id []byte) time.Time {
 	poll.True(h.t, "a worker proves the job", func() bool {
-		resp, err := h.operator.Jobs.Get(h.ctx, connect.NewRequest(&rppv1.GetRequest{Id: id}))
+		resp, err := h.operator.Jobs.Get(h.ctx, &rppv1.GetRequest{Id: id})
 		h.must(err)
-		return resp.Msg.Job.State == rppv1.JobState_JOB_STATE_RUNNING
+		return resp.Job.State == rppv1.JobState_JOB_STATE_RUNNING
 	})
 	return time.Now()
 }
@@ -119,12 +117,12 @@ func TestJoinGate(t *testing.T) {
 			time.Sleep(2 * time.Second)
 			h.must(os.Remove(waits))
 		})
-		resp, err := h.operator.Jobs.Get(h.ctx, connect.NewRequest(&rppv1.GetRequest{Id: r.id, Timeline: true}))
+		resp, err := h.operator.Jobs.Get(h.ctx, &rppv1.GetRequest{Id: r.id, Timeline: true})
 		h.must(err)
-		if len(r.leases) != 3 || !slices.ContainsFunc(resp.Msg.Timeline.GetSpans(), func(s *rppv1.Span) bool {
+		if len(r.leases) != 3 || !slices.ContainsFunc(resp.Timeline.GetSpans(), func(s *rppv1.Span) bool {
 			return s.Device == "worker-3/0" && s.Reason == "stolen"
 		}) {
-			t.Errorf("with the flags %v, the third worker has stolen no shard: %v", flags, resp.Msg.Timeline)
+			t.Errorf("with the flags %v, the third worker has stolen no shard: %v", flags, resp.Timeline)
 		}
 	}
 	if log, err := os.ReadFile(filepath.Join(h.dir, "worker-3.log")); err != nil || bytes.Contains(log, []byte("traces received")) {

@@ -9,8 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/goldilocks/definition"
@@ -72,7 +70,7 @@ func TestLargeKeyGate(t *testing.T) {
 }
 
 func (h *heavyFleet) percentDone(id []byte) uint32 {
-	resp, err := h.operator.Jobs.Get(h.ctx, connect.NewRequest(&rppv1.GetRequest{Id: id}))
+	resp, err := h.operator.Jobs.Get(h.ctx, &rppv1.GetRequest{Id: id})
 	h.must(err)
-	return resp.Msg.Job.GetProgress().GetPercent()
+	return resp.Job.GetProgress().GetPercent()
 }

@@ -11,8 +11,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -192,11 +190,11 @@ func (c *client) submit(ctx context.Context, caller *caller.Caller, key string, 
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
 	defer cancel()
 	began := time.Now()
-	resp, err := caller.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Witness: body, IdempotencyKey: key}))
+	resp, err := caller.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: family, Witness: body, IdempotencyKey: key})
 	in := input{c.tenant + "/" + key, true}
 	if err == nil {
-		c.load.history.add(c.id, in, told(resp.Msg.Job), began)
-		return resp.Msg.Job, nil
+		c.load.history.add(c.id, in, told(resp.Job), began)
+		return resp.Job, nil
 	}
 	e := fault.Of(api.FromError(err))
 	if e.Kind == fault.Exhausted || e.Kind == fault.NoSpace {
@@ -219,11 +217,11 @@ func (c *client) get(ctx context.Context, key string) (output, bool) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
 	defer cancel()
 	began := time.Now()
-	resp, err := c.caller.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: key}))
+	resp, err := c.caller.Jobs.Get(ctx, &rppv1.GetRequest{IdempotencyKey: key})
 	var out output
 	switch {
 	case err == nil:
-		out = told(resp.Msg.Job)
+		out = told(resp.Job)
 	case fault.Is(api.FromError(err), fault.CodeNoJob):
 		out.absent = true
 	default:

@@ -6,8 +6,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
@@ -17,7 +15,7 @@ func (w *watched) backupIsOverdue() {
 	began := time.Now()
 	w.prometheus.raises(func() {
 		old := &rppv1.RecordBackupRequest{TakenMs: began.Add(-age).UnixMilli(), AllProofs: true}
-		_, err := w.operator.Cluster.RecordBackup(w.ctx, connect.NewRequest(old))
+		_, err := w.operator.Cluster.RecordBackup(w.ctx, old)
 		w.must(err)
 	}, "RppBackupOverdue")
 	wantAge := func(least time.Duration) {

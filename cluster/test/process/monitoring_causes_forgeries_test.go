@@ -10,8 +10,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
@@ -83,9 +81,9 @@ func (w *watched) filesAreForged() {
 	for _, forged := range [][]byte{
 		changed(func(f *container.File) { f.Proof[len(f.Proof)/2] ^= 1 }), changed(func(f *container.File) { f.Fingerprint[0] ^= 1 }), []byte("RPPBNDL\x01\x02"),
 	} {
-		resp, err := w.user.Jobs.Verify(w.ctx, connect.NewRequest(&rppv1.VerifyRequest{ProofFile: forged}))
+		resp, err := w.user.Jobs.Verify(w.ctx, &rppv1.VerifyRequest{ProofFile: forged})
 		w.must(err)
-		codes = append(codes, resp.Msg.Code)
+		codes = append(codes, resp.Code)
 	}
 	w.expect(
 		w.grows(tampered+`{tamper="proof"}`, 2), w.logs(2, "level=WARN", "tamper=proof"), w.grows(tampered+`{tamper="key"}`, 1), w.logs(1, "level=WARN", "tamper=key"),
@@ -142,9 +140,9 @@ func (w *watched) workerLies() {
 		w.grows(`rpp_cluster_lease_events_total{event="device-quarantined"}`, 1), w.logs(1, "scheduler decision", "kind=quarantine-device"),
 		w.is(w.leader(), `rpp_cluster_quarantined{kind="device"}`, 1),
 	)
-	resp, err := w.operator.Cluster.ListQuarantine(w.ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{}))
+	resp, err := w.operator.Cluster.ListQuarantine(w.ctx, &rppv1.ListQuarantineRequest{})
 	w.must(err)
-	w.operate("cluster", "quarantine", "lift", "device", resp.Msg.Entries[0].Subject)
+	w.operate("cluster", "quarantine", "lift", "device", resp.Entries[0].Subject)
 }
 
 // invalidProofIsReleased has all voters sign for a wrong proof. An incident then freezes the family, and finds the
@@ -194,7 +192,7 @@ func (w *watched) deleteProof(job *rppv1.Job, files map[*instance]string) {
 	for _, file := range files {
 		w.must(os.Remove(file))
 	}
-	_, err := w.callOnce(w.leader(), transport.TCP).Jobs.FetchProof(w.ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: job.Id}))
+	_, err := w.callOnce(w.leader(), transport.TCP).Jobs.FetchProof(w.ctx, &rppv1.FetchProofRequest{Id: job.Id})
 	if err == nil {
 		w.t.Fatal("a deleted proof was served")
 	}

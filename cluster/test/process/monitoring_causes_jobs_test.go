@@ -13,8 +13,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
@@ -77,15 +75,15 @@ func (w *watched) jobsAreProved() {
 }
 
 func (w *watched) storedBytes() float64 {
-	resp, err := w.operator.Tenants.List(w.ctx, connect.NewRequest(&rppv1.ListTenantsRequest{}))
+	resp, err := w.operator.Tenants.List(w.ctx, &rppv1.ListTenantsRequest{})
 	w.must(err)
-	return float64(resp.Msg.Tenants[0].StoredBytes)
+	return float64(resp.Tenants[0].StoredBytes)
 }
 
 func (w *watched) deviceSeconds() (total float64) {
-	resp, err := w.operator.Tenants.Usage(w.ctx, connect.NewRequest(&rppv1.UsageRequest{}))
+	resp, err := w.operator.Tenants.Usage(w.ctx, &rppv1.UsageRequest{})
 	w.must(err)
-	for _, row := range resp.Msg.Usage {
+	for _, row := range resp.Usage {
 		total += float64(row.DeviceMs) / 1000
 	}
 	return total

@@ -16,8 +16,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
@@ -251,11 +249,11 @@ func (w *watched) finish(id []byte) *rppv1.Job {
 }
 
 func (w *watched) fetch(id []byte) ([]byte, error) {
-	resp, err := w.user.Jobs.FetchProof(w.ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: id}))
+	resp, err := w.user.Jobs.FetchProof(w.ctx, &rppv1.FetchProofRequest{Id: id})
 	if err != nil {
 		return nil, err
 	}
-	return resp.Msg.ProofFile, nil
+	return resp.ProofFile, nil
 }
 
 // ownCircuit writes the files of a user's circuit with a new statement, and returns their name.

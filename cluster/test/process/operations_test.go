@@ -7,8 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
@@ -32,9 +30,9 @@ func operations(r *rig) {
 	for range 3 {
 		ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 		to := r.follower()
-		resp, err := r.operator().Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{Node: to.name}))
+		resp, err := r.operator().Cluster.TransferLeadership(ctx, &rppv1.TransferLeadershipRequest{Node: to.name})
 		cancel()
-		if err != nil || resp.Msg.Leader != to.name {
+		if err != nil || resp.Leader != to.name {
 			r.t.Errorf("handing leadership to %s: %v, %v", to.name, resp, api.FromError(err))
 		}
 		r.recovered("leadership handed over to %s", to.name)
@@ -59,7 +57,7 @@ func operations(r *rig) {
 func (r *rig) drain(p *process, undo bool) {
 	ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 	defer cancel()
-	if _, err := r.operator().Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: p.name, Undo: undo})); err != nil {
+	if _, err := r.operator().Cluster.Drain(ctx, &rppv1.DrainRequest{Node: p.name, Undo: undo}); err != nil {
 		r.t.Errorf("draining %s: %v", p.name, api.FromError(err))
 	}
 }

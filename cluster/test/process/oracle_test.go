@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"connectrpc.com/connect"
 	"github.com/zeebo/blake3"
 	"golang.org/x/sys/unix"
 
@@ -111,11 +110,11 @@ func (r *rig) checkJobs() (released []promise) {
 func (r *rig) reason(p promise) string {
 	ctx, cancel := context.WithTimeout(r.t.Context(), callTimeout)
 	defer cancel()
-	resp, err := r.access(p.tenant).Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: p.key}))
+	resp, err := r.access(p.tenant).Jobs.Get(ctx, &rppv1.GetRequest{IdempotencyKey: p.key})
 	if err != nil {
 		return err.Error()
 	}
-	return fmt.Sprintf("%s: %s; attempts %d; %s", resp.Msg.Job.Code, resp.Msg.Job.Reason, resp.Msg.Job.Attempts, resp.Msg.Job.Decision)
+	return fmt.Sprintf("%s: %s; attempts %d; %s", resp.Job.Code, resp.Job.Reason, resp.Job.Attempts, resp.Job.Decision)
 }
 
 // checkProofs fetches the proof of every job from every voter, and judges it by the
@@ -167,14 +166,14 @@ func (r *rig) fetch(v *process, p promise) ([]byte, error) {
 	}
 	ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 	defer cancel()
-	resp, err := r.accessAt(p.tenant, v).Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: id}))
+	resp, err := r.accessAt(p.tenant, v).Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: id})
 	if err != nil {
 		return nil, api.FromError(err)
 	}
-	if d := blake3.Sum256(resp.Msg.ProofFile); !bytes.Equal(d[:], resp.Msg.Digest) {
-		return nil, fmt.Errorf("the bytes are not of the digest %x that came with them", resp.Msg.Digest)
+	if d := blake3.Sum256(resp.ProofFile); !bytes.Equal(d[:], resp.Digest) {
+		return nil, fmt.Errorf("the bytes are not of the digest %x that came with them", resp.Digest)
 	}
-	return resp.Msg.ProofFile, nil
+	return resp.ProofFile, nil
 }
 
 // checkReleases asks whether each job was released once: the cluster counts releases, and
@@ -184,15 +183,15 @@ func (r *rig) checkReleases() {
 	defer cancel()
 	released := map[string]bool{}
 	for page := ""; ; {
-		resp, err := r.operator().Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{State: rppv1.JobState_JOB_STATE_RELEASED, Limit: 1000, Page: page}))
+		resp, err := r.operator().Jobs.List(ctx, &rppv1.ListRequest{State: rppv1.JobState_JOB_STATE_RELEASED, Limit: 1000, Page: page})
 		if err != nil {
 			r.t.Error(api.FromError(err))
 			return
 		}
-		for _, j := range resp.Msg.Jobs {
+		for _, j := range resp.Jobs {
 			released[hex.EncodeToString(j.Id)] = true
 		}
-		if page = resp.Msg.NextPage; page == "" {
+		if page = resp.NextPage; page == "" {
 			break
 		}
 	}

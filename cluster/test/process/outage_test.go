@@ -15,8 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/merkle"
@@ -37,7 +35,7 @@ func TestOutageGate(t *testing.T) {
 	f := newFleet(ctx, t)
 	circuit, user, base := newNoiseCircuit(t, 8, merkle.Keccak), filepath.Join(f.dir, "user"), filepath.Join(f.dir, "job")
 	f.must(f.join(f.token(&rppv1.CreateTokenRequest{Role: "validator", Tenant: "acme"}), user, "user", ""))
-	_, err := f.operator.Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}))
+	_, err := f.operator.Circuits.Configure(ctx, &rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}})
 	f.must(err)
 	s, data := f.newSlot("worker"), filepath.Join(f.dir, "worker")
 	f.must(f.configure(s, data))

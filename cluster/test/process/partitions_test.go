@@ -13,8 +13,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/datadir"
@@ -48,7 +46,7 @@ func (r *rig) acceptsNothing(p *process) {
 	ctx, cancel := context.WithTimeout(r.t.Context(), 2*time.Second)
 	defer cancel()
 	body := witness(r.load.size, r.random.Uint64())
-	_, err := r.accessAt(tenants[0], p).Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Witness: body}))
+	_, err := r.accessAt(tenants[0], p).Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: family, Witness: body})
 	switch e := fault.Of(api.FromError(err)); {
 	case err == nil:
 		r.tally.count(&r.tally.wrong)

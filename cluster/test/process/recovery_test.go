@@ -8,8 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
@@ -46,7 +44,7 @@ func (r *rig) recoveredSince(since time.Time, what string, args ...any) time.Dur
 	body := witness(r.load.size, 1)
 	for time.Since(since) < waitTimeout {
 		ctx, cancel := context.WithTimeout(r.t.Context(), probeTimeout+time.Since(since)/10)
-		_, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Witness: body, IdempotencyKey: "probe"}))
+		_, err := c.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: family, Witness: body, IdempotencyKey: "probe"})
 		cancel()
 		if err == nil {
 			took := time.Since(since)

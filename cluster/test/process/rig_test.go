@@ -17,7 +17,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
 	"golang.org/x/sys/unix"
 
 	"rpp-node/cluster/api"
@@ -224,9 +223,9 @@ func (r *rig) token(role identity.Role, tenant string) (string, error) {
 	defer cancel()
 	var last error
 	for ctx.Err() == nil { // making one is not repeated by the client: it might make two
-		resp, err := r.operator().Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: role.String(), Tenant: tenant}))
+		resp, err := r.operator().Cluster.CreateToken(ctx, &rppv1.CreateTokenRequest{Role: role.String(), Tenant: tenant})
 		if err == nil {
-			return resp.Msg.Token, nil
+			return resp.Token, nil
 		}
 		last = api.FromError(err)
 		time.Sleep(100 * time.Millisecond)
@@ -285,11 +284,11 @@ func (r *rig) validator(tenant string) {
 func (r *rig) clusterStatus() (*rppv1.StatusResponse, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	resp, err := r.operator().Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+	resp, err := r.operator().Cluster.Status(ctx, &rppv1.StatusRequest{})
 	if err != nil {
 		return nil, api.FromError(err)
 	}
-	return resp.Msg, nil
+	return resp, nil
 }
 
 // operator is the operator's access.

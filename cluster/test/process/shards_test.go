@@ -15,8 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/prover/circuit"
@@ -114,17 +112,17 @@ func (s *sharing) only(count int) {
 	}
 	s.must(s.awaitWhole())
 	for i, p := range s.workers() {
-		_, err := s.operator().Cluster.Drain(s.t.Context(), connect.NewRequest(&rppv1.DrainRequest{Node: p.name, Undo: i < count}))
+		_, err := s.operator().Cluster.Drain(s.t.Context(), &rppv1.DrainRequest{Node: p.name, Undo: i < count})
 		s.must(err)
 	}
 }
 
 // leases are those of a job so far, by role.
 func (s *sharing) leases(id []byte) map[string][]*rppv1.Span {
-	resp, err := s.access("acme").Jobs.Get(s.t.Context(), connect.NewRequest(&rppv1.GetRequest{Id: id, Timeline: true}))
+	resp, err := s.access("acme").Jobs.Get(s.t.Context(), &rppv1.GetRequest{Id: id, Timeline: true})
 	s.must(err)
 	all := map[string][]*rppv1.Span{}
-	for _, span := range resp.Msg.Timeline.GetSpans() {
+	for _, span := range resp.Timeline.GetSpans() {
 		if span.Kind == "lease" {
 			all[span.Name] = append(all[span.Name], span)
 		}
@@ -151,9 +149,9 @@ func (s *sharing) prove(family string, meanwhile func(id []byte)) (id []byte) {
 	ctx, cancel := context.WithTimeout(s.t.Context(), waitTimeout)
 	defer cancel()
 	c := s.access("acme")
-	resp, err := c.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: family, Hash: s.hash.String(), Witness: w.Binary()}))
+	resp, err := c.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: family, Hash: s.hash.String(), Witness: w.Binary()})
 	s.must(err)
-	if id = resp.Msg.Job.Id; meanwhile != nil {
+	if id = resp.Job.Id; meanwhile != nil {
 		meanwhile(id)
 	}
 	job, err := c.Watch(ctx, [32]byte(id), func(*rppv1.Job) error { return nil })
@@ -247,10 +245,10 @@ func (s *sharing) loseLate() {
 		s.t.Fatalf("after two late losses, no helper has taken over: %v", leases)
 	}
 	takeover := max(leases["conduct"][0].StartUs, leases["conduct"][1].StartUs)
-	resp, err := s.access("acme").Jobs.Get(s.t.Context(), connect.NewRequest(&rppv1.GetRequest{Id: id, Timeline: true}))
+	resp, err := s.access("acme").Jobs.Get(s.t.Context(), &rppv1.GetRequest{Id: id, Timeline: true})
 	s.must(err)
 	steps := map[string]int{} // the shards in the successor's journal
-	for _, span := range resp.Msg.Timeline.GetSpans() {
+	for _, span := range resp.Timeline.GetSpans() {
 		if span.StartUs >= takeover { // The killed coordinator has reported its steps while it ran.
 			steps[span.Name] += len(span.Shards)
 		}
@@ -264,9 +262,9 @@ func (s *sharing) loseLate() {
 }
 
 func (s *sharing) quarantined() []*rppv1.QuarantineEntry {
-	resp, err := s.operator().Cluster.ListQuarantine(s.t.Context(), connect.NewRequest(&rppv1.ListQuarantineRequest{}))
+	resp, err := s.operator().Cluster.ListQuarantine(s.t.Context(), &rppv1.ListQuarantineRequest{})
 	s.must(err)
-	return resp.Msg.Entries
+	return resp.Entries
 }
 
 // lie has a helper make a false row. It must be blamed, and nobody else.
@@ -276,7 +274,7 @@ func (s *sharing) lie() {
 	liar := s.first(s.prove("pruning", nil), "help").Device
 	s.n.flips++
 	s.must(s.await("a device in quarantine", func() bool { return len(s.quarantined()) > 0 }))
-	_, err := s.operator().Cluster.LiftQuarantine(s.t.Context(), connect.NewRequest(&rppv1.LiftQuarantineRequest{Kind: "device", Subject: liar}))
+	_, err := s.operator().Cluster.LiftQuarantine(s.t.Context(), &rppv1.LiftQuarantineRequest{Kind: "device", Subject: liar})
 	s.must(err)
 }
 

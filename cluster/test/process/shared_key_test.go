@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"testing"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/split"
@@ -16,10 +14,10 @@ import (
 
 // shardsOf returns the shards for which a job's timeline has a step with this name.
 func (h *heavyFleet) shardsOf(id []byte, step string) map[uint32]bool {
-	resp, err := h.operator.Jobs.Get(h.ctx, connect.NewRequest(&rppv1.GetRequest{Id: id, Timeline: true}))
+	resp, err := h.operator.Jobs.Get(h.ctx, &rppv1.GetRequest{Id: id, Timeline: true})
 	h.must(err)
 	shards := map[uint32]bool{}
-	for _, span := range named(resp.Msg.Timeline.GetSpans(), step) {
+	for _, span := range named(resp.Timeline.GetSpans(), step) {
 		for _, shard := range span.Shards {
 			shards[shard] = true
 		}

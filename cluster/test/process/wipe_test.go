@@ -9,8 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/identity"
@@ -26,7 +24,7 @@ func (r *rig) rejoin(p *process) error {
 	}
 	ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 	defer cancel()
-	if _, err := r.operator().Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: p.name})); err != nil {
+	if _, err := r.operator().Cluster.Remove(ctx, &rppv1.RemoveRequest{Node: p.name}); err != nil {
 		return fmt.Errorf("removing %s: %w", p.name, api.FromError(err))
 	}
 	if err := r.configure(p); err != nil {
@@ -49,18 +47,18 @@ func (r *rig) covered(p *process) error {
 	err := r.await("every key on "+p.name, func() bool {
 		ctx, cancel := context.WithTimeout(r.t.Context(), time.Minute)
 		defer cancel()
-		resp, err := r.operator().Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
+		resp, err := r.operator().Keys.Coverage(ctx, &rppv1.CoverageRequest{})
 		if err != nil {
 			last = err.Error()
 			return false
 		}
-		for _, k := range resp.Msg.Keys {
+		for _, k := range resp.Keys {
 			if k.Nodes[p.name] != "ready" {
 				last = fmt.Sprint(k.Variant, " ", k.Nodes)
 				return false
 			}
 		}
-		return len(resp.Msg.Keys) > 0
+		return len(resp.Keys) > 0
 	})
 	if err != nil {
 		return fmt.Errorf("%w: %s", err, last)
@@ -74,7 +72,7 @@ func wipe(r *rig) {
 	r.start(4)
 	ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 	defer cancel()
-	if _, err := r.operator().Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Wait: true})); err != nil {
+	if _, err := r.operator().Keys.Preload(ctx, &rppv1.PreloadRequest{Wait: true}); err != nil {
 		r.t.Errorf("preload: %v", api.FromError(err))
 	}
 	for _, p := range []*process{r.worker(), r.follower(), r.leader()} {

@@ -25,7 +25,12 @@ const (
 	module = "rpp-node/cluster/api/" + root
 )
 
-var plugins = []string{"protoc-gen-go", "protoc-gen-connect-go"}
+// plugins maps each plugin to its options. With "simple", calls take and return plain messages. Go would otherwise
+// compile connect's generic wrappers again in every package that can reach a client.
+var plugins = map[string]string{
+	"protoc-gen-go":         "module=" + module,
+	"protoc-gen-connect-go": "module=" + module + ",simple",
+}
 
 func main() {
 	if err := generate(); err != nil {
@@ -50,7 +55,7 @@ func generate() error {
 	for _, f := range files {
 		all = append(all, protodesc.ToFileDescriptorProto(protoreflect.FileDescriptor(f)))
 	}
-	for _, plugin := range plugins {
+	for plugin := range plugins {
 		if err := run(plugin, names, all); err != nil {
 			return fmt.Errorf("%s: %w", plugin, err)
 		}
@@ -75,7 +80,7 @@ func protoFileNames() ([]string, error) {
 func run(plugin string, names []string, files []*descriptorpb.FileDescriptorProto) error {
 	request, err := proto.Marshal(&pluginpb.CodeGeneratorRequest{
 		FileToGenerate: names,
-		Parameter:      proto.String("module=" + module),
+		Parameter:      proto.String(plugins[plugin]),
 		ProtoFile:      files,
 	})
 	if err != nil {

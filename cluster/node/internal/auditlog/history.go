@@ -7,8 +7,6 @@ import (
 	"slices"
 	"sync"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -103,18 +101,18 @@ func (h *History) copyPage(ctx context.Context, voter fsm.NodeID) (more bool, _ 
 	defer cancel()
 	log := h.rec.Stores.Audit
 	seen := log.Copied(voter)
-	resp, err := client.Peer.ReadHistory(ctx, connect.NewRequest(&internalv1.ReadHistoryRequest{Sequence: seen.Sequence, Digest: seen.Digest[:]}))
+	resp, err := client.Peer.ReadHistory(ctx, &internalv1.ReadHistoryRequest{Sequence: seen.Sequence, Digest: seen.Digest[:]})
 	if err != nil {
 		return false, err
 	}
-	next := headOf(resp.Msg.Sequence, resp.Msg.Digest)
+	next := headOf(resp.Sequence, resp.Digest)
 	if next == seen {
 		return false, nil
 	}
-	if err := h.store(resp.Msg.Records); err != nil && !errors.Is(err, audit.ErrEvent) {
+	if err := h.store(resp.Records); err != nil && !errors.Is(err, audit.ErrEvent) {
 		return false, err
 	}
-	return resp.Msg.More, log.SetCopied(voter, next)
+	return resp.More, log.SetCopied(voter, next)
 }
 
 func (h *History) store(records [][]byte) error {

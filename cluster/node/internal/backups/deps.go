@@ -3,8 +3,8 @@ package backups
 import (
 	"context"
 
+	"rpp-node/cluster/api"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/store/artifact"
 )
 
@@ -16,7 +16,7 @@ type Authority interface {
 
 // Peers is the part of peers.Pool that this package uses.
 type Peers interface {
-	Of(id fsm.NodeID) (*peerapi.Client, bool)
+	Of(id fsm.NodeID) (*api.Client, bool)
 }
 
 // Replica is the part of replica.Replica that this package uses.

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -127,14 +125,14 @@ func (bs *Service) keepOn(ctx context.Context, voter fsm.NodeID, req *internalv1
 	if !ok {
 		return nil, fault.New(fault.CodeNoMember, "voter %s has no address", voter)
 	}
-	resp, err := client.Peer.KeepFiles(ctx, connect.NewRequest(req))
+	resp, err := client.Peer.KeepFiles(ctx, req)
 	if err != nil {
 		return nil, api.FromError(err)
 	}
-	if len(resp.Msg.Stored) != len(req.Digests) {
-		return nil, fault.New(fault.CodeField, "voter %s answered for %d of %d files", voter, len(resp.Msg.Stored), len(req.Digests))
+	if len(resp.Stored) != len(req.Digests) {
+		return nil, fault.New(fault.CodeField, "voter %s answered for %d of %d files", voter, len(resp.Stored), len(req.Digests))
 	}
-	return resp.Msg.Stored, nil
+	return resp.Stored, nil
 }
 
 // goneFiles returns the files of a backup's state that no voter has. This leader need not belong to the majority that

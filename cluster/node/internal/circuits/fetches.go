@@ -5,8 +5,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
@@ -103,7 +101,7 @@ func (f *Fetches) send(ctx context.Context, req *internalv1.NoteFetchedRequest) 
 	if f.view.Leading() {
 		_, err = f.NoteFetched(ctx, api.Caller{}, req)
 	} else {
-		_, err = f.peers.Leader().Peer.NoteFetched(ctx, connect.NewRequest(req))
+		_, err = f.peers.Leader().Peer.NoteFetched(ctx, req)
 	}
 	return err
 }

@@ -37,7 +37,12 @@ func (s sessions) Session(ctx context.Context) (worker.Stream, error) {
 		return nil, err
 	}
 	ctx, opened.cancel = context.WithCancel(ctx)
-	opened.stream = client.Workers.Session(ctx)
+	stream, err := client.Workers.Session(ctx)
+	if err != nil {
+		opened.cancel()
+		return nil, opened.failed(err)
+	}
+	opened.stream = stream
 	return pacing.NewWorkerEnd(opened, opened.Close, time.Now), nil
 }
 
@@ -45,7 +50,7 @@ func (s sessions) Session(ctx context.Context) (worker.Stream, error) {
 type session struct {
 	dh     *Host
 	turn   uint64
-	stream *connect.BidiStreamForClient[internalv1.WorkerMessage, internalv1.LeaderMessage]
+	stream *connect.BidiStreamForClientSimple[internalv1.WorkerMessage, internalv1.LeaderMessage]
 	cancel context.CancelFunc
 }
 

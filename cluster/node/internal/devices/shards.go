@@ -11,7 +11,6 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/pieces"
 	"rpp-node/cluster/transport"
 	"rpp-node/cluster/worker"
 )
@@ -38,23 +37,27 @@ func (h helpers) OpenLink(ctx context.Context, to *internalv1.Seat) (worker.Link
 		return nil, api.FromError(err)
 	}
 	open, cancel := context.WithCancel(h.dh.Tasks.Context())
-	return &link{BidiStreamForClient: client.Shards.Conduct(open), cancel: cancel}, nil
+	stream, err := client.Shards.Conduct(open)
+	if err != nil {
+		cancel()
+		return nil, api.FromError(err)
+	}
+	return &link{BidiStreamForClientSimple: stream, cancel: cancel}, nil
 }
 
 // link is a coordinator's end of a stream to a helper.
 type link struct {
-	*connect.BidiStreamForClient[internalv1.Piece, internalv1.Piece]
+	*connect.BidiStreamForClientSimple[internalv1.Piece, internalv1.Piece]
 	cancel  context.CancelFunc
 	closed  sync.Once
-	reading sync.Mutex      // connect forbids Receive and CloseResponse at the same time
-	pieces  pieces.Receiver // guarded by reading
+	reading sync.Mutex // connect forbids Receive and CloseResponse at the same time
 }
 
-// Receive returns the next piece from the helper.
+// Receive returns the next piece from the helper. Its data is reused (see pieces.ReuseBuffers).
 func (l *link) Receive() (*internalv1.Piece, error) {
 	l.reading.Lock()
 	defer l.reading.Unlock()
-	m, err := l.pieces.Receive(l.BidiStreamForClient)
+	m, err := l.BidiStreamForClientSimple.Receive()
 	if err != nil {
 		return nil, api.FromError(err)
 	}

@@ -4,8 +4,6 @@ import (
 	"context"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
@@ -34,11 +32,11 @@ func (js *Service) timelineOf(ctx context.Context, j *fsm.Job) *rppv1.Timeline {
 			continue
 		}
 		asking, cancel := context.WithTimeout(ctx, stretch.Timeout(timelineTimeout))
-		resp, err := c.Peer.Timeline(asking, connect.NewRequest(&internalv1.TimelineRequest{Job: j.ID[:]}))
+		resp, err := c.Peer.Timeline(asking, &internalv1.TimelineRequest{Job: j.ID[:]})
 		if cancel(); err != nil {
 			continue
 		}
-		if t, err := timeline.Decode(resp.Msg.Timeline); err == nil {
+		if t, err := timeline.Decode(resp.Timeline); err == nil {
 			return t
 		}
 	}

@@ -8,8 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -94,7 +92,7 @@ func (ln *Links) probe(ctx context.Context, m *fsm.Member, padding []byte) bool 
 	client := ln.Peers.At("probe-"+m.ID.String(), m.APIAddress, transport.WantNode(identity.NodeID(m.ID)))
 	ctx = api.WithStallLimit(ctx, api.StallLimit{After: stretch.Timeout(probeTimeout)})
 	digest := ln.View.Trust().Digest()
-	_, err := client.Peer.ReadTrust(ctx, connect.NewRequest(&internalv1.ReadTrustRequest{Digest: digest[:], Padding: padding}))
+	_, err := client.Peer.ReadTrust(ctx, &internalv1.ReadTrustRequest{Digest: digest[:], Padding: padding})
 	if err == nil {
 		return true
 	}

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"sync"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -220,7 +218,7 @@ func (rot *Rotator) stepOnAll(ctx context.Context, req *internalv1.GossipKeyRequ
 			return nodes, fault.New(fault.CodeKeyring, "node %s has no address", m.Name)
 		}
 		call, cancel := context.WithTimeout(ctx, stretch.Timeout(applyTimeout))
-		_, err := c.Peer.GossipKey(call, connect.NewRequest(req))
+		_, err := c.Peer.GossipKey(call, req)
 		cancel()
 		missedInstall := m.Role == fsm.RoleWorker && req.Step != stepInstall && fault.Is(err, fault.CodeKeyring)
 		if err != nil && !missedInstall && !rot.Manager.OnlyDialsOut(ctx, m) {

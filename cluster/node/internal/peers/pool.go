@@ -9,7 +9,6 @@ import (
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/lifecycle"
-	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/view"
 	"rpp-node/cluster/transport"
@@ -26,10 +25,10 @@ type Pool struct {
 	Listener *transport.Listener
 	View     *view.View
 
-	leader *peerapi.Client // set by Open
+	leader *api.Client // set by Open
 
 	mu      sync.Mutex
-	clients map[string]*peerapi.Client // guarded by mu
+	clients map[string]*api.Client // guarded by mu
 }
 
 // maxPeers limits the cached clients. At the limit, all clients are dropped and created again on demand.
@@ -38,7 +37,7 @@ const maxPeers = 256
 // Open makes the client that follows the leader.
 func (pl *Pool) Open() {
 	h := pl.Dialer.HTTPClient(transport.WantRole(identity.Voter))
-	pl.leader = peerapi.New(api.ClientConfig{HTTP: h, Addresses: pl.View.VoterAddresses(), Rand: pl.Self.NewRand()})
+	pl.leader = api.NewClient(api.ClientConfig{HTTP: h, Addresses: pl.View.VoterAddresses(), Rand: pl.Self.NewRand()})
 }
 
 // Close closes the idle connections of all clients.
@@ -52,7 +51,7 @@ func (pl *Pool) Close() error {
 
 // Leader returns the client that calls the current leader.
 // Get the client again for each call, because it then has the addresses that the node knows at that time.
-func (pl *Pool) Leader() *peerapi.Client {
+func (pl *Pool) Leader() *api.Client {
 	addresses := pl.VoterHints()
 	// The client keeps the address that has answered, unless Raft knows better.
 	if _, leader := pl.View.RaftLeader(); leader != "" || pl.leader.Address() == "" {
@@ -65,7 +64,7 @@ func (pl *Pool) Leader() *peerapi.Client {
 
 // At returns a client for one address. want checks the certificate that is shown there, and name
 // tells that check apart from others for the same address.
-func (pl *Pool) At(name, address string, want transport.Want) *peerapi.Client {
+func (pl *Pool) At(name, address string, want transport.Want) *api.Client {
 	pl.mu.Lock()
 	defer pl.mu.Unlock()
 	key := name + "@" + address
@@ -76,22 +75,22 @@ func (pl *Pool) At(name, address string, want transport.Want) *peerapi.Client {
 		pl.drop()
 	}
 	h := pl.Dialer.HTTPClient(want)
-	c := peerapi.New(api.ClientConfig{HTTP: h, Addresses: []string{address}, Rand: pl.Self.NewRand(), Once: true})
+	c := api.NewClient(api.ClientConfig{HTTP: h, Addresses: []string{address}, Rand: pl.Self.NewRand(), Once: true})
 	pl.clients[key] = c
 	return c
 }
 
 // VoterAt returns a client for the voter at an address. It refuses a worker's certificate.
-func (pl *Pool) VoterAt(address string) *peerapi.Client {
+func (pl *Pool) VoterAt(address string) *api.Client {
 	return pl.At("voter", address, transport.WantRole(identity.Voter))
 }
 
 // AnyAt returns a client for any node at an address. Use it only for data that is checked by its digest.
-func (pl *Pool) AnyAt(address string) *peerapi.Client { return pl.At("any", address, nil) }
+func (pl *Pool) AnyAt(address string) *api.Client { return pl.At("any", address, nil) }
 
 // Of returns a client for one member, at its address in the replicated state. It returns false if
 // the state has no address for the member.
-func (pl *Pool) Of(id fsm.NodeID) (*peerapi.Client, bool) {
+func (pl *Pool) Of(id fsm.NodeID) (*api.Client, bool) {
 	address := pl.View.APIAddressOf(id)
 	if address == "" {
 		return nil, false
@@ -117,5 +116,5 @@ func (pl *Pool) drop() {
 	for _, c := range pl.clients {
 		c.CloseIdleConnections()
 	}
-	pl.clients = map[string]*peerapi.Client{}
+	pl.clients = map[string]*api.Client{}
 }

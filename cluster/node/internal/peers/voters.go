@@ -4,8 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"connectrpc.com/connect"
-
+	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -63,7 +62,7 @@ func (pl *Pool) LeadersIndex(ctx context.Context) (uint64, bool) {
 	if address == "" || address == pl.Self.APIAddress {
 		return 0, false
 	}
-	resp, err := pl.VoterAt(address).Peer.ReadIndex(ctx, connect.NewRequest(&internalv1.ReadIndexRequest{}))
+	resp, err := pl.VoterAt(address).Peer.ReadIndex(ctx, &internalv1.ReadIndexRequest{})
 	if fault.Is(err, fault.CodeVersion) {
 		status, ok := pl.AskLeader(ctx)
 		return status.GetCommitIndex(), ok
@@ -71,7 +70,7 @@ func (pl *Pool) LeadersIndex(ctx context.Context) (uint64, bool) {
 	if err != nil {
 		return 0, false
 	}
-	return resp.Msg.Index, true
+	return resp.Index, true
 }
 
 // AskLeader asks the leader for its status, without retries. It returns false if it gets no answer from a leader.
@@ -82,11 +81,9 @@ func (pl *Pool) AskLeader(ctx context.Context) (*rppv1.StatusResponse, bool) {
 	if address == "" || address == pl.Self.APIAddress {
 		return nil, false
 	}
-	req := connect.NewRequest(&rppv1.StatusRequest{})
-	req.Header().Set(redact.Header, "1")
-	resp, err := pl.VoterAt(address).Cluster.Status(ctx, req)
-	if err != nil || resp.Msg.Leader != resp.Msg.Node {
+	resp, err := pl.VoterAt(address).Cluster.Status(api.WithHeader(ctx, redact.Header, "1"), &rppv1.StatusRequest{})
+	if err != nil || resp.Leader != resp.Node {
 		return nil, false
 	}
-	return resp.Msg, true
+	return resp, true
 }

@@ -5,8 +5,6 @@ import (
 	"crypto/x509"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
@@ -101,14 +99,14 @@ func (auth *Authority) fetchIssuer(ctx context.Context, voter fsm.NodeID) (*iden
 	}
 	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
 	defer cancel()
-	resp, err := c.Peer.RenewIssuer(ctx, connect.NewRequest(&internalv1.RenewIssuerRequest{Csr: csr}))
+	resp, err := c.Peer.RenewIssuer(ctx, &internalv1.RenewIssuerRequest{Csr: csr})
 	if err != nil {
 		return nil, nil, err
 	}
-	chain, roots, err := certs.ParseAnswer(resp.Msg.Chain, resp.Msg.Roots)
+	chain, roots, err := certs.ParseAnswer(resp.Chain, resp.Roots)
 	if err != nil {
 		return nil, nil, err
 	}
-	key = certs.IssuerKey(resp.Msg.Key, key)
+	key = certs.IssuerKey(resp.Key, key)
 	return certs.SignedIssuer(auth.Self.Cluster, key, chain, auth.Keeper.Current().Roots(), roots, auth.Self.Now, auth.Self.Rand)
 }

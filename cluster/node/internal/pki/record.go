@@ -5,12 +5,9 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/cluster/internal/trust"
 	"rpp-node/cluster/transport"
 )
@@ -64,15 +61,15 @@ func (auth *Authority) fetchTrust(ctx context.Context) {
 		if address == auth.Self.APIAddress {
 			continue
 		}
-		client := peerapi.New(api.ClientConfig{HTTP: http, Addresses: []string{address}, Rand: auth.Self.NewRand(), Once: true})
+		client := api.NewClient(api.ClientConfig{HTTP: http, Addresses: []string{address}, Rand: auth.Self.NewRand(), Once: true})
 		asking.Go(func() {
-			resp, err := client.Peer.ReadTrust(ctx, connect.NewRequest(&internalv1.ReadTrustRequest{Digest: digest[:]}))
+			resp, err := client.Peer.ReadTrust(ctx, &internalv1.ReadTrustRequest{Digest: digest[:]})
 			if err != nil {
 				return
 			}
 			reached.Store(true)
-			if resp.Msg.Record != nil {
-				auth.View.OfferTrust(trust.New(resp.Msg.Record))
+			if resp.Record != nil {
+				auth.View.OfferTrust(trust.New(resp.Record))
 			}
 		})
 	}

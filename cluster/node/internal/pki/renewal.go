@@ -7,8 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -57,11 +55,11 @@ func (r renewer) Renew(ctx context.Context, csr []byte) (chain, roots []*x509.Ce
 		}
 	}
 	return firstCertificate(ctx, voters, func(ctx context.Context, address string) (chain, roots []*x509.Certificate, err error) {
-		resp, err := auth.Peers.VoterAt(address).Peer.Renew(ctx, connect.NewRequest(&internalv1.RenewRequest{Csr: csr}))
+		resp, err := auth.Peers.VoterAt(address).Peer.Renew(ctx, &internalv1.RenewRequest{Csr: csr})
 		if err != nil {
 			return nil, nil, api.FromError(err)
 		}
-		if chain, roots, err = certs.ParseAnswer(resp.Msg.Chain, resp.Msg.Roots); err == nil {
+		if chain, roots, err = certs.ParseAnswer(resp.Chain, resp.Roots); err == nil {
 			_, err = auth.Keeper.Answered(chain, roots)
 		}
 		return chain, roots, err

@@ -4,8 +4,6 @@ import (
 	"context"
 	"sync"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -52,7 +50,7 @@ func (auth *Authority) offerToVoters(ctx context.Context) (spread, error) {
 			answers[i] = view.ErrNoAddress
 			continue
 		}
-		offering.Go(func() { _, answers[i] = c.Peer.OfferIssuer(ctx, connect.NewRequest(&internalv1.OfferIssuerRequest{})) })
+		offering.Go(func() { _, answers[i] = c.Peer.OfferIssuer(ctx, &internalv1.OfferIssuerRequest{}) })
 	}
 	offering.Wait()
 	return spreadOf(answers)
@@ -131,10 +129,10 @@ func (auth *Authority) IssuerFor(ctx context.Context, id fsm.NodeID, csr []byte)
 			continue
 		}
 		ctx, cancel := context.WithTimeout(ctx, issuerSignTimeout)
-		resp, failed := c.Peer.RenewIssuer(ctx, connect.NewRequest(&internalv1.RenewIssuerRequest{Csr: csr, Owner: id[:]}))
+		resp, failed := c.Peer.RenewIssuer(ctx, &internalv1.RenewIssuerRequest{Csr: csr, Owner: id[:]})
 		cancel()
 		if failed == nil {
-			return resp.Msg.Chain, nil
+			return resp.Chain, nil
 		}
 	}
 	return nil, err

@@ -7,8 +7,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -88,11 +86,11 @@ func (p *Profiler) fetch(ctx context.Context, node string, req *rppv1.ProfileReq
 	}
 	ctx, cancel := context.WithTimeout(ctx, durationOf(req)+nodeTimeout)
 	defer cancel()
-	resp, err := client.Peer.TakeProfile(ctx, connect.NewRequest(req))
+	resp, err := client.Peer.TakeProfile(ctx, req)
 	if err != nil {
 		return nil, explain(err, m.Name)
 	}
-	return resp.Msg, nil
+	return resp, nil
 }
 
 // explain turns the error of a call to a node into an error for the operator. The result does not wrap err, because

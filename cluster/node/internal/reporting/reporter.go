@@ -6,8 +6,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -16,7 +14,6 @@ import (
 	"rpp-node/cluster/hosts"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/lifecycle"
-	"rpp-node/cluster/internal/peerapi"
 	"rpp-node/cluster/internal/settings"
 	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/keys"
@@ -120,13 +117,13 @@ func (rp *Reporter) checkRemoved(ctx context.Context) error {
 	}
 	http := transport.NewDialer(transport.DialerConfig{Base: rp.Self.Dial, Now: rp.Self.Now, Verifier: rp.Trust}).HTTPClient(transport.WantRole(identity.Voter))
 	defer http.CloseIdleConnections()
-	client := peerapi.New(api.ClientConfig{HTTP: http, Addresses: t.Seeds, Rand: rp.Self.NewRand()})
+	client := api.NewClient(api.ClientConfig{HTTP: http, Addresses: t.Seeds, Rand: rp.Self.NewRand()})
 	ctx, cancel := context.WithTimeout(ctx, Interval)
 	defer cancel()
-	_, err = client.Join.Join(ctx, connect.NewRequest(&internalv1.JoinRequest{
+	_, err = client.Join.Join(ctx, &internalv1.JoinRequest{
 		Token: t.Text(), Csr: csr, IssuerCsr: csr, Name: rp.Self.Name, ApiAddress: rp.Self.APIAddress, GossipAddress: rp.Self.GossipAddress, Version: rp.Self.Version,
 		Standing: true,
-	}))
+	})
 	if fault.Is(api.FromError(err), fault.CodeRetired) {
 		return fault.New(fault.CodeRetired, "%s is no longer a member of cluster %s: the leader removes pool workers that have shut down or are unreachable", rp.Self.Name, rp.Self.Cluster)
 	}
@@ -171,7 +168,7 @@ func (rp *Reporter) send(ctx context.Context) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(Interval))
 	defer cancel()
-	resp, err := rp.Peers.Leader().Peer.Report(ctx, connect.NewRequest(req))
+	resp, err := rp.Peers.Leader().Peer.Report(ctx, req)
 	if err != nil {
 		rp.Self.Log.Debug("report", "error", err)
 		if e := api.FromError(err); fault.Is(e, fault.CodeTwin) {
@@ -181,21 +178,21 @@ func (rp *Reporter) send(ctx context.Context) bool {
 		return false
 	}
 	if rp.Self.Role == identity.Worker {
-		rp.View.AdoptTrust(record, record.Answered(resp.Msg))
-		rp.learn(resp.Msg)
+		rp.View.AdoptTrust(record, record.Answered(resp))
+		rp.learn(resp)
 	}
-	rp.Settings.Learn(settings.Applied{Values: settings.Values(resp.Msg.Settings).Valid(), Overridden: resp.Msg.OverriddenSettings})
+	rp.Settings.Learn(settings.Applied{Values: settings.Values(resp.Settings).Valid(), Overridden: resp.OverriddenSettings})
 	anchor := &audit.Head{} // The node may have no anchor yet.
-	if len(resp.Msg.AuditHead) == 32 {
-		anchor = &audit.Head{Sequence: resp.Msg.AuditSequence, Digest: audit.Digest(resp.Msg.AuditHead)}
+	if len(resp.AuditHead) == 32 {
+		anchor = &audit.Head{Sequence: resp.AuditSequence, Digest: audit.Digest(resp.AuditHead)}
 	}
 	rp.Recorder.SetAnchor(anchor)
-	if a := resp.Msg.Assessment; a != nil {
+	if a := resp.Assessment; a != nil {
 		rp.Telemetry.Monitor.Adopt(a.Findings, rp.Self.Now())
 	}
-	rp.View.RequestPreloads(preloadsIn(resp.Msg))
-	rp.Keyring.LearnKey(resp.Msg)
-	rp.Manager.LearnSessions(resp.Msg)
+	rp.View.RequestPreloads(preloadsIn(resp))
+	rp.Keyring.LearnKey(resp)
+	rp.Manager.LearnSessions(resp)
 	return true
 }
 

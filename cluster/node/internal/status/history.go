@@ -3,8 +3,6 @@ package status
 import (
 	"context"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/internal/stretch"
 )
@@ -56,8 +54,8 @@ func (cl *Cluster) copyHistory(ctx context.Context, address string, afterMS int6
 	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(statusTimeout))
 	defer cancel()
 	query := &rppv1.StatusRequest{History: &rppv1.HistoryQuery{AfterMs: afterMS, Own: true}}
-	if resp, err := cl.Peers.VoterAt(address).Cluster.Status(ctx, connect.NewRequest(query)); err == nil {
-		cl.History.Merge(cl.Self.Now(), resp.Msg.History)
+	if resp, err := cl.Peers.VoterAt(address).Cluster.Status(ctx, query); err == nil {
+		cl.History.Merge(cl.Self.Now(), resp.History)
 	}
 }
 

@@ -7,8 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
@@ -118,7 +116,7 @@ func (lr *LoadRecorder) relayLoad(ctx context.Context, voter fsm.NodeID, req *rp
 	defer cancel()
 	silence := time.AfterFunc(loadMessageTimeout, cancel)
 	defer silence.Stop()
-	stream, err := c.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{SinceMs: req.SinceMs, UntilMs: req.UntilMs, Own: true, Splits: req.Splits}))
+	stream, err := c.Capacity.ReadLoad(ctx, &rppv1.ReadLoadRequest{SinceMs: req.SinceMs, UntilMs: req.UntilMs, Own: true, Splits: req.Splits})
 	if err != nil {
 		return false
 	}

@@ -3,8 +3,6 @@ package admin
 import (
 	"context"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -27,10 +25,10 @@ func (c *auditAcceptCmd) Help() string {
 
 func (c *auditAcceptCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Audit.AcceptLoss(ctx, connect.NewRequest(&rppv1.AcceptLossRequest{Node: c.Node, Reason: c.Reason}))
+		resp, err := to.Audit.AcceptLoss(ctx, &rppv1.AcceptLossRequest{Node: c.Node, Reason: c.Reason})
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "the loss of record %d is accepted; the audit log of %s is anchored again within a minute", resp.Msg.LostSequence, resp.Msg.Node)
+		return c.Show(e, resp, "the loss of record %d is accepted; the audit log of %s is anchored again within a minute", resp.LostSequence, resp.Node)
 	})
 }

@@ -12,8 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/datadir"
@@ -48,11 +46,11 @@ func (f *auditSource) choose(ctx context.Context, to *caller.Caller) (*rppv1.Mem
 		}
 		name = s.Node
 	}
-	resp, err := to.Cluster.Members(ctx, connect.NewRequest(&rppv1.MembersRequest{}))
+	resp, err := to.Cluster.Members(ctx, &rppv1.MembersRequest{})
 	if err != nil {
 		return nil, err
 	}
-	for _, m := range resp.Msg.Members {
+	for _, m := range resp.Members {
 		if !cli.NamesMember(name, m.Name, m.Id) {
 			continue
 		}
@@ -67,7 +65,7 @@ func (f *auditSource) choose(ctx context.Context, to *caller.Caller) (*rppv1.Mem
 
 // ReadAudit streams audit records from a node, and passes them to each as JSON lines.
 func ReadAudit(ctx context.Context, to *caller.Caller, req *rppv1.ReadAuditRequest, each func([]byte) error) error {
-	stream, err := to.Audit.ReadAudit(ctx, connect.NewRequest(req))
+	stream, err := to.Audit.ReadAudit(ctx, req)
 	if err != nil {
 		return err
 	}

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -58,19 +56,19 @@ func (c *circuitsDisableCmd) Run(e *cli.Env) error {
 // configureCircuits reads the settings, changes them and prints the result.
 func configureCircuits(e *cli.Env, f *remote.Flags, change func(*rppv1.CircuitSettings)) error {
 	return f.Call(func(ctx context.Context, to *caller.Caller) error {
-		current, err := to.Circuits.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{}))
+		current, err := to.Circuits.List(ctx, &rppv1.ListCircuitsRequest{})
 		if err != nil {
 			return err
 		}
-		settings := current.Msg.Settings
+		settings := current.Settings
 		if settings == nil {
 			return errors.New("the cluster's answer lacks the settings")
 		}
 		change(settings)
-		resp, err := to.Circuits.Configure(ctx, connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: settings}))
+		resp, err := to.Circuits.Configure(ctx, &rppv1.ConfigureCircuitsRequest{Settings: settings})
 		if err != nil {
 			return err
 		}
-		return f.Show(e, resp.Msg, "%s", remote.DescribeCircuitSettings(resp.Msg.Settings))
+		return f.Show(e, resp, "%s", remote.DescribeCircuitSettings(resp.Settings))
 	})
 }

@@ -6,8 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
@@ -58,17 +56,17 @@ func (c *clusterMembersCmd) Help() string {
 
 func (c *clusterMembersCmd) Run(e *cli.Env) error {
 	return c.ReadOnly().Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.Members(ctx, connect.NewRequest(&rppv1.MembersRequest{}))
+		resp, err := to.Cluster.Members(ctx, &rppv1.MembersRequest{})
 		if err != nil {
 			return err
 		}
 		if c.JSON {
-			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp))
 		}
-		if reason := resp.Msg.Unknown; reason != "" {
+		if reason := resp.Unknown; reason != "" {
 			_ = output.Line(e.Err, 0, "warning: "+incompleteMembers, reason)
 		}
-		return printMembers(e.Out, resp.Msg.Members, resp.Msg.Unknown == "")
+		return printMembers(e.Out, resp.Members, resp.Unknown == "")
 	})
 }
 
@@ -86,21 +84,21 @@ func (c *clusterDrainCmd) Help() string {
 
 func (c *clusterDrainCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: c.Node, Undo: c.Undo}))
+		resp, err := to.Cluster.Drain(ctx, &rppv1.DrainRequest{Node: c.Node, Undo: c.Undo})
 		if err != nil {
 			return err
 		}
-		switch unknown := resp.Msg.Unknown; {
+		switch unknown := resp.Unknown; {
 		case c.Undo && unknown != "":
-			return c.Show(e, resp.Msg, "%s is no longer drained, but %s", c.Node, unknown)
+			return c.Show(e, resp, "%s is no longer drained, but %s", c.Node, unknown)
 		case c.Undo:
-			return c.Show(e, resp.Msg, "%s gets work again", c.Node)
+			return c.Show(e, resp, "%s gets work again", c.Node)
 		case unknown != "":
-			return c.Show(e, resp.Msg, "%s gets no more work; its running jobs are unknown, because %s", c.Node, unknown)
+			return c.Show(e, resp, "%s gets no more work; its running jobs are unknown, because %s", c.Node, unknown)
 		}
-		return c.Show(e, resp.Msg, "%s gets no more work; %s %s still running there, and %s %s moved", c.Node,
-			output.Count(resp.Msg.Running, "job"), output.Agree(resp.Msg.Running, "is", "are"),
-			output.Count(resp.Msg.Moved, "job"), output.Agree(resp.Msg.Moved, "was", "were"))
+		return c.Show(e, resp, "%s gets no more work; %s %s still running there, and %s %s moved", c.Node,
+			output.Count(resp.Running, "job"), output.Agree(resp.Running, "is", "are"),
+			output.Count(resp.Moved, "job"), output.Agree(resp.Moved, "was", "were"))
 	})
 }
 
@@ -125,14 +123,14 @@ func (c *clusterTransferCmd) Help() string {
 
 func (c *clusterTransferCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{Node: c.Node, Force: c.Force}))
+		resp, err := to.Cluster.TransferLeadership(ctx, &rppv1.TransferLeadershipRequest{Node: c.Node, Force: c.Force})
 		if err != nil {
 			return err
 		}
-		if resp.Msg.Leader, err = c.await(ctx, to); err != nil {
+		if resp.Leader, err = c.await(ctx, to); err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "%s is now the leader", resp.Msg.Leader)
+		return c.Show(e, resp, "%s is now the leader", resp.Leader)
 	})
 }
 
@@ -172,11 +170,11 @@ func (c *clusterSnapshotCmd) Help() string {
 
 func (c *clusterSnapshotCmd) Run(e *cli.Env) error {
 	return c.CallLong(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.Snapshot(ctx, connect.NewRequest(&rppv1.SnapshotRequest{}))
+		resp, err := to.Cluster.Snapshot(ctx, &rppv1.SnapshotRequest{})
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "%s has a snapshot up to log index %d (%d bytes)", resp.Msg.Node, resp.Msg.Index, resp.Msg.Bytes)
+		return c.Show(e, resp, "%s has a snapshot up to log index %d (%d bytes)", resp.Node, resp.Index, resp.Bytes)
 	})
 }
 
@@ -190,11 +188,11 @@ func (c *rotateGossipCmd) Help() string {
 
 func (c *rotateGossipCmd) Run(e *cli.Env) error {
 	return c.CallLong(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.RotateGossipKey(ctx, connect.NewRequest(&rppv1.RotateGossipKeyRequest{}))
+		resp, err := to.Cluster.RotateGossipKey(ctx, &rppv1.RotateGossipKeyRequest{})
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "gossip key %d is used by %d nodes", resp.Msg.Version, resp.Msg.Nodes)
+		return c.Show(e, resp, "gossip key %d is used by %d nodes", resp.Version, resp.Nodes)
 	})
 }
 
@@ -213,15 +211,15 @@ func (c *quarantineListCmd) Help() string {
 
 func (c *quarantineListCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.ListQuarantine(ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{}))
+		resp, err := to.Cluster.ListQuarantine(ctx, &rppv1.ListQuarantineRequest{})
 		if err != nil {
 			return err
 		}
 		if c.JSON {
-			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp))
 		}
 		t := output.NewTable(e.Out, "KIND", "SUBJECT", "TENANT", "SINCE", "UNTIL", "REASON")
-		for _, q := range resp.Msg.Entries {
+		for _, q := range resp.Entries {
 			t.Row(q.Kind, q.Subject, q.Tenant, output.Timestamp(q.AtMs), output.Timestamp(q.UntilMs), q.Reason)
 		}
 		return t.Flush()
@@ -245,11 +243,11 @@ func (c *quarantineLiftCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		resp, err := to.Cluster.LiftQuarantine(ctx, connect.NewRequest(&rppv1.LiftQuarantineRequest{Kind: c.Kind, Subject: subject, Tenant: c.Tenant}))
+		resp, err := to.Cluster.LiftQuarantine(ctx, &rppv1.LiftQuarantineRequest{Kind: c.Kind, Subject: subject, Tenant: c.Tenant})
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "%s %s is no longer in quarantine", c.Kind, subject)
+		return c.Show(e, resp, "%s %s is no longer in quarantine", c.Kind, subject)
 	})
 }
 
@@ -258,12 +256,12 @@ func (c *quarantineLiftCmd) complete(ctx context.Context, from *caller.Caller) (
 	if c.Kind != "witness" && c.Kind != "spec" {
 		return c.Subject, nil
 	}
-	resp, err := from.Cluster.ListQuarantine(ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{}))
+	resp, err := from.Cluster.ListQuarantine(ctx, &rppv1.ListQuarantineRequest{})
 	if err != nil {
 		return "", err
 	}
 	var listed [][]byte
-	for _, q := range resp.Msg.Entries {
+	for _, q := range resp.Entries {
 		if digest, err := hex.DecodeString(q.Subject); err == nil && q.Kind == c.Kind {
 			listed = append(listed, digest)
 		}

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/identity"
@@ -34,11 +32,10 @@ func (c *controlShowCmd) Help() string {
 
 func (c *controlShowCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Control.GetControl(ctx, connect.NewRequest(&rppv1.GetControlRequest{}))
+		m, err := to.Control.GetControl(ctx, &rppv1.GetControlRequest{})
 		if err != nil {
 			return err
 		}
-		m := resp.Msg
 		if c.JSON {
 			return output.WriteJSON(e.Out, output.ProtoJSON(m))
 		}
@@ -103,11 +100,11 @@ func setApprovers(e *cli.Env, f *remote.Flags, names []string) error {
 		names[i] = strings.ToLower(strings.Trim(name, ", \t\r\n"))
 	}
 	return f.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Control.SetApprovers(ctx, connect.NewRequest(&rppv1.SetApproversRequest{Approvers: names}))
+		resp, err := to.Control.SetApprovers(ctx, &rppv1.SetApproversRequest{Approvers: names})
 		if err != nil {
 			return err
 		}
-		return f.Show(e, resp.Msg, "%s%s", formatPolicy(resp.Msg.Approvers), revokedTokens(resp.Msg.RevokedTokens))
+		return f.Show(e, resp, "%s%s", formatPolicy(resp.Approvers), revokedTokens(resp.RevokedTokens))
 	})
 }
 
@@ -143,11 +140,11 @@ func (c *controlApproveCmd) Run(e *cli.Env) error {
 				return err
 			}
 		}
-		resp, err := to.Control.Approve(ctx, connect.NewRequest(req))
+		resp, err := to.Control.Approve(ctx, req)
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "%s", formatRequest(resp.Msg.Request))
+		return c.Show(e, resp, "%s", formatRequest(resp.Request))
 	})
 }
 
@@ -162,10 +159,10 @@ func (c *controlRejectCmd) Help() string {
 
 func (c *controlRejectCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Control.Reject(ctx, connect.NewRequest(&rppv1.RejectRequest{Id: c.Request}))
+		resp, err := to.Control.Reject(ctx, &rppv1.RejectRequest{Id: c.Request})
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "request %d is rejected: %q", c.Request, resp.Msg.Request.Act)
+		return c.Show(e, resp, "request %d is rejected: %q", c.Request, resp.Request.Act)
 	})
 }

@@ -3,8 +3,6 @@ package admin
 import (
 	"context"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -27,13 +25,13 @@ func (c *clusterFinaliseCmd) Help() string {
 
 func (c *clusterFinaliseCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.Finalise(ctx, connect.NewRequest(&rppv1.FinaliseRequest{Force: c.Force}))
+		resp, err := to.Cluster.Finalise(ctx, &rppv1.FinaliseRequest{Force: c.Force})
 		if err != nil {
 			return err
 		}
-		if r := resp.Msg; r.LogVersion == r.Former {
+		if r := resp; r.LogVersion == r.Former {
 			return c.Show(e, r, "log version %d is already in use; it is the newest version that every voter has reported it can read", r.LogVersion)
 		}
-		return c.Show(e, resp.Msg, "log version %d is now in use", resp.Msg.LogVersion)
+		return c.Show(e, resp, "log version %d is now in use", resp.LogVersion)
 	})
 }

@@ -3,8 +3,6 @@ package admin
 import (
 	"context"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -25,10 +23,10 @@ func (c *clusterMinVersionCmd) Help() string {
 
 func (c *clusterMinVersionCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.SetMinVersion(ctx, connect.NewRequest(&rppv1.SetMinVersionRequest{Version: c.Version}))
+		resp, err := to.Cluster.SetMinVersion(ctx, &rppv1.SetMinVersionRequest{Version: c.Version})
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "the minimum circuit version is %d; it was %d", resp.Msg.Version, resp.Msg.Former)
+		return c.Show(e, resp, "the minimum circuit version is %d; it was %d", resp.Version, resp.Former)
 	})
 }

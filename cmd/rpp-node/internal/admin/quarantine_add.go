@@ -7,8 +7,6 @@ import (
 	"math"
 	"strings"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
@@ -41,22 +39,22 @@ func (c *quarantineAddCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		resp, err := to.Incidents.Quarantine(ctx, connect.NewRequest(&rppv1.QuarantineRequest{
+		resp, err := to.Incidents.Quarantine(ctx, &rppv1.QuarantineRequest{
 			Kind: c.Kind, Subject: subject, Tenant: c.Tenant, Reason: c.Reason,
-		}))
+		})
 		if err != nil {
 			return err
 		}
-		if resp.Msg.Warning != "" {
-			fmt.Fprintf(e.Err, "warning: the entry was added, but it matches nothing yet: %s\n", resp.Msg.Warning)
+		if resp.Warning != "" {
+			fmt.Fprintf(e.Err, "warning: the entry was added, but it matches nothing yet: %s\n", resp.Warning)
 		}
-		if len(resp.Msg.Histories) > 0 {
-			_ = output.Line(e.Err, 0, "warning: these histories already cover a proof of the witness, and their tenants should rewind them: %s", strings.Join(resp.Msg.Histories, ", "))
+		if len(resp.Histories) > 0 {
+			_ = output.Line(e.Err, 0, "warning: these histories already cover a proof of the witness, and their tenants should rewind them: %s", strings.Join(resp.Histories, ", "))
 		}
-		if resolved := resp.Msg.Subject; resolved != "" && resolved != subject {
+		if resolved := resp.Subject; resolved != "" && resolved != subject {
 			subject = resolved + map[string]string{"witness": " of job ", "device": " of device "}[c.Kind] + subject
 		}
-		return c.Show(e, resp.Msg, "%s %s is now in quarantine; this ended %s", c.Kind, subject, output.Count(resp.Msg.Ended, "job"))
+		return c.Show(e, resp, "%s %s is now in quarantine; this ended %s", c.Kind, subject, output.Count(resp.Ended, "job"))
 	})
 }
 

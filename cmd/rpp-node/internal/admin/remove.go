@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"connectrpc.com/connect"
 	"github.com/alecthomas/kong"
 
 	"rpp-node/cluster/api"
@@ -58,13 +57,13 @@ func (c *clusterRemoveCmd) Run(e *cli.Env, line *kong.Context) error {
 
 // remove repeats one request while the voters are copying files, and shows their progress.
 func (c *clusterRemoveCmd) remove(ctx context.Context, e *cli.Env, to *caller.Caller, name string) error {
-	req := connect.NewRequest(&rppv1.RemoveRequest{Node: name, Force: c.Force, NoWait: true, KeepOperator: c.KeepOperator})
-	req.Header().Set(api.HeaderRequestID, rand.Text())
+	req := &rppv1.RemoveRequest{Node: name, Force: c.Force, NoWait: true, KeepOperator: c.KeepOperator}
+	ctx = api.WithHeader(ctx, api.HeaderRequestID, rand.Text())
 	var shown string
 	for {
 		resp, err := to.Cluster.Remove(ctx, req)
 		if err == nil {
-			return c.report(e, name, resp.Msg)
+			return c.report(e, name, resp)
 		}
 		obstacle := fault.Of(err)
 		deadline, limited := ctx.Deadline()

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
@@ -61,16 +59,16 @@ func (c *settingsListCmd) Run(e *cli.Env) error {
 }
 
 func listSettings(ctx context.Context, to *caller.Caller) ([]*rppv1.Setting, error) {
-	resp, err := to.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+	resp, err := to.Cluster.Status(ctx, &rppv1.StatusRequest{})
 	switch {
 	case err != nil:
 		return nil, err
-	case len(resp.Msg.Unknown) > 0 || resp.Msg.Leader == "":
+	case len(resp.Unknown) > 0 || resp.Leader == "":
 		return nil, fault.New(fault.CodeNoLeader, "only the leader knows the settings, and it has not answered")
-	case len(resp.Msg.Settings) == 0:
-		return nil, fault.New(fault.CodeVersion, "the leader %s runs an older release, in which its own configuration applies", resp.Msg.Leader)
+	case len(resp.Settings) == 0:
+		return nil, fault.New(fault.CodeVersion, "the leader %s runs an older release, in which its own configuration applies", resp.Leader)
 	}
-	return resp.Msg.Settings, nil
+	return resp.Settings, nil
 }
 
 // otherPolicies names the decisions for the whole cluster that have their own commands.

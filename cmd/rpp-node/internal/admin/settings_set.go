@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -56,17 +54,17 @@ func (c *settingChange) run(e *cli.Env, req *rppv1.SetSettingRequest) error {
 	req.Confirm = c.Yes
 	req.DryRun = c.DryRun
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.SetSetting(ctx, connect.NewRequest(req))
+		resp, err := to.Cluster.SetSetting(ctx, req)
 		if err != nil {
 			return err
 		}
-		if s := resp.Msg.Setting; s.GetShortfall() != "" {
+		if s := resp.Setting; s.GetShortfall() != "" {
 			_ = output.Line(e.Err, 0, "warning: %s", s.Shortfall)
 		}
 		if c.Key == "cluster.security_floor" && !c.JSON {
 			_ = output.Line(e.Err, 0, "note: users' circuits have their own floors, which 'rpp-node circuits enable' sets")
 		}
-		return c.Show(e, resp.Msg, "%s", c.describe(resp.Msg))
+		return c.Show(e, resp, "%s", c.describe(resp))
 	})
 }
 

@@ -7,8 +7,6 @@ import (
 	"io"
 	"strings"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fsm"
@@ -47,14 +45,14 @@ func (f *tenantFlags) Validate() error {
 // listTenants prints the answer as JSON, or else with show.
 func listTenants(e *cli.Env, f *remote.Flags, tenant string, show func(*rppv1.ListTenantsResponse) error) error {
 	return f.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Tenants.List(ctx, connect.NewRequest(&rppv1.ListTenantsRequest{Tenant: tenant}))
+		resp, err := to.Tenants.List(ctx, &rppv1.ListTenantsRequest{Tenant: tenant})
 		switch {
 		case err != nil:
 			return err
 		case f.JSON:
-			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp))
 		}
-		return show(resp.Msg)
+		return show(resp)
 	})
 }
 
@@ -196,12 +194,12 @@ func (c *tenantsSetCmd) Run(e *cli.Env) error {
 		return exit.UsageError(errors.New("specify at least one of --weight, --jobs, --devices and --stored"))
 	}
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Tenants.Set(ctx, connect.NewRequest(req))
+		resp, err := to.Tenants.Set(ctx, req)
 		if err != nil {
 			return err
 		}
-		warnIfUnknown(e, c.Tenant, resp.Msg.Unknown)
-		whose, l := "tenant "+c.Tenant, resp.Msg.Tenant.GetOwnLimits()
+		warnIfUnknown(e, c.Tenant, resp.Unknown)
+		whose, l := "tenant "+c.Tenant, resp.Tenant.GetOwnLimits()
 		if c.Tenant == fsm.DefaultTenant {
 			whose = "tenants without their own settings"
 		}
@@ -211,7 +209,7 @@ func (c *tenantsSetCmd) Run(e *cli.Env) error {
 			}
 			return text
 		}
-		return c.Show(e, resp.Msg, "%s: weight %v, jobs %v, devices %v, stored %v", whose, set(uint64(l.GetWeight()), l.GetWeight()),
+		return c.Show(e, resp, "%s: weight %v, jobs %v, devices %v, stored %v", whose, set(uint64(l.GetWeight()), l.GetWeight()),
 			set(uint64(l.GetJobs()), l.GetJobs()), set(uint64(l.GetDevices()), l.GetDevices()), set(l.GetStoredBytes(), output.Bytes(l.GetStoredBytes())))
 	})
 }
@@ -234,15 +232,15 @@ func (c *tenantsSuspendCmd) Help() string {
 
 func (c *tenantsSuspendCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Tenants.Suspend(ctx, connect.NewRequest(&rppv1.SuspendTenantRequest{Tenant: c.Tenant, Reason: c.Reason}))
+		resp, err := to.Tenants.Suspend(ctx, &rppv1.SuspendTenantRequest{Tenant: c.Tenant, Reason: c.Reason})
 		if err != nil {
 			return err
 		}
-		warnIfUnknown(e, c.Tenant, resp.Msg.Unknown)
+		warnIfUnknown(e, c.Tenant, resp.Unknown)
 		if strings.Count(plaintext.Screen(c.Reason, len(c.Reason)), "?") > strings.Count(c.Reason, "?") {
 			fmt.Fprintf(e.Err, "warning: --reason has control or invisible characters, which refusals show as question marks: %s\n", plaintext.Quote(c.Reason))
 		}
-		return c.Show(e, resp.Msg, "tenant %s is suspended; unfinished jobs that continue: %d", c.Tenant, resp.Msg.Tenant.GetUnfinishedJobs())
+		return c.Show(e, resp, "tenant %s is suspended; unfinished jobs that continue: %d", c.Tenant, resp.Tenant.GetUnfinishedJobs())
 	})
 }
 
@@ -254,11 +252,11 @@ func (c *tenantsResumeCmd) Help() string {
 
 func (c *tenantsResumeCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Tenants.Suspend(ctx, connect.NewRequest(&rppv1.SuspendTenantRequest{Tenant: c.Tenant, Resume: true}))
+		resp, err := to.Tenants.Suspend(ctx, &rppv1.SuspendTenantRequest{Tenant: c.Tenant, Resume: true})
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "tenant %s is active", c.Tenant)
+		return c.Show(e, resp, "tenant %s is active", c.Tenant)
 	})
 }
 
@@ -271,10 +269,10 @@ func (c *tenantsCancelCmd) Help() string {
 
 func (c *tenantsCancelCmd) Run(e *cli.Env) error {
 	return c.CallLong(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Tenants.CancelJobs(ctx, connect.NewRequest(&rppv1.CancelTenantJobsRequest{Tenant: c.Tenant}))
+		resp, err := to.Tenants.CancelJobs(ctx, &rppv1.CancelTenantJobsRequest{Tenant: c.Tenant})
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "cancelled jobs of tenant %s: %d", c.Tenant, resp.Msg.Cancelled)
+		return c.Show(e, resp, "cancelled jobs of tenant %s: %d", c.Tenant, resp.Cancelled)
 	})
 }

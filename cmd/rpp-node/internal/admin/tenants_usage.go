@@ -8,8 +8,6 @@ import (
 	"io"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -48,21 +46,21 @@ func (c *tenantsUsageCmd) Run(e *cli.Env) error {
 		return exit.UsageError(errors.New("--until must be later than --since"))
 	}
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Tenants.Usage(ctx, connect.NewRequest(req))
+		resp, err := to.Tenants.Usage(ctx, req)
 		if err != nil {
 			return err
 		}
-		if req.SinceMs != 0 && resp.Msg.SinceMs > req.SinceMs {
-			fmt.Fprintf(e.Err, "warning: the report starts at %s, because the cluster has merged earlier records into longer periods\n", minute(resp.Msg.SinceMs))
+		if req.SinceMs != 0 && resp.SinceMs > req.SinceMs {
+			fmt.Fprintf(e.Err, "warning: the report starts at %s, because the cluster has merged earlier records into longer periods\n", minute(resp.SinceMs))
 		}
 		switch {
 		case c.JSON:
-			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp))
 		case c.CSV:
-			return writeUsageCSV(e.Out, resp.Msg.Usage)
+			return writeUsageCSV(e.Out, resp.Usage)
 		}
 		t := output.NewTable(e.Out, "FROM", "UNTIL", "TENANT", "JOBS", "PROOFS", "DEVICE TIME", "WITNESS BYTES", "PROOF BYTES")
-		for _, u := range resp.Msg.Usage {
+		for _, u := range resp.Usage {
 			busy := (time.Duration(u.DeviceMs) * time.Millisecond).Round(100 * time.Millisecond)
 			t.Row(minute(u.StartMs), minute(u.EndMs), u.Tenant, u.Jobs, u.Proofs, output.Duration(busy), output.Bytes(u.WitnessBytes), output.Bytes(u.ProofBytes))
 		}

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -55,19 +53,19 @@ func (c *tokenCreateCmd) Run(e *cli.Env) error {
 		return exit.UsageError(errors.New("--pool and --limit must be used together, as in --pool spot --limit 50"))
 	}
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.CreateToken(ctx, connect.NewRequest(&rppv1.CreateTokenRequest{Role: c.Role, Tenant: c.Tenant, TtlMs: c.TTL.Milliseconds(), Pool: c.Pool, Limit: c.Limit}))
+		resp, err := to.Cluster.CreateToken(ctx, &rppv1.CreateTokenRequest{Role: c.Role, Tenant: c.Tenant, TtlMs: c.TTL.Milliseconds(), Pool: c.Pool, Limit: c.Limit})
 		if err != nil {
 			return err
 		}
-		if resp.Msg.Pool != c.Pool {
+		if resp.Pool != c.Pool {
 			return fault.New(fault.CodeNotFinalised, "the leader runs a version that does not support pool tokens")
 		}
 		warnOfAwkwardName(e, "tenant", c.Tenant)
 		warnOfAwkwardName(e, "pool", c.Pool)
 		if c.Pool != "" {
-			fmt.Fprintf(e.Err, "Up to %s of pool %s can join with this token until %s. Removing your identity from the cluster revokes it.\n", output.Count(c.Limit, "worker"), c.Pool, output.Timestamp(resp.Msg.ExpiresMs))
+			fmt.Fprintf(e.Err, "Up to %s of pool %s can join with this token until %s. Removing your identity from the cluster revokes it.\n", output.Count(c.Limit, "worker"), c.Pool, output.Timestamp(resp.ExpiresMs))
 		}
-		return c.Show(e, resp.Msg, "%s", resp.Msg.Token)
+		return c.Show(e, resp, "%s", resp.Token)
 	})
 }
 
@@ -90,15 +88,15 @@ func (c *tokenListCmd) Help() string {
 
 func (c *tokenListCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.ListTokens(ctx, connect.NewRequest(&rppv1.ListTokensRequest{}))
+		resp, err := to.Cluster.ListTokens(ctx, &rppv1.ListTokensRequest{})
 		if err != nil {
 			return err
 		}
 		if c.JSON {
-			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp))
 		}
 		t := output.NewTable(e.Out, "TOKEN", "ROLE", "TENANT", "EXPIRES", "SPENT BY", "CREATED BY", "POOL")
-		for _, k := range resp.Msg.Tokens {
+		for _, k := range resp.Tokens {
 			pool := ""
 			if k.Pool != "" {
 				pool = fmt.Sprintf("%s (%d of %s)", k.Pool, k.Workers, output.Count(k.Limit, "worker"))
@@ -127,10 +125,10 @@ func (c *tokenRevokeCmd) Help() string {
 
 func (c *tokenRevokeCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.RevokeToken(ctx, connect.NewRequest(&rppv1.RevokeTokenRequest{Id: c.ID}))
+		resp, err := to.Cluster.RevokeToken(ctx, &rppv1.RevokeTokenRequest{Id: c.ID})
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "token %s is revoked", c.ID)
+		return c.Show(e, resp, "token %s is revoked", c.ID)
 	})
 }

@@ -8,8 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -208,11 +206,11 @@ func (d *demo) submit(ctx context.Context, seed uint64, count int) error {
 				return err
 			}
 			j := &demoJob{family: f.Name, seed: seed + n, witness: w.Binary()}
-			resp, err := d.as.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: f.Name, Witness: j.witness, ChainId: d.as.Membership.ChainID}))
+			resp, err := d.as.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: f.Name, Witness: j.witness, ChainId: d.as.Membership.ChainID})
 			if err != nil {
 				return err
 			}
-			j.id = resp.Msg.Job.Id
+			j.id = resp.Job.Id
 			d.jobs = append(d.jobs, j)
 		}
 	}

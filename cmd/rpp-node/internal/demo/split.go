@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -121,11 +119,11 @@ func (d *demo) proveAndJoin(ctx context.Context, seed uint64, start func(context
 
 // readSplit fetches the timeline of a job that has ended. It must run before the leader is killed, which stores the timeline.
 func (d *demo) readSplit(ctx context.Context, id []byte, h *hold) (*demoSplit, error) {
-	resp, err := d.as.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id, Timeline: true}))
+	resp, err := d.as.Jobs.Get(ctx, &rppv1.GetRequest{Id: id, Timeline: true})
 	if err != nil {
 		return nil, err
 	}
-	s := splitOf(resp.Msg.Timeline)
+	s := splitOf(resp.Timeline)
 	held, waited := h.outcome()
 	s.Job, s.Paused, s.PausedMS = fmt.Sprintf("%x", id), held, waited.Milliseconds()
 	return s, nil

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/keys"
@@ -93,7 +91,7 @@ func (c *diagLatencyCmd) Run(e *cli.Env) error {
 }
 
 func diagnose(ctx context.Context, to *caller.Caller, timeout time.Duration) (*latencyReport, error) {
-	jobs, err := to.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{State: rppv1.JobState_JOB_STATE_RELEASED, Limit: 1000}))
+	jobs, err := to.Jobs.List(ctx, &rppv1.ListRequest{State: rppv1.JobState_JOB_STATE_RELEASED, Limit: 1000})
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +100,7 @@ func diagnose(ctx context.Context, to *caller.Caller, timeout time.Duration) (*l
 		return nil, err
 	}
 	r := &latencyReport{
-		Findings: append([]string{}, s.Reasons...), Families: familiesOf(jobs.Msg.Jobs), Variants: variantsOf(jobs.Msg.Jobs),
+		Findings: append([]string{}, s.Reasons...), Families: familiesOf(jobs.Jobs), Variants: variantsOf(jobs.Jobs),
 		Nodes: nodesOf(ctx, to, s, asked), Devices: devicesOf(s.Members),
 	}
 	r.find(s.Keys)

@@ -52,7 +52,7 @@ func (c *diagProfileCmd) Run(e *cli.Env) error {
 		limit.Name = "--timeout plus --duration"
 	}
 	return c.CallUnbounded(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Cluster.Profile(api.WithStallLimit(ctx, limit), connect.NewRequest(req))
+		resp, err := to.Cluster.Profile(api.WithStallLimit(ctx, limit), req)
 		if connect.CodeOf(err) == connect.CodeUnimplemented {
 			old := fault.New(fault.CodeVersion, "the node at %s runs an older release, which cannot fetch profiles", to.Address())
 			old.Remedy = "upgrade that node, or name an upgraded voter with --api"
@@ -61,11 +61,11 @@ func (c *diagProfileCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		if err := fileio.Write(c.Out, resp.Msg.Profile); err != nil {
+		if err := fileio.Write(c.Out, resp.Profile); err != nil {
 			return err
 		}
 		if c.JSON {
-			return output.WriteJSON(e.Out, profileResult{Target: c.Target, Kind: req.Kind, File: c.Out, Bytes: len(resp.Msg.Profile)})
+			return output.WriteJSON(e.Out, profileResult{Target: c.Target, Kind: req.Kind, File: c.Out, Bytes: len(resp.Profile)})
 		}
 		_, err = fmt.Fprintf(e.Out, "Wrote the profile of %s. To read it, run: go tool pprof -top %s\n", c.Target, cli.ShellQuote(c.Out))
 		return err

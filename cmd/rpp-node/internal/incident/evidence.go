@@ -14,8 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -115,11 +113,11 @@ func pack(e *cli.Env, to *caller.Caller, m *Manifest, out string, asJSON bool) e
 // collect asks every voter. One that does not answer is no reason to have nothing: what it
 // said instead is in its place.
 func collect(ctx context.Context, to *caller.Caller, of *rppv1.ReadAuditRequest) (*Manifest, error) {
-	incidents, err := to.Incidents.ListIncidents(ctx, connect.NewRequest(&rppv1.ListIncidentsRequest{}))
+	incidents, err := to.Incidents.ListIncidents(ctx, &rppv1.ListIncidentsRequest{})
 	if err != nil {
 		return nil, err
 	}
-	quarantine, err := to.Cluster.ListQuarantine(ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{}))
+	quarantine, err := to.Cluster.ListQuarantine(ctx, &rppv1.ListQuarantineRequest{})
 	if err != nil {
 		return nil, err
 	}
@@ -130,7 +128,7 @@ func collect(ctx context.Context, to *caller.Caller, of *rppv1.ReadAuditRequest)
 	}
 	m := &Manifest{Cluster: s.Cluster, MadeMS: time.Now().UnixMilli(), By: to.Identity.URI()}
 	for name, value := range map[string]any{
-		"cluster/status.json": output.ProtoJSON(s), "cluster/incidents.json": output.ProtoJSON(incidents.Msg), "cluster/quarantine.json": output.ProtoJSON(quarantine.Msg),
+		"cluster/status.json": output.ProtoJSON(s), "cluster/incidents.json": output.ProtoJSON(incidents), "cluster/quarantine.json": output.ProtoJSON(quarantine),
 	} {
 		var b bytes.Buffer
 		if err := output.WriteJSON(&b, value); err != nil {

@@ -10,8 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
@@ -97,11 +95,11 @@ func (c *incidentExportCmd) Run(e *cli.Env) error {
 }
 
 func incident(ctx context.Context, to *caller.Caller, id string) (*rppv1.Incident, error) {
-	resp, err := to.Incidents.ListIncidents(ctx, connect.NewRequest(&rppv1.ListIncidentsRequest{}))
+	resp, err := to.Incidents.ListIncidents(ctx, &rppv1.ListIncidentsRequest{})
 	if err != nil {
 		return nil, err
 	}
-	for _, i := range resp.Msg.Incidents {
+	for _, i := range resp.Incidents {
 		if i.Id == id {
 			return i, nil
 		}
@@ -112,16 +110,16 @@ func incident(ctx context.Context, to *caller.Caller, id string) (*rppv1.Inciden
 // jobsOf lists the jobs of a family that were accepted or ended in a time.
 func jobsOf(ctx context.Context, to *caller.Caller, family string, from, until int64) (list []*rppv1.Job, err error) {
 	for page := ""; ; {
-		resp, err := to.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Family: family, Limit: 1000, Page: page}))
+		resp, err := to.Jobs.List(ctx, &rppv1.ListRequest{Family: family, Limit: 1000, Page: page})
 		if err != nil {
 			return nil, err
 		}
-		for _, j := range resp.Msg.Jobs {
+		for _, j := range resp.Jobs {
 			if j.AcceptedMs <= until && (j.FinishedMs == 0 || j.FinishedMs >= from) {
 				list = append(list, j)
 			}
 		}
-		if page = resp.Msg.NextPage; page == "" {
+		if page = resp.NextPage; page == "" {
 			return list, nil
 		}
 	}

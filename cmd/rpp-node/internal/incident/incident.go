@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"io"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/caller"
@@ -47,13 +45,13 @@ func (c *incidentContainCmd) Help() string {
 
 func (c *incidentContainCmd) Run(e *cli.Env) error {
 	return c.CallMany(func(ctx context.Context, to *caller.Caller) error { // The voters are silent while they verify.
-		resp, err := to.Incidents.Contain(ctx, connect.NewRequest(&rppv1.ContainRequest{
+		resp, err := to.Incidents.Contain(ctx, &rppv1.ContainRequest{
 			Family: c.Family, SinceMs: c.Since.UnixMilli(), Id: c.ID, Reason: c.Reason,
-		}))
+		})
 		if err != nil {
 			return err
 		}
-		i := resp.Msg.Incident
+		i := resp.Incident
 		if !c.JSON {
 			fmt.Fprintf(e.Out, "%s is frozen: incident %s\n", i.Family, i.Id)
 		}
@@ -88,7 +86,7 @@ func Recheck(ctx context.Context, to *caller.Caller, id string) (suspects []*rpp
 }
 
 func recheckOnce(ctx context.Context, to *caller.Caller, id string) (suspects []*rppv1.Suspect, final *rppv1.Incident, err error) {
-	stream, err := to.Incidents.Recheck(ctx, connect.NewRequest(&rppv1.RecheckRequest{Id: id}))
+	stream, err := to.Incidents.Recheck(ctx, &rppv1.RecheckRequest{Id: id})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -140,20 +138,20 @@ func (c *incidentLiftCmd) Help() string {
 
 func (c *incidentLiftCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		before, err := to.Incidents.ListIncidents(ctx, connect.NewRequest(&rppv1.ListIncidentsRequest{}))
+		before, err := to.Incidents.ListIncidents(ctx, &rppv1.ListIncidentsRequest{})
 		if err != nil {
 			return err
 		}
-		for _, i := range before.Msg.Incidents {
+		for _, i := range before.Incidents {
 			if i.Id == c.ID && i.LiftedMs != 0 {
 				fmt.Fprintf(e.Err, "note: incident %s was already lifted at %s, so nothing changes\n", i.Id, output.Timestamp(i.LiftedMs))
 			}
 		}
-		resp, err := to.Incidents.Lift(ctx, connect.NewRequest(&rppv1.LiftRequest{Id: c.ID}))
+		resp, err := to.Incidents.Lift(ctx, &rppv1.LiftRequest{Id: c.ID})
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "incident %s is over", resp.Msg.Incident.Id)
+		return c.Show(e, resp, "incident %s is over", resp.Incident.Id)
 	})
 }
 
@@ -165,14 +163,14 @@ func (c *incidentListCmd) Help() string {
 
 func (c *incidentListCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Incidents.ListIncidents(ctx, connect.NewRequest(&rppv1.ListIncidentsRequest{}))
+		resp, err := to.Incidents.ListIncidents(ctx, &rppv1.ListIncidentsRequest{})
 		if err != nil {
 			return err
 		}
 		if c.JSON {
-			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp))
 		}
-		return printIncidents(e.Out, resp.Msg.Incidents)
+		return printIncidents(e.Out, resp.Incidents)
 	})
 }
 

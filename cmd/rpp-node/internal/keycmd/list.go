@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 
-	"connectrpc.com/connect"
 	"github.com/alecthomas/kong"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -68,14 +67,14 @@ func (c *keysListCmd) Run(e *cli.Env) error {
 // showCoverage asks which node holds which key, and prints it, or the whole answer as JSON.
 func showCoverage(e *cli.Env, f *remote.Flags, print func(*rppv1.CoverageResponse) error) error {
 	return f.ReadOnly().Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
+		resp, err := to.Keys.Coverage(ctx, &rppv1.CoverageRequest{})
 		if err != nil {
 			return err
 		}
 		if f.JSON {
-			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp))
 		}
-		return print(resp.Msg)
+		return print(resp)
 	})
 }
 

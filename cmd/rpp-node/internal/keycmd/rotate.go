@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/caller"
@@ -87,9 +85,9 @@ func rotateOnce(ctx context.Context, keys rppv1connect.KeyServiceClient, req *rp
 		case req.Epoch == 0:
 			req.Epoch = present.Epoch + 1
 		}
-		resp, err := keys.Rotate(ctx, connect.NewRequest(req))
+		resp, err := keys.Rotate(ctx, req)
 		if err == nil {
-			return resp.Msg, nil
+			return resp, nil
 		}
 		if ctx.Err() == nil && !fault.Is(err, fault.CodeNoQuorum) && !fault.Is(err, fault.CodeUnreachable) {
 			return nil, err
@@ -100,17 +98,17 @@ func rotateOnce(ctx context.Context, keys rppv1connect.KeyServiceClient, req *rp
 
 // presentEpoch describes a family's present epoch like the answer to the rotation that began it.
 func presentEpoch(ctx context.Context, keys rppv1connect.KeyServiceClient, family string) (*rppv1.RotateResponse, error) {
-	resp, err := keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
+	resp, err := keys.Coverage(ctx, &rppv1.CoverageRequest{})
 	if err != nil {
 		return nil, err
 	}
 	present := &rppv1.RotateResponse{Epoch: 1}
-	for _, f := range resp.Msg.Families {
+	for _, f := range resp.Families {
 		if f.Family == family {
 			present = &rppv1.RotateResponse{Epoch: f.Epoch, RotatedMs: f.RotatedMs, GraceUntilMs: f.RotatedMs}
 		}
 	}
-	for _, k := range resp.Msg.Keys {
+	for _, k := range resp.Keys {
 		if k.Family == family {
 			present.GraceUntilMs = max(present.GraceUntilMs, k.GraceUntilMs)
 		}

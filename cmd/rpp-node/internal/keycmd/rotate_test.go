@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/fault"
@@ -19,14 +17,14 @@ type uncertainLeader struct {
 	commits []bool // for each call whose answer is lost: whether it is committed
 }
 
-func (l *uncertainLeader) Coverage(context.Context, *connect.Request[rppv1.CoverageRequest]) (*connect.Response[rppv1.CoverageResponse], error) {
-	return connect.NewResponse(&rppv1.CoverageResponse{Families: []*rppv1.FamilyKeys{{Family: "pruning", Epoch: l.epoch}}}), nil
+func (l *uncertainLeader) Coverage(context.Context, *rppv1.CoverageRequest) (*rppv1.CoverageResponse, error) {
+	return &rppv1.CoverageResponse{Families: []*rppv1.FamilyKeys{{Family: "pruning", Epoch: l.epoch}}}, nil
 }
 
-func (l *uncertainLeader) Rotate(context.Context, *connect.Request[rppv1.RotateRequest]) (*connect.Response[rppv1.RotateResponse], error) {
+func (l *uncertainLeader) Rotate(context.Context, *rppv1.RotateRequest) (*rppv1.RotateResponse, error) {
 	if len(l.commits) == 0 {
 		l.epoch++
-		return connect.NewResponse(&rppv1.RotateResponse{Epoch: l.epoch}), nil
+		return &rppv1.RotateResponse{Epoch: l.epoch}, nil
 	}
 	if l.commits[0] {
 		l.epoch++

@@ -7,8 +7,6 @@ import (
 	"io"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -67,7 +65,7 @@ func (c *call) submit(q *request) ([]byte, error) {
 	c.report(stageSubmit)
 	fingerprint := circuit.Fingerprint()
 	err = c.Cluster.probe(ctx, func(ctx context.Context) error {
-		_, err := to.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Fingerprint: fingerprint[:]}))
+		_, err := to.Circuits.Get(ctx, &rppv1.GetCircuitRequest{Fingerprint: fingerprint[:]})
 		return err
 	})
 	if err != nil && (!fault.Is(err, fault.CodeNoCircuit) || circuit.LacksValues()) {
@@ -263,7 +261,7 @@ func whileUp(ctx context.Context, to *caller.Caller, timeout time.Duration, work
 			case <-time.After(checkPause):
 			}
 			asking := api.WithStallLimit(ctx, api.StallLimit{After: timeout})
-			_, err := to.Jobs.List(asking, connect.NewRequest(&rppv1.ListRequest{Limit: 1}))
+			_, err := to.Jobs.List(asking, &rppv1.ListRequest{Limit: 1})
 			if isDown(err) {
 				cancel(err)
 			}
@@ -287,9 +285,9 @@ func explainEnd(ctx context.Context, to *caller.Caller, job *rppv1.Job) error {
 		return err
 	}
 	var tables []string // without them, the error names no table's position
-	resp, failed := to.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Fingerprint: job.GetSpec().GetKeyFingerprint(), WithBody: true}))
+	resp, failed := to.Circuits.Get(ctx, &rppv1.GetCircuitRequest{Fingerprint: job.GetSpec().GetKeyFingerprint(), WithBody: true})
 	if failed == nil {
-		if s, failed := decode.Registered(resp.Msg.Body); failed == nil {
+		if s, failed := decode.Registered(resp.Body); failed == nil {
 			for _, t := range s.Tables() {
 				tables = append(tables, t.Name)
 			}

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -32,9 +30,9 @@ func labelCircuits(ctx context.Context, from *caller.Caller, r *load.Recording, 
 	}
 	ctx, cancel := context.WithTimeout(ctx, remote.HealthTimeout())
 	defer cancel()
-	resp, err := from.Jobs.List(ctx, connect.NewRequest(&rppv1.ListRequest{Family: spec.Registered, UntilMs: untilMS, Limit: api.ListCountMax}))
+	resp, err := from.Jobs.List(ctx, &rppv1.ListRequest{Family: spec.Registered, UntilMs: untilMS, Limit: api.ListCountMax})
 	if err == nil {
-		applyLabels(r.Jobs, resp.Msg.Jobs)
+		applyLabels(r.Jobs, resp.Jobs)
 	}
 }
 

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
 	"github.com/alecthomas/kong"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -95,7 +94,7 @@ func (f *LoadSource) Fetch(sinceMS, untilMS int64) (*load.Recording, error) {
 }
 
 func receiveLoad(ctx context.Context, from *caller.Caller, req *rppv1.ReadLoadRequest, r *load.Recording) error {
-	stream, err := from.Capacity.ReadLoad(ctx, connect.NewRequest(req))
+	stream, err := from.Capacity.ReadLoad(ctx, req)
 	if err != nil {
 		return err
 	}

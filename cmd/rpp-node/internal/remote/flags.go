@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api"
@@ -264,12 +263,12 @@ func Stretched(limit time.Duration) time.Duration { return limit * time.Duration
 
 // ClusterStatus asks any node for the status of the cluster.
 func ClusterStatus(ctx context.Context, c *caller.Caller) (*rppv1.StatusResponse, error) {
-	resp, err := c.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+	resp, err := c.Cluster.Status(ctx, &rppv1.StatusRequest{})
 	if err != nil {
 		return nil, api.FromError(err)
 	}
-	if s := resp.Msg; s.Leader == "" && len(s.Unknown) == 0 { // An older version does not say what it lacks.
+	if s := resp; s.Leader == "" && len(s.Unknown) == 0 { // An older version does not say what it lacks.
 		health.MarkUnknown(s, "there is no leader")
 	}
-	return resp.Msg, nil
+	return resp, nil
 }

@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -33,16 +31,16 @@ func FilterJobs(ctx context.Context, from *caller.Caller, req *rppv1.ListRequest
 		if keep == nil {
 			req.Limit = uint32(min(limit-len(jobs), api.ListCountMax))
 		}
-		resp, err := from.Jobs.List(ctx, connect.NewRequest(req))
+		resp, err := from.Jobs.List(ctx, req)
 		if err != nil {
 			return nil, err
 		}
-		for _, job := range resp.Msg.Jobs {
+		for _, job := range resp.Jobs {
 			if len(jobs) < limit && (keep == nil || keep(job)) {
 				jobs = append(jobs, job)
 			}
 		}
-		if req.Page = resp.Msg.NextPage; req.Page == "" || len(jobs) == limit {
+		if req.Page = resp.NextPage; req.Page == "" || len(jobs) == limit {
 			return jobs, nil
 		}
 	}
@@ -143,10 +141,10 @@ func JobWithKey(ctx context.Context, from *caller.Caller, tenant, key string) (N
 	case tenant == "" && from.Identity.Tenant == "":
 		return searchKey(ctx, from, key)
 	}
-	resp, err := from.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: key, Tenant: tenant}))
+	resp, err := from.Jobs.Get(ctx, &rppv1.GetRequest{IdempotencyKey: key, Tenant: tenant})
 	switch {
 	case err == nil:
-		return NamedJob{ID: resp.Msg.Job.GetId(), Request: &rppv1.Subscription{Tenant: tenant, IdempotencyKey: key}}, nil
+		return NamedJob{ID: resp.Job.GetId(), Request: &rppv1.Subscription{Tenant: tenant, IdempotencyKey: key}}, nil
 	case fault.Is(api.FromError(err), fault.CodeNoJob):
 		return NamedJob{}, noSuchJob(key)
 	}

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -47,12 +45,12 @@ func (f *aggregationFlags) id(ctx context.Context, from *caller.Caller) ([]byte,
 	if len(typed[0]) == cli.IDDigits {
 		return hex.DecodeString(typed[0])
 	}
-	resp, err := from.Aggregates.List(ctx, connect.NewRequest(&rppv1.ListAggregationsRequest{Limit: api.ListCountMax, IdPrefix: typed[0]}))
+	resp, err := from.Aggregates.List(ctx, &rppv1.ListAggregationsRequest{Limit: api.ListCountMax, IdPrefix: typed[0]})
 	if err != nil {
 		return nil, err
 	}
 	var known [][]byte
-	for _, a := range resp.Msg.Aggregations {
+	for _, a := range resp.Aggregations {
 		known = append(known, a.Id)
 	}
 	return cli.CompleteID("aggregation", typed[0], known, fault.CodeNoAggregation)
@@ -64,11 +62,11 @@ func (f *aggregationFlags) get(ctx context.Context, from *caller.Caller, tree bo
 	if err != nil {
 		return nil, err
 	}
-	resp, err := from.Aggregates.Get(ctx, connect.NewRequest(&rppv1.GetAggregationRequest{Id: id, Tree: tree}))
+	resp, err := from.Aggregates.Get(ctx, &rppv1.GetAggregationRequest{Id: id, Tree: tree})
 	if err != nil {
 		return nil, err
 	}
-	return resp.Msg, caller.SameAggregation(id, resp.Msg.Aggregation)
+	return resp, caller.SameAggregation(id, resp.Aggregation)
 }
 
 type aggregationsGetCmd struct{ aggregationFlags }
@@ -199,22 +197,22 @@ func (c *aggregationsListCmd) Run(e *cli.Env) error {
 		return exit.UsageError(fmt.Errorf("--limit: %d, but it must be from 1 to %d", c.Limit, api.ListCountMax))
 	}
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Aggregates.List(ctx, connect.NewRequest(&rppv1.ListAggregationsRequest{Tenant: c.Tenant, State: stateNamed(c.State), Limit: uint32(c.Limit)}))
+		resp, err := to.Aggregates.List(ctx, &rppv1.ListAggregationsRequest{Tenant: c.Tenant, State: stateNamed(c.State), Limit: uint32(c.Limit)})
 		if err != nil {
 			return err
 		}
 		if c.JSON {
-			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp))
 		}
 		t := output.NewTable(e.Out, "AGGREGATION", "TENANT", "STATE", "ACCEPTED", "INPUTS", "NODES", "SEAL", "HISTORY")
-		for _, a := range resp.Msg.Aggregations {
+		for _, a := range resp.Aggregations {
 			t.Row(idCell(a.Id), a.Tenant, StateName(a.State), output.Timestamp(a.AcceptedMs),
 				fmt.Sprintf("%d/%d", a.InputsReleased, a.Inputs), fmt.Sprintf("%d/%d", a.NodesReleased, a.Nodes), a.Seal, a.History)
 		}
-		if err := t.Flush(); err != nil || int(resp.Msg.Total) <= len(resp.Msg.Aggregations) {
+		if err := t.Flush(); err != nil || int(resp.Total) <= len(resp.Aggregations) {
 			return err
 		}
-		_, err = fmt.Fprintf(e.Err, "these are the newest %d of %d aggregations; see --limit\n", len(resp.Msg.Aggregations), resp.Msg.Total)
+		_, err = fmt.Fprintf(e.Err, "these are the newest %d of %d aggregations; see --limit\n", len(resp.Aggregations), resp.Total)
 		return err
 	})
 }
@@ -231,11 +229,11 @@ func (c *aggregationsCancelCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		resp, err := to.Aggregates.Cancel(ctx, connect.NewRequest(&rppv1.CancelAggregationRequest{Id: id}))
+		resp, err := to.Aggregates.Cancel(ctx, &rppv1.CancelAggregationRequest{Id: id})
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "aggregation %x %s", id, statePhrase(resp.Msg.GetAggregation().GetState()))
+		return c.Show(e, resp, "aggregation %x %s", id, statePhrase(resp.GetAggregation().GetState()))
 	})
 }
 

@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"fmt"
 
-	"connectrpc.com/connect"
 	"github.com/alecthomas/kong"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -47,13 +46,13 @@ func (r *aggregationRun) expectHead(ctx context.Context, req *rppv1.SubmitAggreg
 		r.head.Job, err = hex.DecodeString(typed)
 		return err
 	}
-	resp, err := r.to.Aggregates.GetHistory(ctx, connect.NewRequest(&rppv1.GetHistoryRequest{Tenant: req.Tenant, Name: req.History}))
+	resp, err := r.to.Aggregates.GetHistory(ctx, &rppv1.GetHistoryRequest{Tenant: req.Tenant, Name: req.History})
 	if err != nil {
 		return err
 	}
 	noteCompleted(r.env.Err, typed)
 	r.head = &rppv1.ExpectedHead{Exists: true}
-	r.head.Job, err = completeHead(typed, resp.Msg.History)
+	r.head.Job, err = completeHead(typed, resp.History)
 	return err
 }
 

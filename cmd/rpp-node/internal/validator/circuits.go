@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"connectrpc.com/connect"
 	"github.com/alecthomas/kong"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -104,17 +103,17 @@ func (c *circuitsListCmd) Help() string {
 
 func (c *circuitsListCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Circuits.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{Tenant: c.Tenant}))
+		resp, err := to.Circuits.List(ctx, &rppv1.ListCircuitsRequest{Tenant: c.Tenant})
 		if err != nil {
 			return err
 		}
 		if c.JSON {
-			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp))
 		}
-		if err := printCircuits(e.Out, resp.Msg.Circuits); err != nil {
+		if err := printCircuits(e.Out, resp.Circuits); err != nil {
 			return err
 		}
-		return output.Line(e.Out, 0, "%s", remote.DescribeCircuitSettings(resp.Msg.Settings))
+		return output.Line(e.Out, 0, "%s", remote.DescribeCircuitSettings(resp.Settings))
 	})
 }
 
@@ -169,17 +168,17 @@ func (c *AllCircuitsCmd) Run(e *cli.Env, line *kong.Context) error {
 // printAll prints the registered and the built-in circuits. It prints nothing if the cluster does not answer.
 func (c *AllCircuitsCmd) printAll(w io.Writer) error {
 	return c.Call(func(ctx context.Context, from *caller.Caller) error {
-		resp, err := from.Circuits.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{}))
+		resp, err := from.Circuits.List(ctx, &rppv1.ListCircuitsRequest{})
 		switch {
 		case err != nil:
 			return err
 		case c.JSON:
-			return output.WriteJSON(w, allCircuitsJSON(resp.Msg.Circuits))
-		case len(resp.Msg.Circuits) == 0:
+			return output.WriteJSON(w, allCircuitsJSON(resp.Circuits))
+		case len(resp.Circuits) == 0:
 			fmt.Fprintln(w, "Registered circuits: none")
 		default:
 			fmt.Fprintln(w, "Registered circuits:")
-			err = printCircuits(w, resp.Msg.Circuits)
+			err = printCircuits(w, resp.Circuits)
 		}
 		fmt.Fprintln(w, "\nBuilt-in circuits:")
 		offline.PrintBuiltInCircuits(w)
@@ -210,11 +209,11 @@ func (f *circuitFlags) find(ctx context.Context, from *caller.Caller) ([]*rppv1.
 	if f.Circuit == "" {
 		return nil, exit.UsageError(errors.New("specify a circuit, by its name or its fingerprint"))
 	}
-	resp, err := from.Circuits.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{Tenant: f.Tenant}))
+	resp, err := from.Circuits.List(ctx, &rppv1.ListCircuitsRequest{Tenant: f.Tenant})
 	if err != nil {
 		return nil, err
 	}
-	found := f.matches(resp.Msg.Circuits)
+	found := f.matches(resp.Circuits)
 	if len(found) == 0 {
 		missing := fault.New(fault.CodeNoCircuit, "no registered circuit has the name or fingerprint %s", plaintext.Quote(f.Circuit))
 		missing.Remedy = "list the circuits with 'rpp-node circuits registered'"
@@ -301,11 +300,11 @@ func (c *circuitsShowCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		resp, err := to.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Tenant: r.Tenant, Fingerprint: r.Fingerprint, WithBody: true}))
+		resp, err := to.Circuits.Get(ctx, &rppv1.GetCircuitRequest{Tenant: r.Tenant, Fingerprint: r.Fingerprint, WithBody: true})
 		if err != nil {
 			return err
 		}
-		s, err := decode.Body(resp.Msg.Body)
+		s, err := decode.Body(resp.Body)
 		if err != nil {
 			return fault.New(fault.CodeCorrupt, "the cluster sent an invalid definition: %w", err)
 		}
@@ -352,14 +351,14 @@ func (c *circuitsRemoveCmd) Run(e *cli.Env) error {
 			return c.ambiguous(e.Err, found)
 		}
 		r := found[0]
-		resp, err := to.Circuits.Remove(ctx, connect.NewRequest(&rppv1.RemoveCircuitRequest{Tenant: r.Tenant, Fingerprint: r.Fingerprint}))
+		resp, err := to.Circuits.Remove(ctx, &rppv1.RemoveCircuitRequest{Tenant: r.Tenant, Fingerprint: r.Fingerprint})
 		if err != nil {
 			return err
 		}
 		var deleted string
-		if n := resp.Msg.Circuit.GetFinishedJobs(); n > 0 {
+		if n := resp.Circuit.GetFinishedJobs(); n > 0 {
 			deleted = fmt.Sprintf("\ndeleted with it: %s and %s", output.Count(n, "finished job"), output.Agree(n, "its proof", "their proofs"))
 		}
-		return c.Show(e, resp.Msg, "circuit %x is removed%s", r.Fingerprint, deleted)
+		return c.Show(e, resp, "circuit %x is removed%s", r.Fingerprint, deleted)
 	})
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"fmt"
 
-	"connectrpc.com/connect"
 	"github.com/alecthomas/kong"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -46,15 +45,15 @@ func (c *historiesListCmd) Help() string {
 
 func (c *historiesListCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Aggregates.ListHistories(ctx, connect.NewRequest(&rppv1.ListHistoriesRequest{Tenant: c.Tenant}))
+		resp, err := to.Aggregates.ListHistories(ctx, &rppv1.ListHistoriesRequest{Tenant: c.Tenant})
 		if err != nil {
 			return err
 		}
 		if c.JSON {
-			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp))
 		}
 		t := output.NewTable(e.Out, "NAME", "TENANT", "PROOFS", "UPDATED", "HEAD", "APPENDING")
-		for _, h := range resp.Msg.Histories {
+		for _, h := range resp.Histories {
 			t.Row(h.Name, h.Tenant, h.Leaves, output.Timestamp(h.UpdatedMs), idCell(h.Head.GetId()), idCell(h.Appending))
 		}
 		return t.Flush()
@@ -70,14 +69,14 @@ func (c *historiesGetCmd) Help() string {
 
 func (c *historiesGetCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Aggregates.GetHistory(ctx, connect.NewRequest(&rppv1.GetHistoryRequest{Tenant: c.Tenant, Name: c.Name}))
+		resp, err := to.Aggregates.GetHistory(ctx, &rppv1.GetHistoryRequest{Tenant: c.Tenant, Name: c.Name})
 		if err != nil {
 			return err
 		}
 		if c.JSON {
-			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp))
 		}
-		h := resp.Msg.History
+		h := resp.History
 		t := output.NewTable(e.Out)
 		t.Row("history", h.GetName())
 		t.Row("  tenant", h.GetTenant())
@@ -163,20 +162,20 @@ func (c *historiesRewindCmd) Run(e *cli.Env) error {
 		return err
 	}
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		former, err := to.Aggregates.GetHistory(ctx, connect.NewRequest(&rppv1.GetHistoryRequest{Tenant: c.Tenant, Name: c.Name}))
+		former, err := to.Aggregates.GetHistory(ctx, &rppv1.GetHistoryRequest{Tenant: c.Tenant, Name: c.Name})
 		if err != nil {
 			return err
 		}
-		head, err := completeHead(typed[0], former.Msg.History)
+		head, err := completeHead(typed[0], former.History)
 		if err != nil {
 			return err
 		}
-		resp, err := to.Aggregates.RewindHistory(ctx, connect.NewRequest(&rppv1.RewindHistoryRequest{Tenant: c.Tenant, Name: c.Name, To: head}))
+		resp, err := to.Aggregates.RewindHistory(ctx, &rppv1.RewindHistoryRequest{Tenant: c.Tenant, Name: c.Name, To: head})
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "history %s has the head %x, and covers %d of its former %d proofs",
-			plaintext.Quote(c.Name), head, resp.Msg.History.GetLeaves(), former.Msg.History.GetLeaves())
+		return c.Show(e, resp, "history %s has the head %x, and covers %d of its former %d proofs",
+			plaintext.Quote(c.Name), head, resp.History.GetLeaves(), former.History.GetLeaves())
 	})
 }
 
@@ -189,10 +188,10 @@ func (c *historiesRemoveCmd) Help() string {
 
 func (c *historiesRemoveCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		resp, err := to.Aggregates.RemoveHistory(ctx, connect.NewRequest(&rppv1.RemoveHistoryRequest{Tenant: c.Tenant, Name: c.Name}))
+		resp, err := to.Aggregates.RemoveHistory(ctx, &rppv1.RemoveHistoryRequest{Tenant: c.Tenant, Name: c.Name})
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "history %s is removed", plaintext.Quote(c.Name))
+		return c.Show(e, resp, "history %s is removed", plaintext.Quote(c.Name))
 	})
 }

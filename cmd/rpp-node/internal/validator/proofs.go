@@ -8,8 +8,6 @@ import (
 	"io"
 	"strings"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -75,14 +73,14 @@ func (j *jobFlags) get(ctx context.Context, from *caller.Caller) (*rppv1.Job, er
 	if err != nil {
 		return nil, err
 	}
-	resp, err := from.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id, IdempotencyKey: j.Key, Tenant: j.Tenant}))
+	resp, err := from.Jobs.Get(ctx, &rppv1.GetRequest{Id: id, IdempotencyKey: j.Key, Tenant: j.Tenant})
 	if err == nil && id != nil {
-		err = caller.SameJob(id, resp.Msg.Job)
+		err = caller.SameJob(id, resp.Job)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return resp.Msg.Job, nil
+	return resp.Job, nil
 }
 
 // StateName is a job's state in words.
@@ -147,14 +145,14 @@ func (c *proofsCancelCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		resp, err := to.Jobs.Cancel(ctx, connect.NewRequest(req))
+		resp, err := to.Jobs.Cancel(ctx, req)
 		if err != nil {
 			return err
 		}
 		if c.JSON {
-			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg.Job))
+			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Job))
 		}
-		_, err = fmt.Fprintf(e.Out, "job %x %s\n", resp.Msg.Job.Id, statePhrase(resp.Msg.Job.State))
+		_, err = fmt.Fprintf(e.Out, "job %x %s\n", resp.Job.Id, statePhrase(resp.Job.State))
 		return err
 	})
 }
@@ -197,11 +195,11 @@ func (c *proofsDeleteCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		resp, err := to.Tenants.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Tenant: c.Tenant, Jobs: ids, Fetched: c.Fetched}))
+		resp, err := to.Tenants.DeleteJobs(ctx, &rppv1.DeleteJobsRequest{Tenant: c.Tenant, Jobs: ids, Fetched: c.Fetched})
 		if err != nil {
 			return err
 		}
-		return c.Show(e, resp.Msg, "deleted jobs: %d", resp.Msg.Deleted)
+		return c.Show(e, resp, "deleted jobs: %d", resp.Deleted)
 	})
 }
 

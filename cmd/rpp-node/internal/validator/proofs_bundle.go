@@ -8,8 +8,6 @@ import (
 	"runtime"
 	"sync"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cmd/internal/terminal"
@@ -146,9 +144,5 @@ func (c *proofsSubmitCmd) proveBundle(ctx context.Context, e *cli.Env, n *termin
 			to.ConfirmFetched(ctx, ids...)
 		}
 	}
-	resp, err := to.Jobs.GetBundle(ctx, connect.NewRequest(&rppv1.GetBundleRequest{Ids: ids}))
-	if err != nil {
-		return nil, err
-	}
-	return resp.Msg, nil
+	return to.Jobs.GetBundle(ctx, &rppv1.GetBundleRequest{Ids: ids})
 }

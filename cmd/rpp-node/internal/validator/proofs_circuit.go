@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 
-	"connectrpc.com/connect"
 	"github.com/alecthomas/kong"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -86,8 +85,8 @@ func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 
 // warnOfOtherName says if the circuit of a job does not have the name of --name.
 func (c *proofsSubmitCmd) warnOfOtherName(ctx context.Context, e *cli.Env, to *caller.Caller, s *rppv1.Spec) {
-	resp, err := to.Circuits.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Tenant: s.Tenant, Fingerprint: s.KeyFingerprint}))
-	if err == nil && resp.Msg.Circuit.GetName() != c.Name { // The job is accepted, so an error must not end the command.
+	resp, err := to.Circuits.Get(ctx, &rppv1.GetCircuitRequest{Tenant: s.Tenant, Fingerprint: s.KeyFingerprint})
+	if err == nil && resp.Circuit.GetName() != c.Name { // The job is accepted, so an error must not end the command.
 		e.WarnNoEffect("name", "because the circuit was already registered; rename it with 'rpp-node circuits register --name'")
 	}
 }

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
@@ -63,11 +61,7 @@ func (c *proofsPreloadCmd) Run(e *cli.Env) error {
 }
 
 func (c *proofsPreloadCmd) request(ctx context.Context, to *caller.Caller) (*rppv1.PreloadResponse, error) {
-	resp, err := to.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Families: c.Family}))
-	if err != nil {
-		return nil, err
-	}
-	return resp.Msg, nil
+	return to.Keys.Preload(ctx, &rppv1.PreloadRequest{Families: c.Family})
 }
 
 // await updates m until every node holds the keys of the families and no device is loading them. It gives up when
@@ -115,13 +109,13 @@ func (c *proofsPreloadCmd) refresh(ctx context.Context, to *caller.Caller, m *rp
 		return ctx.Err()
 	case <-time.After(coveragePause):
 	}
-	resp, err := to.Keys.Coverage(ctx, connect.NewRequest(&rppv1.CoverageRequest{}))
+	resp, err := to.Keys.Coverage(ctx, &rppv1.CoverageRequest{})
 	if err != nil {
 		return err
 	}
-	forgotten := func(k *rppv1.KeyCoverage) bool { return resp.Msg.PreloadedMs[k.Family] < m.PreloadedMs }
-	if !slices.ContainsFunc(c.requested(resp.Msg.Keys), forgotten) {
-		m.Keys = resp.Msg.Keys
+	forgotten := func(k *rppv1.KeyCoverage) bool { return resp.PreloadedMs[k.Family] < m.PreloadedMs }
+	if !slices.ContainsFunc(c.requested(resp.Keys), forgotten) {
+		m.Keys = resp.Keys
 		return nil
 	}
 	again, err := c.request(ctx, to)

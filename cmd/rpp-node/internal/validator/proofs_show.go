@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
 	"github.com/alecthomas/kong"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -53,11 +52,11 @@ func (c *proofsGetCmd) Run(e *cli.Env, line *kong.Context) error {
 		if job.Workers < 2 {
 			return printJob(e.Out, job, nil, c.Verbose)
 		}
-		resp, err := to.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: job.Id, Timeline: true}))
+		resp, err := to.Jobs.Get(ctx, &rppv1.GetRequest{Id: job.Id, Timeline: true})
 		if err != nil {
 			return err
 		}
-		return printJob(e.Out, job, resp.Msg.Timeline, c.Verbose)
+		return printJob(e.Out, job, resp.Timeline, c.Verbose)
 	})
 }
 

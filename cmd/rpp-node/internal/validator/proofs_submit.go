@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 
-	"connectrpc.com/connect"
 	"github.com/alecthomas/kong"
 
 	"rpp-node/cluster/api"
@@ -264,9 +263,9 @@ func (c *proofsSubmitCmd) finish(ctx context.Context, e *cli.Env, n *terminal.No
 func countWorkers(ctx context.Context, from *caller.Caller, job *rppv1.Job) {
 	ctx, cancel := context.WithTimeout(ctx, remote.HealthTimeout())
 	defer cancel()
-	resp, err := from.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: job.Id}))
+	resp, err := from.Jobs.Get(ctx, &rppv1.GetRequest{Id: job.Id})
 	if err == nil {
-		job.Workers = resp.Msg.Job.GetWorkers()
+		job.Workers = resp.Job.GetWorkers()
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"connectrpc.com/connect"
 	"google.golang.org/protobuf/proto"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -20,11 +19,10 @@ import (
 
 // withTimeline shows a job with its timeline, or writes that to a file.
 func (c *proofsGetCmd) withTimeline(ctx context.Context, e *cli.Env, from *caller.Caller, id []byte) error {
-	resp, err := from.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: id, Timeline: true}))
+	m, err := from.Jobs.Get(ctx, &rppv1.GetRequest{Id: id, Timeline: true})
 	if err != nil {
 		return err
 	}
-	m := resp.Msg
 	if m.Timeline == nil {
 		fmt.Fprintln(e.Err, "no timeline: the job never ran on a device, or the voter that was the leader when the job ended is "+
 			"unreachable or runs an older version")

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 
-	"connectrpc.com/connect"
 	"github.com/alecthomas/kong"
 
 	"rpp-node/cluster/api"
@@ -112,11 +111,11 @@ func (c *proofsVerifyCmd) ask(ctx context.Context, to *caller.Caller, file []byt
 	if len(c.Items) > 0 { // Only the items show the leaves' versions, so printAggregate checks the minimum.
 		req.MinVersion = 1
 	}
-	resp, err := to.Jobs.Verify(ctx, connect.NewRequest(req))
+	resp, err := to.Jobs.Verify(ctx, req)
 	if err != nil {
 		return nil, err
 	}
-	r, s := resp.Msg, resp.Msg.Spec
+	r, s := resp, resp.Spec
 	if !r.Accepted || s.GetFamily() == spec.Aggregate {
 		return r, nil
 	}

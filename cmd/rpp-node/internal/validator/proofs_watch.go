@@ -11,8 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -68,9 +66,9 @@ func retryNotes(ctx context.Context, from *caller.Caller) func(*rppv1.Job) strin
 			ctx, cancel := context.WithTimeout(ctx, remote.HealthTimeout())
 			defer cancel()
 			explained, note = j.Attempts, ""
-			resp, err := from.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: j.Id, Timeline: true}))
+			resp, err := from.Jobs.Get(ctx, &rppv1.GetRequest{Id: j.Id, Timeline: true})
 			if err == nil {
-				note = retryNote(resp.Msg.Timeline.GetSpans())
+				note = retryNote(resp.Timeline.GetSpans())
 			}
 		}
 		return note

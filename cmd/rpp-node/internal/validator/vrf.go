@@ -10,8 +10,6 @@ import (
 	"os"
 	"syscall"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fsm"
@@ -57,11 +55,11 @@ func holdFolder(path string) (done func(), err error) {
 
 // registered lists what the caller has registered, by epoch.
 func registered(ctx context.Context, to *caller.Caller) ([]*rppv1.ValidatorKeys, error) {
-	resp, err := to.Keys.ListValidators(ctx, connect.NewRequest(&rppv1.ListValidatorsRequest{Own: true}))
+	resp, err := to.Keys.ListValidators(ctx, &rppv1.ListValidatorsRequest{Own: true})
 	if err != nil {
 		return nil, err
 	}
-	return resp.Msg.Validators, nil
+	return resp.Validators, nil
 }
 
 type vrfRotateCmd struct {
@@ -129,11 +127,7 @@ func (r keyRegistry) Registered(ctx context.Context) ([]*rppv1.ValidatorKeys, er
 }
 
 func (r keyRegistry) Register(ctx context.Context, req *rppv1.RegisterValidatorRequest) (*rppv1.RegisterValidatorResponse, error) {
-	resp, err := r.to.Keys.RegisterValidator(ctx, connect.NewRequest(req))
-	if err != nil {
-		return nil, err
-	}
-	return resp.Msg, nil
+	return r.to.Keys.RegisterValidator(ctx, req)
 }
 
 type vrfInspectCmd struct{ remote.Flags }

@@ -9,8 +9,6 @@ import (
 	"fmt"
 	"io/fs"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -137,6 +135,6 @@ func (l leafLedger) Next(ctx context.Context, public [32]byte) (next uint32, err
 }
 
 func (l leafLedger) Spend(ctx context.Context, public [32]byte, leaf uint32) error {
-	_, err := l.to.Keys.SpendLeaf(ctx, connect.NewRequest(&rppv1.SpendLeafRequest{PublicKey: public[:], Leaf: leaf}))
+	_, err := l.to.Keys.SpendLeaf(ctx, &rppv1.SpendLeafRequest{PublicKey: public[:], Leaf: leaf})
 	return err
 }

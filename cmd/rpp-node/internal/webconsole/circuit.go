@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -17,11 +15,11 @@ import (
 // outline downloads the definition of a registered circuit, and describes it.
 func (v *viewer) outline(ctx context.Context, req *rppv1.GetCircuitRequest) (*consolev1.Outline, error) {
 	req.WithBody = true
-	resp, err := v.Circuits.Get(ctx, connect.NewRequest(req))
+	resp, err := v.Circuits.Get(ctx, req)
 	if err != nil {
 		return nil, err
 	}
-	s, err := decode.Registered(resp.Msg.Body)
+	s, err := decode.Registered(resp.Body)
 	if err != nil {
 		return nil, fault.New(fault.CodeCorrupt, "the cluster sent an invalid definition: %w", err)
 	}

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -96,11 +94,11 @@ func (v *viewer) handler() console.Endpoint {
 }
 
 func (v *viewer) history(ctx context.Context, q *rppv1.HistoryQuery) (*rppv1.History, error) {
-	resp, err := v.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{History: q}))
+	resp, err := v.Cluster.Status(ctx, &rppv1.StatusRequest{History: q})
 	if err != nil {
 		return nil, err
 	}
-	return cmp.Or(resp.Msg.History, &rppv1.History{}), nil // A node of an earlier release has none.
+	return cmp.Or(resp.History, &rppv1.History{}), nil // A node of an earlier release has none.
 }
 
 // status also learns of voters that the identity's directory does not know: a console stays open while they change.
@@ -120,13 +118,13 @@ func (v *viewer) status(ctx context.Context) (*rppv1.StatusResponse, error) {
 
 func (v *viewer) contain(ctx context.Context, req *rppv1.ContainRequest) (*rppv1.Incident, error) {
 	ctx = context.WithoutCancel(ctx) // a page that is closed stops no half of it
-	resp, err := v.Incidents.Contain(ctx, connect.NewRequest(req))
+	resp, err := v.Incidents.Contain(ctx, req)
 	if err != nil {
 		return nil, err
 	}
-	_, final, err := incident.Recheck(ctx, v.Caller, resp.Msg.Incident.Id)
+	_, final, err := incident.Recheck(ctx, v.Caller, resp.Incident.Id)
 	if err != nil {
-		return nil, fault.New(fault.Of(err).Code, "%s is frozen by incident %s, but not all of its proofs were verified again: %v", req.Family, resp.Msg.Incident.Id, err)
+		return nil, fault.New(fault.Of(err).Code, "%s is frozen by incident %s, but not all of its proofs were verified again: %v", req.Family, resp.Incident.Id, err)
 	}
 	return final, nil
 }

@@ -6,8 +6,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
@@ -25,7 +23,7 @@ func TestReadWithoutAnAnswerEndsSoon(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		client := api.NewClient(api.ClientConfig{HTTP: &http.Client{Transport: silentNode{}}, Addresses: []string{"a:1"}})
 		began := time.Now()
-		_, err := prompt(client.Jobs.List)(t.Context(), connect.NewRequest(&rppv1.ListRequest{}))
+		_, err := prompt(client.Jobs.List)(t.Context(), &rppv1.ListRequest{})
 		if took := time.Since(began); err == nil || took > 10*time.Second {
 			t.Errorf("the call has ended after %v with %v", took, err)
 		}

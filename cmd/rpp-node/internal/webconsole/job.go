@@ -3,8 +3,6 @@ package webconsole
 import (
 	"context"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -16,8 +14,8 @@ import (
 
 // submit takes the family from the witness file if the request names none. The cluster then says
 // what is wrong with the rest of the file.
-func (v *viewer) submit(ctx context.Context, req *connect.Request[rppv1.SubmitRequest]) (*connect.Response[rppv1.SubmitResponse], error) {
-	if m := req.Msg; m.Family == "" && len(m.CircuitFingerprint) == 0 {
+func (v *viewer) submit(ctx context.Context, req *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error) {
+	if m := req; m.Family == "" && len(m.CircuitFingerprint) == 0 {
 		f, err := circuit.FamilyOf(m.Witness)
 		if err != nil {
 			return nil, fault.New(fault.CodeWitness, "%w; choose a family to see which format it expects", err)
@@ -28,21 +26,21 @@ func (v *viewer) submit(ctx context.Context, req *connect.Request[rppv1.SubmitRe
 }
 
 // job is Jobs.Get with the remedy that the command line gives, also if the cluster runs an older version.
-func (v *viewer) job(ctx context.Context, req *connect.Request[rppv1.GetRequest]) (*connect.Response[rppv1.GetResponse], error) {
+func (v *viewer) job(ctx context.Context, req *rppv1.GetRequest) (*rppv1.GetResponse, error) {
 	resp, err := v.Jobs.Get(ctx, req)
-	if err == nil && resp.Msg.Job != nil {
-		resp.Msg.Job.Remedy = jobspec.Remedy(resp.Msg.Job)
+	if err == nil && resp.Job != nil {
+		resp.Job.Remedy = jobspec.Remedy(resp.Job)
 	}
 	return resp, err
 }
 
 // proof is checked here, as by every client: a superseded circuit version is refused, and an aggregate's leaves are not checked.
 func (v *viewer) proof(ctx context.Context, req *rppv1.GetRequest) (*consolev1.Download, error) {
-	resp, err := v.Jobs.Get(ctx, connect.NewRequest(req))
+	resp, err := v.Jobs.Get(ctx, req)
 	if err != nil {
 		return nil, err
 	}
-	file, err := v.FetchProofOf(ctx, req.Id, resp.Msg.Job, 0)
+	file, err := v.FetchProofOf(ctx, req.Id, resp.Job, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -51,23 +49,23 @@ func (v *viewer) proof(ctx context.Context, req *rppv1.GetRequest) (*consolev1.D
 }
 
 func (v *viewer) trace(ctx context.Context, req *rppv1.GetRequest) (*consolev1.Download, error) {
-	resp, err := v.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: req.Id, Timeline: true}))
+	resp, err := v.Jobs.Get(ctx, &rppv1.GetRequest{Id: req.Id, Timeline: true})
 	if err != nil {
 		return nil, err
-	} else if resp.Msg.Timeline == nil {
+	} else if resp.Timeline == nil {
 		return nil, fault.New(fault.CodeNotFound, "no reachable voter has the timeline of this job")
 	}
-	file, err := validator.ChromeTrace(resp.Msg.Timeline)
+	file, err := validator.ChromeTrace(resp.Timeline)
 	return &consolev1.Download{Data: file}, err
 }
 
 func (v *viewer) statement(ctx context.Context, req *rppv1.GetRequest) (*consolev1.Statement, error) {
 	req.PublicValues = true
-	resp, err := v.Jobs.Get(ctx, connect.NewRequest(req))
+	resp, err := v.Jobs.Get(ctx, req)
 	if err != nil {
 		return nil, err
 	}
-	return v.statementOf(resp.Msg.GetJob())
+	return v.statementOf(resp.GetJob())
 }
 
 // statementOf describes what a job's proof states. A job without a proof has only a request, and no security.

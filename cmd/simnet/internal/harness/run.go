@@ -12,8 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/client"
@@ -167,15 +165,15 @@ func (l *load) prove(ctx context.Context, a *asked, submitted func(client.ID)) (
 	if job.State != rppv1.JobState_JOB_STATE_RELEASED {
 		return nil, &client.Unproved{ID: id, Job: job}
 	}
-	got, err := l.cluster.API().Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: id[:]}))
+	got, err := l.cluster.API().Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: id[:]})
 	if err != nil {
 		return nil, api.FromError(err)
 	}
 	began = time.Now()
-	if err := l.attacker.Judge.Judge(l.attacker.Keys.VK, a.spec, got.Msg.ProofFile); err != nil {
+	if err := l.attacker.Judge.Judge(l.attacker.Keys.VK, a.spec, got.ProofFile); err != nil {
 		return nil, fmt.Errorf("job %s: %w", id, err)
 	}
-	r := &summary.Run{Run: a.run, VerifyMS: millis(time.Since(began)), ReleaseMS: millis(released), ProveMS: millis(released), ProofBytes: len(got.Msg.ProofFile)}
+	r := &summary.Run{Run: a.run, VerifyMS: millis(time.Since(began)), ReleaseMS: millis(released), ProveMS: millis(released), ProofBytes: len(got.ProofFile)}
 	if took, ok := l.cluster.clock.lap(id); ok {
 		r.ProveMS = millis(took)
 	}

@@ -7,8 +7,6 @@ import (
 	"runtime"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/node"
@@ -154,7 +152,7 @@ func (o *operating) rotateLeader(ctx context.Context, _ int) (string, func() err
 	}
 	defer op.Close()
 	// The answer may be lost with the leadership: who leads says whether it worked.
-	_, failed := op.Cluster.TransferLeadership(ctx, connect.NewRequest(&rppv1.TransferLeadershipRequest{}))
+	_, failed := op.Cluster.TransferLeadership(ctx, &rppv1.TransferLeadershipRequest{})
 	within, cancel := context.WithTimeout(ctx, handOverTimeout)
 	defer cancel()
 	successor, err := o.leader(within, old.Name())

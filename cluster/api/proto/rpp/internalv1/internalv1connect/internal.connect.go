@@ -89,7 +89,7 @@ const (
 
 // JoinServiceClient is a client for the rpp.internal.v1.JoinService service.
 type JoinServiceClient interface {
-	Join(context.Context, *connect.Request[internalv1.JoinRequest]) (*connect.Response[internalv1.JoinResponse], error)
+	Join(context.Context, *internalv1.JoinRequest) (*internalv1.JoinResponse, error)
 }
 
 // NewJoinServiceClient constructs a client for the rpp.internal.v1.JoinService service. By default,
@@ -118,13 +118,17 @@ type joinServiceClient struct {
 }
 
 // Join calls rpp.internal.v1.JoinService.Join.
-func (c *joinServiceClient) Join(ctx context.Context, req *connect.Request[internalv1.JoinRequest]) (*connect.Response[internalv1.JoinResponse], error) {
-	return c.join.CallUnary(ctx, req)
+func (c *joinServiceClient) Join(ctx context.Context, req *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
+	response, err := c.join.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // JoinServiceHandler is an implementation of the rpp.internal.v1.JoinService service.
 type JoinServiceHandler interface {
-	Join(context.Context, *connect.Request[internalv1.JoinRequest]) (*connect.Response[internalv1.JoinResponse], error)
+	Join(context.Context, *internalv1.JoinRequest) (*internalv1.JoinResponse, error)
 }
 
 // NewJoinServiceHandler builds an HTTP handler from the service implementation. It returns the path
@@ -134,7 +138,7 @@ type JoinServiceHandler interface {
 // and JSON codecs. They also support gzip compression.
 func NewJoinServiceHandler(svc JoinServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
 	joinServiceMethods := internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("JoinService").Methods()
-	joinServiceJoinHandler := connect.NewUnaryHandler(
+	joinServiceJoinHandler := connect.NewUnaryHandlerSimple(
 		JoinServiceJoinProcedure,
 		svc.Join,
 		connect.WithSchema(joinServiceMethods.ByName("Join")),
@@ -153,54 +157,54 @@ func NewJoinServiceHandler(svc JoinServiceHandler, opts ...connect.HandlerOption
 // UnimplementedJoinServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedJoinServiceHandler struct{}
 
-func (UnimplementedJoinServiceHandler) Join(context.Context, *connect.Request[internalv1.JoinRequest]) (*connect.Response[internalv1.JoinResponse], error) {
+func (UnimplementedJoinServiceHandler) Join(context.Context, *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.JoinService.Join is not implemented"))
 }
 
 // PeerServiceClient is a client for the rpp.internal.v1.PeerService service.
 type PeerServiceClient interface {
 	// Renew replaces a certificate that is about to expire or has expired.
-	Renew(context.Context, *connect.Request[internalv1.RenewRequest]) (*connect.Response[internalv1.RenewResponse], error)
+	Renew(context.Context, *internalv1.RenewRequest) (*internalv1.RenewResponse, error)
 	// AdmitOperator issues an operator's certificate at a voter's request. Anyone who can read a voter's
 	// private key can therefore regain access, even if certificates have expired. Only the leader handles this
 	// call.
-	AdmitOperator(context.Context, *connect.Request[internalv1.AdmitOperatorRequest]) (*connect.Response[internalv1.AdmitOperatorResponse], error)
+	AdmitOperator(context.Context, *internalv1.AdmitOperatorRequest) (*internalv1.AdmitOperatorResponse, error)
 	// RenewIssuer gives the calling voter the cluster's issuer. Before log version 8, it signs the voter's own issuer.
-	RenewIssuer(context.Context, *connect.Request[internalv1.RenewIssuerRequest]) (*connect.Response[internalv1.RenewIssuerResponse], error)
+	RenewIssuer(context.Context, *internalv1.RenewIssuerRequest) (*internalv1.RenewIssuerResponse, error)
 	// OfferIssuer has a voter fetch and store the caller's issuer, unless the voter has a newer issuer.
-	OfferIssuer(context.Context, *connect.Request[internalv1.OfferIssuerRequest]) (*connect.Response[internalv1.OfferIssuerResponse], error)
+	OfferIssuer(context.Context, *internalv1.OfferIssuerRequest) (*internalv1.OfferIssuerResponse, error)
 	// ReadTrust returns a voter's trust record. It needs no leader.
-	ReadTrust(context.Context, *connect.Request[internalv1.ReadTrustRequest]) (*connect.Response[internalv1.ReadTrustResponse], error)
+	ReadTrust(context.Context, *internalv1.ReadTrustRequest) (*internalv1.ReadTrustResponse, error)
 	// ReadHistory returns the next audit records that other voters copy.
-	ReadHistory(context.Context, *connect.Request[internalv1.ReadHistoryRequest]) (*connect.Response[internalv1.ReadHistoryResponse], error)
+	ReadHistory(context.Context, *internalv1.ReadHistoryRequest) (*internalv1.ReadHistoryResponse, error)
 	// StoreWitness stores a witness and syncs it to disk before its job is proposed. Only voters handle this
 	// call.
-	StoreWitness(context.Context, *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error)
+	StoreWitness(context.Context, *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error)
 	// StoreCircuit checks a tenant's circuit, stores it and syncs it to disk before its registration is
 	// proposed. Only voters handle this call.
-	StoreCircuit(context.Context, *connect.Request[internalv1.StoreCircuitRequest]) (*connect.Response[internalv1.StoreCircuitResponse], error)
+	StoreCircuit(context.Context, *internalv1.StoreCircuitRequest) (*internalv1.StoreCircuitResponse, error)
 	// Receipt stores a proof, syncs it to disk, verifies it against the voter's own record of the job, and
 	// signs a receipt.
-	Receipt(context.Context, *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error)
+	Receipt(context.Context, *internalv1.ReceiptRequest) (*internalv1.ReceiptResponse, error)
 	// Chunk reads one chunk of an artifact. A worker needs a lease to read a witness, a registered circuit or the
 	// proof of a node's child, but not to read a key.
-	Chunk(context.Context, *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error)
+	Chunk(context.Context, *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error)
 	// CountFiles counts the files that a voter lacks, after the voter has had a moment to fetch them.
-	CountFiles(context.Context, *connect.Request[internalv1.CountFilesRequest]) (*connect.Response[internalv1.CountFilesResponse], error)
+	CountFiles(context.Context, *internalv1.CountFilesRequest) (*internalv1.CountFilesResponse, error)
 	// KeepFiles has a voter keep the files of a backup until the backup is restored.
-	KeepFiles(context.Context, *connect.Request[internalv1.KeepFilesRequest]) (*connect.Response[internalv1.KeepFilesResponse], error)
+	KeepFiles(context.Context, *internalv1.KeepFilesRequest) (*internalv1.KeepFilesResponse, error)
 	// ReadIndex returns the commit index, after the leader has confirmed its leadership.
-	ReadIndex(context.Context, *connect.Request[internalv1.ReadIndexRequest]) (*connect.Response[internalv1.ReadIndexResponse], error)
+	ReadIndex(context.Context, *internalv1.ReadIndexRequest) (*internalv1.ReadIndexResponse, error)
 	// NoteFetched tells the leader that a voter has sent proofs to their tenants.
-	NoteFetched(context.Context, *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error)
+	NoteFetched(context.Context, *internalv1.NoteFetchedRequest) (*internalv1.NoteFetchedResponse, error)
 	// GossipKey performs one step of a gossip key rotation.
-	GossipKey(context.Context, *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error)
+	GossipKey(context.Context, *internalv1.GossipKeyRequest) (*internalv1.GossipKeyResponse, error)
 	// Report sends the leader this node's status and the list of keys that it holds.
-	Report(context.Context, *connect.Request[internalv1.ReportRequest]) (*connect.Response[internalv1.ReportResponse], error)
+	Report(context.Context, *internalv1.ReportRequest) (*internalv1.ReportResponse, error)
 	// Timeline returns the timeline of a job that ended while this voter was the leader.
-	Timeline(context.Context, *connect.Request[internalv1.TimelineRequest]) (*connect.Response[internalv1.TimelineResponse], error)
+	Timeline(context.Context, *internalv1.TimelineRequest) (*internalv1.TimelineResponse, error)
 	// TakeProfile records a profile of this node or of one of its devices, for a voter that an operator has called.
-	TakeProfile(context.Context, *connect.Request[v1.ProfileRequest]) (*connect.Response[v1.ProfileResponse], error)
+	TakeProfile(context.Context, *v1.ProfileRequest) (*v1.ProfileResponse, error)
 }
 
 // NewPeerServiceClient constructs a client for the rpp.internal.v1.PeerService service. By default,
@@ -348,139 +352,211 @@ type peerServiceClient struct {
 }
 
 // Renew calls rpp.internal.v1.PeerService.Renew.
-func (c *peerServiceClient) Renew(ctx context.Context, req *connect.Request[internalv1.RenewRequest]) (*connect.Response[internalv1.RenewResponse], error) {
-	return c.renew.CallUnary(ctx, req)
+func (c *peerServiceClient) Renew(ctx context.Context, req *internalv1.RenewRequest) (*internalv1.RenewResponse, error) {
+	response, err := c.renew.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // AdmitOperator calls rpp.internal.v1.PeerService.AdmitOperator.
-func (c *peerServiceClient) AdmitOperator(ctx context.Context, req *connect.Request[internalv1.AdmitOperatorRequest]) (*connect.Response[internalv1.AdmitOperatorResponse], error) {
-	return c.admitOperator.CallUnary(ctx, req)
+func (c *peerServiceClient) AdmitOperator(ctx context.Context, req *internalv1.AdmitOperatorRequest) (*internalv1.AdmitOperatorResponse, error) {
+	response, err := c.admitOperator.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // RenewIssuer calls rpp.internal.v1.PeerService.RenewIssuer.
-func (c *peerServiceClient) RenewIssuer(ctx context.Context, req *connect.Request[internalv1.RenewIssuerRequest]) (*connect.Response[internalv1.RenewIssuerResponse], error) {
-	return c.renewIssuer.CallUnary(ctx, req)
+func (c *peerServiceClient) RenewIssuer(ctx context.Context, req *internalv1.RenewIssuerRequest) (*internalv1.RenewIssuerResponse, error) {
+	response, err := c.renewIssuer.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // OfferIssuer calls rpp.internal.v1.PeerService.OfferIssuer.
-func (c *peerServiceClient) OfferIssuer(ctx context.Context, req *connect.Request[internalv1.OfferIssuerRequest]) (*connect.Response[internalv1.OfferIssuerResponse], error) {
-	return c.offerIssuer.CallUnary(ctx, req)
+func (c *peerServiceClient) OfferIssuer(ctx context.Context, req *internalv1.OfferIssuerRequest) (*internalv1.OfferIssuerResponse, error) {
+	response, err := c.offerIssuer.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // ReadTrust calls rpp.internal.v1.PeerService.ReadTrust.
-func (c *peerServiceClient) ReadTrust(ctx context.Context, req *connect.Request[internalv1.ReadTrustRequest]) (*connect.Response[internalv1.ReadTrustResponse], error) {
-	return c.readTrust.CallUnary(ctx, req)
+func (c *peerServiceClient) ReadTrust(ctx context.Context, req *internalv1.ReadTrustRequest) (*internalv1.ReadTrustResponse, error) {
+	response, err := c.readTrust.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // ReadHistory calls rpp.internal.v1.PeerService.ReadHistory.
-func (c *peerServiceClient) ReadHistory(ctx context.Context, req *connect.Request[internalv1.ReadHistoryRequest]) (*connect.Response[internalv1.ReadHistoryResponse], error) {
-	return c.readHistory.CallUnary(ctx, req)
+func (c *peerServiceClient) ReadHistory(ctx context.Context, req *internalv1.ReadHistoryRequest) (*internalv1.ReadHistoryResponse, error) {
+	response, err := c.readHistory.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // StoreWitness calls rpp.internal.v1.PeerService.StoreWitness.
-func (c *peerServiceClient) StoreWitness(ctx context.Context, req *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error) {
-	return c.storeWitness.CallUnary(ctx, req)
+func (c *peerServiceClient) StoreWitness(ctx context.Context, req *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error) {
+	response, err := c.storeWitness.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // StoreCircuit calls rpp.internal.v1.PeerService.StoreCircuit.
-func (c *peerServiceClient) StoreCircuit(ctx context.Context, req *connect.Request[internalv1.StoreCircuitRequest]) (*connect.Response[internalv1.StoreCircuitResponse], error) {
-	return c.storeCircuit.CallUnary(ctx, req)
+func (c *peerServiceClient) StoreCircuit(ctx context.Context, req *internalv1.StoreCircuitRequest) (*internalv1.StoreCircuitResponse, error) {
+	response, err := c.storeCircuit.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Receipt calls rpp.internal.v1.PeerService.Receipt.
-func (c *peerServiceClient) Receipt(ctx context.Context, req *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error) {
-	return c.receipt.CallUnary(ctx, req)
+func (c *peerServiceClient) Receipt(ctx context.Context, req *internalv1.ReceiptRequest) (*internalv1.ReceiptResponse, error) {
+	response, err := c.receipt.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Chunk calls rpp.internal.v1.PeerService.Chunk.
-func (c *peerServiceClient) Chunk(ctx context.Context, req *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error) {
-	return c.chunk.CallUnary(ctx, req)
+func (c *peerServiceClient) Chunk(ctx context.Context, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
+	response, err := c.chunk.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // CountFiles calls rpp.internal.v1.PeerService.CountFiles.
-func (c *peerServiceClient) CountFiles(ctx context.Context, req *connect.Request[internalv1.CountFilesRequest]) (*connect.Response[internalv1.CountFilesResponse], error) {
-	return c.countFiles.CallUnary(ctx, req)
+func (c *peerServiceClient) CountFiles(ctx context.Context, req *internalv1.CountFilesRequest) (*internalv1.CountFilesResponse, error) {
+	response, err := c.countFiles.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // KeepFiles calls rpp.internal.v1.PeerService.KeepFiles.
-func (c *peerServiceClient) KeepFiles(ctx context.Context, req *connect.Request[internalv1.KeepFilesRequest]) (*connect.Response[internalv1.KeepFilesResponse], error) {
-	return c.keepFiles.CallUnary(ctx, req)
+func (c *peerServiceClient) KeepFiles(ctx context.Context, req *internalv1.KeepFilesRequest) (*internalv1.KeepFilesResponse, error) {
+	response, err := c.keepFiles.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // ReadIndex calls rpp.internal.v1.PeerService.ReadIndex.
-func (c *peerServiceClient) ReadIndex(ctx context.Context, req *connect.Request[internalv1.ReadIndexRequest]) (*connect.Response[internalv1.ReadIndexResponse], error) {
-	return c.readIndex.CallUnary(ctx, req)
+func (c *peerServiceClient) ReadIndex(ctx context.Context, req *internalv1.ReadIndexRequest) (*internalv1.ReadIndexResponse, error) {
+	response, err := c.readIndex.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // NoteFetched calls rpp.internal.v1.PeerService.NoteFetched.
-func (c *peerServiceClient) NoteFetched(ctx context.Context, req *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error) {
-	return c.noteFetched.CallUnary(ctx, req)
+func (c *peerServiceClient) NoteFetched(ctx context.Context, req *internalv1.NoteFetchedRequest) (*internalv1.NoteFetchedResponse, error) {
+	response, err := c.noteFetched.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // GossipKey calls rpp.internal.v1.PeerService.GossipKey.
-func (c *peerServiceClient) GossipKey(ctx context.Context, req *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error) {
-	return c.gossipKey.CallUnary(ctx, req)
+func (c *peerServiceClient) GossipKey(ctx context.Context, req *internalv1.GossipKeyRequest) (*internalv1.GossipKeyResponse, error) {
+	response, err := c.gossipKey.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Report calls rpp.internal.v1.PeerService.Report.
-func (c *peerServiceClient) Report(ctx context.Context, req *connect.Request[internalv1.ReportRequest]) (*connect.Response[internalv1.ReportResponse], error) {
-	return c.report.CallUnary(ctx, req)
+func (c *peerServiceClient) Report(ctx context.Context, req *internalv1.ReportRequest) (*internalv1.ReportResponse, error) {
+	response, err := c.report.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Timeline calls rpp.internal.v1.PeerService.Timeline.
-func (c *peerServiceClient) Timeline(ctx context.Context, req *connect.Request[internalv1.TimelineRequest]) (*connect.Response[internalv1.TimelineResponse], error) {
-	return c.timeline.CallUnary(ctx, req)
+func (c *peerServiceClient) Timeline(ctx context.Context, req *internalv1.TimelineRequest) (*internalv1.TimelineResponse, error) {
+	response, err := c.timeline.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // TakeProfile calls rpp.internal.v1.PeerService.TakeProfile.
-func (c *peerServiceClient) TakeProfile(ctx context.Context, req *connect.Request[v1.ProfileRequest]) (*connect.Response[v1.ProfileResponse], error) {
-	return c.takeProfile.CallUnary(ctx, req)
+func (c *peerServiceClient) TakeProfile(ctx context.Context, req *v1.ProfileRequest) (*v1.ProfileResponse, error) {
+	response, err := c.takeProfile.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // PeerServiceHandler is an implementation of the rpp.internal.v1.PeerService service.
 type PeerServiceHandler interface {
 	// Renew replaces a certificate that is about to expire or has expired.
-	Renew(context.Context, *connect.Request[internalv1.RenewRequest]) (*connect.Response[internalv1.RenewResponse], error)
+	Renew(context.Context, *internalv1.RenewRequest) (*internalv1.RenewResponse, error)
 	// AdmitOperator issues an operator's certificate at a voter's request. Anyone who can read a voter's
 	// private key can therefore regain access, even if certificates have expired. Only the leader handles this
 	// call.
-	AdmitOperator(context.Context, *connect.Request[internalv1.AdmitOperatorRequest]) (*connect.Response[internalv1.AdmitOperatorResponse], error)
+	AdmitOperator(context.Context, *internalv1.AdmitOperatorRequest) (*internalv1.AdmitOperatorResponse, error)
 	// RenewIssuer gives the calling voter the cluster's issuer. Before log version 8, it signs the voter's own issuer.
-	RenewIssuer(context.Context, *connect.Request[internalv1.RenewIssuerRequest]) (*connect.Response[internalv1.RenewIssuerResponse], error)
+	RenewIssuer(context.Context, *internalv1.RenewIssuerRequest) (*internalv1.RenewIssuerResponse, error)
 	// OfferIssuer has a voter fetch and store the caller's issuer, unless the voter has a newer issuer.
-	OfferIssuer(context.Context, *connect.Request[internalv1.OfferIssuerRequest]) (*connect.Response[internalv1.OfferIssuerResponse], error)
+	OfferIssuer(context.Context, *internalv1.OfferIssuerRequest) (*internalv1.OfferIssuerResponse, error)
 	// ReadTrust returns a voter's trust record. It needs no leader.
-	ReadTrust(context.Context, *connect.Request[internalv1.ReadTrustRequest]) (*connect.Response[internalv1.ReadTrustResponse], error)
+	ReadTrust(context.Context, *internalv1.ReadTrustRequest) (*internalv1.ReadTrustResponse, error)
 	// ReadHistory returns the next audit records that other voters copy.
-	ReadHistory(context.Context, *connect.Request[internalv1.ReadHistoryRequest]) (*connect.Response[internalv1.ReadHistoryResponse], error)
+	ReadHistory(context.Context, *internalv1.ReadHistoryRequest) (*internalv1.ReadHistoryResponse, error)
 	// StoreWitness stores a witness and syncs it to disk before its job is proposed. Only voters handle this
 	// call.
-	StoreWitness(context.Context, *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error)
+	StoreWitness(context.Context, *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error)
 	// StoreCircuit checks a tenant's circuit, stores it and syncs it to disk before its registration is
 	// proposed. Only voters handle this call.
-	StoreCircuit(context.Context, *connect.Request[internalv1.StoreCircuitRequest]) (*connect.Response[internalv1.StoreCircuitResponse], error)
+	StoreCircuit(context.Context, *internalv1.StoreCircuitRequest) (*internalv1.StoreCircuitResponse, error)
 	// Receipt stores a proof, syncs it to disk, verifies it against the voter's own record of the job, and
 	// signs a receipt.
-	Receipt(context.Context, *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error)
+	Receipt(context.Context, *internalv1.ReceiptRequest) (*internalv1.ReceiptResponse, error)
 	// Chunk reads one chunk of an artifact. A worker needs a lease to read a witness, a registered circuit or the
 	// proof of a node's child, but not to read a key.
-	Chunk(context.Context, *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error)
+	Chunk(context.Context, *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error)
 	// CountFiles counts the files that a voter lacks, after the voter has had a moment to fetch them.
-	CountFiles(context.Context, *connect.Request[internalv1.CountFilesRequest]) (*connect.Response[internalv1.CountFilesResponse], error)
+	CountFiles(context.Context, *internalv1.CountFilesRequest) (*internalv1.CountFilesResponse, error)
 	// KeepFiles has a voter keep the files of a backup until the backup is restored.
-	KeepFiles(context.Context, *connect.Request[internalv1.KeepFilesRequest]) (*connect.Response[internalv1.KeepFilesResponse], error)
+	KeepFiles(context.Context, *internalv1.KeepFilesRequest) (*internalv1.KeepFilesResponse, error)
 	// ReadIndex returns the commit index, after the leader has confirmed its leadership.
-	ReadIndex(context.Context, *connect.Request[internalv1.ReadIndexRequest]) (*connect.Response[internalv1.ReadIndexResponse], error)
+	ReadIndex(context.Context, *internalv1.ReadIndexRequest) (*internalv1.ReadIndexResponse, error)
 	// NoteFetched tells the leader that a voter has sent proofs to their tenants.
-	NoteFetched(context.Context, *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error)
+	NoteFetched(context.Context, *internalv1.NoteFetchedRequest) (*internalv1.NoteFetchedResponse, error)
 	// GossipKey performs one step of a gossip key rotation.
-	GossipKey(context.Context, *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error)
+	GossipKey(context.Context, *internalv1.GossipKeyRequest) (*internalv1.GossipKeyResponse, error)
 	// Report sends the leader this node's status and the list of keys that it holds.
-	Report(context.Context, *connect.Request[internalv1.ReportRequest]) (*connect.Response[internalv1.ReportResponse], error)
+	Report(context.Context, *internalv1.ReportRequest) (*internalv1.ReportResponse, error)
 	// Timeline returns the timeline of a job that ended while this voter was the leader.
-	Timeline(context.Context, *connect.Request[internalv1.TimelineRequest]) (*connect.Response[internalv1.TimelineResponse], error)
+	Timeline(context.Context, *internalv1.TimelineRequest) (*internalv1.TimelineResponse, error)
 	// TakeProfile records a profile of this node or of one of its devices, for a voter that an operator has called.
-	TakeProfile(context.Context, *connect.Request[v1.ProfileRequest]) (*connect.Response[v1.ProfileResponse], error)
+	TakeProfile(context.Context, *v1.ProfileRequest) (*v1.ProfileResponse, error)
 }
 
 // NewPeerServiceHandler builds an HTTP handler from the service implementation. It returns the path
@@ -490,109 +566,109 @@ type PeerServiceHandler interface {
 // and JSON codecs. They also support gzip compression.
 func NewPeerServiceHandler(svc PeerServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
 	peerServiceMethods := internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods()
-	peerServiceRenewHandler := connect.NewUnaryHandler(
+	peerServiceRenewHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceRenewProcedure,
 		svc.Renew,
 		connect.WithSchema(peerServiceMethods.ByName("Renew")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceAdmitOperatorHandler := connect.NewUnaryHandler(
+	peerServiceAdmitOperatorHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceAdmitOperatorProcedure,
 		svc.AdmitOperator,
 		connect.WithSchema(peerServiceMethods.ByName("AdmitOperator")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceRenewIssuerHandler := connect.NewUnaryHandler(
+	peerServiceRenewIssuerHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceRenewIssuerProcedure,
 		svc.RenewIssuer,
 		connect.WithSchema(peerServiceMethods.ByName("RenewIssuer")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceOfferIssuerHandler := connect.NewUnaryHandler(
+	peerServiceOfferIssuerHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceOfferIssuerProcedure,
 		svc.OfferIssuer,
 		connect.WithSchema(peerServiceMethods.ByName("OfferIssuer")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceReadTrustHandler := connect.NewUnaryHandler(
+	peerServiceReadTrustHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceReadTrustProcedure,
 		svc.ReadTrust,
 		connect.WithSchema(peerServiceMethods.ByName("ReadTrust")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceReadHistoryHandler := connect.NewUnaryHandler(
+	peerServiceReadHistoryHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceReadHistoryProcedure,
 		svc.ReadHistory,
 		connect.WithSchema(peerServiceMethods.ByName("ReadHistory")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceStoreWitnessHandler := connect.NewUnaryHandler(
+	peerServiceStoreWitnessHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceStoreWitnessProcedure,
 		svc.StoreWitness,
 		connect.WithSchema(peerServiceMethods.ByName("StoreWitness")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceStoreCircuitHandler := connect.NewUnaryHandler(
+	peerServiceStoreCircuitHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceStoreCircuitProcedure,
 		svc.StoreCircuit,
 		connect.WithSchema(peerServiceMethods.ByName("StoreCircuit")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceReceiptHandler := connect.NewUnaryHandler(
+	peerServiceReceiptHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceReceiptProcedure,
 		svc.Receipt,
 		connect.WithSchema(peerServiceMethods.ByName("Receipt")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceChunkHandler := connect.NewUnaryHandler(
+	peerServiceChunkHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceChunkProcedure,
 		svc.Chunk,
 		connect.WithSchema(peerServiceMethods.ByName("Chunk")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceCountFilesHandler := connect.NewUnaryHandler(
+	peerServiceCountFilesHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceCountFilesProcedure,
 		svc.CountFiles,
 		connect.WithSchema(peerServiceMethods.ByName("CountFiles")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceKeepFilesHandler := connect.NewUnaryHandler(
+	peerServiceKeepFilesHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceKeepFilesProcedure,
 		svc.KeepFiles,
 		connect.WithSchema(peerServiceMethods.ByName("KeepFiles")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceReadIndexHandler := connect.NewUnaryHandler(
+	peerServiceReadIndexHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceReadIndexProcedure,
 		svc.ReadIndex,
 		connect.WithSchema(peerServiceMethods.ByName("ReadIndex")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceNoteFetchedHandler := connect.NewUnaryHandler(
+	peerServiceNoteFetchedHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceNoteFetchedProcedure,
 		svc.NoteFetched,
 		connect.WithSchema(peerServiceMethods.ByName("NoteFetched")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceGossipKeyHandler := connect.NewUnaryHandler(
+	peerServiceGossipKeyHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceGossipKeyProcedure,
 		svc.GossipKey,
 		connect.WithSchema(peerServiceMethods.ByName("GossipKey")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceReportHandler := connect.NewUnaryHandler(
+	peerServiceReportHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceReportProcedure,
 		svc.Report,
 		connect.WithSchema(peerServiceMethods.ByName("Report")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceTimelineHandler := connect.NewUnaryHandler(
+	peerServiceTimelineHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceTimelineProcedure,
 		svc.Timeline,
 		connect.WithSchema(peerServiceMethods.ByName("Timeline")),
 		connect.WithHandlerOptions(opts...),
 	)
-	peerServiceTakeProfileHandler := connect.NewUnaryHandler(
+	peerServiceTakeProfileHandler := connect.NewUnaryHandlerSimple(
 		PeerServiceTakeProfileProcedure,
 		svc.TakeProfile,
 		connect.WithSchema(peerServiceMethods.ByName("TakeProfile")),
@@ -645,81 +721,81 @@ func NewPeerServiceHandler(svc PeerServiceHandler, opts ...connect.HandlerOption
 // UnimplementedPeerServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedPeerServiceHandler struct{}
 
-func (UnimplementedPeerServiceHandler) Renew(context.Context, *connect.Request[internalv1.RenewRequest]) (*connect.Response[internalv1.RenewResponse], error) {
+func (UnimplementedPeerServiceHandler) Renew(context.Context, *internalv1.RenewRequest) (*internalv1.RenewResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.Renew is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) AdmitOperator(context.Context, *connect.Request[internalv1.AdmitOperatorRequest]) (*connect.Response[internalv1.AdmitOperatorResponse], error) {
+func (UnimplementedPeerServiceHandler) AdmitOperator(context.Context, *internalv1.AdmitOperatorRequest) (*internalv1.AdmitOperatorResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.AdmitOperator is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) RenewIssuer(context.Context, *connect.Request[internalv1.RenewIssuerRequest]) (*connect.Response[internalv1.RenewIssuerResponse], error) {
+func (UnimplementedPeerServiceHandler) RenewIssuer(context.Context, *internalv1.RenewIssuerRequest) (*internalv1.RenewIssuerResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.RenewIssuer is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) OfferIssuer(context.Context, *connect.Request[internalv1.OfferIssuerRequest]) (*connect.Response[internalv1.OfferIssuerResponse], error) {
+func (UnimplementedPeerServiceHandler) OfferIssuer(context.Context, *internalv1.OfferIssuerRequest) (*internalv1.OfferIssuerResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.OfferIssuer is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) ReadTrust(context.Context, *connect.Request[internalv1.ReadTrustRequest]) (*connect.Response[internalv1.ReadTrustResponse], error) {
+func (UnimplementedPeerServiceHandler) ReadTrust(context.Context, *internalv1.ReadTrustRequest) (*internalv1.ReadTrustResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.ReadTrust is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) ReadHistory(context.Context, *connect.Request[internalv1.ReadHistoryRequest]) (*connect.Response[internalv1.ReadHistoryResponse], error) {
+func (UnimplementedPeerServiceHandler) ReadHistory(context.Context, *internalv1.ReadHistoryRequest) (*internalv1.ReadHistoryResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.ReadHistory is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) StoreWitness(context.Context, *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error) {
+func (UnimplementedPeerServiceHandler) StoreWitness(context.Context, *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.StoreWitness is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) StoreCircuit(context.Context, *connect.Request[internalv1.StoreCircuitRequest]) (*connect.Response[internalv1.StoreCircuitResponse], error) {
+func (UnimplementedPeerServiceHandler) StoreCircuit(context.Context, *internalv1.StoreCircuitRequest) (*internalv1.StoreCircuitResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.StoreCircuit is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) Receipt(context.Context, *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error) {
+func (UnimplementedPeerServiceHandler) Receipt(context.Context, *internalv1.ReceiptRequest) (*internalv1.ReceiptResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.Receipt is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) Chunk(context.Context, *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error) {
+func (UnimplementedPeerServiceHandler) Chunk(context.Context, *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.Chunk is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) CountFiles(context.Context, *connect.Request[internalv1.CountFilesRequest]) (*connect.Response[internalv1.CountFilesResponse], error) {
+func (UnimplementedPeerServiceHandler) CountFiles(context.Context, *internalv1.CountFilesRequest) (*internalv1.CountFilesResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.CountFiles is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) KeepFiles(context.Context, *connect.Request[internalv1.KeepFilesRequest]) (*connect.Response[internalv1.KeepFilesResponse], error) {
+func (UnimplementedPeerServiceHandler) KeepFiles(context.Context, *internalv1.KeepFilesRequest) (*internalv1.KeepFilesResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.KeepFiles is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) ReadIndex(context.Context, *connect.Request[internalv1.ReadIndexRequest]) (*connect.Response[internalv1.ReadIndexResponse], error) {
+func (UnimplementedPeerServiceHandler) ReadIndex(context.Context, *internalv1.ReadIndexRequest) (*internalv1.ReadIndexResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.ReadIndex is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) NoteFetched(context.Context, *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error) {
+func (UnimplementedPeerServiceHandler) NoteFetched(context.Context, *internalv1.NoteFetchedRequest) (*internalv1.NoteFetchedResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.NoteFetched is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) GossipKey(context.Context, *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error) {
+func (UnimplementedPeerServiceHandler) GossipKey(context.Context, *internalv1.GossipKeyRequest) (*internalv1.GossipKeyResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.GossipKey is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) Report(context.Context, *connect.Request[internalv1.ReportRequest]) (*connect.Response[internalv1.ReportResponse], error) {
+func (UnimplementedPeerServiceHandler) Report(context.Context, *internalv1.ReportRequest) (*internalv1.ReportResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.Report is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) Timeline(context.Context, *connect.Request[internalv1.TimelineRequest]) (*connect.Response[internalv1.TimelineResponse], error) {
+func (UnimplementedPeerServiceHandler) Timeline(context.Context, *internalv1.TimelineRequest) (*internalv1.TimelineResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.Timeline is not implemented"))
 }
 
-func (UnimplementedPeerServiceHandler) TakeProfile(context.Context, *connect.Request[v1.ProfileRequest]) (*connect.Response[v1.ProfileResponse], error) {
+func (UnimplementedPeerServiceHandler) TakeProfile(context.Context, *v1.ProfileRequest) (*v1.ProfileResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.TakeProfile is not implemented"))
 }
 
 // WorkerServiceClient is a client for the rpp.internal.v1.WorkerService service.
 type WorkerServiceClient interface {
-	Session(context.Context) *connect.BidiStreamForClient[internalv1.WorkerMessage, internalv1.LeaderMessage]
+	Session(context.Context) (*connect.BidiStreamForClientSimple[internalv1.WorkerMessage, internalv1.LeaderMessage], error)
 }
 
 // NewWorkerServiceClient constructs a client for the rpp.internal.v1.WorkerService service. By
@@ -748,8 +824,8 @@ type workerServiceClient struct {
 }
 
 // Session calls rpp.internal.v1.WorkerService.Session.
-func (c *workerServiceClient) Session(ctx context.Context) *connect.BidiStreamForClient[internalv1.WorkerMessage, internalv1.LeaderMessage] {
-	return c.session.CallBidiStream(ctx)
+func (c *workerServiceClient) Session(ctx context.Context) (*connect.BidiStreamForClientSimple[internalv1.WorkerMessage, internalv1.LeaderMessage], error) {
+	return c.session.CallBidiStreamSimple(ctx)
 }
 
 // WorkerServiceHandler is an implementation of the rpp.internal.v1.WorkerService service.
@@ -794,7 +870,7 @@ type ShardServiceClient interface {
 	//
 	// A helper also opens this stream to an earlier participant of its group, to get the attached traces or the
 	// quotient. All answers then carry those bytes; an empty piece says that the sender is waiting for more.
-	Conduct(context.Context) *connect.BidiStreamForClient[internalv1.Piece, internalv1.Piece]
+	Conduct(context.Context) (*connect.BidiStreamForClientSimple[internalv1.Piece, internalv1.Piece], error)
 }
 
 // NewShardServiceClient constructs a client for the rpp.internal.v1.ShardService service. By
@@ -823,8 +899,8 @@ type shardServiceClient struct {
 }
 
 // Conduct calls rpp.internal.v1.ShardService.Conduct.
-func (c *shardServiceClient) Conduct(ctx context.Context) *connect.BidiStreamForClient[internalv1.Piece, internalv1.Piece] {
-	return c.conduct.CallBidiStream(ctx)
+func (c *shardServiceClient) Conduct(ctx context.Context) (*connect.BidiStreamForClientSimple[internalv1.Piece, internalv1.Piece], error) {
+	return c.conduct.CallBidiStreamSimple(ctx)
 }
 
 // ShardServiceHandler is an implementation of the rpp.internal.v1.ShardService service.

@@ -62,19 +62,19 @@ type AggregateServiceClient interface {
 	// Submit requests an aggregation. It checks the statements and the links of all inputs at once, and does not
 	// wait for their proofs. Repeating a request returns the same aggregation, and restarts it if it has failed
 	// or was cancelled.
-	Submit(context.Context, *connect.Request[v1.SubmitAggregationRequest]) (*connect.Response[v1.SubmitAggregationResponse], error)
-	Get(context.Context, *connect.Request[v1.GetAggregationRequest]) (*connect.Response[v1.GetAggregationResponse], error)
-	List(context.Context, *connect.Request[v1.ListAggregationsRequest]) (*connect.Response[v1.ListAggregationsResponse], error)
+	Submit(context.Context, *v1.SubmitAggregationRequest) (*v1.SubmitAggregationResponse, error)
+	Get(context.Context, *v1.GetAggregationRequest) (*v1.GetAggregationResponse, error)
+	List(context.Context, *v1.ListAggregationsRequest) (*v1.ListAggregationsResponse, error)
 	// Cancel ends an aggregation and its unfinished nodes. It does not cancel the inputs.
-	Cancel(context.Context, *connect.Request[v1.CancelAggregationRequest]) (*connect.Response[v1.CancelAggregationResponse], error)
+	Cancel(context.Context, *v1.CancelAggregationRequest) (*v1.CancelAggregationResponse, error)
 	// Import turns an aggregate file that was made elsewhere into a job, which can then be an input.
-	Import(context.Context, *connect.Request[v1.ImportAggregateRequest]) (*connect.Response[v1.ImportAggregateResponse], error)
-	ListHistories(context.Context, *connect.Request[v1.ListHistoriesRequest]) (*connect.Response[v1.ListHistoriesResponse], error)
-	GetHistory(context.Context, *connect.Request[v1.GetHistoryRequest]) (*connect.Response[v1.GetHistoryResponse], error)
+	Import(context.Context, *v1.ImportAggregateRequest) (*v1.ImportAggregateResponse, error)
+	ListHistories(context.Context, *v1.ListHistoriesRequest) (*v1.ListHistoriesResponse, error)
+	GetHistory(context.Context, *v1.GetHistoryRequest) (*v1.GetHistoryResponse, error)
 	// RemoveHistory deletes the name of a history. Its head then expires like any other job.
-	RemoveHistory(context.Context, *connect.Request[v1.RemoveHistoryRequest]) (*connect.Response[v1.RemoveHistoryResponse], error)
+	RemoveHistory(context.Context, *v1.RemoveHistoryRequest) (*v1.RemoveHistoryResponse, error)
 	// RewindHistory makes an earlier head the head again, for example after a reorganisation of the chain.
-	RewindHistory(context.Context, *connect.Request[v1.RewindHistoryRequest]) (*connect.Response[v1.RewindHistoryResponse], error)
+	RewindHistory(context.Context, *v1.RewindHistoryRequest) (*v1.RewindHistoryResponse, error)
 }
 
 // NewAggregateServiceClient constructs a client for the rpp.v1.AggregateService service. By
@@ -163,48 +163,84 @@ type aggregateServiceClient struct {
 }
 
 // Submit calls rpp.v1.AggregateService.Submit.
-func (c *aggregateServiceClient) Submit(ctx context.Context, req *connect.Request[v1.SubmitAggregationRequest]) (*connect.Response[v1.SubmitAggregationResponse], error) {
-	return c.submit.CallUnary(ctx, req)
+func (c *aggregateServiceClient) Submit(ctx context.Context, req *v1.SubmitAggregationRequest) (*v1.SubmitAggregationResponse, error) {
+	response, err := c.submit.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Get calls rpp.v1.AggregateService.Get.
-func (c *aggregateServiceClient) Get(ctx context.Context, req *connect.Request[v1.GetAggregationRequest]) (*connect.Response[v1.GetAggregationResponse], error) {
-	return c.get.CallUnary(ctx, req)
+func (c *aggregateServiceClient) Get(ctx context.Context, req *v1.GetAggregationRequest) (*v1.GetAggregationResponse, error) {
+	response, err := c.get.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // List calls rpp.v1.AggregateService.List.
-func (c *aggregateServiceClient) List(ctx context.Context, req *connect.Request[v1.ListAggregationsRequest]) (*connect.Response[v1.ListAggregationsResponse], error) {
-	return c.list.CallUnary(ctx, req)
+func (c *aggregateServiceClient) List(ctx context.Context, req *v1.ListAggregationsRequest) (*v1.ListAggregationsResponse, error) {
+	response, err := c.list.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Cancel calls rpp.v1.AggregateService.Cancel.
-func (c *aggregateServiceClient) Cancel(ctx context.Context, req *connect.Request[v1.CancelAggregationRequest]) (*connect.Response[v1.CancelAggregationResponse], error) {
-	return c.cancel.CallUnary(ctx, req)
+func (c *aggregateServiceClient) Cancel(ctx context.Context, req *v1.CancelAggregationRequest) (*v1.CancelAggregationResponse, error) {
+	response, err := c.cancel.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Import calls rpp.v1.AggregateService.Import.
-func (c *aggregateServiceClient) Import(ctx context.Context, req *connect.Request[v1.ImportAggregateRequest]) (*connect.Response[v1.ImportAggregateResponse], error) {
-	return c._import.CallUnary(ctx, req)
+func (c *aggregateServiceClient) Import(ctx context.Context, req *v1.ImportAggregateRequest) (*v1.ImportAggregateResponse, error) {
+	response, err := c._import.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // ListHistories calls rpp.v1.AggregateService.ListHistories.
-func (c *aggregateServiceClient) ListHistories(ctx context.Context, req *connect.Request[v1.ListHistoriesRequest]) (*connect.Response[v1.ListHistoriesResponse], error) {
-	return c.listHistories.CallUnary(ctx, req)
+func (c *aggregateServiceClient) ListHistories(ctx context.Context, req *v1.ListHistoriesRequest) (*v1.ListHistoriesResponse, error) {
+	response, err := c.listHistories.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // GetHistory calls rpp.v1.AggregateService.GetHistory.
-func (c *aggregateServiceClient) GetHistory(ctx context.Context, req *connect.Request[v1.GetHistoryRequest]) (*connect.Response[v1.GetHistoryResponse], error) {
-	return c.getHistory.CallUnary(ctx, req)
+func (c *aggregateServiceClient) GetHistory(ctx context.Context, req *v1.GetHistoryRequest) (*v1.GetHistoryResponse, error) {
+	response, err := c.getHistory.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // RemoveHistory calls rpp.v1.AggregateService.RemoveHistory.
-func (c *aggregateServiceClient) RemoveHistory(ctx context.Context, req *connect.Request[v1.RemoveHistoryRequest]) (*connect.Response[v1.RemoveHistoryResponse], error) {
-	return c.removeHistory.CallUnary(ctx, req)
+func (c *aggregateServiceClient) RemoveHistory(ctx context.Context, req *v1.RemoveHistoryRequest) (*v1.RemoveHistoryResponse, error) {
+	response, err := c.removeHistory.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // RewindHistory calls rpp.v1.AggregateService.RewindHistory.
-func (c *aggregateServiceClient) RewindHistory(ctx context.Context, req *connect.Request[v1.RewindHistoryRequest]) (*connect.Response[v1.RewindHistoryResponse], error) {
-	return c.rewindHistory.CallUnary(ctx, req)
+func (c *aggregateServiceClient) RewindHistory(ctx context.Context, req *v1.RewindHistoryRequest) (*v1.RewindHistoryResponse, error) {
+	response, err := c.rewindHistory.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // AggregateServiceHandler is an implementation of the rpp.v1.AggregateService service.
@@ -212,19 +248,19 @@ type AggregateServiceHandler interface {
 	// Submit requests an aggregation. It checks the statements and the links of all inputs at once, and does not
 	// wait for their proofs. Repeating a request returns the same aggregation, and restarts it if it has failed
 	// or was cancelled.
-	Submit(context.Context, *connect.Request[v1.SubmitAggregationRequest]) (*connect.Response[v1.SubmitAggregationResponse], error)
-	Get(context.Context, *connect.Request[v1.GetAggregationRequest]) (*connect.Response[v1.GetAggregationResponse], error)
-	List(context.Context, *connect.Request[v1.ListAggregationsRequest]) (*connect.Response[v1.ListAggregationsResponse], error)
+	Submit(context.Context, *v1.SubmitAggregationRequest) (*v1.SubmitAggregationResponse, error)
+	Get(context.Context, *v1.GetAggregationRequest) (*v1.GetAggregationResponse, error)
+	List(context.Context, *v1.ListAggregationsRequest) (*v1.ListAggregationsResponse, error)
 	// Cancel ends an aggregation and its unfinished nodes. It does not cancel the inputs.
-	Cancel(context.Context, *connect.Request[v1.CancelAggregationRequest]) (*connect.Response[v1.CancelAggregationResponse], error)
+	Cancel(context.Context, *v1.CancelAggregationRequest) (*v1.CancelAggregationResponse, error)
 	// Import turns an aggregate file that was made elsewhere into a job, which can then be an input.
-	Import(context.Context, *connect.Request[v1.ImportAggregateRequest]) (*connect.Response[v1.ImportAggregateResponse], error)
-	ListHistories(context.Context, *connect.Request[v1.ListHistoriesRequest]) (*connect.Response[v1.ListHistoriesResponse], error)
-	GetHistory(context.Context, *connect.Request[v1.GetHistoryRequest]) (*connect.Response[v1.GetHistoryResponse], error)
+	Import(context.Context, *v1.ImportAggregateRequest) (*v1.ImportAggregateResponse, error)
+	ListHistories(context.Context, *v1.ListHistoriesRequest) (*v1.ListHistoriesResponse, error)
+	GetHistory(context.Context, *v1.GetHistoryRequest) (*v1.GetHistoryResponse, error)
 	// RemoveHistory deletes the name of a history. Its head then expires like any other job.
-	RemoveHistory(context.Context, *connect.Request[v1.RemoveHistoryRequest]) (*connect.Response[v1.RemoveHistoryResponse], error)
+	RemoveHistory(context.Context, *v1.RemoveHistoryRequest) (*v1.RemoveHistoryResponse, error)
 	// RewindHistory makes an earlier head the head again, for example after a reorganisation of the chain.
-	RewindHistory(context.Context, *connect.Request[v1.RewindHistoryRequest]) (*connect.Response[v1.RewindHistoryResponse], error)
+	RewindHistory(context.Context, *v1.RewindHistoryRequest) (*v1.RewindHistoryResponse, error)
 }
 
 // NewAggregateServiceHandler builds an HTTP handler from the service implementation. It returns the
@@ -234,59 +270,59 @@ type AggregateServiceHandler interface {
 // and JSON codecs. They also support gzip compression.
 func NewAggregateServiceHandler(svc AggregateServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
 	aggregateServiceMethods := v1.File_rpp_v1_aggregates_proto.Services().ByName("AggregateService").Methods()
-	aggregateServiceSubmitHandler := connect.NewUnaryHandler(
+	aggregateServiceSubmitHandler := connect.NewUnaryHandlerSimple(
 		AggregateServiceSubmitProcedure,
 		svc.Submit,
 		connect.WithSchema(aggregateServiceMethods.ByName("Submit")),
 		connect.WithHandlerOptions(opts...),
 	)
-	aggregateServiceGetHandler := connect.NewUnaryHandler(
+	aggregateServiceGetHandler := connect.NewUnaryHandlerSimple(
 		AggregateServiceGetProcedure,
 		svc.Get,
 		connect.WithSchema(aggregateServiceMethods.ByName("Get")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	aggregateServiceListHandler := connect.NewUnaryHandler(
+	aggregateServiceListHandler := connect.NewUnaryHandlerSimple(
 		AggregateServiceListProcedure,
 		svc.List,
 		connect.WithSchema(aggregateServiceMethods.ByName("List")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	aggregateServiceCancelHandler := connect.NewUnaryHandler(
+	aggregateServiceCancelHandler := connect.NewUnaryHandlerSimple(
 		AggregateServiceCancelProcedure,
 		svc.Cancel,
 		connect.WithSchema(aggregateServiceMethods.ByName("Cancel")),
 		connect.WithHandlerOptions(opts...),
 	)
-	aggregateServiceImportHandler := connect.NewUnaryHandler(
+	aggregateServiceImportHandler := connect.NewUnaryHandlerSimple(
 		AggregateServiceImportProcedure,
 		svc.Import,
 		connect.WithSchema(aggregateServiceMethods.ByName("Import")),
 		connect.WithHandlerOptions(opts...),
 	)
-	aggregateServiceListHistoriesHandler := connect.NewUnaryHandler(
+	aggregateServiceListHistoriesHandler := connect.NewUnaryHandlerSimple(
 		AggregateServiceListHistoriesProcedure,
 		svc.ListHistories,
 		connect.WithSchema(aggregateServiceMethods.ByName("ListHistories")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	aggregateServiceGetHistoryHandler := connect.NewUnaryHandler(
+	aggregateServiceGetHistoryHandler := connect.NewUnaryHandlerSimple(
 		AggregateServiceGetHistoryProcedure,
 		svc.GetHistory,
 		connect.WithSchema(aggregateServiceMethods.ByName("GetHistory")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	aggregateServiceRemoveHistoryHandler := connect.NewUnaryHandler(
+	aggregateServiceRemoveHistoryHandler := connect.NewUnaryHandlerSimple(
 		AggregateServiceRemoveHistoryProcedure,
 		svc.RemoveHistory,
 		connect.WithSchema(aggregateServiceMethods.ByName("RemoveHistory")),
 		connect.WithHandlerOptions(opts...),
 	)
-	aggregateServiceRewindHistoryHandler := connect.NewUnaryHandler(
+	aggregateServiceRewindHistoryHandler := connect.NewUnaryHandlerSimple(
 		AggregateServiceRewindHistoryProcedure,
 		svc.RewindHistory,
 		connect.WithSchema(aggregateServiceMethods.ByName("RewindHistory")),
@@ -321,38 +357,38 @@ func NewAggregateServiceHandler(svc AggregateServiceHandler, opts ...connect.Han
 // UnimplementedAggregateServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedAggregateServiceHandler struct{}
 
-func (UnimplementedAggregateServiceHandler) Submit(context.Context, *connect.Request[v1.SubmitAggregationRequest]) (*connect.Response[v1.SubmitAggregationResponse], error) {
+func (UnimplementedAggregateServiceHandler) Submit(context.Context, *v1.SubmitAggregationRequest) (*v1.SubmitAggregationResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.Submit is not implemented"))
 }
 
-func (UnimplementedAggregateServiceHandler) Get(context.Context, *connect.Request[v1.GetAggregationRequest]) (*connect.Response[v1.GetAggregationResponse], error) {
+func (UnimplementedAggregateServiceHandler) Get(context.Context, *v1.GetAggregationRequest) (*v1.GetAggregationResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.Get is not implemented"))
 }
 
-func (UnimplementedAggregateServiceHandler) List(context.Context, *connect.Request[v1.ListAggregationsRequest]) (*connect.Response[v1.ListAggregationsResponse], error) {
+func (UnimplementedAggregateServiceHandler) List(context.Context, *v1.ListAggregationsRequest) (*v1.ListAggregationsResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.List is not implemented"))
 }
 
-func (UnimplementedAggregateServiceHandler) Cancel(context.Context, *connect.Request[v1.CancelAggregationRequest]) (*connect.Response[v1.CancelAggregationResponse], error) {
+func (UnimplementedAggregateServiceHandler) Cancel(context.Context, *v1.CancelAggregationRequest) (*v1.CancelAggregationResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.Cancel is not implemented"))
 }
 
-func (UnimplementedAggregateServiceHandler) Import(context.Context, *connect.Request[v1.ImportAggregateRequest]) (*connect.Response[v1.ImportAggregateResponse], error) {
+func (UnimplementedAggregateServiceHandler) Import(context.Context, *v1.ImportAggregateRequest) (*v1.ImportAggregateResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.Import is not implemented"))
 }
 
-func (UnimplementedAggregateServiceHandler) ListHistories(context.Context, *connect.Request[v1.ListHistoriesRequest]) (*connect.Response[v1.ListHistoriesResponse], error) {
+func (UnimplementedAggregateServiceHandler) ListHistories(context.Context, *v1.ListHistoriesRequest) (*v1.ListHistoriesResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.ListHistories is not implemented"))
 }
 
-func (UnimplementedAggregateServiceHandler) GetHistory(context.Context, *connect.Request[v1.GetHistoryRequest]) (*connect.Response[v1.GetHistoryResponse], error) {
+func (UnimplementedAggregateServiceHandler) GetHistory(context.Context, *v1.GetHistoryRequest) (*v1.GetHistoryResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.GetHistory is not implemented"))
 }
 
-func (UnimplementedAggregateServiceHandler) RemoveHistory(context.Context, *connect.Request[v1.RemoveHistoryRequest]) (*connect.Response[v1.RemoveHistoryResponse], error) {
+func (UnimplementedAggregateServiceHandler) RemoveHistory(context.Context, *v1.RemoveHistoryRequest) (*v1.RemoveHistoryResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.RemoveHistory is not implemented"))
 }
 
-func (UnimplementedAggregateServiceHandler) RewindHistory(context.Context, *connect.Request[v1.RewindHistoryRequest]) (*connect.Response[v1.RewindHistoryResponse], error) {
+func (UnimplementedAggregateServiceHandler) RewindHistory(context.Context, *v1.RewindHistoryRequest) (*v1.RewindHistoryResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.RewindHistory is not implemented"))
 }

@@ -42,10 +42,10 @@ const (
 // AuditServiceClient is a client for the rpp.v1.AuditService service.
 type AuditServiceClient interface {
 	// ReadAudit streams the records of the called node, oldest first.
-	ReadAudit(context.Context, *connect.Request[v1.ReadAuditRequest]) (*connect.ServerStreamForClient[v1.ReadAuditResponse], error)
+	ReadAudit(context.Context, *v1.ReadAuditRequest) (*connect.ServerStreamForClient[v1.ReadAuditResponse], error)
 	// AcceptLoss lets a node continue with an audit log that lacks its anchored record, for example after its disk was
 	// rolled back. The node must be reporting that loss. Every voter records the call.
-	AcceptLoss(context.Context, *connect.Request[v1.AcceptLossRequest]) (*connect.Response[v1.AcceptLossResponse], error)
+	AcceptLoss(context.Context, *v1.AcceptLossRequest) (*v1.AcceptLossResponse, error)
 }
 
 // NewAuditServiceClient constructs a client for the rpp.v1.AuditService service. By default, it
@@ -81,22 +81,26 @@ type auditServiceClient struct {
 }
 
 // ReadAudit calls rpp.v1.AuditService.ReadAudit.
-func (c *auditServiceClient) ReadAudit(ctx context.Context, req *connect.Request[v1.ReadAuditRequest]) (*connect.ServerStreamForClient[v1.ReadAuditResponse], error) {
-	return c.readAudit.CallServerStream(ctx, req)
+func (c *auditServiceClient) ReadAudit(ctx context.Context, req *v1.ReadAuditRequest) (*connect.ServerStreamForClient[v1.ReadAuditResponse], error) {
+	return c.readAudit.CallServerStream(ctx, connect.NewRequest(req))
 }
 
 // AcceptLoss calls rpp.v1.AuditService.AcceptLoss.
-func (c *auditServiceClient) AcceptLoss(ctx context.Context, req *connect.Request[v1.AcceptLossRequest]) (*connect.Response[v1.AcceptLossResponse], error) {
-	return c.acceptLoss.CallUnary(ctx, req)
+func (c *auditServiceClient) AcceptLoss(ctx context.Context, req *v1.AcceptLossRequest) (*v1.AcceptLossResponse, error) {
+	response, err := c.acceptLoss.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // AuditServiceHandler is an implementation of the rpp.v1.AuditService service.
 type AuditServiceHandler interface {
 	// ReadAudit streams the records of the called node, oldest first.
-	ReadAudit(context.Context, *connect.Request[v1.ReadAuditRequest], *connect.ServerStream[v1.ReadAuditResponse]) error
+	ReadAudit(context.Context, *v1.ReadAuditRequest, *connect.ServerStream[v1.ReadAuditResponse]) error
 	// AcceptLoss lets a node continue with an audit log that lacks its anchored record, for example after its disk was
 	// rolled back. The node must be reporting that loss. Every voter records the call.
-	AcceptLoss(context.Context, *connect.Request[v1.AcceptLossRequest]) (*connect.Response[v1.AcceptLossResponse], error)
+	AcceptLoss(context.Context, *v1.AcceptLossRequest) (*v1.AcceptLossResponse, error)
 }
 
 // NewAuditServiceHandler builds an HTTP handler from the service implementation. It returns the
@@ -106,13 +110,13 @@ type AuditServiceHandler interface {
 // and JSON codecs. They also support gzip compression.
 func NewAuditServiceHandler(svc AuditServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
 	auditServiceMethods := v1.File_rpp_v1_audit_proto.Services().ByName("AuditService").Methods()
-	auditServiceReadAuditHandler := connect.NewServerStreamHandler(
+	auditServiceReadAuditHandler := connect.NewServerStreamHandlerSimple(
 		AuditServiceReadAuditProcedure,
 		svc.ReadAudit,
 		connect.WithSchema(auditServiceMethods.ByName("ReadAudit")),
 		connect.WithHandlerOptions(opts...),
 	)
-	auditServiceAcceptLossHandler := connect.NewUnaryHandler(
+	auditServiceAcceptLossHandler := connect.NewUnaryHandlerSimple(
 		AuditServiceAcceptLossProcedure,
 		svc.AcceptLoss,
 		connect.WithSchema(auditServiceMethods.ByName("AcceptLoss")),
@@ -133,10 +137,10 @@ func NewAuditServiceHandler(svc AuditServiceHandler, opts ...connect.HandlerOpti
 // UnimplementedAuditServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedAuditServiceHandler struct{}
 
-func (UnimplementedAuditServiceHandler) ReadAudit(context.Context, *connect.Request[v1.ReadAuditRequest], *connect.ServerStream[v1.ReadAuditResponse]) error {
+func (UnimplementedAuditServiceHandler) ReadAudit(context.Context, *v1.ReadAuditRequest, *connect.ServerStream[v1.ReadAuditResponse]) error {
 	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AuditService.ReadAudit is not implemented"))
 }
 
-func (UnimplementedAuditServiceHandler) AcceptLoss(context.Context, *connect.Request[v1.AcceptLossRequest]) (*connect.Response[v1.AcceptLossResponse], error) {
+func (UnimplementedAuditServiceHandler) AcceptLoss(context.Context, *v1.AcceptLossRequest) (*v1.AcceptLossResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AuditService.AcceptLoss is not implemented"))
 }

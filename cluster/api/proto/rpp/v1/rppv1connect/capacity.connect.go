@@ -41,7 +41,7 @@ const (
 // CapacityServiceClient is a client for the rpp.v1.CapacityService service.
 type CapacityServiceClient interface {
 	// ReadLoad streams the load that each voter recorded while it was the leader, one voter after another.
-	ReadLoad(context.Context, *connect.Request[v1.ReadLoadRequest]) (*connect.ServerStreamForClient[v1.ReadLoadResponse], error)
+	ReadLoad(context.Context, *v1.ReadLoadRequest) (*connect.ServerStreamForClient[v1.ReadLoadResponse], error)
 }
 
 // NewCapacityServiceClient constructs a client for the rpp.v1.CapacityService service. By default,
@@ -70,14 +70,14 @@ type capacityServiceClient struct {
 }
 
 // ReadLoad calls rpp.v1.CapacityService.ReadLoad.
-func (c *capacityServiceClient) ReadLoad(ctx context.Context, req *connect.Request[v1.ReadLoadRequest]) (*connect.ServerStreamForClient[v1.ReadLoadResponse], error) {
-	return c.readLoad.CallServerStream(ctx, req)
+func (c *capacityServiceClient) ReadLoad(ctx context.Context, req *v1.ReadLoadRequest) (*connect.ServerStreamForClient[v1.ReadLoadResponse], error) {
+	return c.readLoad.CallServerStream(ctx, connect.NewRequest(req))
 }
 
 // CapacityServiceHandler is an implementation of the rpp.v1.CapacityService service.
 type CapacityServiceHandler interface {
 	// ReadLoad streams the load that each voter recorded while it was the leader, one voter after another.
-	ReadLoad(context.Context, *connect.Request[v1.ReadLoadRequest], *connect.ServerStream[v1.ReadLoadResponse]) error
+	ReadLoad(context.Context, *v1.ReadLoadRequest, *connect.ServerStream[v1.ReadLoadResponse]) error
 }
 
 // NewCapacityServiceHandler builds an HTTP handler from the service implementation. It returns the
@@ -87,7 +87,7 @@ type CapacityServiceHandler interface {
 // and JSON codecs. They also support gzip compression.
 func NewCapacityServiceHandler(svc CapacityServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
 	capacityServiceMethods := v1.File_rpp_v1_capacity_proto.Services().ByName("CapacityService").Methods()
-	capacityServiceReadLoadHandler := connect.NewServerStreamHandler(
+	capacityServiceReadLoadHandler := connect.NewServerStreamHandlerSimple(
 		CapacityServiceReadLoadProcedure,
 		svc.ReadLoad,
 		connect.WithSchema(capacityServiceMethods.ByName("ReadLoad")),
@@ -106,6 +106,6 @@ func NewCapacityServiceHandler(svc CapacityServiceHandler, opts ...connect.Handl
 // UnimplementedCapacityServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedCapacityServiceHandler struct{}
 
-func (UnimplementedCapacityServiceHandler) ReadLoad(context.Context, *connect.Request[v1.ReadLoadRequest], *connect.ServerStream[v1.ReadLoadResponse]) error {
+func (UnimplementedCapacityServiceHandler) ReadLoad(context.Context, *v1.ReadLoadRequest, *connect.ServerStream[v1.ReadLoadResponse]) error {
 	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.CapacityService.ReadLoad is not implemented"))
 }

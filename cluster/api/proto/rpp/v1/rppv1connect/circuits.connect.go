@@ -53,18 +53,18 @@ const (
 type CircuitServiceClient interface {
 	// Register stores a circuit on a majority of the voters and records it for the tenant. Registering the same
 	// circuit again changes only its name, if the request has one and the cluster's upgrade is finalised.
-	Register(context.Context, *connect.Request[v1.RegisterCircuitRequest]) (*connect.Response[v1.RegisterCircuitResponse], error)
+	Register(context.Context, *v1.RegisterCircuitRequest) (*v1.RegisterCircuitResponse, error)
 	// StorePiece stores a piece of large preprocessed values, which Register has asked for, on a majority of the voters.
 	// After C412-no-such-circuit, call Register again: the leader has changed, or has given the upload up.
-	StorePiece(context.Context, *connect.Request[v1.StorePieceRequest]) (*connect.Response[v1.StorePieceResponse], error)
-	Get(context.Context, *connect.Request[v1.GetCircuitRequest]) (*connect.Response[v1.GetCircuitResponse], error)
+	StorePiece(context.Context, *v1.StorePieceRequest) (*v1.StorePieceResponse, error)
+	Get(context.Context, *v1.GetCircuitRequest) (*v1.GetCircuitResponse, error)
 	// List returns the registered circuits and the cluster's settings for them.
-	List(context.Context, *connect.Request[v1.ListCircuitsRequest]) (*connect.Response[v1.ListCircuitsResponse], error)
+	List(context.Context, *v1.ListCircuitsRequest) (*v1.ListCircuitsResponse, error)
 	// Remove deletes a registration, together with the circuit's finished jobs and their proofs. It is
 	// refused while the circuit has unfinished jobs, or proofs that its tenant has not fetched.
-	Remove(context.Context, *connect.Request[v1.RemoveCircuitRequest]) (*connect.Response[v1.RemoveCircuitResponse], error)
+	Remove(context.Context, *v1.RemoveCircuitRequest) (*v1.RemoveCircuitResponse, error)
 	// Configure replaces the cluster's settings for registered circuits.
-	Configure(context.Context, *connect.Request[v1.ConfigureCircuitsRequest]) (*connect.Response[v1.ConfigureCircuitsResponse], error)
+	Configure(context.Context, *v1.ConfigureCircuitsRequest) (*v1.ConfigureCircuitsResponse, error)
 }
 
 // NewCircuitServiceClient constructs a client for the rpp.v1.CircuitService service. By default, it
@@ -130,51 +130,75 @@ type circuitServiceClient struct {
 }
 
 // Register calls rpp.v1.CircuitService.Register.
-func (c *circuitServiceClient) Register(ctx context.Context, req *connect.Request[v1.RegisterCircuitRequest]) (*connect.Response[v1.RegisterCircuitResponse], error) {
-	return c.register.CallUnary(ctx, req)
+func (c *circuitServiceClient) Register(ctx context.Context, req *v1.RegisterCircuitRequest) (*v1.RegisterCircuitResponse, error) {
+	response, err := c.register.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // StorePiece calls rpp.v1.CircuitService.StorePiece.
-func (c *circuitServiceClient) StorePiece(ctx context.Context, req *connect.Request[v1.StorePieceRequest]) (*connect.Response[v1.StorePieceResponse], error) {
-	return c.storePiece.CallUnary(ctx, req)
+func (c *circuitServiceClient) StorePiece(ctx context.Context, req *v1.StorePieceRequest) (*v1.StorePieceResponse, error) {
+	response, err := c.storePiece.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Get calls rpp.v1.CircuitService.Get.
-func (c *circuitServiceClient) Get(ctx context.Context, req *connect.Request[v1.GetCircuitRequest]) (*connect.Response[v1.GetCircuitResponse], error) {
-	return c.get.CallUnary(ctx, req)
+func (c *circuitServiceClient) Get(ctx context.Context, req *v1.GetCircuitRequest) (*v1.GetCircuitResponse, error) {
+	response, err := c.get.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // List calls rpp.v1.CircuitService.List.
-func (c *circuitServiceClient) List(ctx context.Context, req *connect.Request[v1.ListCircuitsRequest]) (*connect.Response[v1.ListCircuitsResponse], error) {
-	return c.list.CallUnary(ctx, req)
+func (c *circuitServiceClient) List(ctx context.Context, req *v1.ListCircuitsRequest) (*v1.ListCircuitsResponse, error) {
+	response, err := c.list.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Remove calls rpp.v1.CircuitService.Remove.
-func (c *circuitServiceClient) Remove(ctx context.Context, req *connect.Request[v1.RemoveCircuitRequest]) (*connect.Response[v1.RemoveCircuitResponse], error) {
-	return c.remove.CallUnary(ctx, req)
+func (c *circuitServiceClient) Remove(ctx context.Context, req *v1.RemoveCircuitRequest) (*v1.RemoveCircuitResponse, error) {
+	response, err := c.remove.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Configure calls rpp.v1.CircuitService.Configure.
-func (c *circuitServiceClient) Configure(ctx context.Context, req *connect.Request[v1.ConfigureCircuitsRequest]) (*connect.Response[v1.ConfigureCircuitsResponse], error) {
-	return c.configure.CallUnary(ctx, req)
+func (c *circuitServiceClient) Configure(ctx context.Context, req *v1.ConfigureCircuitsRequest) (*v1.ConfigureCircuitsResponse, error) {
+	response, err := c.configure.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // CircuitServiceHandler is an implementation of the rpp.v1.CircuitService service.
 type CircuitServiceHandler interface {
 	// Register stores a circuit on a majority of the voters and records it for the tenant. Registering the same
 	// circuit again changes only its name, if the request has one and the cluster's upgrade is finalised.
-	Register(context.Context, *connect.Request[v1.RegisterCircuitRequest]) (*connect.Response[v1.RegisterCircuitResponse], error)
+	Register(context.Context, *v1.RegisterCircuitRequest) (*v1.RegisterCircuitResponse, error)
 	// StorePiece stores a piece of large preprocessed values, which Register has asked for, on a majority of the voters.
 	// After C412-no-such-circuit, call Register again: the leader has changed, or has given the upload up.
-	StorePiece(context.Context, *connect.Request[v1.StorePieceRequest]) (*connect.Response[v1.StorePieceResponse], error)
-	Get(context.Context, *connect.Request[v1.GetCircuitRequest]) (*connect.Response[v1.GetCircuitResponse], error)
+	StorePiece(context.Context, *v1.StorePieceRequest) (*v1.StorePieceResponse, error)
+	Get(context.Context, *v1.GetCircuitRequest) (*v1.GetCircuitResponse, error)
 	// List returns the registered circuits and the cluster's settings for them.
-	List(context.Context, *connect.Request[v1.ListCircuitsRequest]) (*connect.Response[v1.ListCircuitsResponse], error)
+	List(context.Context, *v1.ListCircuitsRequest) (*v1.ListCircuitsResponse, error)
 	// Remove deletes a registration, together with the circuit's finished jobs and their proofs. It is
 	// refused while the circuit has unfinished jobs, or proofs that its tenant has not fetched.
-	Remove(context.Context, *connect.Request[v1.RemoveCircuitRequest]) (*connect.Response[v1.RemoveCircuitResponse], error)
+	Remove(context.Context, *v1.RemoveCircuitRequest) (*v1.RemoveCircuitResponse, error)
 	// Configure replaces the cluster's settings for registered circuits.
-	Configure(context.Context, *connect.Request[v1.ConfigureCircuitsRequest]) (*connect.Response[v1.ConfigureCircuitsResponse], error)
+	Configure(context.Context, *v1.ConfigureCircuitsRequest) (*v1.ConfigureCircuitsResponse, error)
 }
 
 // NewCircuitServiceHandler builds an HTTP handler from the service implementation. It returns the
@@ -184,39 +208,39 @@ type CircuitServiceHandler interface {
 // and JSON codecs. They also support gzip compression.
 func NewCircuitServiceHandler(svc CircuitServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
 	circuitServiceMethods := v1.File_rpp_v1_circuits_proto.Services().ByName("CircuitService").Methods()
-	circuitServiceRegisterHandler := connect.NewUnaryHandler(
+	circuitServiceRegisterHandler := connect.NewUnaryHandlerSimple(
 		CircuitServiceRegisterProcedure,
 		svc.Register,
 		connect.WithSchema(circuitServiceMethods.ByName("Register")),
 		connect.WithHandlerOptions(opts...),
 	)
-	circuitServiceStorePieceHandler := connect.NewUnaryHandler(
+	circuitServiceStorePieceHandler := connect.NewUnaryHandlerSimple(
 		CircuitServiceStorePieceProcedure,
 		svc.StorePiece,
 		connect.WithSchema(circuitServiceMethods.ByName("StorePiece")),
 		connect.WithHandlerOptions(opts...),
 	)
-	circuitServiceGetHandler := connect.NewUnaryHandler(
+	circuitServiceGetHandler := connect.NewUnaryHandlerSimple(
 		CircuitServiceGetProcedure,
 		svc.Get,
 		connect.WithSchema(circuitServiceMethods.ByName("Get")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	circuitServiceListHandler := connect.NewUnaryHandler(
+	circuitServiceListHandler := connect.NewUnaryHandlerSimple(
 		CircuitServiceListProcedure,
 		svc.List,
 		connect.WithSchema(circuitServiceMethods.ByName("List")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	circuitServiceRemoveHandler := connect.NewUnaryHandler(
+	circuitServiceRemoveHandler := connect.NewUnaryHandlerSimple(
 		CircuitServiceRemoveProcedure,
 		svc.Remove,
 		connect.WithSchema(circuitServiceMethods.ByName("Remove")),
 		connect.WithHandlerOptions(opts...),
 	)
-	circuitServiceConfigureHandler := connect.NewUnaryHandler(
+	circuitServiceConfigureHandler := connect.NewUnaryHandlerSimple(
 		CircuitServiceConfigureProcedure,
 		svc.Configure,
 		connect.WithSchema(circuitServiceMethods.ByName("Configure")),
@@ -245,26 +269,26 @@ func NewCircuitServiceHandler(svc CircuitServiceHandler, opts ...connect.Handler
 // UnimplementedCircuitServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedCircuitServiceHandler struct{}
 
-func (UnimplementedCircuitServiceHandler) Register(context.Context, *connect.Request[v1.RegisterCircuitRequest]) (*connect.Response[v1.RegisterCircuitResponse], error) {
+func (UnimplementedCircuitServiceHandler) Register(context.Context, *v1.RegisterCircuitRequest) (*v1.RegisterCircuitResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.CircuitService.Register is not implemented"))
 }
 
-func (UnimplementedCircuitServiceHandler) StorePiece(context.Context, *connect.Request[v1.StorePieceRequest]) (*connect.Response[v1.StorePieceResponse], error) {
+func (UnimplementedCircuitServiceHandler) StorePiece(context.Context, *v1.StorePieceRequest) (*v1.StorePieceResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.CircuitService.StorePiece is not implemented"))
 }
 
-func (UnimplementedCircuitServiceHandler) Get(context.Context, *connect.Request[v1.GetCircuitRequest]) (*connect.Response[v1.GetCircuitResponse], error) {
+func (UnimplementedCircuitServiceHandler) Get(context.Context, *v1.GetCircuitRequest) (*v1.GetCircuitResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.CircuitService.Get is not implemented"))
 }
 
-func (UnimplementedCircuitServiceHandler) List(context.Context, *connect.Request[v1.ListCircuitsRequest]) (*connect.Response[v1.ListCircuitsResponse], error) {
+func (UnimplementedCircuitServiceHandler) List(context.Context, *v1.ListCircuitsRequest) (*v1.ListCircuitsResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.CircuitService.List is not implemented"))
 }
 
-func (UnimplementedCircuitServiceHandler) Remove(context.Context, *connect.Request[v1.RemoveCircuitRequest]) (*connect.Response[v1.RemoveCircuitResponse], error) {
+func (UnimplementedCircuitServiceHandler) Remove(context.Context, *v1.RemoveCircuitRequest) (*v1.RemoveCircuitResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.CircuitService.Remove is not implemented"))
 }
 
-func (UnimplementedCircuitServiceHandler) Configure(context.Context, *connect.Request[v1.ConfigureCircuitsRequest]) (*connect.Response[v1.ConfigureCircuitsResponse], error) {
+func (UnimplementedCircuitServiceHandler) Configure(context.Context, *v1.ConfigureCircuitsRequest) (*v1.ConfigureCircuitsResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.CircuitService.Configure is not implemented"))
 }

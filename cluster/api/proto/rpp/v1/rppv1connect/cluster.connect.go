@@ -113,46 +113,46 @@ const (
 
 // ClusterServiceClient is a client for the rpp.v1.ClusterService service.
 type ClusterServiceClient interface {
-	Status(context.Context, *connect.Request[v1.StatusRequest]) (*connect.Response[v1.StatusResponse], error)
-	Members(context.Context, *connect.Request[v1.MembersRequest]) (*connect.Response[v1.MembersResponse], error)
-	CreateToken(context.Context, *connect.Request[v1.CreateTokenRequest]) (*connect.Response[v1.CreateTokenResponse], error)
-	ListTokens(context.Context, *connect.Request[v1.ListTokensRequest]) (*connect.Response[v1.ListTokensResponse], error)
-	RevokeToken(context.Context, *connect.Request[v1.RevokeTokenRequest]) (*connect.Response[v1.RevokeTokenResponse], error)
+	Status(context.Context, *v1.StatusRequest) (*v1.StatusResponse, error)
+	Members(context.Context, *v1.MembersRequest) (*v1.MembersResponse, error)
+	CreateToken(context.Context, *v1.CreateTokenRequest) (*v1.CreateTokenResponse, error)
+	ListTokens(context.Context, *v1.ListTokensRequest) (*v1.ListTokensResponse, error)
+	RevokeToken(context.Context, *v1.RevokeTokenRequest) (*v1.RevokeTokenResponse, error)
 	// Drain stops a node from getting new work. The field undo reverses this.
-	Drain(context.Context, *connect.Request[v1.DrainRequest]) (*connect.Response[v1.DrainResponse], error)
+	Drain(context.Context, *v1.DrainRequest) (*v1.DrainResponse, error)
 	// Remove permanently revokes a node's certificate and removes the node from the voters.
-	Remove(context.Context, *connect.Request[v1.RemoveRequest]) (*connect.Response[v1.RemoveResponse], error)
-	TransferLeadership(context.Context, *connect.Request[v1.TransferLeadershipRequest]) (*connect.Response[v1.TransferLeadershipResponse], error)
-	Snapshot(context.Context, *connect.Request[v1.SnapshotRequest]) (*connect.Response[v1.SnapshotResponse], error)
+	Remove(context.Context, *v1.RemoveRequest) (*v1.RemoveResponse, error)
+	TransferLeadership(context.Context, *v1.TransferLeadershipRequest) (*v1.TransferLeadershipResponse, error)
+	Snapshot(context.Context, *v1.SnapshotRequest) (*v1.SnapshotResponse, error)
 	// Backup streams the replicated state, followed by its digest.
-	Backup(context.Context, *connect.Request[v1.BackupRequest]) (*connect.ServerStreamForClient[v1.BackupResponse], error)
+	Backup(context.Context, *v1.BackupRequest) (*connect.ServerStreamForClient[v1.BackupResponse], error)
 	// BackupVoter is like Backup, but needs no leader. The voter that is called streams its own copy of the state, with
 	// every entry in its log, or one of its files. A voter's identity may call only that voter.
-	BackupVoter(context.Context, *connect.Request[v1.BackupVoterRequest]) (*connect.ServerStreamForClient[v1.BackupVoterResponse], error)
+	BackupVoter(context.Context, *v1.BackupVoterRequest) (*connect.ServerStreamForClient[v1.BackupVoterResponse], error)
 	// RecordBackup notes that a backup has been written completely, for the metric of the last backup.
-	RecordBackup(context.Context, *connect.Request[v1.RecordBackupRequest]) (*connect.Response[v1.RecordBackupResponse], error)
+	RecordBackup(context.Context, *v1.RecordBackupRequest) (*v1.RecordBackupResponse, error)
 	// Restore replaces the replicated state. The first message contains the digest.
-	Restore(context.Context) *connect.ClientStreamForClient[v1.RestoreRequest, v1.RestoreResponse]
+	Restore(context.Context) (*connect.ClientStreamForClientSimple[v1.RestoreRequest, v1.RestoreResponse], error)
 	// RestoreProof stores a proof from a backup on the leader. Call it for each proof before Restore.
-	RestoreProof(context.Context, *connect.Request[v1.RestoreProofRequest]) (*connect.Response[v1.RestoreProofResponse], error)
+	RestoreProof(context.Context, *v1.RestoreProofRequest) (*v1.RestoreProofResponse, error)
 	// RotateGossipKey installs a new gossip key on every node, switches to it, and removes the old key.
-	RotateGossipKey(context.Context, *connect.Request[v1.RotateGossipKeyRequest]) (*connect.Response[v1.RotateGossipKeyResponse], error)
-	ListQuarantine(context.Context, *connect.Request[v1.ListQuarantineRequest]) (*connect.Response[v1.ListQuarantineResponse], error)
-	LiftQuarantine(context.Context, *connect.Request[v1.LiftQuarantineRequest]) (*connect.Response[v1.LiftQuarantineResponse], error)
+	RotateGossipKey(context.Context, *v1.RotateGossipKeyRequest) (*v1.RotateGossipKeyResponse, error)
+	ListQuarantine(context.Context, *v1.ListQuarantineRequest) (*v1.ListQuarantineResponse, error)
+	LiftQuarantine(context.Context, *v1.LiftQuarantineRequest) (*v1.LiftQuarantineResponse, error)
 	// Finalise enables the newest log version that every voter supports. Software versions that do not support
 	// it can then no longer be voters.
-	Finalise(context.Context, *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error)
+	Finalise(context.Context, *v1.FinaliseRequest) (*v1.FinaliseResponse, error)
 	// SetMinVersion makes the cluster refuse to verify superseded circuit versions below a minimum, whatever a caller accepts.
-	SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error)
+	SetMinVersion(context.Context, *v1.SetMinVersionRequest) (*v1.SetMinVersionResponse, error)
 	// SetSetting changes one cluster setting at once. No configuration file changes it.
-	SetSetting(context.Context, *connect.Request[v1.SetSettingRequest]) (*connect.Response[v1.SetSettingResponse], error)
+	SetSetting(context.Context, *v1.SetSettingRequest) (*v1.SetSettingResponse, error)
 	// RequestIssuer returns a certificate request for the leader's intermediate CA key. The holder of the root
 	// key signs the request, and TakeIssuer installs the certificate.
-	RequestIssuer(context.Context, *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error)
-	TakeIssuer(context.Context, *connect.Request[v1.TakeIssuerRequest]) (*connect.Response[v1.TakeIssuerResponse], error)
+	RequestIssuer(context.Context, *v1.RequestIssuerRequest) (*v1.RequestIssuerResponse, error)
+	TakeIssuer(context.Context, *v1.TakeIssuerRequest) (*v1.TakeIssuerResponse, error)
 	// Profile records a CPU or heap profile of a node or a device. The voter that is called must be able to
 	// connect to that node.
-	Profile(context.Context, *connect.Request[v1.ProfileRequest]) (*connect.Response[v1.ProfileResponse], error)
+	Profile(context.Context, *v1.ProfileRequest) (*v1.ProfileResponse, error)
 }
 
 // NewClusterServiceClient constructs a client for the rpp.v1.ClusterService service. By default, it
@@ -340,162 +340,242 @@ type clusterServiceClient struct {
 }
 
 // Status calls rpp.v1.ClusterService.Status.
-func (c *clusterServiceClient) Status(ctx context.Context, req *connect.Request[v1.StatusRequest]) (*connect.Response[v1.StatusResponse], error) {
-	return c.status.CallUnary(ctx, req)
+func (c *clusterServiceClient) Status(ctx context.Context, req *v1.StatusRequest) (*v1.StatusResponse, error) {
+	response, err := c.status.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Members calls rpp.v1.ClusterService.Members.
-func (c *clusterServiceClient) Members(ctx context.Context, req *connect.Request[v1.MembersRequest]) (*connect.Response[v1.MembersResponse], error) {
-	return c.members.CallUnary(ctx, req)
+func (c *clusterServiceClient) Members(ctx context.Context, req *v1.MembersRequest) (*v1.MembersResponse, error) {
+	response, err := c.members.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // CreateToken calls rpp.v1.ClusterService.CreateToken.
-func (c *clusterServiceClient) CreateToken(ctx context.Context, req *connect.Request[v1.CreateTokenRequest]) (*connect.Response[v1.CreateTokenResponse], error) {
-	return c.createToken.CallUnary(ctx, req)
+func (c *clusterServiceClient) CreateToken(ctx context.Context, req *v1.CreateTokenRequest) (*v1.CreateTokenResponse, error) {
+	response, err := c.createToken.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // ListTokens calls rpp.v1.ClusterService.ListTokens.
-func (c *clusterServiceClient) ListTokens(ctx context.Context, req *connect.Request[v1.ListTokensRequest]) (*connect.Response[v1.ListTokensResponse], error) {
-	return c.listTokens.CallUnary(ctx, req)
+func (c *clusterServiceClient) ListTokens(ctx context.Context, req *v1.ListTokensRequest) (*v1.ListTokensResponse, error) {
+	response, err := c.listTokens.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // RevokeToken calls rpp.v1.ClusterService.RevokeToken.
-func (c *clusterServiceClient) RevokeToken(ctx context.Context, req *connect.Request[v1.RevokeTokenRequest]) (*connect.Response[v1.RevokeTokenResponse], error) {
-	return c.revokeToken.CallUnary(ctx, req)
+func (c *clusterServiceClient) RevokeToken(ctx context.Context, req *v1.RevokeTokenRequest) (*v1.RevokeTokenResponse, error) {
+	response, err := c.revokeToken.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Drain calls rpp.v1.ClusterService.Drain.
-func (c *clusterServiceClient) Drain(ctx context.Context, req *connect.Request[v1.DrainRequest]) (*connect.Response[v1.DrainResponse], error) {
-	return c.drain.CallUnary(ctx, req)
+func (c *clusterServiceClient) Drain(ctx context.Context, req *v1.DrainRequest) (*v1.DrainResponse, error) {
+	response, err := c.drain.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Remove calls rpp.v1.ClusterService.Remove.
-func (c *clusterServiceClient) Remove(ctx context.Context, req *connect.Request[v1.RemoveRequest]) (*connect.Response[v1.RemoveResponse], error) {
-	return c.remove.CallUnary(ctx, req)
+func (c *clusterServiceClient) Remove(ctx context.Context, req *v1.RemoveRequest) (*v1.RemoveResponse, error) {
+	response, err := c.remove.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // TransferLeadership calls rpp.v1.ClusterService.TransferLeadership.
-func (c *clusterServiceClient) TransferLeadership(ctx context.Context, req *connect.Request[v1.TransferLeadershipRequest]) (*connect.Response[v1.TransferLeadershipResponse], error) {
-	return c.transferLeadership.CallUnary(ctx, req)
+func (c *clusterServiceClient) TransferLeadership(ctx context.Context, req *v1.TransferLeadershipRequest) (*v1.TransferLeadershipResponse, error) {
+	response, err := c.transferLeadership.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Snapshot calls rpp.v1.ClusterService.Snapshot.
-func (c *clusterServiceClient) Snapshot(ctx context.Context, req *connect.Request[v1.SnapshotRequest]) (*connect.Response[v1.SnapshotResponse], error) {
-	return c.snapshot.CallUnary(ctx, req)
+func (c *clusterServiceClient) Snapshot(ctx context.Context, req *v1.SnapshotRequest) (*v1.SnapshotResponse, error) {
+	response, err := c.snapshot.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Backup calls rpp.v1.ClusterService.Backup.
-func (c *clusterServiceClient) Backup(ctx context.Context, req *connect.Request[v1.BackupRequest]) (*connect.ServerStreamForClient[v1.BackupResponse], error) {
-	return c.backup.CallServerStream(ctx, req)
+func (c *clusterServiceClient) Backup(ctx context.Context, req *v1.BackupRequest) (*connect.ServerStreamForClient[v1.BackupResponse], error) {
+	return c.backup.CallServerStream(ctx, connect.NewRequest(req))
 }
 
 // BackupVoter calls rpp.v1.ClusterService.BackupVoter.
-func (c *clusterServiceClient) BackupVoter(ctx context.Context, req *connect.Request[v1.BackupVoterRequest]) (*connect.ServerStreamForClient[v1.BackupVoterResponse], error) {
-	return c.backupVoter.CallServerStream(ctx, req)
+func (c *clusterServiceClient) BackupVoter(ctx context.Context, req *v1.BackupVoterRequest) (*connect.ServerStreamForClient[v1.BackupVoterResponse], error) {
+	return c.backupVoter.CallServerStream(ctx, connect.NewRequest(req))
 }
 
 // RecordBackup calls rpp.v1.ClusterService.RecordBackup.
-func (c *clusterServiceClient) RecordBackup(ctx context.Context, req *connect.Request[v1.RecordBackupRequest]) (*connect.Response[v1.RecordBackupResponse], error) {
-	return c.recordBackup.CallUnary(ctx, req)
+func (c *clusterServiceClient) RecordBackup(ctx context.Context, req *v1.RecordBackupRequest) (*v1.RecordBackupResponse, error) {
+	response, err := c.recordBackup.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Restore calls rpp.v1.ClusterService.Restore.
-func (c *clusterServiceClient) Restore(ctx context.Context) *connect.ClientStreamForClient[v1.RestoreRequest, v1.RestoreResponse] {
-	return c.restore.CallClientStream(ctx)
+func (c *clusterServiceClient) Restore(ctx context.Context) (*connect.ClientStreamForClientSimple[v1.RestoreRequest, v1.RestoreResponse], error) {
+	return c.restore.CallClientStreamSimple(ctx)
 }
 
 // RestoreProof calls rpp.v1.ClusterService.RestoreProof.
-func (c *clusterServiceClient) RestoreProof(ctx context.Context, req *connect.Request[v1.RestoreProofRequest]) (*connect.Response[v1.RestoreProofResponse], error) {
-	return c.restoreProof.CallUnary(ctx, req)
+func (c *clusterServiceClient) RestoreProof(ctx context.Context, req *v1.RestoreProofRequest) (*v1.RestoreProofResponse, error) {
+	response, err := c.restoreProof.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // RotateGossipKey calls rpp.v1.ClusterService.RotateGossipKey.
-func (c *clusterServiceClient) RotateGossipKey(ctx context.Context, req *connect.Request[v1.RotateGossipKeyRequest]) (*connect.Response[v1.RotateGossipKeyResponse], error) {
-	return c.rotateGossipKey.CallUnary(ctx, req)
+func (c *clusterServiceClient) RotateGossipKey(ctx context.Context, req *v1.RotateGossipKeyRequest) (*v1.RotateGossipKeyResponse, error) {
+	response, err := c.rotateGossipKey.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // ListQuarantine calls rpp.v1.ClusterService.ListQuarantine.
-func (c *clusterServiceClient) ListQuarantine(ctx context.Context, req *connect.Request[v1.ListQuarantineRequest]) (*connect.Response[v1.ListQuarantineResponse], error) {
-	return c.listQuarantine.CallUnary(ctx, req)
+func (c *clusterServiceClient) ListQuarantine(ctx context.Context, req *v1.ListQuarantineRequest) (*v1.ListQuarantineResponse, error) {
+	response, err := c.listQuarantine.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // LiftQuarantine calls rpp.v1.ClusterService.LiftQuarantine.
-func (c *clusterServiceClient) LiftQuarantine(ctx context.Context, req *connect.Request[v1.LiftQuarantineRequest]) (*connect.Response[v1.LiftQuarantineResponse], error) {
-	return c.liftQuarantine.CallUnary(ctx, req)
+func (c *clusterServiceClient) LiftQuarantine(ctx context.Context, req *v1.LiftQuarantineRequest) (*v1.LiftQuarantineResponse, error) {
+	response, err := c.liftQuarantine.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Finalise calls rpp.v1.ClusterService.Finalise.
-func (c *clusterServiceClient) Finalise(ctx context.Context, req *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error) {
-	return c.finalise.CallUnary(ctx, req)
+func (c *clusterServiceClient) Finalise(ctx context.Context, req *v1.FinaliseRequest) (*v1.FinaliseResponse, error) {
+	response, err := c.finalise.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // SetMinVersion calls rpp.v1.ClusterService.SetMinVersion.
-func (c *clusterServiceClient) SetMinVersion(ctx context.Context, req *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error) {
-	return c.setMinVersion.CallUnary(ctx, req)
+func (c *clusterServiceClient) SetMinVersion(ctx context.Context, req *v1.SetMinVersionRequest) (*v1.SetMinVersionResponse, error) {
+	response, err := c.setMinVersion.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // SetSetting calls rpp.v1.ClusterService.SetSetting.
-func (c *clusterServiceClient) SetSetting(ctx context.Context, req *connect.Request[v1.SetSettingRequest]) (*connect.Response[v1.SetSettingResponse], error) {
-	return c.setSetting.CallUnary(ctx, req)
+func (c *clusterServiceClient) SetSetting(ctx context.Context, req *v1.SetSettingRequest) (*v1.SetSettingResponse, error) {
+	response, err := c.setSetting.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // RequestIssuer calls rpp.v1.ClusterService.RequestIssuer.
-func (c *clusterServiceClient) RequestIssuer(ctx context.Context, req *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error) {
-	return c.requestIssuer.CallUnary(ctx, req)
+func (c *clusterServiceClient) RequestIssuer(ctx context.Context, req *v1.RequestIssuerRequest) (*v1.RequestIssuerResponse, error) {
+	response, err := c.requestIssuer.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // TakeIssuer calls rpp.v1.ClusterService.TakeIssuer.
-func (c *clusterServiceClient) TakeIssuer(ctx context.Context, req *connect.Request[v1.TakeIssuerRequest]) (*connect.Response[v1.TakeIssuerResponse], error) {
-	return c.takeIssuer.CallUnary(ctx, req)
+func (c *clusterServiceClient) TakeIssuer(ctx context.Context, req *v1.TakeIssuerRequest) (*v1.TakeIssuerResponse, error) {
+	response, err := c.takeIssuer.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Profile calls rpp.v1.ClusterService.Profile.
-func (c *clusterServiceClient) Profile(ctx context.Context, req *connect.Request[v1.ProfileRequest]) (*connect.Response[v1.ProfileResponse], error) {
-	return c.profile.CallUnary(ctx, req)
+func (c *clusterServiceClient) Profile(ctx context.Context, req *v1.ProfileRequest) (*v1.ProfileResponse, error) {
+	response, err := c.profile.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // ClusterServiceHandler is an implementation of the rpp.v1.ClusterService service.
 type ClusterServiceHandler interface {
-	Status(context.Context, *connect.Request[v1.StatusRequest]) (*connect.Response[v1.StatusResponse], error)
-	Members(context.Context, *connect.Request[v1.MembersRequest]) (*connect.Response[v1.MembersResponse], error)
-	CreateToken(context.Context, *connect.Request[v1.CreateTokenRequest]) (*connect.Response[v1.CreateTokenResponse], error)
-	ListTokens(context.Context, *connect.Request[v1.ListTokensRequest]) (*connect.Response[v1.ListTokensResponse], error)
-	RevokeToken(context.Context, *connect.Request[v1.RevokeTokenRequest]) (*connect.Response[v1.RevokeTokenResponse], error)
+	Status(context.Context, *v1.StatusRequest) (*v1.StatusResponse, error)
+	Members(context.Context, *v1.MembersRequest) (*v1.MembersResponse, error)
+	CreateToken(context.Context, *v1.CreateTokenRequest) (*v1.CreateTokenResponse, error)
+	ListTokens(context.Context, *v1.ListTokensRequest) (*v1.ListTokensResponse, error)
+	RevokeToken(context.Context, *v1.RevokeTokenRequest) (*v1.RevokeTokenResponse, error)
 	// Drain stops a node from getting new work. The field undo reverses this.
-	Drain(context.Context, *connect.Request[v1.DrainRequest]) (*connect.Response[v1.DrainResponse], error)
+	Drain(context.Context, *v1.DrainRequest) (*v1.DrainResponse, error)
 	// Remove permanently revokes a node's certificate and removes the node from the voters.
-	Remove(context.Context, *connect.Request[v1.RemoveRequest]) (*connect.Response[v1.RemoveResponse], error)
-	TransferLeadership(context.Context, *connect.Request[v1.TransferLeadershipRequest]) (*connect.Response[v1.TransferLeadershipResponse], error)
-	Snapshot(context.Context, *connect.Request[v1.SnapshotRequest]) (*connect.Response[v1.SnapshotResponse], error)
+	Remove(context.Context, *v1.RemoveRequest) (*v1.RemoveResponse, error)
+	TransferLeadership(context.Context, *v1.TransferLeadershipRequest) (*v1.TransferLeadershipResponse, error)
+	Snapshot(context.Context, *v1.SnapshotRequest) (*v1.SnapshotResponse, error)
 	// Backup streams the replicated state, followed by its digest.
-	Backup(context.Context, *connect.Request[v1.BackupRequest], *connect.ServerStream[v1.BackupResponse]) error
+	Backup(context.Context, *v1.BackupRequest, *connect.ServerStream[v1.BackupResponse]) error
 	// BackupVoter is like Backup, but needs no leader. The voter that is called streams its own copy of the state, with
 	// every entry in its log, or one of its files. A voter's identity may call only that voter.
-	BackupVoter(context.Context, *connect.Request[v1.BackupVoterRequest], *connect.ServerStream[v1.BackupVoterResponse]) error
+	BackupVoter(context.Context, *v1.BackupVoterRequest, *connect.ServerStream[v1.BackupVoterResponse]) error
 	// RecordBackup notes that a backup has been written completely, for the metric of the last backup.
-	RecordBackup(context.Context, *connect.Request[v1.RecordBackupRequest]) (*connect.Response[v1.RecordBackupResponse], error)
+	RecordBackup(context.Context, *v1.RecordBackupRequest) (*v1.RecordBackupResponse, error)
 	// Restore replaces the replicated state. The first message contains the digest.
-	Restore(context.Context, *connect.ClientStream[v1.RestoreRequest]) (*connect.Response[v1.RestoreResponse], error)
+	Restore(context.Context, *connect.ClientStream[v1.RestoreRequest]) (*v1.RestoreResponse, error)
 	// RestoreProof stores a proof from a backup on the leader. Call it for each proof before Restore.
-	RestoreProof(context.Context, *connect.Request[v1.RestoreProofRequest]) (*connect.Response[v1.RestoreProofResponse], error)
+	RestoreProof(context.Context, *v1.RestoreProofRequest) (*v1.RestoreProofResponse, error)
 	// RotateGossipKey installs a new gossip key on every node, switches to it, and removes the old key.
-	RotateGossipKey(context.Context, *connect.Request[v1.RotateGossipKeyRequest]) (*connect.Response[v1.RotateGossipKeyResponse], error)
-	ListQuarantine(context.Context, *connect.Request[v1.ListQuarantineRequest]) (*connect.Response[v1.ListQuarantineResponse], error)
-	LiftQuarantine(context.Context, *connect.Request[v1.LiftQuarantineRequest]) (*connect.Response[v1.LiftQuarantineResponse], error)
+	RotateGossipKey(context.Context, *v1.RotateGossipKeyRequest) (*v1.RotateGossipKeyResponse, error)
+	ListQuarantine(context.Context, *v1.ListQuarantineRequest) (*v1.ListQuarantineResponse, error)
+	LiftQuarantine(context.Context, *v1.LiftQuarantineRequest) (*v1.LiftQuarantineResponse, error)
 	// Finalise enables the newest log version that every voter supports. Software versions that do not support
 	// it can then no longer be voters.
-	Finalise(context.Context, *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error)
+	Finalise(context.Context, *v1.FinaliseRequest) (*v1.FinaliseResponse, error)
 	// SetMinVersion makes the cluster refuse to verify superseded circuit versions below a minimum, whatever a caller accepts.
-	SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error)
+	SetMinVersion(context.Context, *v1.SetMinVersionRequest) (*v1.SetMinVersionResponse, error)
 	// SetSetting changes one cluster setting at once. No configuration file changes it.
-	SetSetting(context.Context, *connect.Request[v1.SetSettingRequest]) (*connect.Response[v1.SetSettingResponse], error)
+	SetSetting(context.Context, *v1.SetSettingRequest) (*v1.SetSettingResponse, error)
 	// RequestIssuer returns a certificate request for the leader's intermediate CA key. The holder of the root
 	// key signs the request, and TakeIssuer installs the certificate.
-	RequestIssuer(context.Context, *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error)
-	TakeIssuer(context.Context, *connect.Request[v1.TakeIssuerRequest]) (*connect.Response[v1.TakeIssuerResponse], error)
+	RequestIssuer(context.Context, *v1.RequestIssuerRequest) (*v1.RequestIssuerResponse, error)
+	TakeIssuer(context.Context, *v1.TakeIssuerRequest) (*v1.TakeIssuerResponse, error)
 	// Profile records a CPU or heap profile of a node or a device. The voter that is called must be able to
 	// connect to that node.
-	Profile(context.Context, *connect.Request[v1.ProfileRequest]) (*connect.Response[v1.ProfileResponse], error)
+	Profile(context.Context, *v1.ProfileRequest) (*v1.ProfileResponse, error)
 }
 
 // NewClusterServiceHandler builds an HTTP handler from the service implementation. It returns the
@@ -505,144 +585,144 @@ type ClusterServiceHandler interface {
 // and JSON codecs. They also support gzip compression.
 func NewClusterServiceHandler(svc ClusterServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
 	clusterServiceMethods := v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods()
-	clusterServiceStatusHandler := connect.NewUnaryHandler(
+	clusterServiceStatusHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceStatusProcedure,
 		svc.Status,
 		connect.WithSchema(clusterServiceMethods.ByName("Status")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceMembersHandler := connect.NewUnaryHandler(
+	clusterServiceMembersHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceMembersProcedure,
 		svc.Members,
 		connect.WithSchema(clusterServiceMethods.ByName("Members")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceCreateTokenHandler := connect.NewUnaryHandler(
+	clusterServiceCreateTokenHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceCreateTokenProcedure,
 		svc.CreateToken,
 		connect.WithSchema(clusterServiceMethods.ByName("CreateToken")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceListTokensHandler := connect.NewUnaryHandler(
+	clusterServiceListTokensHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceListTokensProcedure,
 		svc.ListTokens,
 		connect.WithSchema(clusterServiceMethods.ByName("ListTokens")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceRevokeTokenHandler := connect.NewUnaryHandler(
+	clusterServiceRevokeTokenHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceRevokeTokenProcedure,
 		svc.RevokeToken,
 		connect.WithSchema(clusterServiceMethods.ByName("RevokeToken")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceDrainHandler := connect.NewUnaryHandler(
+	clusterServiceDrainHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceDrainProcedure,
 		svc.Drain,
 		connect.WithSchema(clusterServiceMethods.ByName("Drain")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceRemoveHandler := connect.NewUnaryHandler(
+	clusterServiceRemoveHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceRemoveProcedure,
 		svc.Remove,
 		connect.WithSchema(clusterServiceMethods.ByName("Remove")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceTransferLeadershipHandler := connect.NewUnaryHandler(
+	clusterServiceTransferLeadershipHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceTransferLeadershipProcedure,
 		svc.TransferLeadership,
 		connect.WithSchema(clusterServiceMethods.ByName("TransferLeadership")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceSnapshotHandler := connect.NewUnaryHandler(
+	clusterServiceSnapshotHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceSnapshotProcedure,
 		svc.Snapshot,
 		connect.WithSchema(clusterServiceMethods.ByName("Snapshot")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceBackupHandler := connect.NewServerStreamHandler(
+	clusterServiceBackupHandler := connect.NewServerStreamHandlerSimple(
 		ClusterServiceBackupProcedure,
 		svc.Backup,
 		connect.WithSchema(clusterServiceMethods.ByName("Backup")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceBackupVoterHandler := connect.NewServerStreamHandler(
+	clusterServiceBackupVoterHandler := connect.NewServerStreamHandlerSimple(
 		ClusterServiceBackupVoterProcedure,
 		svc.BackupVoter,
 		connect.WithSchema(clusterServiceMethods.ByName("BackupVoter")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceRecordBackupHandler := connect.NewUnaryHandler(
+	clusterServiceRecordBackupHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceRecordBackupProcedure,
 		svc.RecordBackup,
 		connect.WithSchema(clusterServiceMethods.ByName("RecordBackup")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceRestoreHandler := connect.NewClientStreamHandler(
+	clusterServiceRestoreHandler := connect.NewClientStreamHandlerSimple(
 		ClusterServiceRestoreProcedure,
 		svc.Restore,
 		connect.WithSchema(clusterServiceMethods.ByName("Restore")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceRestoreProofHandler := connect.NewUnaryHandler(
+	clusterServiceRestoreProofHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceRestoreProofProcedure,
 		svc.RestoreProof,
 		connect.WithSchema(clusterServiceMethods.ByName("RestoreProof")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceRotateGossipKeyHandler := connect.NewUnaryHandler(
+	clusterServiceRotateGossipKeyHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceRotateGossipKeyProcedure,
 		svc.RotateGossipKey,
 		connect.WithSchema(clusterServiceMethods.ByName("RotateGossipKey")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceListQuarantineHandler := connect.NewUnaryHandler(
+	clusterServiceListQuarantineHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceListQuarantineProcedure,
 		svc.ListQuarantine,
 		connect.WithSchema(clusterServiceMethods.ByName("ListQuarantine")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceLiftQuarantineHandler := connect.NewUnaryHandler(
+	clusterServiceLiftQuarantineHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceLiftQuarantineProcedure,
 		svc.LiftQuarantine,
 		connect.WithSchema(clusterServiceMethods.ByName("LiftQuarantine")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceFinaliseHandler := connect.NewUnaryHandler(
+	clusterServiceFinaliseHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceFinaliseProcedure,
 		svc.Finalise,
 		connect.WithSchema(clusterServiceMethods.ByName("Finalise")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceSetMinVersionHandler := connect.NewUnaryHandler(
+	clusterServiceSetMinVersionHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceSetMinVersionProcedure,
 		svc.SetMinVersion,
 		connect.WithSchema(clusterServiceMethods.ByName("SetMinVersion")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceSetSettingHandler := connect.NewUnaryHandler(
+	clusterServiceSetSettingHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceSetSettingProcedure,
 		svc.SetSetting,
 		connect.WithSchema(clusterServiceMethods.ByName("SetSetting")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceRequestIssuerHandler := connect.NewUnaryHandler(
+	clusterServiceRequestIssuerHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceRequestIssuerProcedure,
 		svc.RequestIssuer,
 		connect.WithSchema(clusterServiceMethods.ByName("RequestIssuer")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceTakeIssuerHandler := connect.NewUnaryHandler(
+	clusterServiceTakeIssuerHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceTakeIssuerProcedure,
 		svc.TakeIssuer,
 		connect.WithSchema(clusterServiceMethods.ByName("TakeIssuer")),
 		connect.WithHandlerOptions(opts...),
 	)
-	clusterServiceProfileHandler := connect.NewUnaryHandler(
+	clusterServiceProfileHandler := connect.NewUnaryHandlerSimple(
 		ClusterServiceProfileProcedure,
 		svc.Profile,
 		connect.WithSchema(clusterServiceMethods.ByName("Profile")),
@@ -705,95 +785,95 @@ func NewClusterServiceHandler(svc ClusterServiceHandler, opts ...connect.Handler
 // UnimplementedClusterServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedClusterServiceHandler struct{}
 
-func (UnimplementedClusterServiceHandler) Status(context.Context, *connect.Request[v1.StatusRequest]) (*connect.Response[v1.StatusResponse], error) {
+func (UnimplementedClusterServiceHandler) Status(context.Context, *v1.StatusRequest) (*v1.StatusResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Status is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) Members(context.Context, *connect.Request[v1.MembersRequest]) (*connect.Response[v1.MembersResponse], error) {
+func (UnimplementedClusterServiceHandler) Members(context.Context, *v1.MembersRequest) (*v1.MembersResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Members is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) CreateToken(context.Context, *connect.Request[v1.CreateTokenRequest]) (*connect.Response[v1.CreateTokenResponse], error) {
+func (UnimplementedClusterServiceHandler) CreateToken(context.Context, *v1.CreateTokenRequest) (*v1.CreateTokenResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.CreateToken is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) ListTokens(context.Context, *connect.Request[v1.ListTokensRequest]) (*connect.Response[v1.ListTokensResponse], error) {
+func (UnimplementedClusterServiceHandler) ListTokens(context.Context, *v1.ListTokensRequest) (*v1.ListTokensResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.ListTokens is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) RevokeToken(context.Context, *connect.Request[v1.RevokeTokenRequest]) (*connect.Response[v1.RevokeTokenResponse], error) {
+func (UnimplementedClusterServiceHandler) RevokeToken(context.Context, *v1.RevokeTokenRequest) (*v1.RevokeTokenResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.RevokeToken is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) Drain(context.Context, *connect.Request[v1.DrainRequest]) (*connect.Response[v1.DrainResponse], error) {
+func (UnimplementedClusterServiceHandler) Drain(context.Context, *v1.DrainRequest) (*v1.DrainResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Drain is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) Remove(context.Context, *connect.Request[v1.RemoveRequest]) (*connect.Response[v1.RemoveResponse], error) {
+func (UnimplementedClusterServiceHandler) Remove(context.Context, *v1.RemoveRequest) (*v1.RemoveResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Remove is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) TransferLeadership(context.Context, *connect.Request[v1.TransferLeadershipRequest]) (*connect.Response[v1.TransferLeadershipResponse], error) {
+func (UnimplementedClusterServiceHandler) TransferLeadership(context.Context, *v1.TransferLeadershipRequest) (*v1.TransferLeadershipResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.TransferLeadership is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) Snapshot(context.Context, *connect.Request[v1.SnapshotRequest]) (*connect.Response[v1.SnapshotResponse], error) {
+func (UnimplementedClusterServiceHandler) Snapshot(context.Context, *v1.SnapshotRequest) (*v1.SnapshotResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Snapshot is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) Backup(context.Context, *connect.Request[v1.BackupRequest], *connect.ServerStream[v1.BackupResponse]) error {
+func (UnimplementedClusterServiceHandler) Backup(context.Context, *v1.BackupRequest, *connect.ServerStream[v1.BackupResponse]) error {
 	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Backup is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) BackupVoter(context.Context, *connect.Request[v1.BackupVoterRequest], *connect.ServerStream[v1.BackupVoterResponse]) error {
+func (UnimplementedClusterServiceHandler) BackupVoter(context.Context, *v1.BackupVoterRequest, *connect.ServerStream[v1.BackupVoterResponse]) error {
 	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.BackupVoter is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) RecordBackup(context.Context, *connect.Request[v1.RecordBackupRequest]) (*connect.Response[v1.RecordBackupResponse], error) {
+func (UnimplementedClusterServiceHandler) RecordBackup(context.Context, *v1.RecordBackupRequest) (*v1.RecordBackupResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.RecordBackup is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) Restore(context.Context, *connect.ClientStream[v1.RestoreRequest]) (*connect.Response[v1.RestoreResponse], error) {
+func (UnimplementedClusterServiceHandler) Restore(context.Context, *connect.ClientStream[v1.RestoreRequest]) (*v1.RestoreResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Restore is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) RestoreProof(context.Context, *connect.Request[v1.RestoreProofRequest]) (*connect.Response[v1.RestoreProofResponse], error) {
+func (UnimplementedClusterServiceHandler) RestoreProof(context.Context, *v1.RestoreProofRequest) (*v1.RestoreProofResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.RestoreProof is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) RotateGossipKey(context.Context, *connect.Request[v1.RotateGossipKeyRequest]) (*connect.Response[v1.RotateGossipKeyResponse], error) {
+func (UnimplementedClusterServiceHandler) RotateGossipKey(context.Context, *v1.RotateGossipKeyRequest) (*v1.RotateGossipKeyResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.RotateGossipKey is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) ListQuarantine(context.Context, *connect.Request[v1.ListQuarantineRequest]) (*connect.Response[v1.ListQuarantineResponse], error) {
+func (UnimplementedClusterServiceHandler) ListQuarantine(context.Context, *v1.ListQuarantineRequest) (*v1.ListQuarantineResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.ListQuarantine is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) LiftQuarantine(context.Context, *connect.Request[v1.LiftQuarantineRequest]) (*connect.Response[v1.LiftQuarantineResponse], error) {
+func (UnimplementedClusterServiceHandler) LiftQuarantine(context.Context, *v1.LiftQuarantineRequest) (*v1.LiftQuarantineResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.LiftQuarantine is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) Finalise(context.Context, *connect.Request[v1.FinaliseRequest]) (*connect.Response[v1.FinaliseResponse], error) {
+func (UnimplementedClusterServiceHandler) Finalise(context.Context, *v1.FinaliseRequest) (*v1.FinaliseResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Finalise is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) SetMinVersion(context.Context, *connect.Request[v1.SetMinVersionRequest]) (*connect.Response[v1.SetMinVersionResponse], error) {
+func (UnimplementedClusterServiceHandler) SetMinVersion(context.Context, *v1.SetMinVersionRequest) (*v1.SetMinVersionResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.SetMinVersion is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) SetSetting(context.Context, *connect.Request[v1.SetSettingRequest]) (*connect.Response[v1.SetSettingResponse], error) {
+func (UnimplementedClusterServiceHandler) SetSetting(context.Context, *v1.SetSettingRequest) (*v1.SetSettingResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.SetSetting is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) RequestIssuer(context.Context, *connect.Request[v1.RequestIssuerRequest]) (*connect.Response[v1.RequestIssuerResponse], error) {
+func (UnimplementedClusterServiceHandler) RequestIssuer(context.Context, *v1.RequestIssuerRequest) (*v1.RequestIssuerResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.RequestIssuer is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) TakeIssuer(context.Context, *connect.Request[v1.TakeIssuerRequest]) (*connect.Response[v1.TakeIssuerResponse], error) {
+func (UnimplementedClusterServiceHandler) TakeIssuer(context.Context, *v1.TakeIssuerRequest) (*v1.TakeIssuerResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.TakeIssuer is not implemented"))
 }
 
-func (UnimplementedClusterServiceHandler) Profile(context.Context, *connect.Request[v1.ProfileRequest]) (*connect.Response[v1.ProfileResponse], error) {
+func (UnimplementedClusterServiceHandler) Profile(context.Context, *v1.ProfileRequest) (*v1.ProfileResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Profile is not implemented"))
 }
 
@@ -801,17 +881,17 @@ func (UnimplementedClusterServiceHandler) Profile(context.Context, *connect.Requ
 type KeyServiceClient interface {
 	// Preload makes every node download the keys of the named families, or of all families if none is named, and
 	// makes every device load them into its memory.
-	Preload(context.Context, *connect.Request[v1.PreloadRequest]) (*connect.Response[v1.PreloadResponse], error)
-	Coverage(context.Context, *connect.Request[v1.CoverageRequest]) (*connect.Response[v1.CoverageResponse], error)
+	Preload(context.Context, *v1.PreloadRequest) (*v1.PreloadResponse, error)
+	Coverage(context.Context, *v1.CoverageRequest) (*v1.CoverageResponse, error)
 	// Rotate starts a new epoch of a family's keys.
-	Rotate(context.Context, *connect.Request[v1.RotateRequest]) (*connect.Response[v1.RotateResponse], error)
+	Rotate(context.Context, *v1.RotateRequest) (*v1.RotateResponse, error)
 	// RegisterValidator registers the caller's keys as a validator of the chain. The keys become valid two
 	// epochs later, and stay valid until newer keys replace them.
-	RegisterValidator(context.Context, *connect.Request[v1.RegisterValidatorRequest]) (*connect.Response[v1.RegisterValidatorResponse], error)
+	RegisterValidator(context.Context, *v1.RegisterValidatorRequest) (*v1.RegisterValidatorResponse, error)
 	// SpendLeaf marks a leaf of the caller's signing key, and all earlier leaves, as used. Call it before
 	// signing. It succeeds only once for a leaf.
-	SpendLeaf(context.Context, *connect.Request[v1.SpendLeafRequest]) (*connect.Response[v1.SpendLeafResponse], error)
-	ListValidators(context.Context, *connect.Request[v1.ListValidatorsRequest]) (*connect.Response[v1.ListValidatorsResponse], error)
+	SpendLeaf(context.Context, *v1.SpendLeafRequest) (*v1.SpendLeafResponse, error)
+	ListValidators(context.Context, *v1.ListValidatorsRequest) (*v1.ListValidatorsResponse, error)
 }
 
 // NewKeyServiceClient constructs a client for the rpp.v1.KeyService service. By default, it uses
@@ -877,50 +957,74 @@ type keyServiceClient struct {
 }
 
 // Preload calls rpp.v1.KeyService.Preload.
-func (c *keyServiceClient) Preload(ctx context.Context, req *connect.Request[v1.PreloadRequest]) (*connect.Response[v1.PreloadResponse], error) {
-	return c.preload.CallUnary(ctx, req)
+func (c *keyServiceClient) Preload(ctx context.Context, req *v1.PreloadRequest) (*v1.PreloadResponse, error) {
+	response, err := c.preload.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Coverage calls rpp.v1.KeyService.Coverage.
-func (c *keyServiceClient) Coverage(ctx context.Context, req *connect.Request[v1.CoverageRequest]) (*connect.Response[v1.CoverageResponse], error) {
-	return c.coverage.CallUnary(ctx, req)
+func (c *keyServiceClient) Coverage(ctx context.Context, req *v1.CoverageRequest) (*v1.CoverageResponse, error) {
+	response, err := c.coverage.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Rotate calls rpp.v1.KeyService.Rotate.
-func (c *keyServiceClient) Rotate(ctx context.Context, req *connect.Request[v1.RotateRequest]) (*connect.Response[v1.RotateResponse], error) {
-	return c.rotate.CallUnary(ctx, req)
+func (c *keyServiceClient) Rotate(ctx context.Context, req *v1.RotateRequest) (*v1.RotateResponse, error) {
+	response, err := c.rotate.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // RegisterValidator calls rpp.v1.KeyService.RegisterValidator.
-func (c *keyServiceClient) RegisterValidator(ctx context.Context, req *connect.Request[v1.RegisterValidatorRequest]) (*connect.Response[v1.RegisterValidatorResponse], error) {
-	return c.registerValidator.CallUnary(ctx, req)
+func (c *keyServiceClient) RegisterValidator(ctx context.Context, req *v1.RegisterValidatorRequest) (*v1.RegisterValidatorResponse, error) {
+	response, err := c.registerValidator.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // SpendLeaf calls rpp.v1.KeyService.SpendLeaf.
-func (c *keyServiceClient) SpendLeaf(ctx context.Context, req *connect.Request[v1.SpendLeafRequest]) (*connect.Response[v1.SpendLeafResponse], error) {
-	return c.spendLeaf.CallUnary(ctx, req)
+func (c *keyServiceClient) SpendLeaf(ctx context.Context, req *v1.SpendLeafRequest) (*v1.SpendLeafResponse, error) {
+	response, err := c.spendLeaf.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // ListValidators calls rpp.v1.KeyService.ListValidators.
-func (c *keyServiceClient) ListValidators(ctx context.Context, req *connect.Request[v1.ListValidatorsRequest]) (*connect.Response[v1.ListValidatorsResponse], error) {
-	return c.listValidators.CallUnary(ctx, req)
+func (c *keyServiceClient) ListValidators(ctx context.Context, req *v1.ListValidatorsRequest) (*v1.ListValidatorsResponse, error) {
+	response, err := c.listValidators.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // KeyServiceHandler is an implementation of the rpp.v1.KeyService service.
 type KeyServiceHandler interface {
 	// Preload makes every node download the keys of the named families, or of all families if none is named, and
 	// makes every device load them into its memory.
-	Preload(context.Context, *connect.Request[v1.PreloadRequest]) (*connect.Response[v1.PreloadResponse], error)
-	Coverage(context.Context, *connect.Request[v1.CoverageRequest]) (*connect.Response[v1.CoverageResponse], error)
+	Preload(context.Context, *v1.PreloadRequest) (*v1.PreloadResponse, error)
+	Coverage(context.Context, *v1.CoverageRequest) (*v1.CoverageResponse, error)
 	// Rotate starts a new epoch of a family's keys.
-	Rotate(context.Context, *connect.Request[v1.RotateRequest]) (*connect.Response[v1.RotateResponse], error)
+	Rotate(context.Context, *v1.RotateRequest) (*v1.RotateResponse, error)
 	// RegisterValidator registers the caller's keys as a validator of the chain. The keys become valid two
 	// epochs later, and stay valid until newer keys replace them.
-	RegisterValidator(context.Context, *connect.Request[v1.RegisterValidatorRequest]) (*connect.Response[v1.RegisterValidatorResponse], error)
+	RegisterValidator(context.Context, *v1.RegisterValidatorRequest) (*v1.RegisterValidatorResponse, error)
 	// SpendLeaf marks a leaf of the caller's signing key, and all earlier leaves, as used. Call it before
 	// signing. It succeeds only once for a leaf.
-	SpendLeaf(context.Context, *connect.Request[v1.SpendLeafRequest]) (*connect.Response[v1.SpendLeafResponse], error)
-	ListValidators(context.Context, *connect.Request[v1.ListValidatorsRequest]) (*connect.Response[v1.ListValidatorsResponse], error)
+	SpendLeaf(context.Context, *v1.SpendLeafRequest) (*v1.SpendLeafResponse, error)
+	ListValidators(context.Context, *v1.ListValidatorsRequest) (*v1.ListValidatorsResponse, error)
 }
 
 // NewKeyServiceHandler builds an HTTP handler from the service implementation. It returns the path
@@ -930,38 +1034,38 @@ type KeyServiceHandler interface {
 // and JSON codecs. They also support gzip compression.
 func NewKeyServiceHandler(svc KeyServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
 	keyServiceMethods := v1.File_rpp_v1_cluster_proto.Services().ByName("KeyService").Methods()
-	keyServicePreloadHandler := connect.NewUnaryHandler(
+	keyServicePreloadHandler := connect.NewUnaryHandlerSimple(
 		KeyServicePreloadProcedure,
 		svc.Preload,
 		connect.WithSchema(keyServiceMethods.ByName("Preload")),
 		connect.WithHandlerOptions(opts...),
 	)
-	keyServiceCoverageHandler := connect.NewUnaryHandler(
+	keyServiceCoverageHandler := connect.NewUnaryHandlerSimple(
 		KeyServiceCoverageProcedure,
 		svc.Coverage,
 		connect.WithSchema(keyServiceMethods.ByName("Coverage")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	keyServiceRotateHandler := connect.NewUnaryHandler(
+	keyServiceRotateHandler := connect.NewUnaryHandlerSimple(
 		KeyServiceRotateProcedure,
 		svc.Rotate,
 		connect.WithSchema(keyServiceMethods.ByName("Rotate")),
 		connect.WithHandlerOptions(opts...),
 	)
-	keyServiceRegisterValidatorHandler := connect.NewUnaryHandler(
+	keyServiceRegisterValidatorHandler := connect.NewUnaryHandlerSimple(
 		KeyServiceRegisterValidatorProcedure,
 		svc.RegisterValidator,
 		connect.WithSchema(keyServiceMethods.ByName("RegisterValidator")),
 		connect.WithHandlerOptions(opts...),
 	)
-	keyServiceSpendLeafHandler := connect.NewUnaryHandler(
+	keyServiceSpendLeafHandler := connect.NewUnaryHandlerSimple(
 		KeyServiceSpendLeafProcedure,
 		svc.SpendLeaf,
 		connect.WithSchema(keyServiceMethods.ByName("SpendLeaf")),
 		connect.WithHandlerOptions(opts...),
 	)
-	keyServiceListValidatorsHandler := connect.NewUnaryHandler(
+	keyServiceListValidatorsHandler := connect.NewUnaryHandlerSimple(
 		KeyServiceListValidatorsProcedure,
 		svc.ListValidators,
 		connect.WithSchema(keyServiceMethods.ByName("ListValidators")),
@@ -991,26 +1095,26 @@ func NewKeyServiceHandler(svc KeyServiceHandler, opts ...connect.HandlerOption) 
 // UnimplementedKeyServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedKeyServiceHandler struct{}
 
-func (UnimplementedKeyServiceHandler) Preload(context.Context, *connect.Request[v1.PreloadRequest]) (*connect.Response[v1.PreloadResponse], error) {
+func (UnimplementedKeyServiceHandler) Preload(context.Context, *v1.PreloadRequest) (*v1.PreloadResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.KeyService.Preload is not implemented"))
 }
 
-func (UnimplementedKeyServiceHandler) Coverage(context.Context, *connect.Request[v1.CoverageRequest]) (*connect.Response[v1.CoverageResponse], error) {
+func (UnimplementedKeyServiceHandler) Coverage(context.Context, *v1.CoverageRequest) (*v1.CoverageResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.KeyService.Coverage is not implemented"))
 }
 
-func (UnimplementedKeyServiceHandler) Rotate(context.Context, *connect.Request[v1.RotateRequest]) (*connect.Response[v1.RotateResponse], error) {
+func (UnimplementedKeyServiceHandler) Rotate(context.Context, *v1.RotateRequest) (*v1.RotateResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.KeyService.Rotate is not implemented"))
 }
 
-func (UnimplementedKeyServiceHandler) RegisterValidator(context.Context, *connect.Request[v1.RegisterValidatorRequest]) (*connect.Response[v1.RegisterValidatorResponse], error) {
+func (UnimplementedKeyServiceHandler) RegisterValidator(context.Context, *v1.RegisterValidatorRequest) (*v1.RegisterValidatorResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.KeyService.RegisterValidator is not implemented"))
 }
 
-func (UnimplementedKeyServiceHandler) SpendLeaf(context.Context, *connect.Request[v1.SpendLeafRequest]) (*connect.Response[v1.SpendLeafResponse], error) {
+func (UnimplementedKeyServiceHandler) SpendLeaf(context.Context, *v1.SpendLeafRequest) (*v1.SpendLeafResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.KeyService.SpendLeaf is not implemented"))
 }
 
-func (UnimplementedKeyServiceHandler) ListValidators(context.Context, *connect.Request[v1.ListValidatorsRequest]) (*connect.Response[v1.ListValidatorsResponse], error) {
+func (UnimplementedKeyServiceHandler) ListValidators(context.Context, *v1.ListValidatorsRequest) (*v1.ListValidatorsResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.KeyService.ListValidators is not implemented"))
 }

@@ -47,12 +47,12 @@ const (
 
 // ControlServiceClient is a client for the rpp.v1.ControlService service.
 type ControlServiceClient interface {
-	GetControl(context.Context, *connect.Request[v1.GetControlRequest]) (*connect.Response[v1.GetControlResponse], error)
+	GetControl(context.Context, *v1.GetControlRequest) (*v1.GetControlResponse, error)
 	// SetApprovers turns dual control on, or turns it off if the list is empty. It is itself a dangerous call.
-	SetApprovers(context.Context, *connect.Request[v1.SetApproversRequest]) (*connect.Response[v1.SetApproversResponse], error)
-	Approve(context.Context, *connect.Request[v1.ApproveRequest]) (*connect.Response[v1.ApproveResponse], error)
+	SetApprovers(context.Context, *v1.SetApproversRequest) (*v1.SetApproversResponse, error)
+	Approve(context.Context, *v1.ApproveRequest) (*v1.ApproveResponse, error)
 	// Reject closes a request. Approvers and the requester may call it.
-	Reject(context.Context, *connect.Request[v1.RejectRequest]) (*connect.Response[v1.RejectResponse], error)
+	Reject(context.Context, *v1.RejectRequest) (*v1.RejectResponse, error)
 }
 
 // NewControlServiceClient constructs a client for the rpp.v1.ControlService service. By default, it
@@ -103,33 +103,49 @@ type controlServiceClient struct {
 }
 
 // GetControl calls rpp.v1.ControlService.GetControl.
-func (c *controlServiceClient) GetControl(ctx context.Context, req *connect.Request[v1.GetControlRequest]) (*connect.Response[v1.GetControlResponse], error) {
-	return c.getControl.CallUnary(ctx, req)
+func (c *controlServiceClient) GetControl(ctx context.Context, req *v1.GetControlRequest) (*v1.GetControlResponse, error) {
+	response, err := c.getControl.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // SetApprovers calls rpp.v1.ControlService.SetApprovers.
-func (c *controlServiceClient) SetApprovers(ctx context.Context, req *connect.Request[v1.SetApproversRequest]) (*connect.Response[v1.SetApproversResponse], error) {
-	return c.setApprovers.CallUnary(ctx, req)
+func (c *controlServiceClient) SetApprovers(ctx context.Context, req *v1.SetApproversRequest) (*v1.SetApproversResponse, error) {
+	response, err := c.setApprovers.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Approve calls rpp.v1.ControlService.Approve.
-func (c *controlServiceClient) Approve(ctx context.Context, req *connect.Request[v1.ApproveRequest]) (*connect.Response[v1.ApproveResponse], error) {
-	return c.approve.CallUnary(ctx, req)
+func (c *controlServiceClient) Approve(ctx context.Context, req *v1.ApproveRequest) (*v1.ApproveResponse, error) {
+	response, err := c.approve.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Reject calls rpp.v1.ControlService.Reject.
-func (c *controlServiceClient) Reject(ctx context.Context, req *connect.Request[v1.RejectRequest]) (*connect.Response[v1.RejectResponse], error) {
-	return c.reject.CallUnary(ctx, req)
+func (c *controlServiceClient) Reject(ctx context.Context, req *v1.RejectRequest) (*v1.RejectResponse, error) {
+	response, err := c.reject.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // ControlServiceHandler is an implementation of the rpp.v1.ControlService service.
 type ControlServiceHandler interface {
-	GetControl(context.Context, *connect.Request[v1.GetControlRequest]) (*connect.Response[v1.GetControlResponse], error)
+	GetControl(context.Context, *v1.GetControlRequest) (*v1.GetControlResponse, error)
 	// SetApprovers turns dual control on, or turns it off if the list is empty. It is itself a dangerous call.
-	SetApprovers(context.Context, *connect.Request[v1.SetApproversRequest]) (*connect.Response[v1.SetApproversResponse], error)
-	Approve(context.Context, *connect.Request[v1.ApproveRequest]) (*connect.Response[v1.ApproveResponse], error)
+	SetApprovers(context.Context, *v1.SetApproversRequest) (*v1.SetApproversResponse, error)
+	Approve(context.Context, *v1.ApproveRequest) (*v1.ApproveResponse, error)
 	// Reject closes a request. Approvers and the requester may call it.
-	Reject(context.Context, *connect.Request[v1.RejectRequest]) (*connect.Response[v1.RejectResponse], error)
+	Reject(context.Context, *v1.RejectRequest) (*v1.RejectResponse, error)
 }
 
 // NewControlServiceHandler builds an HTTP handler from the service implementation. It returns the
@@ -139,26 +155,26 @@ type ControlServiceHandler interface {
 // and JSON codecs. They also support gzip compression.
 func NewControlServiceHandler(svc ControlServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
 	controlServiceMethods := v1.File_rpp_v1_control_proto.Services().ByName("ControlService").Methods()
-	controlServiceGetControlHandler := connect.NewUnaryHandler(
+	controlServiceGetControlHandler := connect.NewUnaryHandlerSimple(
 		ControlServiceGetControlProcedure,
 		svc.GetControl,
 		connect.WithSchema(controlServiceMethods.ByName("GetControl")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	controlServiceSetApproversHandler := connect.NewUnaryHandler(
+	controlServiceSetApproversHandler := connect.NewUnaryHandlerSimple(
 		ControlServiceSetApproversProcedure,
 		svc.SetApprovers,
 		connect.WithSchema(controlServiceMethods.ByName("SetApprovers")),
 		connect.WithHandlerOptions(opts...),
 	)
-	controlServiceApproveHandler := connect.NewUnaryHandler(
+	controlServiceApproveHandler := connect.NewUnaryHandlerSimple(
 		ControlServiceApproveProcedure,
 		svc.Approve,
 		connect.WithSchema(controlServiceMethods.ByName("Approve")),
 		connect.WithHandlerOptions(opts...),
 	)
-	controlServiceRejectHandler := connect.NewUnaryHandler(
+	controlServiceRejectHandler := connect.NewUnaryHandlerSimple(
 		ControlServiceRejectProcedure,
 		svc.Reject,
 		connect.WithSchema(controlServiceMethods.ByName("Reject")),
@@ -183,18 +199,18 @@ func NewControlServiceHandler(svc ControlServiceHandler, opts ...connect.Handler
 // UnimplementedControlServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedControlServiceHandler struct{}
 
-func (UnimplementedControlServiceHandler) GetControl(context.Context, *connect.Request[v1.GetControlRequest]) (*connect.Response[v1.GetControlResponse], error) {
+func (UnimplementedControlServiceHandler) GetControl(context.Context, *v1.GetControlRequest) (*v1.GetControlResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ControlService.GetControl is not implemented"))
 }
 
-func (UnimplementedControlServiceHandler) SetApprovers(context.Context, *connect.Request[v1.SetApproversRequest]) (*connect.Response[v1.SetApproversResponse], error) {
+func (UnimplementedControlServiceHandler) SetApprovers(context.Context, *v1.SetApproversRequest) (*v1.SetApproversResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ControlService.SetApprovers is not implemented"))
 }
 
-func (UnimplementedControlServiceHandler) Approve(context.Context, *connect.Request[v1.ApproveRequest]) (*connect.Response[v1.ApproveResponse], error) {
+func (UnimplementedControlServiceHandler) Approve(context.Context, *v1.ApproveRequest) (*v1.ApproveResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ControlService.Approve is not implemented"))
 }
 
-func (UnimplementedControlServiceHandler) Reject(context.Context, *connect.Request[v1.RejectRequest]) (*connect.Response[v1.RejectResponse], error) {
+func (UnimplementedControlServiceHandler) Reject(context.Context, *v1.RejectRequest) (*v1.RejectResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ControlService.Reject is not implemented"))
 }

@@ -51,15 +51,15 @@ const (
 type IncidentServiceClient interface {
 	// Contain freezes a family. No job of the family is accepted, proved or released until the incident is
 	// lifted.
-	Contain(context.Context, *connect.Request[v1.ContainRequest]) (*connect.Response[v1.ContainResponse], error)
+	Contain(context.Context, *v1.ContainRequest) (*v1.ContainResponse, error)
 	// Recheck makes every voter verify again the proofs that were released since the incident began. It streams
 	// its progress, and ends with the incident as the cluster has recorded it.
-	Recheck(context.Context, *connect.Request[v1.RecheckRequest]) (*connect.ServerStreamForClient[v1.RecheckResponse], error)
-	ListIncidents(context.Context, *connect.Request[v1.ListIncidentsRequest]) (*connect.Response[v1.ListIncidentsResponse], error)
+	Recheck(context.Context, *v1.RecheckRequest) (*connect.ServerStreamForClient[v1.RecheckResponse], error)
+	ListIncidents(context.Context, *v1.ListIncidentsRequest) (*v1.ListIncidentsResponse, error)
 	// Lift ends an incident. The family is unfrozen, unless another incident also freezes it.
-	Lift(context.Context, *connect.Request[v1.LiftRequest]) (*connect.Response[v1.LiftResponse], error)
+	Lift(context.Context, *v1.LiftRequest) (*v1.LiftResponse, error)
 	// Quarantine prevents a witness, a spec, a device or a node from being used.
-	Quarantine(context.Context, *connect.Request[v1.QuarantineRequest]) (*connect.Response[v1.QuarantineResponse], error)
+	Quarantine(context.Context, *v1.QuarantineRequest) (*v1.QuarantineResponse, error)
 }
 
 // NewIncidentServiceClient constructs a client for the rpp.v1.IncidentService service. By default,
@@ -117,43 +117,59 @@ type incidentServiceClient struct {
 }
 
 // Contain calls rpp.v1.IncidentService.Contain.
-func (c *incidentServiceClient) Contain(ctx context.Context, req *connect.Request[v1.ContainRequest]) (*connect.Response[v1.ContainResponse], error) {
-	return c.contain.CallUnary(ctx, req)
+func (c *incidentServiceClient) Contain(ctx context.Context, req *v1.ContainRequest) (*v1.ContainResponse, error) {
+	response, err := c.contain.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Recheck calls rpp.v1.IncidentService.Recheck.
-func (c *incidentServiceClient) Recheck(ctx context.Context, req *connect.Request[v1.RecheckRequest]) (*connect.ServerStreamForClient[v1.RecheckResponse], error) {
-	return c.recheck.CallServerStream(ctx, req)
+func (c *incidentServiceClient) Recheck(ctx context.Context, req *v1.RecheckRequest) (*connect.ServerStreamForClient[v1.RecheckResponse], error) {
+	return c.recheck.CallServerStream(ctx, connect.NewRequest(req))
 }
 
 // ListIncidents calls rpp.v1.IncidentService.ListIncidents.
-func (c *incidentServiceClient) ListIncidents(ctx context.Context, req *connect.Request[v1.ListIncidentsRequest]) (*connect.Response[v1.ListIncidentsResponse], error) {
-	return c.listIncidents.CallUnary(ctx, req)
+func (c *incidentServiceClient) ListIncidents(ctx context.Context, req *v1.ListIncidentsRequest) (*v1.ListIncidentsResponse, error) {
+	response, err := c.listIncidents.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Lift calls rpp.v1.IncidentService.Lift.
-func (c *incidentServiceClient) Lift(ctx context.Context, req *connect.Request[v1.LiftRequest]) (*connect.Response[v1.LiftResponse], error) {
-	return c.lift.CallUnary(ctx, req)
+func (c *incidentServiceClient) Lift(ctx context.Context, req *v1.LiftRequest) (*v1.LiftResponse, error) {
+	response, err := c.lift.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Quarantine calls rpp.v1.IncidentService.Quarantine.
-func (c *incidentServiceClient) Quarantine(ctx context.Context, req *connect.Request[v1.QuarantineRequest]) (*connect.Response[v1.QuarantineResponse], error) {
-	return c.quarantine.CallUnary(ctx, req)
+func (c *incidentServiceClient) Quarantine(ctx context.Context, req *v1.QuarantineRequest) (*v1.QuarantineResponse, error) {
+	response, err := c.quarantine.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // IncidentServiceHandler is an implementation of the rpp.v1.IncidentService service.
 type IncidentServiceHandler interface {
 	// Contain freezes a family. No job of the family is accepted, proved or released until the incident is
 	// lifted.
-	Contain(context.Context, *connect.Request[v1.ContainRequest]) (*connect.Response[v1.ContainResponse], error)
+	Contain(context.Context, *v1.ContainRequest) (*v1.ContainResponse, error)
 	// Recheck makes every voter verify again the proofs that were released since the incident began. It streams
 	// its progress, and ends with the incident as the cluster has recorded it.
-	Recheck(context.Context, *connect.Request[v1.RecheckRequest], *connect.ServerStream[v1.RecheckResponse]) error
-	ListIncidents(context.Context, *connect.Request[v1.ListIncidentsRequest]) (*connect.Response[v1.ListIncidentsResponse], error)
+	Recheck(context.Context, *v1.RecheckRequest, *connect.ServerStream[v1.RecheckResponse]) error
+	ListIncidents(context.Context, *v1.ListIncidentsRequest) (*v1.ListIncidentsResponse, error)
 	// Lift ends an incident. The family is unfrozen, unless another incident also freezes it.
-	Lift(context.Context, *connect.Request[v1.LiftRequest]) (*connect.Response[v1.LiftResponse], error)
+	Lift(context.Context, *v1.LiftRequest) (*v1.LiftResponse, error)
 	// Quarantine prevents a witness, a spec, a device or a node from being used.
-	Quarantine(context.Context, *connect.Request[v1.QuarantineRequest]) (*connect.Response[v1.QuarantineResponse], error)
+	Quarantine(context.Context, *v1.QuarantineRequest) (*v1.QuarantineResponse, error)
 }
 
 // NewIncidentServiceHandler builds an HTTP handler from the service implementation. It returns the
@@ -163,32 +179,32 @@ type IncidentServiceHandler interface {
 // and JSON codecs. They also support gzip compression.
 func NewIncidentServiceHandler(svc IncidentServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
 	incidentServiceMethods := v1.File_rpp_v1_incidents_proto.Services().ByName("IncidentService").Methods()
-	incidentServiceContainHandler := connect.NewUnaryHandler(
+	incidentServiceContainHandler := connect.NewUnaryHandlerSimple(
 		IncidentServiceContainProcedure,
 		svc.Contain,
 		connect.WithSchema(incidentServiceMethods.ByName("Contain")),
 		connect.WithHandlerOptions(opts...),
 	)
-	incidentServiceRecheckHandler := connect.NewServerStreamHandler(
+	incidentServiceRecheckHandler := connect.NewServerStreamHandlerSimple(
 		IncidentServiceRecheckProcedure,
 		svc.Recheck,
 		connect.WithSchema(incidentServiceMethods.ByName("Recheck")),
 		connect.WithHandlerOptions(opts...),
 	)
-	incidentServiceListIncidentsHandler := connect.NewUnaryHandler(
+	incidentServiceListIncidentsHandler := connect.NewUnaryHandlerSimple(
 		IncidentServiceListIncidentsProcedure,
 		svc.ListIncidents,
 		connect.WithSchema(incidentServiceMethods.ByName("ListIncidents")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	incidentServiceLiftHandler := connect.NewUnaryHandler(
+	incidentServiceLiftHandler := connect.NewUnaryHandlerSimple(
 		IncidentServiceLiftProcedure,
 		svc.Lift,
 		connect.WithSchema(incidentServiceMethods.ByName("Lift")),
 		connect.WithHandlerOptions(opts...),
 	)
-	incidentServiceQuarantineHandler := connect.NewUnaryHandler(
+	incidentServiceQuarantineHandler := connect.NewUnaryHandlerSimple(
 		IncidentServiceQuarantineProcedure,
 		svc.Quarantine,
 		connect.WithSchema(incidentServiceMethods.ByName("Quarantine")),
@@ -215,22 +231,22 @@ func NewIncidentServiceHandler(svc IncidentServiceHandler, opts ...connect.Handl
 // UnimplementedIncidentServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedIncidentServiceHandler struct{}
 
-func (UnimplementedIncidentServiceHandler) Contain(context.Context, *connect.Request[v1.ContainRequest]) (*connect.Response[v1.ContainResponse], error) {
+func (UnimplementedIncidentServiceHandler) Contain(context.Context, *v1.ContainRequest) (*v1.ContainResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.IncidentService.Contain is not implemented"))
 }
 
-func (UnimplementedIncidentServiceHandler) Recheck(context.Context, *connect.Request[v1.RecheckRequest], *connect.ServerStream[v1.RecheckResponse]) error {
+func (UnimplementedIncidentServiceHandler) Recheck(context.Context, *v1.RecheckRequest, *connect.ServerStream[v1.RecheckResponse]) error {
 	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.IncidentService.Recheck is not implemented"))
 }
 
-func (UnimplementedIncidentServiceHandler) ListIncidents(context.Context, *connect.Request[v1.ListIncidentsRequest]) (*connect.Response[v1.ListIncidentsResponse], error) {
+func (UnimplementedIncidentServiceHandler) ListIncidents(context.Context, *v1.ListIncidentsRequest) (*v1.ListIncidentsResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.IncidentService.ListIncidents is not implemented"))
 }
 
-func (UnimplementedIncidentServiceHandler) Lift(context.Context, *connect.Request[v1.LiftRequest]) (*connect.Response[v1.LiftResponse], error) {
+func (UnimplementedIncidentServiceHandler) Lift(context.Context, *v1.LiftRequest) (*v1.LiftResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.IncidentService.Lift is not implemented"))
 }
 
-func (UnimplementedIncidentServiceHandler) Quarantine(context.Context, *connect.Request[v1.QuarantineRequest]) (*connect.Response[v1.QuarantineResponse], error) {
+func (UnimplementedIncidentServiceHandler) Quarantine(context.Context, *v1.QuarantineRequest) (*v1.QuarantineResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.IncidentService.Quarantine is not implemented"))
 }

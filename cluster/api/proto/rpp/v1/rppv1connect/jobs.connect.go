@@ -59,27 +59,27 @@ const (
 type JobServiceClient interface {
 	// Submit requests a proof. Once it succeeds, the job survives the loss of any minority of the voters. Equal
 	// specs share one proof.
-	Submit(context.Context, *connect.Request[v1.SubmitRequest]) (*connect.Response[v1.SubmitResponse], error)
-	Get(context.Context, *connect.Request[v1.GetRequest]) (*connect.Response[v1.GetResponse], error)
+	Submit(context.Context, *v1.SubmitRequest) (*v1.SubmitResponse, error)
+	Get(context.Context, *v1.GetRequest) (*v1.GetResponse, error)
 	// Watch streams the job's current state and then every change. The stream ends after a final state.
 	// Changes of the progress alone are sent every few seconds.
-	Watch(context.Context, *connect.Request[v1.WatchRequest]) (*connect.ServerStreamForClient[v1.WatchResponse], error)
+	Watch(context.Context, *v1.WatchRequest) (*connect.ServerStreamForClient[v1.WatchResponse], error)
 	// Attend tells the leader that the caller of an attached job is present and can send the traces. The caller
 	// repeats the call until the job ends. A job whose caller is absent gets no lease, and fails after 60 seconds.
-	Attend(context.Context, *connect.Request[v1.AttendRequest]) (*connect.Response[v1.AttendResponse], error)
-	List(context.Context, *connect.Request[v1.ListRequest]) (*connect.Response[v1.ListResponse], error)
+	Attend(context.Context, *v1.AttendRequest) (*v1.AttendResponse, error)
+	List(context.Context, *v1.ListRequest) (*v1.ListResponse, error)
 	// GetActivity returns what each device has worked on during the last minutes. A tenant sees only its own jobs.
-	GetActivity(context.Context, *connect.Request[v1.GetActivityRequest]) (*connect.Response[v1.GetActivityResponse], error)
+	GetActivity(context.Context, *v1.GetActivityRequest) (*v1.GetActivityResponse, error)
 	// Cancel withdraws the tenant's subscription. The job is cancelled when its last subscription is withdrawn.
-	Cancel(context.Context, *connect.Request[v1.CancelRequest]) (*connect.Response[v1.CancelResponse], error)
+	Cancel(context.Context, *v1.CancelRequest) (*v1.CancelResponse, error)
 	// FetchProof returns a released proof, as a proof file that 'rpp-node verify' can read. For a node of an
 	// aggregation, it returns an aggregate file.
-	FetchProof(context.Context, *connect.Request[v1.FetchProofRequest]) (*connect.Response[v1.FetchProofResponse], error)
+	FetchProof(context.Context, *v1.FetchProofRequest) (*v1.FetchProofResponse, error)
 	// Verify verifies a proof file on the called node. It refuses the proof of a registered circuit.
-	Verify(context.Context, *connect.Request[v1.VerifyRequest]) (*connect.Response[v1.VerifyResponse], error)
+	Verify(context.Context, *v1.VerifyRequest) (*v1.VerifyResponse, error)
 	// GetBundle makes a voter check, against its own records, that the jobs form one chain. It returns their
 	// progress.
-	GetBundle(context.Context, *connect.Request[v1.GetBundleRequest]) (*connect.Response[v1.GetBundleResponse], error)
+	GetBundle(context.Context, *v1.GetBundleRequest) (*v1.GetBundleResponse, error)
 }
 
 // NewJobServiceClient constructs a client for the rpp.v1.JobService service. By default, it uses
@@ -176,80 +176,116 @@ type jobServiceClient struct {
 }
 
 // Submit calls rpp.v1.JobService.Submit.
-func (c *jobServiceClient) Submit(ctx context.Context, req *connect.Request[v1.SubmitRequest]) (*connect.Response[v1.SubmitResponse], error) {
-	return c.submit.CallUnary(ctx, req)
+func (c *jobServiceClient) Submit(ctx context.Context, req *v1.SubmitRequest) (*v1.SubmitResponse, error) {
+	response, err := c.submit.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Get calls rpp.v1.JobService.Get.
-func (c *jobServiceClient) Get(ctx context.Context, req *connect.Request[v1.GetRequest]) (*connect.Response[v1.GetResponse], error) {
-	return c.get.CallUnary(ctx, req)
+func (c *jobServiceClient) Get(ctx context.Context, req *v1.GetRequest) (*v1.GetResponse, error) {
+	response, err := c.get.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Watch calls rpp.v1.JobService.Watch.
-func (c *jobServiceClient) Watch(ctx context.Context, req *connect.Request[v1.WatchRequest]) (*connect.ServerStreamForClient[v1.WatchResponse], error) {
-	return c.watch.CallServerStream(ctx, req)
+func (c *jobServiceClient) Watch(ctx context.Context, req *v1.WatchRequest) (*connect.ServerStreamForClient[v1.WatchResponse], error) {
+	return c.watch.CallServerStream(ctx, connect.NewRequest(req))
 }
 
 // Attend calls rpp.v1.JobService.Attend.
-func (c *jobServiceClient) Attend(ctx context.Context, req *connect.Request[v1.AttendRequest]) (*connect.Response[v1.AttendResponse], error) {
-	return c.attend.CallUnary(ctx, req)
+func (c *jobServiceClient) Attend(ctx context.Context, req *v1.AttendRequest) (*v1.AttendResponse, error) {
+	response, err := c.attend.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // List calls rpp.v1.JobService.List.
-func (c *jobServiceClient) List(ctx context.Context, req *connect.Request[v1.ListRequest]) (*connect.Response[v1.ListResponse], error) {
-	return c.list.CallUnary(ctx, req)
+func (c *jobServiceClient) List(ctx context.Context, req *v1.ListRequest) (*v1.ListResponse, error) {
+	response, err := c.list.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // GetActivity calls rpp.v1.JobService.GetActivity.
-func (c *jobServiceClient) GetActivity(ctx context.Context, req *connect.Request[v1.GetActivityRequest]) (*connect.Response[v1.GetActivityResponse], error) {
-	return c.getActivity.CallUnary(ctx, req)
+func (c *jobServiceClient) GetActivity(ctx context.Context, req *v1.GetActivityRequest) (*v1.GetActivityResponse, error) {
+	response, err := c.getActivity.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Cancel calls rpp.v1.JobService.Cancel.
-func (c *jobServiceClient) Cancel(ctx context.Context, req *connect.Request[v1.CancelRequest]) (*connect.Response[v1.CancelResponse], error) {
-	return c.cancel.CallUnary(ctx, req)
+func (c *jobServiceClient) Cancel(ctx context.Context, req *v1.CancelRequest) (*v1.CancelResponse, error) {
+	response, err := c.cancel.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // FetchProof calls rpp.v1.JobService.FetchProof.
-func (c *jobServiceClient) FetchProof(ctx context.Context, req *connect.Request[v1.FetchProofRequest]) (*connect.Response[v1.FetchProofResponse], error) {
-	return c.fetchProof.CallUnary(ctx, req)
+func (c *jobServiceClient) FetchProof(ctx context.Context, req *v1.FetchProofRequest) (*v1.FetchProofResponse, error) {
+	response, err := c.fetchProof.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Verify calls rpp.v1.JobService.Verify.
-func (c *jobServiceClient) Verify(ctx context.Context, req *connect.Request[v1.VerifyRequest]) (*connect.Response[v1.VerifyResponse], error) {
-	return c.verify.CallUnary(ctx, req)
+func (c *jobServiceClient) Verify(ctx context.Context, req *v1.VerifyRequest) (*v1.VerifyResponse, error) {
+	response, err := c.verify.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // GetBundle calls rpp.v1.JobService.GetBundle.
-func (c *jobServiceClient) GetBundle(ctx context.Context, req *connect.Request[v1.GetBundleRequest]) (*connect.Response[v1.GetBundleResponse], error) {
-	return c.getBundle.CallUnary(ctx, req)
+func (c *jobServiceClient) GetBundle(ctx context.Context, req *v1.GetBundleRequest) (*v1.GetBundleResponse, error) {
+	response, err := c.getBundle.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // JobServiceHandler is an implementation of the rpp.v1.JobService service.
 type JobServiceHandler interface {
 	// Submit requests a proof. Once it succeeds, the job survives the loss of any minority of the voters. Equal
 	// specs share one proof.
-	Submit(context.Context, *connect.Request[v1.SubmitRequest]) (*connect.Response[v1.SubmitResponse], error)
-	Get(context.Context, *connect.Request[v1.GetRequest]) (*connect.Response[v1.GetResponse], error)
+	Submit(context.Context, *v1.SubmitRequest) (*v1.SubmitResponse, error)
+	Get(context.Context, *v1.GetRequest) (*v1.GetResponse, error)
 	// Watch streams the job's current state and then every change. The stream ends after a final state.
 	// Changes of the progress alone are sent every few seconds.
-	Watch(context.Context, *connect.Request[v1.WatchRequest], *connect.ServerStream[v1.WatchResponse]) error
+	Watch(context.Context, *v1.WatchRequest, *connect.ServerStream[v1.WatchResponse]) error
 	// Attend tells the leader that the caller of an attached job is present and can send the traces. The caller
 	// repeats the call until the job ends. A job whose caller is absent gets no lease, and fails after 60 seconds.
-	Attend(context.Context, *connect.Request[v1.AttendRequest]) (*connect.Response[v1.AttendResponse], error)
-	List(context.Context, *connect.Request[v1.ListRequest]) (*connect.Response[v1.ListResponse], error)
+	Attend(context.Context, *v1.AttendRequest) (*v1.AttendResponse, error)
+	List(context.Context, *v1.ListRequest) (*v1.ListResponse, error)
 	// GetActivity returns what each device has worked on during the last minutes. A tenant sees only its own jobs.
-	GetActivity(context.Context, *connect.Request[v1.GetActivityRequest]) (*connect.Response[v1.GetActivityResponse], error)
+	GetActivity(context.Context, *v1.GetActivityRequest) (*v1.GetActivityResponse, error)
 	// Cancel withdraws the tenant's subscription. The job is cancelled when its last subscription is withdrawn.
-	Cancel(context.Context, *connect.Request[v1.CancelRequest]) (*connect.Response[v1.CancelResponse], error)
+	Cancel(context.Context, *v1.CancelRequest) (*v1.CancelResponse, error)
 	// FetchProof returns a released proof, as a proof file that 'rpp-node verify' can read. For a node of an
 	// aggregation, it returns an aggregate file.
-	FetchProof(context.Context, *connect.Request[v1.FetchProofRequest]) (*connect.Response[v1.FetchProofResponse], error)
+	FetchProof(context.Context, *v1.FetchProofRequest) (*v1.FetchProofResponse, error)
 	// Verify verifies a proof file on the called node. It refuses the proof of a registered circuit.
-	Verify(context.Context, *connect.Request[v1.VerifyRequest]) (*connect.Response[v1.VerifyResponse], error)
+	Verify(context.Context, *v1.VerifyRequest) (*v1.VerifyResponse, error)
 	// GetBundle makes a voter check, against its own records, that the jobs form one chain. It returns their
 	// progress.
-	GetBundle(context.Context, *connect.Request[v1.GetBundleRequest]) (*connect.Response[v1.GetBundleResponse], error)
+	GetBundle(context.Context, *v1.GetBundleRequest) (*v1.GetBundleResponse, error)
 }
 
 // NewJobServiceHandler builds an HTTP handler from the service implementation. It returns the path
@@ -259,65 +295,65 @@ type JobServiceHandler interface {
 // and JSON codecs. They also support gzip compression.
 func NewJobServiceHandler(svc JobServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
 	jobServiceMethods := v1.File_rpp_v1_jobs_proto.Services().ByName("JobService").Methods()
-	jobServiceSubmitHandler := connect.NewUnaryHandler(
+	jobServiceSubmitHandler := connect.NewUnaryHandlerSimple(
 		JobServiceSubmitProcedure,
 		svc.Submit,
 		connect.WithSchema(jobServiceMethods.ByName("Submit")),
 		connect.WithHandlerOptions(opts...),
 	)
-	jobServiceGetHandler := connect.NewUnaryHandler(
+	jobServiceGetHandler := connect.NewUnaryHandlerSimple(
 		JobServiceGetProcedure,
 		svc.Get,
 		connect.WithSchema(jobServiceMethods.ByName("Get")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	jobServiceWatchHandler := connect.NewServerStreamHandler(
+	jobServiceWatchHandler := connect.NewServerStreamHandlerSimple(
 		JobServiceWatchProcedure,
 		svc.Watch,
 		connect.WithSchema(jobServiceMethods.ByName("Watch")),
 		connect.WithHandlerOptions(opts...),
 	)
-	jobServiceAttendHandler := connect.NewUnaryHandler(
+	jobServiceAttendHandler := connect.NewUnaryHandlerSimple(
 		JobServiceAttendProcedure,
 		svc.Attend,
 		connect.WithSchema(jobServiceMethods.ByName("Attend")),
 		connect.WithHandlerOptions(opts...),
 	)
-	jobServiceListHandler := connect.NewUnaryHandler(
+	jobServiceListHandler := connect.NewUnaryHandlerSimple(
 		JobServiceListProcedure,
 		svc.List,
 		connect.WithSchema(jobServiceMethods.ByName("List")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	jobServiceGetActivityHandler := connect.NewUnaryHandler(
+	jobServiceGetActivityHandler := connect.NewUnaryHandlerSimple(
 		JobServiceGetActivityProcedure,
 		svc.GetActivity,
 		connect.WithSchema(jobServiceMethods.ByName("GetActivity")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	jobServiceCancelHandler := connect.NewUnaryHandler(
+	jobServiceCancelHandler := connect.NewUnaryHandlerSimple(
 		JobServiceCancelProcedure,
 		svc.Cancel,
 		connect.WithSchema(jobServiceMethods.ByName("Cancel")),
 		connect.WithHandlerOptions(opts...),
 	)
-	jobServiceFetchProofHandler := connect.NewUnaryHandler(
+	jobServiceFetchProofHandler := connect.NewUnaryHandlerSimple(
 		JobServiceFetchProofProcedure,
 		svc.FetchProof,
 		connect.WithSchema(jobServiceMethods.ByName("FetchProof")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	jobServiceVerifyHandler := connect.NewUnaryHandler(
+	jobServiceVerifyHandler := connect.NewUnaryHandlerSimple(
 		JobServiceVerifyProcedure,
 		svc.Verify,
 		connect.WithSchema(jobServiceMethods.ByName("Verify")),
 		connect.WithHandlerOptions(opts...),
 	)
-	jobServiceGetBundleHandler := connect.NewUnaryHandler(
+	jobServiceGetBundleHandler := connect.NewUnaryHandlerSimple(
 		JobServiceGetBundleProcedure,
 		svc.GetBundle,
 		connect.WithSchema(jobServiceMethods.ByName("GetBundle")),
@@ -355,42 +391,42 @@ func NewJobServiceHandler(svc JobServiceHandler, opts ...connect.HandlerOption) 
 // UnimplementedJobServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedJobServiceHandler struct{}
 
-func (UnimplementedJobServiceHandler) Submit(context.Context, *connect.Request[v1.SubmitRequest]) (*connect.Response[v1.SubmitResponse], error) {
+func (UnimplementedJobServiceHandler) Submit(context.Context, *v1.SubmitRequest) (*v1.SubmitResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.Submit is not implemented"))
 }
 
-func (UnimplementedJobServiceHandler) Get(context.Context, *connect.Request[v1.GetRequest]) (*connect.Response[v1.GetResponse], error) {
+func (UnimplementedJobServiceHandler) Get(context.Context, *v1.GetRequest) (*v1.GetResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.Get is not implemented"))
 }
 
-func (UnimplementedJobServiceHandler) Watch(context.Context, *connect.Request[v1.WatchRequest], *connect.ServerStream[v1.WatchResponse]) error {
+func (UnimplementedJobServiceHandler) Watch(context.Context, *v1.WatchRequest, *connect.ServerStream[v1.WatchResponse]) error {
 	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.Watch is not implemented"))
 }
 
-func (UnimplementedJobServiceHandler) Attend(context.Context, *connect.Request[v1.AttendRequest]) (*connect.Response[v1.AttendResponse], error) {
+func (UnimplementedJobServiceHandler) Attend(context.Context, *v1.AttendRequest) (*v1.AttendResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.Attend is not implemented"))
 }
 
-func (UnimplementedJobServiceHandler) List(context.Context, *connect.Request[v1.ListRequest]) (*connect.Response[v1.ListResponse], error) {
+func (UnimplementedJobServiceHandler) List(context.Context, *v1.ListRequest) (*v1.ListResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.List is not implemented"))
 }
 
-func (UnimplementedJobServiceHandler) GetActivity(context.Context, *connect.Request[v1.GetActivityRequest]) (*connect.Response[v1.GetActivityResponse], error) {
+func (UnimplementedJobServiceHandler) GetActivity(context.Context, *v1.GetActivityRequest) (*v1.GetActivityResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.GetActivity is not implemented"))
 }
 
-func (UnimplementedJobServiceHandler) Cancel(context.Context, *connect.Request[v1.CancelRequest]) (*connect.Response[v1.CancelResponse], error) {
+func (UnimplementedJobServiceHandler) Cancel(context.Context, *v1.CancelRequest) (*v1.CancelResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.Cancel is not implemented"))
 }
 
-func (UnimplementedJobServiceHandler) FetchProof(context.Context, *connect.Request[v1.FetchProofRequest]) (*connect.Response[v1.FetchProofResponse], error) {
+func (UnimplementedJobServiceHandler) FetchProof(context.Context, *v1.FetchProofRequest) (*v1.FetchProofResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.FetchProof is not implemented"))
 }
 
-func (UnimplementedJobServiceHandler) Verify(context.Context, *connect.Request[v1.VerifyRequest]) (*connect.Response[v1.VerifyResponse], error) {
+func (UnimplementedJobServiceHandler) Verify(context.Context, *v1.VerifyRequest) (*v1.VerifyResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.Verify is not implemented"))
 }
 
-func (UnimplementedJobServiceHandler) GetBundle(context.Context, *connect.Request[v1.GetBundleRequest]) (*connect.Response[v1.GetBundleResponse], error) {
+func (UnimplementedJobServiceHandler) GetBundle(context.Context, *v1.GetBundleRequest) (*v1.GetBundleResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.GetBundle is not implemented"))
 }

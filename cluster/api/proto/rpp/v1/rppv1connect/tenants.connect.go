@@ -51,16 +51,16 @@ const (
 
 // TenantServiceClient is a client for the rpp.v1.TenantService service.
 type TenantServiceClient interface {
-	List(context.Context, *connect.Request[v1.ListTenantsRequest]) (*connect.Response[v1.ListTenantsResponse], error)
+	List(context.Context, *v1.ListTenantsRequest) (*v1.ListTenantsResponse, error)
 	// Set changes limits. Jobs and bytes beyond a new limit stay.
-	Set(context.Context, *connect.Request[v1.SetTenantRequest]) (*connect.Response[v1.SetTenantResponse], error)
+	Set(context.Context, *v1.SetTenantRequest) (*v1.SetTenantResponse, error)
 	// Suspend refuses a tenant's new jobs, aggregations and circuits. Its accepted jobs continue.
-	Suspend(context.Context, *connect.Request[v1.SuspendTenantRequest]) (*connect.Response[v1.SuspendTenantResponse], error)
+	Suspend(context.Context, *v1.SuspendTenantRequest) (*v1.SuspendTenantResponse, error)
 	// CancelJobs cancels all unfinished jobs and aggregations of a tenant.
-	CancelJobs(context.Context, *connect.Request[v1.CancelTenantJobsRequest]) (*connect.Response[v1.CancelTenantJobsResponse], error)
+	CancelJobs(context.Context, *v1.CancelTenantJobsRequest) (*v1.CancelTenantJobsResponse, error)
 	// DeleteJobs deletes finished jobs with their proofs and witnesses. Another tenant that has the same job keeps it.
-	DeleteJobs(context.Context, *connect.Request[v1.DeleteJobsRequest]) (*connect.Response[v1.DeleteJobsResponse], error)
-	Usage(context.Context, *connect.Request[v1.UsageRequest]) (*connect.Response[v1.UsageResponse], error)
+	DeleteJobs(context.Context, *v1.DeleteJobsRequest) (*v1.DeleteJobsResponse, error)
+	Usage(context.Context, *v1.UsageRequest) (*v1.UsageResponse, error)
 }
 
 // NewTenantServiceClient constructs a client for the rpp.v1.TenantService service. By default, it
@@ -126,47 +126,71 @@ type tenantServiceClient struct {
 }
 
 // List calls rpp.v1.TenantService.List.
-func (c *tenantServiceClient) List(ctx context.Context, req *connect.Request[v1.ListTenantsRequest]) (*connect.Response[v1.ListTenantsResponse], error) {
-	return c.list.CallUnary(ctx, req)
+func (c *tenantServiceClient) List(ctx context.Context, req *v1.ListTenantsRequest) (*v1.ListTenantsResponse, error) {
+	response, err := c.list.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Set calls rpp.v1.TenantService.Set.
-func (c *tenantServiceClient) Set(ctx context.Context, req *connect.Request[v1.SetTenantRequest]) (*connect.Response[v1.SetTenantResponse], error) {
-	return c.set.CallUnary(ctx, req)
+func (c *tenantServiceClient) Set(ctx context.Context, req *v1.SetTenantRequest) (*v1.SetTenantResponse, error) {
+	response, err := c.set.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Suspend calls rpp.v1.TenantService.Suspend.
-func (c *tenantServiceClient) Suspend(ctx context.Context, req *connect.Request[v1.SuspendTenantRequest]) (*connect.Response[v1.SuspendTenantResponse], error) {
-	return c.suspend.CallUnary(ctx, req)
+func (c *tenantServiceClient) Suspend(ctx context.Context, req *v1.SuspendTenantRequest) (*v1.SuspendTenantResponse, error) {
+	response, err := c.suspend.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // CancelJobs calls rpp.v1.TenantService.CancelJobs.
-func (c *tenantServiceClient) CancelJobs(ctx context.Context, req *connect.Request[v1.CancelTenantJobsRequest]) (*connect.Response[v1.CancelTenantJobsResponse], error) {
-	return c.cancelJobs.CallUnary(ctx, req)
+func (c *tenantServiceClient) CancelJobs(ctx context.Context, req *v1.CancelTenantJobsRequest) (*v1.CancelTenantJobsResponse, error) {
+	response, err := c.cancelJobs.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // DeleteJobs calls rpp.v1.TenantService.DeleteJobs.
-func (c *tenantServiceClient) DeleteJobs(ctx context.Context, req *connect.Request[v1.DeleteJobsRequest]) (*connect.Response[v1.DeleteJobsResponse], error) {
-	return c.deleteJobs.CallUnary(ctx, req)
+func (c *tenantServiceClient) DeleteJobs(ctx context.Context, req *v1.DeleteJobsRequest) (*v1.DeleteJobsResponse, error) {
+	response, err := c.deleteJobs.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // Usage calls rpp.v1.TenantService.Usage.
-func (c *tenantServiceClient) Usage(ctx context.Context, req *connect.Request[v1.UsageRequest]) (*connect.Response[v1.UsageResponse], error) {
-	return c.usage.CallUnary(ctx, req)
+func (c *tenantServiceClient) Usage(ctx context.Context, req *v1.UsageRequest) (*v1.UsageResponse, error) {
+	response, err := c.usage.CallUnary(ctx, connect.NewRequest(req))
+	if response != nil {
+		return response.Msg, err
+	}
+	return nil, err
 }
 
 // TenantServiceHandler is an implementation of the rpp.v1.TenantService service.
 type TenantServiceHandler interface {
-	List(context.Context, *connect.Request[v1.ListTenantsRequest]) (*connect.Response[v1.ListTenantsResponse], error)
+	List(context.Context, *v1.ListTenantsRequest) (*v1.ListTenantsResponse, error)
 	// Set changes limits. Jobs and bytes beyond a new limit stay.
-	Set(context.Context, *connect.Request[v1.SetTenantRequest]) (*connect.Response[v1.SetTenantResponse], error)
+	Set(context.Context, *v1.SetTenantRequest) (*v1.SetTenantResponse, error)
 	// Suspend refuses a tenant's new jobs, aggregations and circuits. Its accepted jobs continue.
-	Suspend(context.Context, *connect.Request[v1.SuspendTenantRequest]) (*connect.Response[v1.SuspendTenantResponse], error)
+	Suspend(context.Context, *v1.SuspendTenantRequest) (*v1.SuspendTenantResponse, error)
 	// CancelJobs cancels all unfinished jobs and aggregations of a tenant.
-	CancelJobs(context.Context, *connect.Request[v1.CancelTenantJobsRequest]) (*connect.Response[v1.CancelTenantJobsResponse], error)
+	CancelJobs(context.Context, *v1.CancelTenantJobsRequest) (*v1.CancelTenantJobsResponse, error)
 	// DeleteJobs deletes finished jobs with their proofs and witnesses. Another tenant that has the same job keeps it.
-	DeleteJobs(context.Context, *connect.Request[v1.DeleteJobsRequest]) (*connect.Response[v1.DeleteJobsResponse], error)
-	Usage(context.Context, *connect.Request[v1.UsageRequest]) (*connect.Response[v1.UsageResponse], error)
+	DeleteJobs(context.Context, *v1.DeleteJobsRequest) (*v1.DeleteJobsResponse, error)
+	Usage(context.Context, *v1.UsageRequest) (*v1.UsageResponse, error)
 }
 
 // NewTenantServiceHandler builds an HTTP handler from the service implementation. It returns the
@@ -176,38 +200,38 @@ type TenantServiceHandler interface {
 // and JSON codecs. They also support gzip compression.
 func NewTenantServiceHandler(svc TenantServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
 	tenantServiceMethods := v1.File_rpp_v1_tenants_proto.Services().ByName("TenantService").Methods()
-	tenantServiceListHandler := connect.NewUnaryHandler(
+	tenantServiceListHandler := connect.NewUnaryHandlerSimple(
 		TenantServiceListProcedure,
 		svc.List,
 		connect.WithSchema(tenantServiceMethods.ByName("List")),
 		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
 		connect.WithHandlerOptions(opts...),
 	)
-	tenantServiceSetHandler := connect.NewUnaryHandler(
+	tenantServiceSetHandler := connect.NewUnaryHandlerSimple(
 		TenantServiceSetProcedure,
 		svc.Set,
 		connect.WithSchema(tenantServiceMethods.ByName("Set")),
 		connect.WithHandlerOptions(opts...),
 	)
-	tenantServiceSuspendHandler := connect.NewUnaryHandler(
+	tenantServiceSuspendHandler := connect.NewUnaryHandlerSimple(
 		TenantServiceSuspendProcedure,
 		svc.Suspend,
 		connect.WithSchema(tenantServiceMethods.ByName("Suspend")),
 		connect.WithHandlerOptions(opts...),
 	)
-	tenantServiceCancelJobsHandler := connect.NewUnaryHandler(
+	tenantServiceCancelJobsHandler := connect.NewUnaryHandlerSimple(
 		TenantServiceCancelJobsProcedure,
 		svc.CancelJobs,
 		connect.WithSchema(tenantServiceMethods.ByName("CancelJobs")),
 		connect.WithHandlerOptions(opts...),
 	)
-	tenantServiceDeleteJobsHandler := connect.NewUnaryHandler(
+	tenantServiceDeleteJobsHandler := connect.NewUnaryHandlerSimple(
 		TenantServiceDeleteJobsProcedure,
 		svc.DeleteJobs,
 		connect.WithSchema(tenantServiceMethods.ByName("DeleteJobs")),
 		connect.WithHandlerOptions(opts...),
 	)
-	tenantServiceUsageHandler := connect.NewUnaryHandler(
+	tenantServiceUsageHandler := connect.NewUnaryHandlerSimple(
 		TenantServiceUsageProcedure,
 		svc.Usage,
 		connect.WithSchema(tenantServiceMethods.ByName("Usage")),
@@ -237,26 +261,26 @@ func NewTenantServiceHandler(svc TenantServiceHandler, opts ...connect.HandlerOp
 // UnimplementedTenantServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedTenantServiceHandler struct{}
 
-func (UnimplementedTenantServiceHandler) List(context.Context, *connect.Request[v1.ListTenantsRequest]) (*connect.Response[v1.ListTenantsResponse], error) {
+func (UnimplementedTenantServiceHandler) List(context.Context, *v1.ListTenantsRequest) (*v1.ListTenantsResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.TenantService.List is not implemented"))
 }
 
-func (UnimplementedTenantServiceHandler) Set(context.Context, *connect.Request[v1.SetTenantRequest]) (*connect.Response[v1.SetTenantResponse], error) {
+func (UnimplementedTenantServiceHandler) Set(context.Context, *v1.SetTenantRequest) (*v1.SetTenantResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.TenantService.Set is not implemented"))
 }
 
-func (UnimplementedTenantServiceHandler) Suspend(context.Context, *connect.Request[v1.SuspendTenantRequest]) (*connect.Response[v1.SuspendTenantResponse], error) {
+func (UnimplementedTenantServiceHandler) Suspend(context.Context, *v1.SuspendTenantRequest) (*v1.SuspendTenantResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.TenantService.Suspend is not implemented"))
 }
 
-func (UnimplementedTenantServiceHandler) CancelJobs(context.Context, *connect.Request[v1.CancelTenantJobsRequest]) (*connect.Response[v1.CancelTenantJobsResponse], error) {
+func (UnimplementedTenantServiceHandler) CancelJobs(context.Context, *v1.CancelTenantJobsRequest) (*v1.CancelTenantJobsResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.TenantService.CancelJobs is not implemented"))
 }
 
-func (UnimplementedTenantServiceHandler) DeleteJobs(context.Context, *connect.Request[v1.DeleteJobsRequest]) (*connect.Response[v1.DeleteJobsResponse], error) {
+func (UnimplementedTenantServiceHandler) DeleteJobs(context.Context, *v1.DeleteJobsRequest) (*v1.DeleteJobsResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.TenantService.DeleteJobs is not implemented"))
 }
 
-func (UnimplementedTenantServiceHandler) Usage(context.Context, *connect.Request[v1.UsageRequest]) (*connect.Response[v1.UsageResponse], error) {
+func (UnimplementedTenantServiceHandler) Usage(context.Context, *v1.UsageRequest) (*v1.UsageResponse, error) {
 	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.TenantService.Usage is not implemented"))
 }
