@@ -249,7 +249,7 @@ func (a *aggregateWorld) secondTenant(ctx context.Context, t *testing.T) {
 		if answer := call.answer(ctx, func(protoreflect.Message) {}); strings.Contains(call.name, "List") && strings.Trim(answer, "{ }") != "" {
 			t.Errorf("%s: %s", call.name, answer)
 		}
-		_, empty := call.request()
+		empty := call.request().ProtoReflect()
 		for _, name := range []protoreflect.Name{"id", "ids", "job"} {
 			field := empty.Descriptor().Fields().ByName(name)
 			if field == nil {

@@ -48,19 +48,16 @@ func apiCalls(c *api.Client) (calls []apiCall) {
 	return calls
 }
 
-// request returns an empty request, and the message in it.
-func (c apiCall) request() (reflect.Value, protoreflect.Message) {
-	req := reflect.New(c.method.Type().In(1).Elem())
-	message := req.Elem().FieldByName("Msg")
-	message.Set(reflect.New(message.Type().Elem()))
-	return req, message.Interface().(proto.Message).ProtoReflect()
+// request returns an empty request.
+func (c apiCall) request() proto.Message {
+	return reflect.New(c.method.Type().In(1).Elem()).Interface().(proto.Message)
 }
 
 // answer makes the call, and returns its error, its response or the first message of its stream as text.
 func (c apiCall) answer(ctx context.Context, fill func(protoreflect.Message)) string {
-	req, message := c.request()
-	fill(message)
-	out := c.method.Call([]reflect.Value{reflect.ValueOf(ctx), req})
+	req := c.request()
+	fill(req.ProtoReflect())
+	out := c.method.Call([]reflect.Value{reflect.ValueOf(ctx), reflect.ValueOf(req)})
 	if err, failed := out[1].Interface().(error); failed {
 		return errorText(err)
 	}
@@ -70,7 +67,7 @@ func (c apiCall) answer(ctx context.Context, fill func(protoreflect.Message)) st
 		Close() error
 	})
 	if !isStream {
-		return protojson.Format(out[0].Elem().FieldByName("Msg").Interface().(proto.Message))
+		return protojson.Format(out[0].Interface().(proto.Message))
 	}
 	defer stream.Close()
 	if !stream.Receive() {
@@ -167,7 +164,7 @@ func (c *circuitWorld) everyCall(ctx context.Context, t *testing.T) {
 	}
 	unknown := bytes.Repeat([]byte{7}, 32)
 	for _, call := range allowed {
-		_, empty := call.request()
+		empty := call.request().ProtoReflect()
 		for i, fields := 0, empty.Descriptor().Fields(); i < fields.Len(); i++ {
 			field := fields.Get(i)
 			parsed := field.Name() == "body" || field.Name() == "csr" // their syntax errors depend on the bytes themselves

@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"connectrpc.com/connect"
 	"connectrpc.com/grpchealth"
 	"google.golang.org/protobuf/proto"
 
@@ -119,21 +118,18 @@ func (u *tenantUser) callRoute(ctx context.Context, c *caller.Caller, route iden
 		u.w.t.Fatalf("the client has no method for %s", route)
 	}
 	requestType := method.Type().In(1).Elem()
-	messageField, _ := requestType.FieldByName("Msg")
 	requests := u.requests(route)
 	if route != identity.KeyPreload { // Its empty request would derive the keys of every family.
-		requests = append(requests, reflect.New(messageField.Type.Elem()).Interface().(proto.Message))
+		requests = append(requests, reflect.New(requestType).Interface().(proto.Message))
 	}
 	for _, m := range requests {
-		request := reflect.New(requestType)
-		request.Elem().FieldByName("Msg").Set(reflect.ValueOf(m))
 		calling, cancel := context.WithTimeout(ctx, time.Second)
-		results := method.Call([]reflect.Value{reflect.ValueOf(calling), request})
+		results := method.Call([]reflect.Value{reflect.ValueOf(calling), reflect.ValueOf(m)})
 		cancel()
 		if err, failed := results[1].Interface().(error); failed {
 			u.keep(string(route), nil, err)
 		} else {
-			u.keepMessage(route, results[0].Interface().(connect.AnyResponse).Any().(proto.Message), nil)
+			u.keepMessage(route, results[0].Interface().(proto.Message), nil)
 		}
 	}
 }
