@@ -2,7 +2,7 @@
 #   scripts/build_release.sh
 #   export RPP_PASSPHRASE=...    # encrypts the cluster's root key
 #   docker compose -f deploy/compose.yaml up --build
-#   docker compose -f deploy/compose.yaml exec a rpp-node cluster status
+#   docker compose -f deploy/compose.yaml exec a rpp-node status
 # The other nodes request join tokens from node a, with the operator identity in that node's volume.
 x-node: &node
   image: rpp-node

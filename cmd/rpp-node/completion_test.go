@@ -21,24 +21,26 @@ func TestCandidates(t *testing.T) {
 		t.Fatal(err)
 	}
 	for line, want := range map[string]string{
-		"clu":                                   "cluster",
-		"cluster token ":                        "create list revoke",
-		"--log-level debug cluster tok":         "token",
-		"cluster token create ":                 "auditor operator validator voter worker",
-		"cluster token create voter ":           "",
-		"--log-level ":                          "debug info off",
-		"prove --profile production-":           "production-fast",
-		"prove --profile=production-":           "--profile=production-fast",
-		"prove --profile = production-":         "production-fast", // as bash breaks it
-		"prove --family prun":                   "pruning",
-		"jobs --state q":                        "quarantined queued",
-		"jobs --wat":                            "--watch",
-		"prove --wit":                           "--witness",
-		"prove -o ":                             help.CompleteFiles,
-		"start --data ":                         help.CompleteDirs,
-		"verify ":                               help.CompleteFiles,
-		"help cluster token cr":                 "create",
-		"cluster status --json --decisions 1 d": "",
+		"clu":                           "cluster",
+		"tokens ":                       "create list revoke",
+		"--log-level debug tok":         "tokens",
+		"cluster tok":                   "",
+		"cluster token cr":              "create",
+		"tokens create ":                "auditor operator validator voter worker",
+		"tokens create voter ":          "",
+		"--log-level ":                  "debug info off",
+		"prove --profile production-":   "production-fast",
+		"prove --profile=production-":   "--profile=production-fast",
+		"prove --profile = production-": "production-fast", // as bash breaks it
+		"prove --family prun":           "pruning",
+		"jobs --state q":                "quarantined queued",
+		"jobs --wat":                    "--watch",
+		"prove --wit":                   "--witness",
+		"prove -o ":                     help.CompleteFiles,
+		"start --data ":                 help.CompleteDirs,
+		"verify ":                       help.CompleteFiles,
+		"help tokens cr":                "create",
+		"status --json --decisions 1 d": "",
 	} {
 		var got []string
 		for _, c := range help.Candidates(parser.Model.Node, strings.Split(line, " ")) {
@@ -64,9 +66,9 @@ func TestCompletionScripts(t *testing.T) {
 	}
 	dir := t.TempDir()
 	for shell, ask := range map[string]string{
-		"bash": `eval "$(rpp-node completion bash)"; COMP_WORDS=(rpp-node cluster token cr); COMP_CWORD=3; _rpp_node; echo "${COMPREPLY[@]}"`,
-		"fish": `source (rpp-node completion fish | psub); complete -C 'rpp-node cluster token cr'`,
-		"zsh":  `autoload -U compinit; compinit -D -d ` + dir + `/dump; source <(rpp-node completion zsh); words=(rpp-node cluster token cr); CURRENT=4; _describe() { print -l -- $found }; _rpp-node`,
+		"bash": `eval "$(rpp-node completion bash)"; COMP_WORDS=(rpp-node tokens cr); COMP_CWORD=2; _rpp_node; echo "${COMPREPLY[@]}"`,
+		"fish": `source (rpp-node completion fish | psub); complete -C 'rpp-node tokens cr'`,
+		"zsh":  `autoload -U compinit; compinit -D -d ` + dir + `/dump; source <(rpp-node completion zsh); words=(rpp-node tokens cr); CURRENT=3; _describe() { print -l -- $found }; _rpp-node`,
 	} {
 		t.Run(shell, func(t *testing.T) {
 			if _, err := exec.LookPath(shell); err != nil {

@@ -4,18 +4,9 @@ import (
 	"slices"
 
 	"github.com/alecthomas/kong"
-)
 
-// equivalents lists the words that name one thing in different commands. Each word of a row is accepted for the others.
-var equivalents = [][]string{
-	{"list", "ls"},
-	{"show", "get", "inspect", "view"},
-	{"delete", "remove", "rm"},
-	{"jobs", "job"},
-	{"circuits", "circuit"},
-	{"tenants", "tenant"},
-	{"tokens", "token"},
-}
+	"rpp-node/cmd/rpp-node/internal/cli"
+)
 
 // acceptEquivalents returns the parser option that accepts the equivalents among args, and --out and --output for each
 // other. It adds only the aliases that were typed, so that help and completion show one name for each command.
@@ -42,14 +33,12 @@ func equivalentCommand(parent *kong.Node, word string) *kong.Node {
 	named := func(name string) int {
 		return slices.IndexFunc(parent.Children, func(c *kong.Node) bool { return c.Name == name })
 	}
-	for _, row := range equivalents {
-		if !slices.Contains(row, word) || named(word) >= 0 {
-			continue
-		}
-		for _, name := range row {
-			if i := named(name); i >= 0 {
-				return parent.Children[i]
-			}
+	if named(word) >= 0 {
+		return nil
+	}
+	for _, name := range cli.Equivalents(word) {
+		if i := named(name); i >= 0 {
+			return parent.Children[i]
 		}
 	}
 	return nil

@@ -41,12 +41,12 @@ func TestNoEmptyFlagIsSilent(t *testing.T) {
 func TestFlagsWithoutEffectGetAWarning(t *testing.T) {
 	testenv.Long(t)
 	for line, want := range map[string]string{
-		"validator proofs submit --witness w --bare":         "--bare has no effect without --out",
-		"validator proofs submit --witness w --bare -o p":    "",
+		"submit --witness w --bare":                          "--bare has no effect without --out",
+		"submit --witness w --bare -o p":                     "",
 		"validator proofs verify p --circuit c --as me":      "--as has no effect with --circuit",
 		"validator health --api a:1":                         "--api has no effect without --as",
 		"validator health --http a:1 --as me":                "--http has no effect with --as",
-		"validator proofs list --as me --data d":             "--data has no effect while --as",
+		"jobs list --as me --data d":                         "--data has no effect while --as",
 		"renew --as me --data d":                             "",
 		"cluster dual-control approve 1 --passphrase-file f": "--passphrase-file has no effect without --root",
 		"keys list --keys k --as me":                         "--keys has no effect with --cluster",

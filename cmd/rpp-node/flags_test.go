@@ -140,14 +140,14 @@ func TestEveryPathIsMarked(t *testing.T) {
 
 // The help and the message name the one limit, in the unit that was typed.
 func TestTokenLifetime(t *testing.T) {
-	c, _, err := parsed(t, "cluster", "token", "create", "auditor", "--ttl", "169h")
+	c, _, err := parsed(t, "tokens", "create", "auditor", "--ttl", "169h")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := c.Cluster.Token.Create.Run(nil); err == nil || err.Error() != "--ttl: 169h is too long; the maximum is 24h" {
+	if err := c.Tokens.Create.Run(nil); err == nil || err.Error() != "--ttl: 169h is too long; the maximum is 24h" {
 		t.Errorf("%v", err)
 	}
-	_, ctx, err := parsed(t, "cluster", "token", "create", "auditor", "--ttl", output.Duration(api.TokenLifetimeMax))
+	_, ctx, err := parsed(t, "tokens", "create", "auditor", "--ttl", output.Duration(api.TokenLifetimeMax))
 	if err != nil {
 		t.Fatal(err)
 	}

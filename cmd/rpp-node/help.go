@@ -43,7 +43,7 @@ type helpCmd struct {
 }
 
 func (c *helpCmd) Help() string {
-	return "Examples:\n  rpp-node help --all\n  rpp-node help cluster token create"
+	return "Examples:\n  rpp-node help --all\n  rpp-node help tokens create"
 }
 
 func (c *helpCmd) Run(e *cli.Env) error {

@@ -52,9 +52,9 @@ func TestMisplacedCommandsAreSuggested(t *testing.T) {
 	want := map[string]string{
 		"members":                "try 'rpp-node cluster members'",
 		"cluster health":         "try 'rpp-node validator health'",
-		"cluster submit":         "try 'rpp-node submit' or 'rpp-node validator proofs submit'",
+		"cluster submit":         "try 'rpp-node submit'\n",
 		"tokens delete X":        "try 'rpp-node tokens revoke'\n",
-		"cluster token remove X": "try 'rpp-node cluster token revoke'\n",
+		"cluster token remove X": "try 'rpp-node tokens revoke'\n",
 		"workr":                  `did you mean "worker"`,
 		"jobs frobnicate 1":      "'rpp-node jobs --help' lists the commands",
 		"jobs stop 1":            "try 'rpp-node jobs cancel'",
@@ -108,7 +108,7 @@ func TestHelpHasOneLineForEachCommand(t *testing.T) {
 	}
 	out.Reset()
 	run([]string{"cluster", "--help"}, e)
-	if !strings.Contains(out.String(), "token create") {
+	if !strings.Contains(out.String(), "quarantine add") {
 		t.Errorf("the help of a command lacks its subcommands:\n%s", &out)
 	}
 }

@@ -161,10 +161,9 @@ var takesID = regexp.MustCompile(`\bIDs?\b|[dD]igest|[fF]ingerprint:|hexadecimal
 // notPrinted are the parameters whose help matches takesID, although no command prints their values.
 var notPrinted = []string{"chain-id", "cluster", "idempotency-key", "verbose", "kind", "seed-file"}
 
-// parameter identifies an argument or a flag. The short and the long form of a command have the same parameters.
+// parameter identifies an argument or a flag.
 func parameter(command *kong.Node, v *kong.Value) string {
-	name := strings.Replace(command.Name, "get", "show", 1)
-	return name + " " + v.Name + ": " + v.Help
+	return cli.CommandName(command) + " " + v.Name
 }
 
 func TestEveryIDParameterIsInTheTable(t *testing.T) {

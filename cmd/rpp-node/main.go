@@ -57,16 +57,16 @@ type commands struct {
 	Worker    serve.WorkerCmd    `cmd:"" group:"run" help:"Run a worker, which makes proofs."`
 	Dev       serve.DevCmd       `cmd:"" group:"run" help:"Run a development cluster in one process on loopback."`
 
-	Submit    validator.SubmitCmd `cmd:"" group:"use" long:"validator proofs submit" help:"Have a cluster prove your circuit or a witness."`
-	Jobs      validator.JobsCmd   `cmd:"" group:"use" long:"validator proofs" help:"List, show, watch, fetch, cancel and delete jobs."`
-	Status    admin.StatusCmd     `cmd:"" group:"use" long:"cluster status" help:"Show the health of a cluster."`
-	Validator validator.Cmd       `cmd:"" group:"use" help:"Request proofs; manage circuits and voting keys; check health."`
-	Identity  admin.IdentityCmd   `cmd:"" group:"use" help:"Show or change the identity that commands use."`
-	Renew     admin.RenewCmd      `cmd:"" group:"use" help:"Renew a user's certificate."`
+	Submit    validator.ProofsSubmitCmd `cmd:"" group:"use" help:"Have a cluster prove your circuit or a witness."`
+	Jobs      validator.JobsCmd         `cmd:"" group:"use" help:"List, show, watch, fetch, cancel and delete jobs."`
+	Status    admin.ClusterStatusCmd    `cmd:"" group:"use" help:"Show the health of a cluster."`
+	Validator validator.Cmd             `cmd:"" group:"use" help:"Aggregate proofs; manage voting keys; check health."`
+	Identity  admin.IdentityCmd         `cmd:"" group:"use" help:"Show or change the identity that commands use."`
+	Renew     admin.RenewCmd            `cmd:"" group:"use" help:"Renew a user's certificate."`
 
-	Cluster  admin.ClusterCmd      `cmd:"" group:"operate" help:"Show status; manage members, tokens, upgrades and backups."`
-	Tenants  admin.TenantsCmd      `cmd:"" group:"operate" long:"cluster tenants" help:"List, limit and suspend tenants; report their usage."`
-	Tokens   admin.TokensCmd       `cmd:"" group:"operate" long:"cluster token" help:"Create, list and revoke join tokens."`
+	Cluster  admin.ClusterCmd      `cmd:"" group:"operate" help:"Manage members, settings, upgrades and backups."`
+	Tenants  admin.TenantsCmd      `cmd:"" group:"operate" help:"List, limit and suspend tenants; report their usage."`
+	Tokens   admin.TokensCmd       `cmd:"" group:"operate" help:"Create, list and revoke join tokens."`
 	Console  webconsole.ConsoleCmd `cmd:"" group:"operate" help:"Open the cluster's web console in a browser."`
 	Keys     keycmd.Cmd            `cmd:"" group:"operate" help:"Derive, list, verify and rotate the keys of circuits."`
 	Capacity planner.Cmd           `cmd:"" group:"operate" help:"Report device use, forecast load and plan a fleet."`
@@ -85,10 +85,9 @@ type commands struct {
 	Witness   offline.WitnessCmd   `cmd:"" group:"local" help:"Create sample witnesses and check witnesses."`
 	GPU       devices.GPUCmd       `cmd:"" group:"local" name:"gpu" help:"List and test the GPUs of this machine."`
 
-	Circuits circuitsCmd        `cmd:"" group:"develop" help:"Sample, inspect, register and list circuits."`
-	Interop  offline.InteropCmd `cmd:"" group:"develop" help:"Prove and verify rpp-circuit-1 files."`
-	Pipe     pipe.Cmd           `cmd:"" group:"develop" help:"Run the proving engine for the Rust crate."`
-	Bench    bench.Cmd          `cmd:"" group:"develop" help:"Benchmark the prover."`
+	Circuits circuitsCmd `cmd:"" group:"develop" help:"Sample, inspect, register and list circuits."`
+	Pipe     pipe.Cmd    `cmd:"" group:"develop" help:"Run the proving engine for the Rust crate."`
+	Bench    bench.Cmd   `cmd:"" group:"develop" help:"Benchmark the prover."`
 
 	Version    versionCmd         `cmd:"" group:"about" help:"Print the version, features and devices."`
 	Help       helpCmd            `cmd:"" group:"about" help:"Show the help of a command."`
@@ -97,6 +96,7 @@ type commands struct {
 
 	// Hidden commands need a group too, or the help gets an empty heading for them.
 	Complete    help.CompleteCmd       `cmd:"" group:"about" hidden:"" help:"Print the completions of the last word. The scripts of 'completion' run this command."`
+	Interop     offline.InteropCmd     `cmd:"" group:"about" hidden:"" help:"Prove and verify rpp-circuit-1 files."`
 	Participant offline.ParticipantCmd `cmd:"" group:"about" hidden:"" help:"Compute shards for the proofs of another process, over standard input and output."`
 	ServeDevice devices.ProcessCmd     `cmd:"" name:"device" group:"about" hidden:"" help:"Run one device of a worker, over standard input and output."`
 }
@@ -136,8 +136,25 @@ func newParser(c *commands, e *cli.Env, exit func(int), more ...kong.Option) (*k
 		kong.Help(printHelp),
 		commandGroups,
 		cli.Placeholders(),
-		cli.ShortExamples(),
 	)...)
+}
+
+// prepareLine returns a command line in its short spelling, and the parser options for it.
+func prepareLine(typed []string) (args []string, options []kong.Option) {
+	args, verbose := cli.ShortSpelling(typed)
+	options = append(skipOtherCommands(args), acceptEquivalents(args))
+	if verbose {
+		options = append(options, kong.Resolvers(kong.ResolverFunc(implyVerbose)))
+	}
+	return args, options
+}
+
+// implyVerbose turns --verbose on. The flag does not count as typed, so --json gives no warning about it.
+func implyVerbose(_ *kong.Context, _ *kong.Path, f *kong.Flag) (any, error) {
+	if f.Name == "verbose" {
+		return true, nil
+	}
+	return nil, nil
 }
 
 // skipOtherCommands returns the parser option that leaves out all top-level commands except the
@@ -178,7 +195,8 @@ func run(args []string, e *cli.Env) int {
 	cli.NormaliseVariables()
 	var c commands
 	code := -1
-	parser, err := newParser(&c, e, func(n int) { code = n }, append(skipOtherCommands(args), acceptEquivalents(args))...)
+	args, options := prepareLine(args)
+	parser, err := newParser(&c, e, func(n int) { code = n }, options...)
 	if err != nil {
 		fmt.Fprintln(e.Err, "rpp-node:", err)
 		return exit.StartUp
@@ -215,7 +233,7 @@ func run(args []string, e *cli.Env) int {
 		err = buildinfo.ErrNoBackend
 	}
 	if err == nil {
-		err = e.OpenGPU(cli.LongForm(ctx.Selected()))
+		err = e.OpenGPU(cli.CommandName(ctx.Selected()))
 	}
 	if e.GPU != nil {
 		defer e.GPU.Close()

@@ -42,12 +42,12 @@ func TestShortHelpOfEveryCommandFitsOneScreen(t *testing.T) {
 func TestMainEntriesExist(t *testing.T) {
 	names := map[string][]string{}
 	for _, c := range allCommands(t) {
-		long := cli.LongForm(c)
+		name := cli.CommandName(c)
 		for _, f := range c.Flags {
-			names[long] = append(names[long], f.Name)
+			names[name] = append(names[name], f.Name)
 		}
 		for _, child := range c.Children {
-			names[long] = append(names[long], child.Name)
+			names[name] = append(names[name], child.Name)
 		}
 	}
 	for command, entries := range help.MainEntries {

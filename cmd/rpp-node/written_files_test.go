@@ -197,7 +197,7 @@ func TestEveryOutputIsInTheTable(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", w.command, err)
 		}
-		command := cli.LongForm(ctx.Selected())
+		command := cli.CommandName(ctx.Selected())
 		covered[command] = true
 		for _, f := range ctx.Flags() {
 			if f.Tag.Type == "output" && f.Target.String() == w.file {
@@ -206,7 +206,7 @@ func TestEveryOutputIsInTheTable(t *testing.T) {
 		}
 	}
 	for _, leaf := range parser.Model.Leaves(false) {
-		command, values := cli.LongForm(leaf), slices.Concat(leaf.Positional, flagValues(leaf))
+		command, values := cli.CommandName(leaf), slices.Concat(leaf.Positional, flagValues(leaf))
 		if slices.ContainsFunc(values, func(v *kong.Value) bool { return v.Name == "overwrite" }) != covered[command] {
 			t.Errorf("%s must either have --overwrite and be in the table of writers, or neither", command)
 		}

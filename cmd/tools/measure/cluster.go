@@ -73,7 +73,7 @@ func (c *cluster) admitClient() error {
 }
 
 func (c *cluster) token(role string, flags ...string) (string, error) {
-	return line(c.s.command(c.program, append([]string{"cluster", "token", "create", role, "--data", c.dir(founder)}, flags...)...))
+	return line(c.s.command(c.program, append([]string{"tokens", "create", role, "--data", c.dir(founder)}, flags...)...))
 }
 
 // addNode launches a node, and waits until it is ready.

@@ -80,13 +80,13 @@ export async function checkTenants(op: Page, acme: Page, statusPort: string, mar
   await checkTitle(op, "Tenant rival", "Tenants");
   await op.getByLabel("Reason for a suspension").fill(markup);
   await drawn(op);
-  assert.match(await confirm(op, "Suspend"), /^rpp-node cluster tenants suspend rival '--reason=<img .*' --data /);
+  assert.match(await confirm(op, "Suspend"), /^rpp-node tenants suspend rival '--reason=<img .*' --data /);
   await sees(op, `The reason is: ${markup}`);
   assert.equal(await op.locator("img").count(), 0);
   assert.throws(() => submit(6), /C310/);
   await op.locator("canvas").waitFor();
   await inspect(op, "tenant", ".figures");
-  assert.match(await confirm(op, "Resume"), /^rpp-node cluster tenants resume rival --data /);
+  assert.match(await confirm(op, "Resume"), /^rpp-node tenants resume rival --data /);
   await op.locator(".figures").getByText("active").waitFor();
 }
 
@@ -105,7 +105,7 @@ export async function checkCancelAll(op: Page, worker: string) {
   const unfinished = op.locator(".figures > div", { hasText: "Unfinished jobs" });
   await unfinished.getByText("1", { exact: true }).waitFor();
   await op.getByRole("button", { name: "Cancel all jobs…" }).click();
-  assert.match(await op.locator("dialog pre").innerText(), /^rpp-node cluster tenants cancel rival --data /);
+  assert.match(await op.locator("dialog pre").innerText(), /^rpp-node tenants cancel rival --data /);
   await op.getByLabel("Type rival").fill("rival");
   await op.getByRole("button", { name: "Cancel all jobs of rival permanently" }).click();
   await sees(op, "Jobs cancelled: 1.");

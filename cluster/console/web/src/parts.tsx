@@ -27,9 +27,11 @@ export const Facts = ({ of, large }: { of: [string, Children][]; large?: boolean
   </dl>
 );
 
+const callsCluster = /^rpp-node (cluster|incident|jobs|status|submit|tenants|tokens|validator|circuits (enable|disable|list|register|registered|remove|show))( |$)/;
+
 /** Formats the commands in a remedy as code. Commands that call a cluster get the connection flags. */
 export const Remedy = ({ text, flags = "" }: { text: string; flags?: string }) =>
-  text ? <p class="remedy"><b>What to do:</b> {text.split(/'(rpp-node [^']*)'/).map((part, i) => (i % 2 ? <code>{part}{/^rpp-node (cluster|incident|validator) /.test(part) && flags}</code> : part))}</p> : null;
+  text ? <p class="remedy"><b>What to do:</b> {text.split(/'(rpp-node [^']*)'/).map((part, i) => (i % 2 ? <code>{part}{callsCluster.test(part) && flags}</code> : part))}</p> : null;
 
 export const Trouble = ({ problem }: { problem?: Problem }) =>
   problem ? (

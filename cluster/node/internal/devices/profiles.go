@@ -15,6 +15,6 @@ func (dh *Host) ProfileSource(index string) (profiling.Source, error) {
 		}
 	}
 	e := fault.New(fault.CodeNoEntry, "node %s has no device %q", dh.Self.Name, index)
-	e.Remedy = "list the devices with 'rpp-node cluster status'"
+	e.Remedy = "list the devices with 'rpp-node status'"
 	return nil, e
 }

@@ -12,8 +12,8 @@ import (
 
 // CircuitSettingsCmds change the cluster's settings for tenants' own circuits.
 type CircuitSettingsCmds struct {
-	Enable  circuitsEnableCmd  `cmd:"" long:"cluster circuits enable" help:"Let tenants register and prove their own circuits, and set the security floor of those proofs."`
-	Disable circuitsDisableCmd `cmd:"" long:"cluster circuits disable" help:"Refuse new registrations and new jobs of tenants' own circuits."`
+	Enable  circuitsEnableCmd  `cmd:"" help:"Let tenants register and prove their own circuits, and set the security floor of those proofs."`
+	Disable circuitsDisableCmd `cmd:"" help:"Refuse new registrations and new jobs of tenants' own circuits."`
 }
 
 type circuitsEnableCmd struct {
@@ -26,8 +26,8 @@ func (c *circuitsEnableCmd) Help() string {
 	return "Every validator can then have the cluster prove circuits that you have not reviewed. The cluster limits their size and their work. " +
 		"Run the command again to change a floor; the floors do not apply to the built-in families. " +
 		"Under dual control, enabling the feature or lowering a floor needs approval. After an upgrade, run 'rpp-node cluster finalise' " +
-		"first. 'rpp-node circuits registered' shows the current settings.\n\nExamples:\n  rpp-node cluster circuits enable --data a\n" +
-		"  rpp-node cluster circuits enable --floor 100 --proven-floor 60 --data a"
+		"first. 'rpp-node circuits registered' shows the current settings.\n\nExamples:\n  rpp-node circuits enable --data a\n" +
+		"  rpp-node circuits enable --floor 100 --proven-floor 60 --data a"
 }
 
 func (c *circuitsEnableCmd) Run(e *cli.Env) error {
@@ -46,7 +46,7 @@ type circuitsDisableCmd struct{ remote.Flags }
 
 func (c *circuitsDisableCmd) Help() string {
 	return "Jobs that were already accepted finish, and released proofs can still be fetched. The registrations and the floors are kept.\n\n" +
-		"Example:\n  rpp-node cluster circuits disable --data a"
+		"Example:\n  rpp-node circuits disable --data a"
 }
 
 func (c *circuitsDisableCmd) Run(e *cli.Env) error {

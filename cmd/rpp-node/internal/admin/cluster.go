@@ -17,18 +17,14 @@ import (
 
 // ClusterCmd is 'rpp-node cluster', the group of commands that administer a cluster.
 type ClusterCmd struct {
-	Status     clusterStatusCmd     `cmd:"" help:"Show the cluster's health, members, devices, job queue, scheduling decisions and keys."`
 	Members    clusterMembersCmd    `cmd:"" help:"List the nodes of the cluster, with their role and health."`
 	Users      clusterUsersCmd      `cmd:"" help:"List the validators, operators and auditors."`
-	Tenants    tenantsCmd           `cmd:"" help:"List, limit and suspend tenants, and report their usage."`
-	Token      tokenCmd             `cmd:"" help:"Create, list and revoke join tokens."`
 	Drain      clusterDrainCmd      `cmd:"" help:"Stop giving new work to a node."`
 	Remove     clusterRemoveCmd     `cmd:"" help:"Remove a node or a user permanently. Its certificate is revoked."`
 	Transfer   clusterTransferCmd   `cmd:"" help:"Transfer leadership to another voter."`
 	Finalise   clusterFinaliseCmd   `cmd:"" aliases:"finalize" help:"Complete an upgrade: enable the features that every voter now supports."`
 	MinVersion clusterMinVersionCmd `cmd:"" name:"min-version" help:"Forbid callers to have superseded circuit versions verified."`
 	Settings   settingsCmd          `cmd:"" help:"List, set and reset the settings that apply to the whole cluster."`
-	Circuits   CircuitSettingsCmds  `cmd:"" help:"Enable or disable tenants' own circuits, and set their security floor."`
 	Snapshot   clusterSnapshotCmd   `cmd:"" help:"Make the called node write a Raft snapshot of its state."`
 	Backup     backups.BackupCmd    `cmd:"" help:"Write a backup of the cluster's replicated state to a file."`
 	Verify     backups.VerifyCmd    `cmd:"" name:"verify-backup" help:"Check a whole backup file, without a cluster."`
@@ -38,15 +34,6 @@ type ClusterCmd struct {
 	Quarantine quarantineCmd        `cmd:"" help:"List, add and lift quarantines, which exclude faulty nodes, devices or inputs from work."`
 	Control    controlCmd           `cmd:"" name:"dual-control" help:"Require two users to approve dangerous commands, and approve or reject requests."`
 }
-
-// StatusCmd is 'rpp-node status', the short form of 'rpp-node cluster status'.
-type StatusCmd = clusterStatusCmd
-
-// TenantsCmd is 'rpp-node tenants', the short form of 'rpp-node cluster tenants'.
-type TenantsCmd = tenantsCmd
-
-// TokensCmd is 'rpp-node tokens', the short form of 'rpp-node cluster token'.
-type TokensCmd = tokenCmd
 
 type clusterMembersCmd struct{ remote.Flags }
 

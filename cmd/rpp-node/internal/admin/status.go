@@ -24,27 +24,26 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
 
-// clusterStatusCmd shows how a cluster stands.
-type clusterStatusCmd struct {
+// ClusterStatusCmd shows how a cluster stands.
+type ClusterStatusCmd struct {
 	remote.Flags
-	Verbose   bool `help:"Show the tables of nodes, devices, capacity, waiting jobs, scheduling decisions and keys. 'cluster status' always shows them."`
+	Verbose   bool `help:"Show the tables of nodes, devices, capacity, waiting jobs, scheduling decisions and keys."`
 	Decisions int  `help:"Number of recent scheduling decisions to show. Implies --verbose. Default: 10." default:"10"`
 	remote.HealthWait
 }
 
-func (c *clusterStatusCmd) Help() string {
+func (c *ClusterStatusCmd) Help() string {
 	return "Any node can report the status of the whole cluster. The cluster is unhealthy if it refuses every valid " +
 		"job. It is degraded if it refuses some valid jobs, or if a part of it does not work. Each problem is " +
 		"shown with the time when it began and how to fix it.\n\nWith --wait-healthy, the command waits until " +
 		"there is a leader, every running node is healthy and has its keys, and the workers accept work. A voter that " +
 		"has shut down degrades the cluster after 20 seconds.\n\n'rpp-node status JOB' shows a job, as 'rpp-node jobs show' does.\n\n" +
-		"Examples:\n  rpp-node cluster status --data a\n  rpp-node cluster status --wait-healthy " +
-		"5m --data a\n  rpp-node cluster status --as me --api b.example.net:7400 --json"
+		"Examples:\n  rpp-node status --data a\n  rpp-node status --wait-healthy " +
+		"5m --data a\n  rpp-node status --as me --api b.example.net:7400 --json"
 }
 
-func (c *clusterStatusCmd) Run(e *cli.Env, line *kong.Context) error {
-	// The long form keeps its tables, which operators' scripts read.
-	c.Verbose = c.Verbose || cli.HasFlag(line, "decisions") || cli.IsLongForm(line.Selected())
+func (c *ClusterStatusCmd) Run(e *cli.Env, line *kong.Context) error {
+	c.Verbose = c.Verbose || cli.HasFlag(line, "decisions")
 	c.ReadOnly()
 	if c.WaitHealthy > 0 {
 		return c.CallUnbounded(func(ctx context.Context, to *caller.Caller) error { return c.awaitHealth(ctx, e, to) })
@@ -60,7 +59,7 @@ func (c *clusterStatusCmd) Run(e *cli.Env, line *kong.Context) error {
 
 // awaitHealth prints the first status that is healthy, or the last one when the time is over.
 // It keeps asking while no node answers, because the nodes may still be starting.
-func (c *clusterStatusCmd) awaitHealth(ctx context.Context, e *cli.Env, to *caller.Caller) error {
+func (c *ClusterStatusCmd) awaitHealth(ctx context.Context, e *cli.Env, to *caller.Caller) error {
 	notes := terminal.NewNotes(e.Err)
 	var s *rppv1.StatusResponse
 	var err error
@@ -95,7 +94,7 @@ func (c *clusterStatusCmd) awaitHealth(ctx context.Context, e *cli.Env, to *call
 	return nil
 }
 
-func (c *clusterStatusCmd) print(e *cli.Env, s *rppv1.StatusResponse) error {
+func (c *ClusterStatusCmd) print(e *cli.Env, s *rppv1.StatusResponse) error {
 	if c.JSON {
 		return output.WriteJSON(e.Out, output.ProtoJSON(s))
 	}

@@ -17,8 +17,8 @@ import (
 	"rpp-node/prover/plaintext"
 )
 
-// tenantsCmd administers tenants.
-type tenantsCmd struct {
+// TenantsCmd administers tenants.
+type TenantsCmd struct {
 	List    tenantsListCmd    `cmd:"" help:"List the tenants, with what they use and their limits."`
 	Show    tenantsShowCmd    `cmd:"" help:"Show a tenant's limits, disk space and users."`
 	Set     tenantsSetCmd     `cmd:"" help:"Set the weight and the limits of a tenant, or the default of all tenants."`
@@ -60,7 +60,7 @@ type tenantsListCmd struct{ remote.Flags }
 
 func (c *tenantsListCmd) Help() string {
 	return "JOBS counts unfinished jobs, and STORED includes the space that is reserved for their proofs. A validator sees only its own " +
-		"tenant.\n\nExample:\n  rpp-node cluster tenants list --data a"
+		"tenant.\n\nExample:\n  rpp-node tenants list --data a"
 }
 
 func (c *tenantsListCmd) Run(e *cli.Env) error {
@@ -97,7 +97,7 @@ func tenantUse(v *rppv1.Tenant) (jobs, devices, stored string) {
 type tenantsShowCmd struct{ tenantFlags }
 
 func (c *tenantsShowCmd) Help() string {
-	return "A validator may show its own tenant.\n\nExample:\n  rpp-node cluster tenants show acme --data a"
+	return "A validator may show its own tenant.\n\nExample:\n  rpp-node tenants show acme --data a"
 }
 
 func (c *tenantsShowCmd) Run(e *cli.Env) error {
@@ -182,8 +182,8 @@ type tenantsSetCmd struct {
 
 func (c *tenantsSetCmd) Help() string {
 	return "A limit that you do not name stays as it is, and 0 restores its default. The tenant '*' sets the default of all tenants. " +
-		"Jobs and bytes beyond a new limit stay.\n\nExamples:\n  rpp-node cluster tenants set acme --weight 3 --stored 20GiB --data a\n" +
-		"  rpp-node cluster tenants set '*' --devices 8 --data a"
+		"Jobs and bytes beyond a new limit stay.\n\nExamples:\n  rpp-node tenants set acme --weight 3 --stored 20GiB --data a\n" +
+		"  rpp-node tenants set '*' --devices 8 --data a"
 }
 
 func (c *tenantsSetCmd) Run(e *cli.Env) error {
@@ -227,7 +227,7 @@ type tenantsSuspendCmd struct {
 
 func (c *tenantsSuspendCmd) Help() string {
 	return "The tenant's accepted jobs continue, and it can still fetch its proofs. To end those jobs, run 'rpp-node tenants cancel' " +
-		"afterwards.\n\nExample:\n  rpp-node cluster tenants suspend acme --reason unpaid --data a"
+		"afterwards.\n\nExample:\n  rpp-node tenants suspend acme --reason unpaid --data a"
 }
 
 func (c *tenantsSuspendCmd) Run(e *cli.Env) error {
@@ -247,7 +247,7 @@ func (c *tenantsSuspendCmd) Run(e *cli.Env) error {
 type tenantsResumeCmd struct{ tenantFlags }
 
 func (c *tenantsResumeCmd) Help() string {
-	return "Under dual control, the command needs approval.\n\nExample:\n  rpp-node cluster tenants resume acme --data a"
+	return "Under dual control, the command needs approval.\n\nExample:\n  rpp-node tenants resume acme --data a"
 }
 
 func (c *tenantsResumeCmd) Run(e *cli.Env) error {
@@ -264,7 +264,7 @@ type tenantsCancelCmd struct{ tenantFlags }
 
 func (c *tenantsCancelCmd) Help() string {
 	return "A job that another tenant has also requested continues for that tenant. A validator may cancel the jobs of its own tenant.\n\n" +
-		"Example:\n  rpp-node cluster tenants cancel acme --data a"
+		"Example:\n  rpp-node tenants cancel acme --data a"
 }
 
 func (c *tenantsCancelCmd) Run(e *cli.Env) error {

@@ -27,8 +27,8 @@ type tenantsUsageCmd struct {
 
 func (c *tenantsUsageCmd) Help() string {
 	return "The cluster keeps hours for 3 days, days for 400 days, and totals for ever. It widens the range to whole hours or days. Device time " +
-		"includes attempts that gave no proof.\n\nExamples:\n  rpp-node cluster tenants usage --period hour --since 24h --data a\n" +
-		"  rpp-node cluster tenants usage --period month --csv --data a > usage.csv"
+		"includes attempts that gave no proof.\n\nExamples:\n  rpp-node tenants usage --period hour --since 24h --data a\n" +
+		"  rpp-node tenants usage --period month --csv --data a > usage.csv"
 }
 
 func (c *tenantsUsageCmd) Run(e *cli.Env) error {

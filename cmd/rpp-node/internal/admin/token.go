@@ -18,8 +18,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
 
-// tokenCmd is about join tokens.
-type tokenCmd struct {
+// TokensCmd is about join tokens.
+type TokensCmd struct {
 	Create tokenCreateCmd `cmd:"" help:"Create a token with which one node, one user or a pool of workers can join the cluster."`
 	List   tokenListCmd   `cmd:"" help:"List the join tokens. Their secrets are not stored, so they cannot be shown."`
 	Revoke tokenRevokeCmd `cmd:"" help:"Revoke a join token, so that it can no longer be used."`
@@ -36,8 +36,8 @@ type tokenCreateCmd struct {
 
 func (c *tokenCreateCmd) Help() string {
 	return "Pass the token to 'rpp-node join', or to the --join flag of 'start' or 'worker'. Standard output contains" +
-		" only the token, so a script can capture it.\n\nExamples:\n  rpp-node cluster token create voter --data " +
-		"a\n  rpp-node cluster token create validator --tenant acme --ttl 1h --data a\n  rpp-node cluster token " +
+		" only the token, so a script can capture it.\n\nExamples:\n  rpp-node tokens create voter --data " +
+		"a\n  rpp-node tokens create validator --tenant acme --ttl 1h --data a\n  rpp-node tokens " +
 		"create worker --pool spot --limit 50 --ttl 90d --data a"
 }
 
@@ -83,7 +83,7 @@ func warnOfAwkwardName(e *cli.Env, flag, name string) {
 type tokenListCmd struct{ remote.Flags }
 
 func (c *tokenListCmd) Help() string {
-	return "Example:\n  rpp-node cluster token list --data a"
+	return "Example:\n  rpp-node tokens list --data a"
 }
 
 func (c *tokenListCmd) Run(e *cli.Env) error {
@@ -119,7 +119,7 @@ type tokenRevokeCmd struct {
 }
 
 func (c *tokenRevokeCmd) Help() string {
-	return "Workers that have already joined with a pool token remain members.\n\nExample:\n  rpp-node cluster token " +
+	return "Workers that have already joined with a pool token remain members.\n\nExample:\n  rpp-node tokens " +
 		"revoke 5f0c3a0d9be24dc0b1f6f1c1f2a3b4c5 --data a"
 }
 

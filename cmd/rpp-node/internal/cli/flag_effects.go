@@ -17,7 +17,7 @@ import (
 var mustNotBeEmpty = []string{
 	"history", "onto", "loose", "pool", "revoke", "circuit", "statement", "traces", "seed-file",
 	"out", "output", "upstream-out", "trace", "html", "items-out", "items-dir", "update", "all", "markdown", "cpuprofile", "memprofile",
-	"vk", "items", "digest", "anchor", "export", "manifest", "root", "verify profile", "validator proofs cancel tenant",
+	"vk", "items", "digest", "anchor", "export", "manifest", "root", "verify profile", "jobs cancel tenant",
 }
 
 // dependency says when the flags of a command have no effect: without one flag, or with another.
@@ -33,8 +33,8 @@ var ofCluster = []string{"as", "api", "data", "timeout"}
 // dependencies lists the combinations that work, but in which a flag has no effect. A command refuses a combination that
 // cannot do what its user means with RefuseFlags instead.
 var dependencies = []dependency{
-	{command: "validator proofs submit", flags: []string{"bare"}, without: "out"},
-	{command: "validator proofs submit", flags: []string{"verbose"}, with: "aggregate"},
+	{command: "submit", flags: []string{"bare"}, without: "out"},
+	{command: "submit", flags: []string{"verbose"}, with: "aggregate"},
 	{command: "validator proofs verify", flags: ofCluster, with: "circuit"},
 	{command: "validator proofs verify", flags: []string{"verbose"}, without: "circuit"},
 	{command: "validator health", flags: []string{"api"}, without: "as"},
@@ -66,7 +66,7 @@ func (e *Env) CheckFlagEffects(ctx *kong.Context) error {
 	if ctx.Selected() == nil || ctx.Selected().Hidden {
 		return nil
 	}
-	command := LongForm(ctx.Selected())
+	command := CommandName(ctx.Selected())
 	for _, step := range ctx.Path {
 		switch f := step.Flag; {
 		case step.Positional != nil && !step.Positional.Required && step.Positional.Target.Kind() == reflect.String && isBlank(step.Positional.Target):

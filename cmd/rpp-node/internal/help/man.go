@@ -28,7 +28,7 @@ type ManCmd struct {
 
 func (c *ManCmd) Help() string {
 	return "Examples:\n" +
-		"  rpp-node man cluster status | man -l -\n" +
+		"  rpp-node man status | man -l -\n" +
 		"  rpp-node man --all /usr/local/share/man/man1"
 }
 
@@ -49,7 +49,8 @@ func (c *ManCmd) Run(e *cli.Env, app *kong.Kong) error {
 		}
 		return c.writePages(at)
 	}
-	for _, word := range c.Command {
+	words, _ := cli.ShortSpelling(c.Command)
+	for _, word := range words {
 		child := childNamed(at, word)
 		if child == at {
 			advice := cmp.Or(SuggestCommand(app.Model.Node, at, word), "; 'rpp-node help' lists the commands")

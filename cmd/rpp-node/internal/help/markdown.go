@@ -10,8 +10,6 @@ import (
 	"strings"
 
 	"github.com/alecthomas/kong"
-
-	"rpp-node/cmd/rpp-node/internal/cli"
 )
 
 const referenceIntroduction = `# Command reference
@@ -51,28 +49,10 @@ func reference(root *kong.Node) []byte {
 		b.WriteString(shared[name])
 		described[shared[name]] = sharedFlagsLink
 	}
-	short := shortCommands(commands)
 	for _, c := range commands {
-		if same := short[cli.LongForm(c)]; same != nil && same != c && same.Target.Type() == c.Target.Type() {
-			writeHeading(&b, c)
-			fmt.Fprintf(&b, "The same as [`%s`](#%s).\n", CommandLine(same), pageName(same))
-			continue
-		}
 		writeCommand(&b, c, described, len(shared))
 	}
 	return b.Bytes()
-}
-
-// shortCommands returns the short spellings of commands without subcommands, by their long spellings.
-func shortCommands(commands []*kong.Node) map[string]*kong.Node {
-	short := map[string]*kong.Node{}
-	for _, c := range commands {
-		_, typed, _ := strings.Cut(CommandLine(c), " ")
-		if long := cli.LongForm(c); long != typed && len(c.Children) == 0 {
-			short[long] = c
-		}
-	}
-	return short
 }
 
 // visibleCommands lists the commands below a command, each before its own subcommands.
@@ -122,12 +102,8 @@ func commandLink(c *kong.Node) string {
 	return fmt.Sprintf("[`%s`](#%s)", c.Name, pageName(c))
 }
 
-func writeHeading(w io.Writer, c *kong.Node) {
-	fmt.Fprintf(w, "\n%s %s\n\n", strings.Repeat("#", len(strings.Fields(CommandLine(c)))), CommandLine(c))
-}
-
 func writeCommand(w io.Writer, c *kong.Node, described map[string]string, sharedCount int) {
-	writeHeading(w, c)
+	fmt.Fprintf(w, "\n%s %s\n\n", strings.Repeat("#", len(strings.Fields(CommandLine(c)))), CommandLine(c))
 	fmt.Fprintln(w, markdown(c.Help))
 	if len(c.Aliases) > 0 {
 		fmt.Fprintf(w, "\nAlias: `%s`.\n", strings.Join(c.Aliases, "`, `"))

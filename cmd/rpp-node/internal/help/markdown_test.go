@@ -43,7 +43,6 @@ func TestReference(t *testing.T) {
 		Move   moveCmd  `cmd:"" help:"Move a file."`
 		Rename moveCmd  `cmd:"" help:"Rename a file."`
 		File   fileCmd  `cmd:"" help:"Inspect files."`
-		Info   statCmd  `cmd:"" long:"file stat" help:"Describe a file."`
 		Secret struct{} `cmd:"" hidden:""`
 	}{}, options...)
 	if err != nil {
@@ -62,7 +61,7 @@ func TestReference(t *testing.T) {
 		"(#shared-flags): `--json`.\n":                                                                                   1,
 		"\nSubcommands: [`stat`](#tool-file-stat).\n":                                                                    1,
 		"\nDescribe a file.\n":                                                                                           1,
-		"\n### tool file stat\n\nThe same as [`tool info`](#tool-info).\n":                                               1,
+		"\n### tool file stat\n\nDescribe a file.\n":                                                                     1,
 		"\nUsage: `tool copy --to=FILE <from> [flags]`\n":                                                                1,
 		"Usage:":                  1,
 		"(#shared-flags): all.\n": sharedFlagCommands,

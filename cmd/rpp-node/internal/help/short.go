@@ -19,10 +19,10 @@ const ScreenColumns, ScreenRows = 80, 36
 // The short help has at most this many examples and flags.
 const shortExamplesMax, shortFlagsMax = 3, 8
 
-// MainEntries lists the flags or subcommands that begin the short help of a command, by the command's long form. The
+// MainEntries lists the flags or subcommands that begin the short help of a command, by the command's name. The
 // others follow in the order of their declaration. A user's own circuit comes before the built-in families.
 var MainEntries = map[string][]string{
-	"validator proofs submit": {"circuit", "statement", "traces", "out", "detach", "idempotency-key", "deadline", "json"},
+	"submit":                  {"circuit", "statement", "traces", "out", "detach", "idempotency-key", "deadline", "json"},
 	"validator proofs verify": {"circuit", "statement"},
 	"prove":                   {"circuit", "statement", "traces", "out", "threads", "memory-limit", "verbose", "json"},
 	"verify":                  {"circuit", "statement", "security-floor", "verbose", "json"},
@@ -98,7 +98,7 @@ func flagEntries(command *kong.Node) []entry {
 
 // mainFirst sorts entries by MainEntries.
 func mainFirst(command *kong.Node, entries []entry) []entry {
-	main := MainEntries[cli.LongForm(command)]
+	main := MainEntries[cli.CommandName(command)]
 	rank := func(e entry) int {
 		if i := slices.Index(main, e.name); i >= 0 {
 			return i

@@ -37,8 +37,15 @@ var stateOfDev = remembered.StateOfDev
 // offlineGroups begin the commands that may have no use for a cluster, and so must not spend devGrace.
 var offlineGroups = []string{"audit ", "capacity plan", "capacity simulate", "keys list", "root ", "validator vrf "}
 
+// tenantCommands begin the commands that act as a tenant, and so use the validator of a development cluster.
+var tenantCommands = []string{"submit", "jobs ", "circuits register", "circuits registered", "circuits show", "circuits remove", "validator "}
+
+func beginsWithAny(command string, beginnings []string) bool {
+	return slices.ContainsFunc(beginnings, func(beginning string) bool { return strings.HasPrefix(command, beginning) })
+}
+
 // readingCommands are the last words of the commands that need not name the remembered cluster each time.
-var readingCommands = []string{"status", "members", "users", "list", "get", "show", "watch", "fetch", "usage"}
+var readingCommands = []string{"status", "members", "users", "list", "registered", "get", "show", "watch", "fetch", "usage"}
 
 // optionalCluster is a command that may have an answer without a cluster. It then waits for no development cluster.
 type optionalCluster interface {
@@ -57,7 +64,7 @@ func Select(ctx *kong.Context) {
 	if !ok {
 		return
 	}
-	f, command := c.clusterFlags(), cli.LongForm(ctx.Selected())
+	f, command := c.clusterFlags(), cli.CommandName(ctx.Selected())
 	if !cli.HasFlag(ctx, "timeout") {
 		f.Timeout = Stretched(f.Timeout)
 	}
@@ -67,11 +74,10 @@ func Select(ctx *kong.Context) {
 		if cli.HasFlag(ctx, "timeout") {
 			timeout = f.Timeout
 		}
-		actsAsTenant := strings.HasPrefix(command, "validator ") && command != "validator proofs preload" && !cli.HasFlag(ctx, "tenant")
-		isOffline := slices.ContainsFunc(offlineGroups, func(group string) bool { return strings.HasPrefix(command, group) })
+		actsAsTenant := beginsWithAny(command, tenantCommands) && command != "validator proofs preload" && !cli.HasFlag(ctx, "tenant")
 		if optional, ok := c.(optionalCluster); ok && !optional.NeedsCluster(ctx) {
 			timeout = 0
-		} else if cli.HasFlag(ctx, "cluster") || !isOffline {
+		} else if cli.HasFlag(ctx, "cluster") || !beginsWithAny(command, offlineGroups) {
 			f.ExpectDev()
 		}
 		chosen, others := f.SelectDefault(actsAsTenant, timeout)

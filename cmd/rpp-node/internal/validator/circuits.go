@@ -26,20 +26,12 @@ import (
 	"rpp-node/prover/weakness"
 )
 
-// circuitsCmd manages a tenant's registered circuits.
-type circuitsCmd struct {
-	Register circuitsRegisterCmd `cmd:"" help:"Register your own circuit, so that the cluster can prove it."`
-	List     circuitsListCmd     `cmd:"" help:"List the registered circuits, and the cluster's settings for them."`
-	Show     circuitsShowCmd     `cmd:"" help:"Show the tables, parameters and use of a registered circuit."`
-	Remove   circuitsRemoveCmd   `cmd:"" help:"Remove the registration of a circuit."`
-}
-
-// RegistrationCmds are the commands of circuitsCmd as 'rpp-node circuits' has them, where list is AllCircuitsCmd.
+// RegistrationCmds are the commands of 'rpp-node circuits' that manage a tenant's registered circuits.
 type RegistrationCmds struct {
-	Register   circuitsRegisterCmd `cmd:"" long:"validator circuits register" help:"Register your own circuit, so that the cluster can prove it."`
-	Registered circuitsListCmd     `cmd:"" long:"validator circuits list" help:"List the circuits that are registered in the cluster."`
-	Show       circuitsShowCmd     `cmd:"" long:"validator circuits show" help:"Show the tables, parameters and use of a registered circuit."`
-	Remove     circuitsRemoveCmd   `cmd:"" long:"validator circuits remove" help:"Remove the registration of a circuit."`
+	Register   circuitsRegisterCmd `cmd:"" help:"Register your own circuit, so that the cluster can prove it."`
+	Registered circuitsListCmd     `cmd:"" help:"List the circuits that are registered in the cluster."`
+	Show       circuitsShowCmd     `cmd:"" help:"Show the tables, parameters and use of a registered circuit."`
+	Remove     circuitsRemoveCmd   `cmd:"" help:"Remove the registration of a circuit."`
 }
 
 type circuitsRegisterCmd struct {
@@ -52,7 +44,7 @@ type circuitsRegisterCmd struct {
 func (c *circuitsRegisterCmd) Help() string {
 	return "A circuit is identified by its fingerprint, a digest of its definition. Other tenants can neither see nor use it. This command is " +
 		"optional, because 'rpp-node submit' registers a circuit at its first use.\n\nExample:\n" +
-		"  rpp-node validator circuits register mine.circuit --name fibonacci --as me"
+		"  rpp-node circuits register mine.circuit --name fibonacci --as me"
 }
 
 func (c *circuitsRegisterCmd) Run(e *cli.Env) error {
@@ -98,7 +90,7 @@ type circuitsListCmd struct {
 
 func (c *circuitsListCmd) Help() string {
 	return "JOBS counts the unfinished jobs of a circuit, and ENDED counts the jobs that have ended and are still stored. To list the " +
-		"built-in circuits, use 'rpp-node circuits list'.\n\nExample:\n  rpp-node validator circuits list --as me --json"
+		"built-in circuits, use 'rpp-node circuits list'.\n\nExample:\n  rpp-node circuits registered --as me --json"
 }
 
 func (c *circuitsListCmd) Run(e *cli.Env) error {
@@ -287,7 +279,7 @@ type circuitsShowCmd struct {
 func (c *circuitsShowCmd) Help() string {
 	return "If several of a tenant's circuits have the name, the command shows the circuit that was used last. " +
 		"The security of a proof depends on the heights of its tables, so 'rpp-node jobs show' shows it for each job.\n\n" +
-		"Examples:\n  rpp-node validator circuits show fibonacci --as me\n  rpp-node validator circuits show 9f2c41d7 --as me --json"
+		"Examples:\n  rpp-node circuits show fibonacci --as me\n  rpp-node circuits show 9f2c41d7 --as me --json"
 }
 
 func (c *circuitsShowCmd) Run(e *cli.Env) error {
@@ -338,7 +330,7 @@ func (c *circuitsRemoveCmd) Help() string {
 	return "The command also deletes the circuit's finished jobs. It is refused while the circuit has an unfinished job, or a proof that its " +
 		"tenant has not fetched. To give such a proof up, delete its job with 'rpp-node jobs delete'. " +
 		"If several circuits have the name, the command lists their fingerprints and removes " +
-		"nothing.\n\nExamples:\n  rpp-node validator circuits remove fibonacci --as me\n  rpp-node validator circuits remove 9f2c41d7 --as me"
+		"nothing.\n\nExamples:\n  rpp-node circuits remove fibonacci --as me\n  rpp-node circuits remove 9f2c41d7 --as me"
 }
 
 func (c *circuitsRemoveCmd) Run(e *cli.Env) error {

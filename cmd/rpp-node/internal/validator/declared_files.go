@@ -23,7 +23,7 @@ func (c *proofsAggregateCmd) DeclareFiles(f *overwrite.Files) {
 }
 
 // DeclareFiles adds the witnesses of a bundle. With --aggregate, the output is an aggregate instead of a proof.
-func (c *proofsSubmitCmd) DeclareFiles(f *overwrite.Files) {
+func (c *ProofsSubmitCmd) DeclareFiles(f *overwrite.Files) {
 	f.Inputs = append(f.Inputs, overwrite.List("--bundle", c.Children...)...)
 	for i, out := range f.Outputs {
 		if c.Aggregate && out.Role == "--out" {
@@ -33,7 +33,7 @@ func (c *proofsSubmitCmd) DeclareFiles(f *overwrite.Files) {
 }
 
 // ExpandArgument sets the flags that a single argument stands for. The arguments of --bundle stay as they are.
-func (c *proofsSubmitCmd) ExpandArgument(ctx *kong.Context) error {
+func (c *ProofsSubmitCmd) ExpandArgument(ctx *kong.Context) error {
 	if c.Detach {
 		if err := cli.RefuseFlags(ctx, "this flag waits for the proof, so it cannot be used with --detach", "wait", "out", "attach", "items-out", "items-dir"); err != nil {
 			return err

@@ -26,16 +26,9 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// proofsCmd is a validator's business with proofs.
+// proofsCmd is 'rpp-node validator proofs'. The commands that submit and manage jobs are at the top level.
 type proofsCmd struct {
-	Submit    proofsSubmitCmd    `cmd:"" help:"Submit a job that proves a witness, or the traces of your own circuit."`
 	Aggregate proofsAggregateCmd `cmd:"" help:"Have the cluster turn the proofs of several jobs into one proof."`
-	Get       proofsGetCmd       `cmd:"" help:"Show the state and details of a job."`
-	Watch     proofsWatchCmd     `cmd:"" help:"Print each change of a job's state until the job ends."`
-	List      proofsListCmd      `cmd:"" help:"List jobs, newest first."`
-	Cancel    proofsCancelCmd    `cmd:"" help:"Cancel your request for a proof."`
-	Delete    proofsDeleteCmd    `cmd:"" help:"Delete finished jobs with their proofs and witnesses, to free your disk space."`
-	Fetch     proofsFetchCmd     `cmd:"" help:"Download the released proof of a job."`
 	Verify    proofsVerifyCmd    `cmd:"" help:"Ask a node to verify a proof file, a bundle or an aggregate. The exit code is 1 if the node rejects it."`
 	Preload   proofsPreloadCmd   `cmd:"" help:"Load the keys of all or some circuit families onto every node in advance."`
 }
@@ -133,7 +126,7 @@ type proofsCancelCmd struct {
 
 func (c *proofsCancelCmd) Help() string {
 	return "If other clients have requested the same proof, the job continues for them. A key cancels only the request with that key, " +
-		"and an ID cancels all of your tenant's requests for the job.\n\nExample:\n  rpp-node validator proofs cancel 9f2c41d7 --as me"
+		"and an ID cancels all of your tenant's requests for the job.\n\nExample:\n  rpp-node jobs cancel 9f2c41d7 --as me"
 }
 
 func (c *proofsCancelCmd) Run(e *cli.Env) error {
@@ -182,8 +175,8 @@ type proofsDeleteCmd struct {
 func (c *proofsDeleteCmd) Help() string {
 	return "The jobs disappear at once, and the voters delete their proofs and witnesses within three minutes. No file of a node " +
 		"can yield such a witness afterwards. A voter that is down or has no leader needs up to three minutes after its return. " +
-		"Another tenant that has requested the same proof keeps it.\n\nExamples:\n  rpp-node validator proofs delete 9f2c41d7 --as me\n" +
-		"  rpp-node validator proofs delete --fetched --as me"
+		"Another tenant that has requested the same proof keeps it.\n\nExamples:\n  rpp-node jobs delete 9f2c41d7 --as me\n" +
+		"  rpp-node jobs delete --fetched --as me"
 }
 
 func (c *proofsDeleteCmd) Run(e *cli.Env) error {
@@ -217,8 +210,8 @@ type proofsFetchCmd struct {
 func (c *proofsFetchCmd) Help() string {
 	return "A proof is verified before it is written. A node of an aggregation gives an aggregate file, of which the command checks " +
 		"the root's proof but no leaves. Verify that file with 'rpp-node verify FILE --items PATH'.\n\nExamples:\n" +
-		"  rpp-node validator proofs fetch 9f2c41d7 -o block.proof --as me\n" +
-		"  rpp-node validator proofs fetch 9f2c41d7 --circuit mine.circuit --bare -o mine.proof --as me"
+		"  rpp-node jobs fetch 9f2c41d7 -o block.proof --as me\n" +
+		"  rpp-node jobs fetch 9f2c41d7 --circuit mine.circuit --bare -o mine.proof --as me"
 }
 
 func (c *proofsFetchCmd) Run(e *cli.Env) (err error) {

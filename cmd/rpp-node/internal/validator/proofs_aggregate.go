@@ -166,7 +166,7 @@ func markLoose(jobs, loose [][]byte) (inputs []*rppv1.AggregationInput) {
 }
 
 // runAggregate is submit for witnesses whose proofs become one aggregate.
-func (c *proofsSubmitCmd) runAggregate(e *cli.Env, line *kong.Context) error {
+func (c *ProofsSubmitCmd) runAggregate(e *cli.Env, line *kong.Context) error {
 	if c.Profile != jobspec.DefaultProfile || c.Hash != jobspec.DefaultHash {
 		return exit.UsageError(fmt.Errorf("--aggregate: only proofs with the profile %s and the hash %s can be aggregated", jobspec.DefaultProfile, jobspec.DefaultHash))
 	}
@@ -201,7 +201,7 @@ func (c *proofsSubmitCmd) runAggregate(e *cli.Env, line *kong.Context) error {
 }
 
 // submitLeaves submits the witnesses of a bundle, or a single witness, and returns the IDs of their jobs.
-func (c *proofsSubmitCmd) submitLeaves(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller) ([][]byte, error) {
+func (c *ProofsSubmitCmd) submitLeaves(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller) ([][]byte, error) {
 	if c.Bundle {
 		witnesses, err := c.loadBundle(n)
 		if err != nil {

@@ -21,7 +21,7 @@ import (
 )
 
 // runBundle is submit for a chain of witnesses.
-func (c *proofsSubmitCmd) runBundle(e *cli.Env) error {
+func (c *ProofsSubmitCmd) runBundle(e *cli.Env) error {
 	to, err := c.OpenWith(true)
 	if err != nil {
 		return err
@@ -53,7 +53,7 @@ func (c *proofsSubmitCmd) runBundle(e *cli.Env) error {
 }
 
 // loadBundle reads the witnesses of the arguments, and sets the family.
-func (c *proofsSubmitCmd) loadBundle(n *terminal.Notes) ([][]byte, error) {
+func (c *ProofsSubmitCmd) loadBundle(n *terminal.Notes) ([][]byte, error) {
 	n.Say(fmt.Sprintf("checking %d %s", len(c.Children), output.Agree(len(c.Children), "witness", "witnesses")))
 	variants, witnesses, err := loadChain(c.Family, c.Children)
 	if err != nil {
@@ -64,7 +64,7 @@ func (c *proofsSubmitCmd) loadBundle(n *terminal.Notes) ([][]byte, error) {
 }
 
 // nameChild says which file an error is about.
-func (c *proofsSubmitCmd) nameChild(err error) error {
+func (c *ProofsSubmitCmd) nameChild(err error) error {
 	var child *bundle.ChildError
 	if errors.As(err, &child) {
 		return fmt.Errorf("%s: %w", c.Children[child.Child-1], err)
@@ -100,7 +100,7 @@ func loadChain(family string, files []string) ([]*circuit.Variant, [][]byte, err
 }
 
 // submitBundle submits a chain of witnesses, and returns the IDs of their jobs.
-func (c *proofsSubmitCmd) submitBundle(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller, witnesses [][]byte) ([][]byte, error) {
+func (c *ProofsSubmitCmd) submitBundle(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller, witnesses [][]byte) ([][]byte, error) {
 	count := len(witnesses)
 	req, err := c.request(to, nil)
 	if err != nil {
@@ -117,7 +117,7 @@ func (c *proofsSubmitCmd) submitBundle(ctx context.Context, e *cli.Env, n *termi
 	return ids, c.withAdvice(err)
 }
 
-func (c *proofsSubmitCmd) proveBundle(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller, witnesses [][]byte) (*rppv1.GetBundleResponse, error) {
+func (c *ProofsSubmitCmd) proveBundle(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller, witnesses [][]byte) (*rppv1.GetBundleResponse, error) {
 	ids, err := c.submitBundle(ctx, e, n, to, witnesses)
 	if err != nil {
 		return nil, err

@@ -24,7 +24,7 @@ import (
 )
 
 // runCircuit is submit for a user's own circuit.
-func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
+func (c *ProofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 	const why = "this flag is for the built-in families and cannot be used with --circuit"
 	err := cmp.Or(cli.RefuseFlags(line, why, "family", "witness", "bundle", "profile", "hash", "chain-id", "aggregate"), cli.RequireFlags(line, "statement", "traces"))
 	if err != nil {
@@ -84,7 +84,7 @@ func (c *proofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 }
 
 // warnOfOtherName says if the circuit of a job does not have the name of --name.
-func (c *proofsSubmitCmd) warnOfOtherName(ctx context.Context, e *cli.Env, to *caller.Caller, s *rppv1.Spec) {
+func (c *ProofsSubmitCmd) warnOfOtherName(ctx context.Context, e *cli.Env, to *caller.Caller, s *rppv1.Spec) {
 	resp, err := to.Circuits.Get(ctx, &rppv1.GetCircuitRequest{Tenant: s.Tenant, Fingerprint: s.KeyFingerprint})
 	if err == nil && resp.Circuit.GetName() != c.Name { // The job is accepted, so an error must not end the command.
 		e.WarnNoEffect("name", "because the circuit was already registered; rename it with 'rpp-node circuits register --name'")
@@ -92,7 +92,7 @@ func (c *proofsSubmitCmd) warnOfOtherName(ctx context.Context, e *cli.Env, to *c
 }
 
 // noteCircuitName says so if the job will be listed under another name than the NAME of the argument.
-func (c *proofsSubmitCmd) noteCircuitName(w io.Writer, job *rppv1.Job) {
+func (c *ProofsSubmitCmd) noteCircuitName(w io.Writer, job *rppv1.Job) {
 	if c.Name != "" || c.Key != "" || c.label == "" || job.CircuitName == "" || job.CircuitName == c.label {
 		return
 	}
@@ -100,7 +100,7 @@ func (c *proofsSubmitCmd) noteCircuitName(w io.Writer, job *rppv1.Job) {
 		"--idempotency-key gives a job its own name", job.CircuitName, output.ShortHex(job.Id))
 }
 
-func (c *proofsSubmitCmd) delivery() caller.Delivery {
+func (c *ProofsSubmitCmd) delivery() caller.Delivery {
 	switch {
 	case c.Attach:
 		return caller.Attached

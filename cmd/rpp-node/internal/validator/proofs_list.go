@@ -36,7 +36,7 @@ type proofsListCmd struct {
 func (c *proofsListCmd) Help() string {
 	return "Other commands accept the shortened job IDs and the keys. CIRCUIT is the circuit's registered name, and ROWS is the height of its tallest table. " +
 		"KEY is the name that 'submit --idempotency-key' has given to one job. NOTE says why a job waits or has failed. With --verbose, BITS shows the proven " +
-		"and the conjectured bits of security.\n\nExamples:\n  rpp-node validator proofs list --state running\n  rpp-node validator proofs list --circuit mine --watch"
+		"and the conjectured bits of security.\n\nExamples:\n  rpp-node jobs list --state running\n  rpp-node jobs list --circuit mine --watch"
 }
 
 func (c *proofsListCmd) Run(e *cli.Env) error {

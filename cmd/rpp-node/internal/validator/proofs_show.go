@@ -9,8 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/alecthomas/kong"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/jobspec"
@@ -25,19 +23,18 @@ import (
 type proofsGetCmd struct {
 	remote.Flags
 	jobFlags
-	Verbose  bool   `help:"Also show digests, exact times and the scheduler's latest decision. 'validator proofs get' always shows them."`
+	Verbose  bool   `help:"Also show digests, exact times and the scheduler's latest decision."`
 	Timeline bool   `help:"Show which device ran each step of the job, and when. With this flag or --trace, --json prints both the job and the timeline."`
 	Trace    string `help:"Write the timeline to this file as a Chrome trace, which you can open in Perfetto or chrome://tracing." placeholder:"FILE" type:"output" replaces:"timeline"`
 	overwrite.Flag
 }
 
 func (c *proofsGetCmd) Help() string {
-	return "Examples:\n  rpp-node validator proofs get 9f2c41d7\n  rpp-node validator proofs get block-17 --json\n" +
-		"  rpp-node validator proofs get 9f2c41d7 --timeline --trace job.json"
+	return "Examples:\n  rpp-node jobs show 9f2c41d7\n  rpp-node jobs show block-17 --json\n" +
+		"  rpp-node jobs show 9f2c41d7 --timeline --trace job.json"
 }
 
-func (c *proofsGetCmd) Run(e *cli.Env, line *kong.Context) error {
-	c.Verbose = c.Verbose || cli.IsLongForm(line.Selected()) // Operators' scripts read the digests from the long form.
+func (c *proofsGetCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
 		job, err := c.get(ctx, to)
 		if err != nil {

@@ -23,7 +23,8 @@ import (
 	"rpp-node/prover/plaintext"
 )
 
-type proofsSubmitCmd struct {
+// ProofsSubmitCmd is 'rpp-node submit'.
+type ProofsSubmitCmd struct {
 	remote.Flags
 	Family   string   `help:"Circuit family of the witness; see 'rpp-node circuits list'. Default: the family named in the witness file."`
 	Witness  string   `help:"Witness file (the input of the proof), JSON or binary, or - for standard input. Required unless the argument or --circuit is given." placeholder:"FILE" type:"path"`
@@ -60,21 +61,21 @@ type proofsSubmitCmd struct {
 	label   string          // the default of Name
 }
 
-func (c *proofsSubmitCmd) Help() string {
+func (c *ProofsSubmitCmd) Help() string {
 	return "Once the cluster has accepted the job, the job survives the loss of any minority of the voters. With a NAME or a " +
 		"witness file as its argument, the command waits and writes the proof. With --detach, or with neither an argument, --wait " +
 		"nor --out, it returns once the job is accepted. A job with attached traces also needs this command, " +
-		"which sends the traces to its worker.\n\nExamples:\n  rpp-node circuits sample mine\n  rpp-node validator proofs submit mine\n" +
-		"  rpp-node validator proofs submit mine --detach\n  rpp-node witness sample --family " +
-		"pruning --seed 1 -o block.json\n  rpp-node validator proofs submit block.json " +
-		"--as me\n  rpp-node validator proofs submit --family pruning --witness block.json " +
-		"--idempotency-key block-17 --deadline 30s --priority 10 --as me --json\n  rpp-node validator proofs submit --family state --bundle " +
-		"segment-*.bin -o block.bundle --as me\n  rpp-node validator proofs submit --family state --bundle segment-*.bin --aggregate " +
-		"--history main --expect-head any --items-dir items -o main.aggregate --as me\n  rpp-node validator proofs submit --circuit mine.circuit --statement mine.statement " +
+		"which sends the traces to its worker.\n\nExamples:\n  rpp-node circuits sample mine\n  rpp-node submit mine\n" +
+		"  rpp-node submit mine --detach\n  rpp-node witness sample --family " +
+		"pruning --seed 1 -o block.json\n  rpp-node submit block.json " +
+		"--as me\n  rpp-node submit --family pruning --witness block.json " +
+		"--idempotency-key block-17 --deadline 30s --priority 10 --as me --json\n  rpp-node submit --family state --bundle " +
+		"segment-*.bin -o block.bundle --as me\n  rpp-node submit --family state --bundle segment-*.bin --aggregate " +
+		"--history main --expect-head any --items-dir items -o main.aggregate --as me\n  rpp-node submit --circuit mine.circuit --statement mine.statement " +
 		"--traces mine.traces -o mine.proof --as me"
 }
 
-func (c *proofsSubmitCmd) Run(e *cli.Env, line *kong.Context) error {
+func (c *ProofsSubmitCmd) Run(e *cli.Env, line *kong.Context) error {
 	if err := c.checkUrgency(); err != nil {
 		return err
 	}
@@ -113,7 +114,7 @@ func (c *proofsSubmitCmd) Run(e *cli.Env, line *kong.Context) error {
 }
 
 // readWitness reads the file of --witness, and sets the family if the file names it.
-func (c *proofsSubmitCmd) readWitness() ([]byte, error) {
+func (c *ProofsSubmitCmd) readWitness() ([]byte, error) {
 	family, witness, err := offline.ReadWitness(c.Family, c.Witness)
 	if errors.Is(err, exit.ErrRejected) { // The cluster would answer with this code.
 		return nil, fault.New(fault.CodeWitness, "%s", err)
@@ -133,7 +134,7 @@ type submission struct {
 }
 
 // open connects to the cluster, and follows the submitted job as far as the flags ask.
-func (c *proofsSubmitCmd) open(e *cli.Env, n *terminal.Notes, prepare func(*caller.Caller) (submission, error)) error {
+func (c *ProofsSubmitCmd) open(e *cli.Env, n *terminal.Notes, prepare func(*caller.Caller) (submission, error)) error {
 	n.Doing("connecting to the cluster")
 	to, err := c.OpenWith(c.Retry)
 	if err != nil {
@@ -149,7 +150,7 @@ func (c *proofsSubmitCmd) open(e *cli.Env, n *terminal.Notes, prepare func(*call
 	return remote.ContextError(ctx, c.ExplainUnreachable(c.run(ctx, e, n, to, s)))
 }
 
-func (c *proofsSubmitCmd) submitWitness(ctx context.Context, to *caller.Caller, witness []byte) (*rppv1.SubmitResponse, error) {
+func (c *ProofsSubmitCmd) submitWitness(ctx context.Context, to *caller.Caller, witness []byte) (*rppv1.SubmitResponse, error) {
 	req, err := c.request(to, witness)
 	if err != nil {
 		return nil, err
@@ -157,7 +158,7 @@ func (c *proofsSubmitCmd) submitWitness(ctx context.Context, to *caller.Caller, 
 	return to.Submit(ctx, req)
 }
 
-func (c *proofsSubmitCmd) request(to *caller.Caller, witness []byte) (*rppv1.SubmitRequest, error) {
+func (c *ProofsSubmitCmd) request(to *caller.Caller, witness []byte) (*rppv1.SubmitRequest, error) {
 	req := &rppv1.SubmitRequest{
 		Family: c.Family, Witness: witness, Profile: c.Profile, Hash: c.Hash,
 		ChainId: *cmp.Or(c.ChainID, &to.Membership.ChainID), IdempotencyKey: c.Key, Tenant: c.Tenant,
@@ -165,7 +166,7 @@ func (c *proofsSubmitCmd) request(to *caller.Caller, witness []byte) (*rppv1.Sub
 	return req, c.urgency().Apply(req)
 }
 
-func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller, s submission) error {
+func (c *ProofsSubmitCmd) run(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller, s submission) error {
 	if s.register != nil {
 		if err := s.register(ctx); err != nil {
 			return c.withAdvice(err)
@@ -214,7 +215,7 @@ func (c *proofsSubmitCmd) run(ctx context.Context, e *cli.Env, n *terminal.Notes
 }
 
 // goesOn says what an interruption leaves to be done: the cluster has the job.
-func (c *proofsSubmitCmd) goesOn(id []byte) error {
+func (c *ProofsSubmitCmd) goesOn(id []byte) error {
 	return cli.InterruptError(fmt.Sprintf("interrupted; job %x continues. Once it is released, fetch its proof:\n  rpp-node jobs watch "+
 		"%x%s\n  rpp-node jobs fetch %x -o %s%s",
 		id, id, c.ShellArgs(), id, suggestedFile(c.Out), c.ShellArgs()))
@@ -229,7 +230,7 @@ func suggestedFile(out string) string {
 }
 
 // finish shows a job that has ended and fetches its proof.
-func (c *proofsSubmitCmd) finish(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller, id []byte, job *rppv1.Job) error {
+func (c *ProofsSubmitCmd) finish(ctx context.Context, e *cli.Env, n *terminal.Notes, to *caller.Caller, id []byte, job *rppv1.Job) error {
 	if err := caller.SameJob(id, job); err != nil {
 		return err
 	}
@@ -270,7 +271,7 @@ func countWorkers(ctx context.Context, from *caller.Caller, job *rppv1.Job) {
 }
 
 // printReleased prints how a job was proved, and then result, which says where the proof is.
-func (c *proofsSubmitCmd) printReleased(w io.Writer, job *rppv1.Job, result string) error {
+func (c *ProofsSubmitCmd) printReleased(w io.Writer, job *rppv1.Job, result string) error {
 	split := ""
 	if job.Workers > 1 {
 		split = fmt.Sprintf(", split over %d workers", job.Workers)
@@ -297,7 +298,7 @@ func outcomeUnknown(err error) bool {
 }
 
 // withAdvice adds the submitter's next step to the error of a submission. err may be nil.
-func (c *proofsSubmitCmd) withAdvice(err error) error {
+func (c *ProofsSubmitCmd) withAdvice(err error) error {
 	switch {
 	case outcomeUnknown(err) && c.circuit != nil && c.circuit.Circuit().Scheme().Hides(): // A new seed makes a new job.
 		return fmt.Errorf("%w; the cluster may have accepted the job, so check 'rpp-node jobs%s' before you submit it again", err, c.ShellArgs())

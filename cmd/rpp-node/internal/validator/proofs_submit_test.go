@@ -19,7 +19,7 @@ func TestFailedSubmissionSaysWhetherTheJobMayExist(t *testing.T) {
 		fault.CodeNoDevice: false, fault.CodeWitness: false, fault.CodeTenantQuota: false,
 	} {
 		cause := fault.New(code, "failed")
-		err := new(proofsSubmitCmd).withAdvice(cause)
+		err := new(ProofsSubmitCmd).withAdvice(cause)
 		if strings.Contains(err.Error(), "may have accepted") != mayExist || strings.Contains(err.Error(), "--retry") != (code == fault.CodeNoDevice) {
 			t.Errorf("wrong advice: %v", err)
 		}
@@ -33,7 +33,7 @@ func TestFailedSubmissionSaysWhetherTheJobMayExist(t *testing.T) {
 func TestSubmitSaysIfTheCircuitHasAnotherName(t *testing.T) {
 	for registered, noted := range map[string]bool{"first": true, "second": false, "": false} {
 		var out strings.Builder
-		(&proofsSubmitCmd{label: "second"}).noteCircuitName(&out, &rppv1.Job{CircuitName: registered})
+		(&ProofsSubmitCmd{label: "second"}).noteCircuitName(&out, &rppv1.Job{CircuitName: registered})
 		if (out.Len() > 0) != noted {
 			t.Errorf("registered as %q: the note is %q", registered, &out)
 		}

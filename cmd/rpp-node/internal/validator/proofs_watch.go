@@ -160,8 +160,8 @@ type proofsWatchCmd struct {
 
 func (c *proofsWatchCmd) Help() string {
 	return "The command exits when the job ends. The exit code is 0 if the proof is released; otherwise it depends on" +
-		" the job's error code. The progress of a running job goes to standard error. With --json, each change is printed as one line.\n\nExample:\n  rpp-node validator" +
-		" proofs watch 9f2c41d7 --max-wait 10m --as me"
+		" the job's error code. The progress of a running job goes to standard error. With --json, each change is printed as one line.\n\nExample:\n" +
+		"  rpp-node jobs watch 9f2c41d7 --max-wait 10m --as me"
 }
 
 func (c *proofsWatchCmd) Run(e *cli.Env) error {

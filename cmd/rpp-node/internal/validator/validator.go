@@ -18,21 +18,17 @@ import (
 
 // Cmd is what a validator does with a cluster.
 type Cmd struct {
-	Proofs       proofsCmd       `cmd:"" help:"Submit proving jobs, follow them and download their proofs."`
+	Proofs       proofsCmd       `cmd:"" help:"Have the cluster aggregate or verify proofs, or preload keys."`
 	Aggregations aggregationsCmd `cmd:"" help:"Follow, list, cancel and download aggregations, which turn many proofs into one proof."`
 	Histories    historiesCmd    `cmd:"" help:"List, download and remove histories, which are named aggregates that grow."`
-	Circuits     circuitsCmd     `cmd:"" help:"Register, list and remove your own circuits in the cluster."`
 	VRF          vrfCmd          `cmd:"" name:"vrf" help:"Manage a validator's VRF and voting keys, and sign votes."`
 	Health       healthCmd       `cmd:"" help:"Check the health of a node or of the cluster. Exit codes: 0 healthy, 20 degraded, 21 unhealthy."`
 }
 
-// SubmitCmd is 'rpp-node submit', the short form of 'rpp-node validator proofs submit'.
-type SubmitCmd = proofsSubmitCmd
-
-// JobsCmd is 'rpp-node jobs', the short form of the commands of 'rpp-node validator proofs' that manage jobs.
+// JobsCmd is 'rpp-node jobs', the group of commands that manage jobs.
 type JobsCmd struct {
 	List   proofsListCmd   `cmd:"" default:"withargs" help:"List jobs, newest first."`
-	Show   proofsGetCmd    `cmd:"" long:"validator proofs get" help:"Show the state and details of a job."`
+	Show   proofsGetCmd    `cmd:"" help:"Show the state and details of a job."`
 	Watch  proofsWatchCmd  `cmd:"" help:"Print each change of a job's state until the job ends."`
 	Fetch  proofsFetchCmd  `cmd:"" help:"Download the released proof of a job."`
 	Cancel proofsCancelCmd `cmd:"" help:"Cancel your request for a proof."`

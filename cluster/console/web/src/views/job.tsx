@@ -47,7 +47,7 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
       <div class="row wide">
         {proved && !weakness && <Download {...saved} primary label={node ? "Download aggregate" : "Verify and download proof"} name="Console/Proof" file={file} />}
         {unfinished(job.state) && (
-          <Act live={live} label="Cancel job" name="Job/Cancel" request={{ id }} command={["validator", "proofs", "cancel", text]}
+          <Act live={live} label="Cancel job" name="Job/Cancel" request={{ id }} command={["jobs", "cancel", text]}
             effect={`${live.viewer.tenant ? withdrawal : cancellation} An aggregation fails if one of its jobs is cancelled.`} />
         )}
       </div>

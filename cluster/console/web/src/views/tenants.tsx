@@ -50,13 +50,13 @@ function Actions({ live, of: { name: tenant, suspended } }: { live: Live; of: Te
     <div class="row wide">
       {!suspended && may(live, "Tenant/Suspend") && <Field label="Reason for a suspension" value={typed} set={setTyped} />}
       {suspended ? (
-        <Act live={live} label="Resume" name="Tenant/Suspend" request={{ tenant, resume: true }} command={["cluster", "tenants", "resume", tenant]} operand={tenant}
+        <Act live={live} label="Resume" name="Tenant/Suspend" request={{ tenant, resume: true }} command={["tenants", "resume", tenant]} operand={tenant}
           effect={`The cluster will accept new work from ${tenant} again. If dual control is on, this action needs approval.`} />
       ) : (
-        <Act live={live} label="Suspend" disabled={!reason} name="Tenant/Suspend" request={{ tenant, reason }} command={["cluster", "tenants", "suspend", tenant, `--reason=${reason}`]} operand={tenant}
+        <Act live={live} label="Suspend" disabled={!reason} name="Tenant/Suspend" request={{ tenant, reason }} command={["tenants", "suspend", tenant, `--reason=${reason}`]} operand={tenant}
           effect={`The cluster will refuse new jobs, aggregations and circuits of ${tenant}, and give your reason in each refusal. Accepted jobs continue.`} />
       )}
-      <Act live={live} label="Cancel all jobs" title={`Cancel all jobs of ${tenant}`} destroys={tenant} name="Tenant/CancelJobs" request={{ tenant }} command={["cluster", "tenants", "cancel", tenant]} operand={tenant}
+      <Act live={live} label="Cancel all jobs" title={`Cancel all jobs of ${tenant}`} destroys={tenant} name="Tenant/CancelJobs" request={{ tenant }} command={["tenants", "cancel", tenant]} operand={tenant}
         effect={`This cancels all unfinished jobs and aggregations of ${tenant}. A job that another tenant has also requested continues for that tenant.`}
         said={({ cancelled }) => `Jobs cancelled: ${cancelled}.`} />
     </div>
@@ -105,7 +105,7 @@ function AllTenants({ live }: { live: Live }) {
         <Trouble problem={problem} />
         {table}
         <Pages first={first} count={found?.length ?? 0} set={setFirst} />
-        <p class="quiet">A tenant's page has its users and actions. <code>rpp-node cluster tenants set</code> changes weights and limits.</p>
+        <p class="quiet">A tenant's page has its users and actions. <code>rpp-node tenants set</code> changes weights and limits.</p>
       </Card>
       <Usage tenant="" nowMs={live.status.nowMs} />
       {users}

@@ -107,7 +107,7 @@ function UsageAt({ tenant, nowMs }: { tenant: string; nowMs: number }) {
           </figcaption>
         </figure>
         <Figures {...report} />
-        <p class="quiet">{quantity.note} Times are in UTC, and the current {per} is incomplete. <code>rpp-node cluster tenants usage</code> gives exact figures and longer periods.</p>
+        <p class="quiet">{quantity.note} Times are in UTC, and the current {per} is incomplete. <code>rpp-node tenants usage</code> gives exact figures and longer periods.</p>
       </>
     );
   }, [answer, problem, shown]);
