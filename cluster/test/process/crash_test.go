@@ -136,13 +136,14 @@ func (g *crashGate) writeCircuit() {
 		g.must(os.WriteFile(filepath.Join(g.inputs, name), b, 0o600))
 	}
 
-	// This is a request of version 2 in docs/formats/pipe.md.
+	// This is a request of version 12 in docs/formats/pipe.md.
 	const requestFrame, proveAction, threads, seedBytes = 1, 0, 1, 32
 	le := binary.LittleEndian
 	body := le.AppendUint32(le.AppendUint32(nil, proveAction), threads)
 	for _, b := range [][]byte{definition.EncodeBody(s), statement, bytes.Repeat([]byte{7}, seedBytes)} {
 		body = append(le.AppendUint32(body, uint32(len(b))), b...)
 	}
+	body = append(body, make([]byte, 4+4+16+4+8+4)...) // the fields after the seed are empty or zero
 	g.request = append(le.AppendUint64(le.AppendUint32(nil, requestFrame), uint64(len(body))), body...)
 }
 
@@ -212,7 +213,7 @@ func (g *crashGate) varyMoment() { time.Sleep(100 * time.Microsecond << g.random
 
 // crashEngine calls an engine as the Rust crate does, but keeps all of its standard error.
 func (g *crashGate) crashEngine(signal syscall.Signal) {
-	const version, greetingBytes = 2, 9
+	const version, greetingBytes = 12, 9
 	control, itsControl := g.socketPair()
 	call, itsCall := g.socketPair()
 	cmd := exec.Command(program(g.t), "pipe")

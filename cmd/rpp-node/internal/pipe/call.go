@@ -166,9 +166,9 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	return prove(nil, client.Err)
 }
 
-// notify sends the user a message, unless it is empty or the client's protocol has no notices.
+// notify sends the user a message, unless it is empty.
 func (c *call) notify(notice string) {
-	if notice != "" && c.version >= version2 {
+	if notice != "" {
 		_ = writeFrame(c.socket, frameNotice, []byte(notice)) // watchClient notices a client that has gone
 	}
 }
@@ -231,7 +231,7 @@ func (c *call) openTraces() (file definition.TraceFile, unmap func(), err error)
 
 // returnTraces lets the client reuse the shared memory, if the engine keeps its own buffers too.
 func (c *call) returnTraces() {
-	if c.version >= version8 && host.MapsSharedTraces && c.LimitBytes == 0 && !c.hasHidden.Load() && c.budget.plentiful() && memory.Unshare() {
+	if host.MapsSharedTraces && c.LimitBytes == 0 && !c.hasHidden.Load() && c.budget.plentiful() && memory.Unshare() {
 		_ = writeFrame(c.socket, frameReturned, nil) // it fails only if the client has gone
 	}
 }

@@ -37,9 +37,7 @@ func startCluster(t *testing.T, bin string) string {
 
 // submit has the cluster accept a job with a limit on its workers, and returns the job's ID.
 func (c *client) submit(j *job, maxWorkers uint32) string {
-	request := appendString(appendString(j.request(actionSubmit), ""), "") // no seed and no job
-	request = append(request, make([]byte, 4+8+4)...)                      // no deferral, deadline or priority
-	socket := c.open(j, binary.LittleEndian.AppendUint32(request, maxWorkers))
+	socket := c.open(j, j.requestWith(fields{action: actionSubmit, maxWorkers: maxWorkers}))
 	defer socket.Close()
 	for {
 		var header [headerBytes]byte
@@ -71,7 +69,6 @@ func TestJobHasTheLowerLimitOnWorkers(t *testing.T) {
 		cmd := exec.Command(bin, "pipe", "--as", identity)
 		cmd.Env = append(os.Environ(), "RPP_MAX_WORKERS="+c.variable)
 		engine := startProcess(t, cmd)
-		engine.version = version5
 		id := engine.submit(newJob(6, 3, uint64(i)), c.request)
 		out := must(exec.Command(bin, "validator", "proofs", "get", id, "--json", "--as", identity).Output())
 		if !regexp.MustCompile(fmt.Sprintf(`"max_workers": %d\b`, c.want)).Match(out) {

@@ -3,7 +3,6 @@ package pipe
 import (
 	"bytes"
 	"encoding/binary"
-	"hash/crc32"
 	"slices"
 	"strings"
 	"sync"
@@ -27,11 +26,12 @@ func (a *answer) addPiece(frame []byte) {
 	a.pieceBytes += copy(a.parts[part][offset:], data)
 }
 
-// withoutCommitment returns a request of version 9 whose body lacks the commitment.
-func withoutCommitment(j *job, action uint32) []byte {
+// withoutCommitment returns a copy of a job whose body lacks the commitment.
+func withoutCommitment(j *job) *job {
 	bare, s := *j, *j.sys
-	s.PrepCap, bare.sys = nil, &s
-	return binary.LittleEndian.AppendUint64(requestOfVersion6(&bare, action, ""), uint64(crc32.ChecksumIEEE(j.values)))
+	s.PrepCap = nil
+	bare.sys = &s
+	return &bare
 }
 
 // wantedParts hashes the tree over a job's only matrix level by level.
@@ -85,9 +85,8 @@ func TestSetUpSendsTheCommitmentAndKeepsTheKey(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			engine, j := startWith(t, c.limit, 0), c.job
-			engine.version = version9
-			checkParts(t, engine.call(j, withoutCommitment(j, actionCommit)), wantedParts(j))
-			if engine.proveWith(j, requestOfVersion9(j)).neededValues {
+			checkParts(t, engine.call(j, withoutCommitment(j).request(actionCommit)), wantedParts(j))
+			if engine.prove(j).neededValues {
 				t.Error("the proof needed the values again")
 			}
 			engine.server.budget.mu.Lock()
@@ -168,7 +167,6 @@ func wantedLightParts(j *job) [][]byte {
 
 func TestLightSetUpSendsTheCommitmentAndKeepsNoKey(t *testing.T) {
 	c := start(t)
-	c.version = version11
 	for name, j := range map[string]*job{
 		"one row":       newJob(0, 3, 0),
 		"several turns": newJobWithKey(10, 3, 900, 0, 1, system.Hiding{}),
@@ -177,12 +175,12 @@ func TestLightSetUpSendsTheCommitmentAndKeepsNoKey(t *testing.T) {
 		"wide salted":   withSalts(7, 70, 2),
 	} {
 		t.Run(name, func(t *testing.T) {
-			checkParts(t, c.call(withAudit(j), withoutCommitment(j, actionCommitLightly)), wantedLightParts(j))
+			checkParts(t, c.call(withAudit(j), withoutCommitment(j).request(actionCommitLightly)), wantedLightParts(j))
 		})
 	}
 	t.Run("a narrow table on many threads", func(t *testing.T) {
 		j := withSalts(10, 3, 1)
-		request := withoutCommitment(j, actionCommitLightly)
+		request := withoutCommitment(j).request(actionCommitLightly)
 		binary.LittleEndian.PutUint32(request[4:], 16)
 		checkParts(t, c.call(withAudit(j), request), wantedLightParts(j))
 	})
@@ -196,7 +194,6 @@ func TestLightSetUpSendsTheCommitmentAndKeepsNoKey(t *testing.T) {
 
 func TestLightSetUpRefusesInvalidAnswers(t *testing.T) {
 	c := start(t)
-	c.version = version11
 	numbers := func(n ...uint64) []byte { return must(binary.Append(nil, binary.LittleEndian, n)) }
 	// The first question for a sample is about the leaves 8 to 15.
 	for name, wrong := range map[string]struct {
@@ -221,7 +218,7 @@ func TestLightSetUpRefusesInvalidAnswers(t *testing.T) {
 				}
 				return right(question, contents)
 			}
-			if a := c.call(j, withoutCommitment(j, actionCommitLightly)); a.last != frameError || !bytes.Contains(a.payload, []byte(wrong.cause)) {
+			if a := c.call(j, withoutCommitment(j).request(actionCommitLightly)); a.last != frameError || !bytes.Contains(a.payload, []byte(wrong.cause)) {
 				t.Errorf("the call ends with frame %d: %q", a.last, a.payload)
 			}
 		})
@@ -234,26 +231,21 @@ func TestLightSetUpNeedsTheMemoryOfOneCoset(t *testing.T) {
 	j := newJobWithKey(12, 3, 32, 0, 6, system.Hiding{}) // the LDE has 32 MiB
 	for limit, want := range map[int64]frameType{24 << 20: frameProof, baseBytes + 1<<20: frameError} {
 		c := startWith(t, limit, 0)
-		c.version = version11
-		if a := c.call(withAudit(j), withoutCommitment(j, actionCommitLightly)); a.last != want || a.neededValues != (want == frameProof) {
+		if a := c.call(withAudit(j), withoutCommitment(j).request(actionCommitLightly)); a.last != want || a.neededValues != (want == frameProof) {
 			t.Errorf("with a limit of %d MiB, the call ends with frame %d: %q", limit>>20, a.last, a.payload)
 		}
-	}
-	if _, err := decodeRequest(withoutCommitment(j, actionCommitLightly), version10); err == nil {
-		t.Error("version 10 has the action")
 	}
 }
 
 func TestRepeatedSetUpsLeaveOneKey(t *testing.T) {
 	c, j := start(t), newJob(6, 3, 0)
-	c.version = version9
 	want := wantedParts(j)
 	var calls sync.WaitGroup
 	for range 4 {
-		calls.Go(func() { checkParts(t, c.call(j, withoutCommitment(j, actionCommit)), want) })
+		calls.Go(func() { checkParts(t, c.call(j, withoutCommitment(j).request(actionCommit)), want) })
 	}
 	calls.Wait()
-	if c.proveWith(j, requestOfVersion9(j)).neededValues {
+	if c.prove(j).neededValues {
 		t.Error("the proof needed the values again")
 	}
 	c.awaitStates()
@@ -267,37 +259,33 @@ func TestRepeatedSetUpsLeaveOneKey(t *testing.T) {
 func TestSetUpIsRefused(t *testing.T) {
 	plain, large := newJob(4, 3, 0), newJobWithKey(16, 3, 32, 0, 3, system.Hiding{})
 	hiding := newJobWith(6, 3, 0, 2, system.Hiding{RandomCodewords: 4})
-	committed := binary.LittleEndian.AppendUint64(requestOfVersion6(plain, actionCommit, ""), uint64(crc32.ChecksumIEEE(plain.values)))
 	c := startWith(t, 64<<20, 0)
-	c.version = version9
-	c.proveWith(plain, requestOfVersion9(plain))
+	c.prove(plain)
 	for name, r := range map[string]struct {
 		job     *job
 		request []byte
 		words   string
 	}{
-		"a cached definition":          {plain, committed, "lacks their commitment"},
-		"hiding":                       {hiding, withoutCommitment(hiding, actionCommit), "does not hide"},
-		"too large":                    {large, withoutCommitment(large, actionCommit), definition.ErrTooLarge.Error()},
-		"a proof without a commitment": {plain, withoutCommitment(plain, actionProve), "lacks its preprocessed commitment"},
+		"a cached definition":          {plain, plain.request(actionCommit), "lacks their commitment"},
+		"hiding":                       {hiding, withoutCommitment(hiding).request(actionCommit), "does not hide"},
+		"too large":                    {large, withoutCommitment(large).request(actionCommit), definition.ErrTooLarge.Error()},
+		"a proof without a commitment": {plain, withoutCommitment(plain).request(actionProve), "lacks its preprocessed commitment"},
 	} {
 		if a := c.call(r.job, r.request); a.last != frameError || a.neededValues || !strings.Contains(string(a.payload), r.words) {
 			t.Errorf("%s: frame %d, %q", name, a.last, a.payload)
 		}
 	}
-	if _, err := decodeRequest(requestOfVersion6(plain, actionCommit, ""), version8); err == nil {
-		t.Error("version 8 has the action")
-	}
 }
 
 func TestLightSetUpRefusesALeakBeforeItTakesTheValues(t *testing.T) {
 	c := serveWith(t, &Server{AcceptWeaknesses: []string{}, Available: func() int64 { return 0 }})
-	c.version = version12
 	j := newJobWith(6, 3, 0, 2, system.Hiding{RandomCodewords: 4})
-	request := withoutCommitment(j, actionCommitLightly)
-	a := c.call(withAudit(j), appendString(slices.Clone(request), "short-table"))
+	accepting := func(names string) []byte {
+		return withoutCommitment(j).requestWith(fields{action: actionCommitLightly, accept: names})
+	}
+	a := c.call(withAudit(j), accepting("short-table"))
 	if a.last != frameError || class(a.payload[0]) != classWeakness || !bytes.HasSuffix(a.payload, appendString(nil, "short-salt")) || a.neededValues {
 		t.Errorf("frame %d, %q", a.last, a.payload)
 	}
-	checkParts(t, c.call(withAudit(j), appendString(request, "short-table,short-salt")), wantedLightParts(j))
+	checkParts(t, c.call(withAudit(j), accepting("short-table,short-salt")), wantedLightParts(j))
 }

@@ -35,9 +35,9 @@ func receiveCall(control *net.UnixConn) (version byte, fds []int, err error) {
 		return 0, nil, err
 	case n == 0:
 		return 0, nil, io.EOF
-	case spoken[0] < version1 || spoken[0] > version12:
+	case spoken[0] < lowestVersion || spoken[0] > highestVersion:
 		return 0, nil, fmt.Errorf("a call has version %d, but a version from %d to %d is required; use matching releases of rpp-p3 and rpp-node",
-			spoken[0], version1, version12)
+			spoken[0], lowestVersion, highestVersion)
 	}
 	if messages, err := unix.ParseSocketControlMessage(rights[:rightsLen]); err == nil && len(messages) == 1 {
 		fds, _ = unix.ParseUnixRights(&messages[0]) // accept refuses a call without descriptors

@@ -2,7 +2,6 @@ package pipe
 
 import (
 	"bytes"
-	"encoding/binary"
 	"io"
 	"sync/atomic"
 	"testing"
@@ -10,15 +9,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// requestOfVersion4 returns a request without a job's ID.
-func requestOfVersion4(j *job, action, deferred uint32) []byte {
-	return binary.LittleEndian.AppendUint32(appendString(withSeed(j.request(action), seedA), ""), deferred)
-}
-
 func TestHeartbeatsContinueWhileACallWaits(t *testing.T) {
 	c, j := start(t), newJob(4, 3, 0)
-	c.version = version4
-	waiting := c.open(j, requestOfVersion4(j, actionProve, 0)) // it never gets its preprocessed values
+	waiting := c.open(j, j.request(actionProve)) // it never gets its preprocessed values
 	defer waiting.Close()
 	beats := make([]byte, 2)
 	if must(io.ReadFull(c.control, beats)); string(beats) != "\x00\x00" {
@@ -26,20 +19,9 @@ func TestHeartbeatsContinueWhileACallWaits(t *testing.T) {
 	}
 }
 
-func TestEarlierVersionsGetNoHeartbeats(t *testing.T) {
-	c, j := start(t), newJob(4, 3, 0)
-	c.version = version3
-	c.proveWith(j, appendString(proveRequest(j), ""))
-	must(0, c.control.CloseWrite())
-	if rest := must(io.ReadAll(c.control)); len(rest) != 0 {
-		t.Errorf("the greeting is followed by %q", rest)
-	}
-}
-
 func TestEngineWithoutIdentitySubmitsNothing(t *testing.T) {
 	c, j := start(t), newJob(4, 3, 0)
-	c.version = version4
-	if a := c.call(j, requestOfVersion4(j, actionSubmit, 0)); a.last != frameError || class(a.payload[0]) != classInvalid {
+	if a := c.call(j, j.request(actionSubmit)); a.last != frameError || class(a.payload[0]) != classInvalid {
 		t.Errorf("frame %d, %q", a.last, a.payload)
 	}
 }
@@ -57,11 +39,11 @@ func TestOrphanedEngineEnds(t *testing.T) {
 // Linux drops the descriptors that exceed a process's limit of open files.
 func TestCallWithMissingDescriptorsFailsAlone(t *testing.T) {
 	c := start(t)
-	must(c.control.Write([]byte{version1}))
+	must(c.control.Write([]byte{highestVersion}))
 	socket, theirs := socketPair()
 	defer socket.Close()
 	defer theirs.Close()
-	if _, _, err := c.control.WriteMsgUnix([]byte{version1}, unix.UnixRights(int(theirs.Fd())), nil); err != nil {
+	if _, _, err := c.control.WriteMsgUnix([]byte{highestVersion}, unix.UnixRights(int(theirs.Fd())), nil); err != nil {
 		t.Fatal(err)
 	}
 	must(readHeader(socket, frameError, maxMessageBytes))

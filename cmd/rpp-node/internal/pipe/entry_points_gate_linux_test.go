@@ -49,8 +49,8 @@ func TestEntryPointsMemoryGate(t *testing.T) {
 	check("command", peakOfCommand(t, bin, dir, j))
 
 	e := startLimited(t, bin, limit)
-	e.proveWith(j, requestOfVersion4(j, actionProve, 1))
-	e.proveWith(j, requestOfVersion4(j, actionProve, 1))
+	e.proveWith(j, j.requestWith(fields{deferred: 1, seed: seedA}))
+	e.proveWith(j, j.requestWith(fields{deferred: 1, seed: seedA}))
 	check("engine", e.status("VmHWM"))
 
 	program := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")

@@ -79,7 +79,7 @@ func encodeFailure(err error, code string, version byte) []byte {
 	if e, ok := errors.AsType[*weakness.Error](err); ok {
 		name, message = e.Name, e.Description()
 		class, remedy = classWeakness, sentence(e.Advice("RPP_ACCEPT_WEAKNESS="+string(name)))
-		if version < version12 {
+		if version < weaknessVersion {
 			class = classUnsupported
 		}
 	}
@@ -97,7 +97,8 @@ func encodeFailure(err error, code string, version byte) []byte {
 	for _, n := range place {
 		b = binary.LittleEndian.AppendUint32(b, uint32(n))
 	}
-	if b = appendString(b, bus); version >= version12 {
+	b = appendString(b, bus)
+	if version >= weaknessVersion {
 		b = appendString(b, string(name))
 	}
 	return b

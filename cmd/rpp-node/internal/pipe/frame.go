@@ -41,9 +41,10 @@ const (
 )
 
 const (
-	headerBytes = 12
-	seedBytes   = 32
-	jobBytes    = 32
+	headerBytes  = 12
+	seedBytes    = 32
+	jobBytes     = 32
+	urgencyBytes = 16
 	// maxRequestBytes bounds a request: its numbers, the seed, the job's ID, the definition's body, the statement, a proof and the
 	// accepted weaknesses.
 	maxRequestBytes = 56 + maxNamesBytes + seedBytes + jobBytes + definition.MaxBodyBytes + definition.MaxStatementBytes + definition.MaxProofBytes
@@ -175,62 +176,46 @@ func decodeRequest(b []byte, version byte) (*request, error) {
 	b = b[8:]
 	var seed []byte
 	var ok bool
-	parts := []*[]byte{&q.body, &q.statement}
-	if version >= version2 {
-		parts = append(parts, &seed)
-	}
-	lastAction := uint32(actionCheck)
-	if version >= version3 {
-		parts, lastAction = append(parts, &q.job), actionCollect
-	}
-	for _, part := range parts {
+	for _, part := range []*[]byte{&q.body, &q.statement, &seed, &q.job} {
 		if *part, b, ok = cutBytes(b); !ok {
 			return nil, malformed
 		}
 	}
-	if version >= version4 {
-		if len(b) < 4 || binary.LittleEndian.Uint32(b) > 1 || b[0] == 1 && q.action > actionCheck {
-			return nil, malformed
-		}
-		q.deferred, b = b[0] == 1, b[4:]
+	if len(b) < 4+urgencyBytes {
+		return nil, malformed
 	}
-	if version >= version5 {
-		if len(b) < 16 {
-			return nil, malformed
-		}
-		if ms := binary.LittleEndian.Uint64(b); ms != 0 {
-			q.urgency.Deadline = time.Now().Add(time.Duration(min(ms, uint64(api.DeadlineMax.Milliseconds()))) * time.Millisecond)
-		}
-		q.urgency.Priority, q.urgency.MaxWorkers, b = int32(binary.LittleEndian.Uint32(b[8:])), binary.LittleEndian.Uint32(b[12:]), b[16:]
+	deferred := binary.LittleEndian.Uint32(b)
+	if deferred > 1 || deferred == 1 && q.action > actionCheck {
+		return nil, malformed
 	}
-	if version >= version6 {
-		if q.proof, b, ok = cutBytes(b); !ok {
-			return nil, malformed
-		}
-		lastAction = actionConvert
+	q.deferred = deferred == 1
+	q.urgency = decodeUrgency(b[4:])
+	if q.proof, b, ok = cutBytes(b[4+urgencyBytes:]); !ok || len(b) < 8 {
+		return nil, malformed
 	}
-	if version >= version9 {
-		if len(b) < 8 {
-			return nil, malformed
-		}
-		q.valuesChecksum, b = binary.LittleEndian.Uint64(b), b[8:]
-		lastAction = actionCommit
-	}
-	if version >= version11 {
-		lastAction = actionSubmitRegistered
-	}
-	if version >= version12 {
+	q.valuesChecksum = binary.LittleEndian.Uint64(b)
+	b = b[8:]
+	if version >= weaknessVersion {
 		var names []byte
 		if names, b, ok = cutBytes(b); !ok || len(names) > maxNamesBytes {
 			return nil, malformed
 		}
 		q.acceptWeaknesses = strings.Split(string(names), ",")
 	}
-	if len(b) > 0 || q.action > lastAction || q.action == actionCollect && len(q.job) != jobBytes || len(seed) != 0 && len(seed) != seedBytes {
+	if len(b) > 0 || q.action > actionSubmitRegistered || q.action == actionCollect && len(q.job) != jobBytes || len(seed) != 0 && len(seed) != seedBytes {
 		return nil, malformed
 	}
 	if len(seed) != 0 {
 		q.seed = (*[seedBytes]byte)(seed)
 	}
 	return q, nil
+}
+
+// decodeUrgency reads the first urgencyBytes of b.
+func decodeUrgency(b []byte) caller.Urgency {
+	u := caller.Urgency{Priority: int32(binary.LittleEndian.Uint32(b[8:])), MaxWorkers: binary.LittleEndian.Uint32(b[12:])}
+	if ms := binary.LittleEndian.Uint64(b); ms != 0 {
+		u.Deadline = time.Now().Add(time.Duration(min(ms, uint64(api.DeadlineMax.Milliseconds()))) * time.Millisecond)
+	}
+	return u
 }

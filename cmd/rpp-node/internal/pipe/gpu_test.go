@@ -3,6 +3,7 @@ package pipe
 import (
 	"context"
 	"errors"
+	"net"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -67,12 +68,11 @@ func (c *fakeGPU) Lost() error          { return nil }
 func (c *fakeGPU) Halt(context.Context) {}
 
 func startOnGPU(t *testing.T, g *GPU) *client {
-	c := serveWith(t, &Server{GPU: g, Available: func() int64 { return 0 }})
-	c.version = version2
-	return c
+	return serveWith(t, &Server{GPU: g, Available: func() int64 { return 0 }})
 }
 
-func proveRequest(j *job) []byte { return withSeed(j.request(actionProve), "") }
+// callOnGPU returns a call whose client has gone, so that its notices are lost.
+func callOnGPU(g *GPU) *call { return &call{Server: &Server{GPU: g}, socket: new(net.UnixConn)} }
 
 func TestCallsTakeTurnsOnTheGPU(t *testing.T) {
 	dev := &fakeGPU{t: t}
@@ -84,7 +84,7 @@ func TestCallsTakeTurnsOnTheGPU(t *testing.T) {
 	var calls sync.WaitGroup
 	for range 3 {
 		calls.Go(func() {
-			if a := c.proveWith(j, proveRequest(j)); len(a.notices) > 0 {
+			if a := c.prove(j); len(a.notices) > 0 {
 				t.Errorf("notices: %q", a.notices)
 			}
 		})
@@ -107,16 +107,16 @@ func wantNotice(t *testing.T, a answer, words string) {
 
 func TestEngineWithoutItsGPUProvesOnTheCPU(t *testing.T) {
 	c, j := startOnGPU(t, NewGPU(func() (GPUDevice, error) { return nil, gpu.ErrAbsent })), newJob(4, 3, 0)
-	wantNotice(t, c.proveWith(j, proveRequest(j)), gpu.ErrAbsent.Error())
+	wantNotice(t, c.prove(j), gpu.ErrAbsent.Error())
 }
 
 func TestWrongGPUIsNotUsedAgain(t *testing.T) {
 	dev := &fakeGPU{t: t, lies: true}
 	c, j := startOnGPU(t, NewGPU(dev.open)), newJob(12, 3, 0)
-	if a := c.call(j, proveRequest(j)); a.last != frameError || !strings.Contains(string(a.payload), shard.ErrWrong.Error()) {
+	if a := c.call(j, j.request(actionProve)); a.last != frameError || !strings.Contains(string(a.payload), shard.ErrWrong.Error()) {
 		t.Errorf("frame %d, %.200q", a.last, a.payload)
 	}
-	if wantNotice(t, c.proveWith(j, proveRequest(j)), shard.ErrWrong.Error()); dev.jobs.Load() != 1 {
+	if wantNotice(t, c.prove(j), shard.ErrWrong.Error()); dev.jobs.Load() != 1 {
 		t.Errorf("the GPU has had %d jobs", dev.jobs.Load())
 	}
 }
@@ -126,7 +126,7 @@ func TestWaitingCallsAvoidAWrongGPU(t *testing.T) {
 	c, j := startOnGPU(t, NewGPU(dev.open)), newJob(12, 3, 0)
 	var calls sync.WaitGroup
 	for range 3 {
-		calls.Go(func() { c.call(j, proveRequest(j)) })
+		calls.Go(func() { c.call(j, j.request(actionProve)) })
 	}
 	if calls.Wait(); dev.jobs.Load() != 1 {
 		t.Errorf("the GPU has had %d jobs", dev.jobs.Load())
@@ -146,10 +146,10 @@ func TestCloseGivesUpOnAHungGPU(t *testing.T) {
 
 func TestCallsUseTheCPUUntilASlowGPUIsOpen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &call{Server: &Server{GPU: NewGPU(func() (GPUDevice, error) {
+		c := callOnGPU(NewGPU(func() (GPUDevice, error) {
 			time.Sleep(time.Hour)
 			return &fakeGPU{}, nil
-		})}}
+		}))
 		began := time.Now()
 		for range 2 {
 			if dev := c.acquireGPU(t.Context()); dev != nil || time.Since(began) != gpuOpenTimeout {
@@ -175,7 +175,7 @@ func TestOnlyAHungProofGivesTheGPUUp(t *testing.T) {
 		"cancelled and hung": {time.Minute, time.Second, 0, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			c := &call{Server: &Server{GPU: NewGPU(new(fakeGPU).open)}}
+			c := callOnGPU(NewGPU(new(fakeGPU).open))
 			client, cancel := context.WithTimeout(t.Context(), test.clientStays)
 			defer cancel()
 			must(c.onGPU(client, test.bytes, func(_ shard.Accelerator, beforeStep func() error) ([]byte, error) {

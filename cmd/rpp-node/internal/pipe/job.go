@@ -103,12 +103,6 @@ func (c *call) circuit(q *request) (*caller.Circuit, error) {
 		if size != q.valuesBytes(s) {
 			return nil, fmt.Errorf("%w: there are %d bytes of preprocessed values, but the tables need %d", errProtocol, size, s.ValuesBytes())
 		}
-		if c.version < version9 { // Such a crate has not compared the values with their commitment.
-			if err := s.ReadValues(c.socket, size); err != nil {
-				return nil, err
-			}
-			return caller.CircuitOf(s)
-		}
 		values := make([]byte, size)
 		if _, err := io.ReadFull(c.socket, values); err != nil {
 			return nil, fmt.Errorf("%w: the preprocessed values end early: %v", errProtocol, err)

@@ -29,13 +29,16 @@ func (c *client) awaitStates(states ...claimState) {
 	})
 }
 
-// awaitFrame skips the frames of a call up to a frame of the given type.
+// awaitFrame skips the frames of a call up to a frame of the given type. It declines a request for nodes.
 func awaitFrame(socket *net.UnixConn, want frameType) {
 	for got := frameType(0); got != want; {
 		var header [headerBytes]byte
 		must(io.ReadFull(socket, header[:]))
 		must(io.CopyN(io.Discard, socket, int64(binary.LittleEndian.Uint64(header[4:]))))
 		got = frameType(binary.LittleEndian.Uint32(header[:]))
+		if got == frameNeedNodes {
+			must(0, writeFrame(socket, frameNodes, nil))
+		}
 	}
 }
 
@@ -111,5 +114,19 @@ func TestCompactKey(t *testing.T) {
 	j.trace.Row(12345)[0] = 0
 	if a := tight.call(j, j.request(actionCheck)); !strings.Contains(string(a.payload), "row 12345") {
 		t.Errorf("checking a broken trace: frame %d, %.200q", a.last, a.payload)
+	}
+}
+
+func TestChangedValuesAreRefusedWithAndWithoutAKey(t *testing.T) {
+	c, right, changed := start(t), newJob(4, 3, 0), newJob(4, 3, 0)
+	changed.values[0] ^= 1
+	for round := range 2 {
+		a := c.call(changed, changed.request(actionProve))
+		if a.last != frameError || !strings.Contains(string(a.payload), "do not match the preprocessed commitment") {
+			t.Fatalf("round %d: the changed values got frame %d", round, a.last)
+		}
+		if a := c.prove(right); a.neededValues != (round == 0) {
+			t.Errorf("round %d: the engine asked for the right values: %v", round, a.neededValues)
+		}
 	}
 }

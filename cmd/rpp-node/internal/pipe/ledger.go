@@ -58,7 +58,7 @@ type ledger struct {
 // keyID identifies a proving key, or the circuit that is submitted to a cluster.
 type keyID struct {
 	digest     [32]byte // of the definition's body
-	values     uint64   // the checksum of the preprocessed values, or 0 before version 9
+	values     uint64   // the checksum of the preprocessed values
 	forCluster bool
 	bodyOnly   bool           // the circuit lacks its values, so it serves only while the cluster has them
 	lean       driver.KeyKind // 0 for the usual kind of key, which a call cannot know before it has the circuit

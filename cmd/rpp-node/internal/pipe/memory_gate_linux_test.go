@@ -77,7 +77,7 @@ func startProcess(t *testing.T, cmd *exec.Cmd) *engineProcess {
 		must(0, cmd.Wait())
 	})
 	must(io.ReadFull(control, make([]byte, 9)))
-	e := &engineProcess{client: client{t: t, control: control, version: version4}, pid: cmd.Process.Pid}
+	e := &engineProcess{client: client{t: t, control: control, version: highestVersion}, pid: cmd.Process.Pid}
 	e.newMemory = func() *os.File {
 		shared := os.NewFile(uintptr(must(unix.MemfdCreate("traces", unix.MFD_CLOEXEC))), "traces")
 		e.memories.Store(shared, nil)
@@ -154,7 +154,7 @@ func (e *engineProcess) proveSixteen(jobs []*job) (keys int32, peak int64) {
 	for i := range 16 {
 		go func() {
 			defer ended.Add(1)
-			if j := jobs[i%len(jobs)]; e.proveWith(j, requestOfVersion4(j, actionProve, 1)).neededValues {
+			if j := jobs[i%len(jobs)]; e.proveWith(j, j.requestWith(fields{deferred: 1, seed: seedA})).neededValues {
 				asked.Add(1)
 			}
 		}()

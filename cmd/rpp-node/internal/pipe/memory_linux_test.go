@@ -74,8 +74,7 @@ func TestKeptBuffersHoldNothingOfAHidingProof(t *testing.T) {
 	}
 	j := newJobWith(14, 60, 0, 3, system.Hiding{RandomCodewords: 4})
 	c := startUntimed(t, 4096*mib)
-	c.version = version2
-	_, left := c.leftBy(j, withSeed(j.request(actionProve), seedA))
+	_, left := c.leftBy(j, j.requestWith(fields{seed: seedA}))
 	extension := memory.Get(64 << 18)
 	if now, _ := memory.Mapped(); now != left || slices.Max(extension) != 0 {
 		t.Errorf("the extension's buffer was kept: %v; its largest word is %d", now == left, slices.Max(extension))
@@ -88,33 +87,28 @@ func TestSharedMemoryIsReturnedOnlyWhereItMayStay(t *testing.T) {
 		return
 	}
 	plain, hiding := newJobWith(15, 64, 0, 3, system.Hiding{}), newJobWith(10, 4, 0, 1, system.Hiding{RandomCodewords: 4})
-	request := requestOfVersion6(plain, actionProve, "")
 	for _, c := range []struct {
 		name     string
-		version  byte
 		memory   int64
 		hidden   bool
 		returned bool
 	}{
-		{"plentiful memory", version8, 4096 * mib, false, true},
-		{"an older client", version7, 4096 * mib, false, false},
-		{"short memory", version8, 256 * mib, false, false},
-		{"after a hiding proof", version8, 4096 * mib, true, false},
+		{"plentiful memory", 4096 * mib, false, true},
+		{"short memory", 256 * mib, false, false},
+		{"after a hiding proof", 4096 * mib, true, false},
 	} {
 		client := startUntimed(t, c.memory)
 		if c.hidden {
-			client.version = version2
-			client.leftBy(hiding, withSeed(hiding.request(actionProve), seedA))
+			client.leftBy(hiding, hiding.requestWith(fields{seed: seedA}))
 		}
 		shared := os.NewFile(uintptr(must(unix.MemfdCreate("traces", unix.MFD_CLOEXEC))), "traces")
 		defer shared.Close()
-		client.version = c.version
 		client.newMemory = func() *os.File {
 			must(shared.Seek(0, io.SeekStart))
 			return os.NewFile(uintptr(must(unix.Dup(int(shared.Fd())))), "traces")
 		}
 		for range 2 {
-			returned := client.proveWith(plain, request).returned
+			returned := client.prove(plain).returned
 			client.awaitStates()
 			allocated := must(shared.Stat()).Sys().(*syscall.Stat_t).Blocks * 512
 			if returned != c.returned || allocated >= 8*mib != c.returned {

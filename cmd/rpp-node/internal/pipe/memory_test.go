@@ -2,22 +2,22 @@ package pipe
 
 import (
 	"bytes"
-	"errors"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 
 	"rpp-node/prover/driver"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/system"
+	"rpp-node/prover/testenv"
 )
 
 func TestDeferredTracesAreCopiedAfterAdmission(t *testing.T) {
 	c, j := startSerial(t), newJob(13, 40, 0)
 	want := c.prove(j).payload
-	c.version = version4
-	request := requestOfVersion4(j, actionProve, 1)
-	first := c.open(j, requestOfVersion4(newJob(4, 3, 0), actionProve, 1))
+	request := j.requestWith(fields{deferred: 1})
+	first := c.open(j, newJob(4, 3, 0).requestWith(fields{deferred: 1}))
 	awaitFrame(first, frameNeedValues)
 	must(0, writeFrame(first, frameValues, newJob(4, 3, 0).values))
 	awaitFrame(first, frameNeedTraces)
@@ -34,18 +34,6 @@ func TestDeferredTracesAreCopiedAfterAdmission(t *testing.T) {
 	}
 }
 
-func TestMalformedDeferralIsRefused(t *testing.T) {
-	j := newJob(4, 3, 0)
-	good := requestOfVersion4(j, actionCheck, 1)
-	must(decodeRequest(good, version4))
-	for i, request := range [][]byte{good[:len(good)-4], requestOfVersion4(j, actionProve, 2), requestOfVersion4(j, actionSubmit, 1)} {
-		if _, err := decodeRequest(request, version4); !errors.Is(err, errProtocol) {
-			t.Errorf("request %d: %v", i, err)
-		}
-	}
-}
-
-// Released engines accept every limit that the footprint fits.
 func TestCallWhoseFootprintFitsIsNotRefused(t *testing.T) {
 	j := newJobWithKey(14, 2, 48, 0, 1, system.Hiding{})
 	peak := min(proving.CustomFootprint(j.sys, j.st, 2, false).Peak, proving.CustomFootprint(j.sys, j.st, 2, true).Peak)
@@ -74,4 +62,38 @@ func TestSmallCallsRunTogetherUnderASmallLimit(t *testing.T) {
 		t.Cleanup(func() { socket.Close() })
 	}
 	c.awaitStates(slices.Repeat([]claimState{running}, calls)...)
+}
+
+func TestFrugalModeIsChosenAndAnnounced(t *testing.T) {
+	testenv.Long(t)
+	j := newJobWith(11, 600, 0, 4, system.Hiding{})
+	normal, frugal := proving.CustomFootprint(j.sys, j.st, 2, false).Peak, proving.CustomFootprint(j.sys, j.st, 2, true).Peak
+	var first []byte
+	for _, test := range []struct {
+		name             string
+		limit, available int64
+		notices          int
+	}{
+		{"enough memory", 0, 2 * normal, 0},
+		{"a limit", (normal + frugal) / 2, 0, 1},
+		{"little available memory", 0, 1, 1},
+	} {
+		c := startWith(t, test.limit, test.available)
+		a := c.prove(j)
+		if len(a.notices) != test.notices || test.notices == 1 && !strings.Contains(a.notices[0], "frugal mode") {
+			t.Errorf("%s: the notices are %q", test.name, a.notices)
+		}
+		if strings.ContainsAny(strings.Join(a.notices, ""), "0123456789") {
+			t.Errorf("%s: the crate would repeat a notice that contains sizes: %q", test.name, a.notices)
+		}
+		if first == nil {
+			first = a.payload
+		} else if !bytes.Equal(first, a.payload) {
+			t.Errorf("%s: the proof differs", test.name)
+		}
+	}
+	c := startWith(t, frugal/2, 0)
+	if a := c.call(j, j.request(actionProve)); a.last != frameError || class(a.payload[0]) != classTooLarge {
+		t.Errorf("below the frugal footprint: frame %d, %.300q", a.last, a.payload)
+	}
 }

@@ -37,7 +37,7 @@ func (c *call) newKey(s custom.Circuit) (cachedKey, error) {
 
 // wantedNodes is the number of nodes for which newKey asks the client.
 func (c *call) wantedNodes(s custom.Circuit) int {
-	if c.version < version10 || c.leanKey == driver.KeyDivided {
+	if c.leanKey == driver.KeyDivided {
 		return 0
 	}
 	return s.ImportedNodes()

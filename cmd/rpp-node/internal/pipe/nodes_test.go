@@ -23,18 +23,12 @@ func TestKeyFromNodesGivesTheSameProof(t *testing.T) {
 		t.Fatal("the second key is not compact")
 	}
 	for _, j := range []*job{ordinary, compact} {
-		prove := func(version byte) answer {
-			c := startWith(t, limit, 0)
-			c.version = version
-			return c.proveWith(j, requestOfVersion9(j))
+		declined := startWith(t, limit, 0).prove(j)
+		imported := startWith(t, limit, 0).prove(withNodes(j))
+		if imported.neededNodes*digestBytes != len(j.nodes) {
+			t.Errorf("the engine asks for %d nodes, want %d", imported.neededNodes, len(j.nodes)/digestBytes)
 		}
-		older, declined := prove(version9), prove(version10)
-		withNodes(j)
-		imported := prove(version10)
-		if older.neededNodes != 0 || imported.neededNodes*digestBytes != len(j.nodes) {
-			t.Errorf("the engine asks for %d nodes in version 9, and for %d in version 10", older.neededNodes, imported.neededNodes)
-		}
-		if !bytes.Equal(imported.payload, older.payload) || !bytes.Equal(declined.payload, older.payload) {
+		if !bytes.Equal(imported.payload, declined.payload) {
 			t.Error("the proofs differ")
 		}
 	}
@@ -52,20 +46,18 @@ func TestNodesAndValuesMustFitTheCommitment(t *testing.T) {
 		"too many nodes": {func(j *job) { j.nodes = slices.Repeat(j.nodes, 2) }, "32 Merkle nodes"},
 	} {
 		c, j := start(t), withNodes(newJob(6, 3, 0))
-		c.version = version10
 		wrong.change(j)
-		if a := c.call(j, requestOfVersion9(j)); a.last != frameError || !strings.Contains(string(a.payload), wrong.words) {
+		if a := c.call(j, j.request(actionProve)); a.last != frameError || !strings.Contains(string(a.payload), wrong.words) {
 			t.Errorf("%s: the call ends with frame %d: %.200q", name, a.last, a.payload)
 		}
 		right := withNodes(newJob(6, 3, 0))
-		c.proveWith(right, requestOfVersion9(right))
+		c.prove(right)
 	}
 }
 
 func TestKeyIsFinishedIfItsClientSendsNoNodes(t *testing.T) {
 	c, j := start(t), newJob(6, 3, 0)
-	c.version = version10
-	socket := c.open(j, requestOfVersion9(j))
+	socket := c.open(j, j.request(actionProve))
 	for h := must(nextHeader(socket)); h.kind != frameNeedNodes; h = must(nextHeader(socket)) {
 		must(h.readContents(socket, h.kind, maxPieceBytes))
 		if h.kind == frameNeedValues {
@@ -73,7 +65,7 @@ func TestKeyIsFinishedIfItsClientSendsNoNodes(t *testing.T) {
 		}
 	}
 	socket.Close()
-	if c.proveWith(j, requestOfVersion9(j)).neededValues {
+	if c.prove(j).neededValues {
 		t.Error("the next call had to send the values again")
 	}
 }

@@ -49,7 +49,7 @@ func (c *call) receive() (*request, error) {
 	if err != nil {
 		return nil, err
 	}
-	outlined := h.kind == frameOutline && c.version >= version9
+	outlined := h.kind == frameOutline
 	if outlined {
 		if err := c.followOutline(h); err != nil {
 			return nil, err

@@ -30,7 +30,6 @@ func outlineOf(j *job) []byte {
 
 // announce begins a call with an outline.
 func (c *client) announce(j *job, outline []byte) (shared *os.File, socket *net.UnixConn) {
-	c.version = version9
 	shared = c.share(j, nil)
 	socket = c.connect(shared)
 	c.t.Cleanup(func() {
@@ -62,8 +61,8 @@ func TestTracesAreExtendedBeforeTheRequest(t *testing.T) {
 			return !bytes.Equal(now, original)
 		})
 	}
-	must(0, writeFrame(socket, frameRequest, requestOfVersion9(j)))
-	if a := converse(j, shared, socket); !bytes.Equal(a.payload, c.proveWith(j, requestOfVersion9(j)).payload) {
+	must(0, writeFrame(socket, frameRequest, j.request(actionProve)))
+	if a := converse(j, shared, socket); !bytes.Equal(a.payload, c.prove(j).payload) {
 		t.Errorf("the proof differs, and ends with frame %d", a.last)
 	}
 	c.awaitNoEarlyMemory()
@@ -82,7 +81,7 @@ func TestOutlineIsIgnoredWhereItCannotHelp(t *testing.T) {
 	} {
 		c := serveWith(t, &Server{MemoryBytes: 1 << 30, LimitBytes: r.limit, Available: func() int64 { return r.available }})
 		shared, socket := c.announce(j, r.outline)
-		must(0, writeFrame(socket, frameRequest, requestOfVersion9(j)))
+		must(0, writeFrame(socket, frameRequest, j.request(actionProve)))
 		if a := converse(j, shared, socket); a.last != frameProof || slices.Contains(a.stages, string(stageOutline)) {
 			t.Errorf("%s: frame %d after the stages %v", name, a.last, a.stages)
 		}
@@ -91,13 +90,12 @@ func TestOutlineIsIgnoredWhereItCannotHelp(t *testing.T) {
 
 func TestRequestMustMatchItsOutline(t *testing.T) {
 	j := newJob(4, 3, 0)
-	check := binary.LittleEndian.AppendUint64(requestOfVersion6(j, actionCheck, ""), 0)
 	for name, r := range map[string]struct {
 		outline, request []byte
 		words            string
 	}{
-		"another blow-up": {outlineOf(newJobWith(4, 3, 0, 2, system.Hiding{})), requestOfVersion9(j), "another scheme"},
-		"a check":         {outlineOf(j), check, "must be followed"},
+		"another blow-up": {outlineOf(newJobWith(4, 3, 0, 2, system.Hiding{})), j.request(actionProve), "another scheme"},
+		"a check":         {outlineOf(j), j.request(actionCheck), "must be followed"},
 		"a long outline":  {append(outlineOf(j), 0), nil, "malformed"},
 	} {
 		c := serveWith(t, &Server{MemoryBytes: 1 << 30, Available: func() int64 { return 0 }})
@@ -116,7 +114,7 @@ func TestCallThatStallsAfterItsOutlineDelaysNoOtherCall(t *testing.T) {
 	c, j := serveWith(t, &Server{MemoryBytes: 1 << 30, Available: func() int64 { return 0 }}), newJob(13, 64, 0)
 	_, stalled := c.announce(j, outlineOf(j))
 	awaitFrame(stalled, frameStage)
-	c.proveWith(j, requestOfVersion9(j))
+	c.prove(j)
 	stalled.Close()
 	c.awaitNoEarlyMemory()
 }

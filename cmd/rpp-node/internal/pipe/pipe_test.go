@@ -8,7 +8,7 @@ import (
 	"io"
 	"net"
 	"os"
-	"slices"
+	"strings"
 	"sync"
 	"syscall"
 	"testing"
@@ -74,14 +74,14 @@ func serveWith(t *testing.T, server *Server) *client {
 	if server.AcceptWeaknesses == nil { // Most hiding jobs of these tests have no salts.
 		server.AcceptWeaknesses = []string{string(weakness.ShortSalt)}
 	}
-	c := &client{t, control, server, make(chan error, 1), version1, nil}
+	c := &client{t, control, server, make(chan error, 1), highestVersion, nil}
 	go func() {
 		defer theirs.Close()
 		c.ended <- c.server.Serve(theirs)
 	}()
 	t.Cleanup(func() { control.Close() })
 	hello := make([]byte, 9)
-	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x01\x0c" {
+	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x0b\x0c" {
 		t.Fatalf("the greeting is %q", hello)
 	}
 	return c
@@ -132,11 +132,6 @@ func newJobWithKey(logRows, width, prepWidth int, constant uint64, logBlowup int
 	j.sys = must(system.NewCustom(c, field.ExtOf(f, 4), merkle.Keccak, params, protocol))
 	must(proving.NewCustom(j.sys, device.NewCPU(1))).Release()
 	return j
-}
-
-func (j *job) request(action uint32) []byte {
-	b := binary.LittleEndian.AppendUint32(binary.LittleEndian.AppendUint32(nil, action), 2)
-	return appendString(appendString(b, string(definition.EncodeBody(j.sys))), string(definition.EncodeStatement(j.st)))
 }
 
 // fill writes the job's trace at an aligned offset, so that a large one is mapped.
@@ -296,8 +291,13 @@ func TestBrokenTrace(t *testing.T) {
 		"\x5d\x00\x00\x00witness does not satisfy the circuit: table \"counters\": constraint 1 does not vanish on row 5" +
 		"\x30\x00\x00\x00Correct the trace, the public values or the AIR." +
 		"\x00\x00\x00\x00\x05\x00\x00\x00\x01\x00\x00\x00" + "\x00\x00\x00\x00\x00\x00\x00\x00"
-	if a := c.call(j, j.request(actionCheck)); a.last != frameError || string(a.payload) != want {
+	if a := c.call(j, j.request(actionCheck)); a.last != frameError || string(a.payload) != want+"\x00\x00\x00\x00" {
 		t.Errorf("checking: frame %d, %q", a.last, a.payload)
+	}
+	older := start(t)
+	older.version = lowestVersion
+	if a := older.call(j, inLowestVersion(j.request(actionCheck))); a.last != frameError || string(a.payload) != want {
+		t.Errorf("checking in the lowest version: frame %d, %q", a.last, a.payload)
 	}
 	valid := newJob(4, 3, 0)
 	if a := c.call(valid, valid.request(actionCheck)); a.last != frameProof || len(a.payload) != 0 {
@@ -314,7 +314,7 @@ func TestBadCalls(t *testing.T) {
 	wrongValues.values = make([]byte, len(j.values))
 	taller.trace = newJob(5, 3, 0).trace
 	for name, a := range map[string]answer{
-		"an unknown action":   c.call(j, j.request(7)),
+		"an unknown action":   c.call(j, j.request(actionSubmitRegistered+1)),
 		"a truncated request": c.call(j, good[:len(good)-1]),
 		"other values":        c.call(&wrongValues, good),
 		"no commitment":       c.call(uncommitted, uncommitted.request(actionProve)),
@@ -342,10 +342,12 @@ func TestServeEnds(t *testing.T) {
 	if err := <-c.ended; err != nil {
 		t.Errorf("after the client has gone: %v", err)
 	}
-	c = start(t)
-	must(c.control.Write([]byte{version12 + 1}))
-	if err := <-c.ended; err == nil {
-		t.Error("a call of another version is accepted")
+	for _, version := range []byte{lowestVersion - 1, highestVersion + 1} {
+		c = start(t)
+		must(c.control.Write([]byte{version}))
+		if err := <-c.ended; err == nil || !strings.Contains(err.Error(), "use matching releases") {
+			t.Errorf("a call of version %d: %v", version, err)
+		}
 	}
 	file := must(os.Open(os.DevNull))
 	defer file.Close()
@@ -354,40 +356,11 @@ func TestServeEnds(t *testing.T) {
 	}
 }
 
-func FuzzRequest(f *testing.F) {
-	plain := newJob(1, 2, 0).request(actionCheck)
-	f.Add(plain)
-	f.Add(withSeed(plain, seedA))
-	// Each version appends its fields, if it has new fields, and all of them may be zero.
-	addedBytes := map[byte]int{version2: 4, version3: 4, version4: 4, version5: 16, version6: 4, version9: 8, version12: 4}
-	seed := plain
-	for version := byte(version1); version <= version12; version++ {
-		seed = slices.Concat(seed, make([]byte, addedBytes[version]))
-		if _, err := decodeRequest(seed, version); err != nil {
-			f.Fatalf("the seed of version %d: %v", version, err)
-		}
-		f.Add(seed)
+func TestOnlyFormat07IsConverted(t *testing.T) {
+	c, j := start(t), newJob(4, 3, 0)
+	proof := c.prove(j).payload
+	a := c.call(j, j.requestWith(fields{action: actionConvert, proof: string(proof)}))
+	if a.last != frameError || class(a.payload[0]) != classUnsupported || a.neededValues {
+		t.Errorf("frame %d, %q", a.last, a.payload)
 	}
-	f.Fuzz(func(t *testing.T, b []byte) {
-		for version := byte(version1); version <= version12; version++ {
-			q, err := decodeRequest(b, version)
-			if err != nil {
-				continue
-			}
-			again := appendString(appendString(nil, string(q.body)), string(q.statement))
-			if q.seed != nil {
-				again = withSeed(again, string(q.seed[:]))
-			} else if version >= version2 {
-				again = withSeed(again, "")
-			}
-			if !bytes.HasPrefix(b[8:], again) || version <= version2 && len(b[8:]) != len(again) {
-				t.Errorf("an accepted request of version %d is written back differently", version)
-			}
-			for _, resized := range [][]byte{b[:len(b)-1], slices.Concat(b, []byte{0})} {
-				if _, err := decodeRequest(resized, version); err == nil {
-					t.Errorf("a request of version %d is accepted with %d and with %d bytes", version, len(b), len(resized))
-				}
-			}
-		}
-	})
 }

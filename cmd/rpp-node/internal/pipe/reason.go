@@ -20,8 +20,8 @@ import (
 // storedIndex matches the index that a job's reason gives, before any name, for a table with a shared name.
 var storedIndex = regexp.MustCompile(`^[^"]*: table (\d+) of the batch: `)
 
-// unsatisfied turns a job's violation and reason into the error of local mode. Workers of version 0.3.0
-// omit the index from the reason, so the index of a table with a shared name can be unknown.
+// unsatisfied turns a job's violation and reason into the error of local mode. A reason that 0.3.0 has stored
+// lacks the index, so the index of a table with a shared name can be unknown.
 func unsatisfied(v *rppv1.Violation, reason string, tables []string) error {
 	position, shared := slices.Index(tables, v.Table), false
 	if position < 0 || slices.Contains(tables[position+1:], v.Table) {

@@ -39,7 +39,7 @@ func (c *losableGPU) Lost() error {
 
 // useGPU makes a call whose proof is a function.
 func useGPU(t *testing.T, g *GPU, proof func(dev shard.Accelerator, beforeStep func() error)) {
-	c := &call{Server: &Server{GPU: g}}
+	c := callOnGPU(g)
 	must(c.onGPU(t.Context(), 0, func(dev shard.Accelerator, beforeStep func() error) ([]byte, error) {
 		proof(dev, beforeStep)
 		return nil, nil
@@ -122,7 +122,7 @@ func TestWhenTheEngineRestarts(t *testing.T) {
 func TestExitingEngineLeavesANewCallUnanswered(t *testing.T) {
 	c, j := startOnGPU(t, NewGPU(nil)), newJob(4, 3, 0)
 	c.server.calls.stopIfIdle()
-	shared := c.share(j, proveRequest(j))
+	shared := c.share(j, j.request(actionProve))
 	defer shared.Close()
 	socket, theirs := socketPair()
 	defer socket.Close()

@@ -17,26 +17,12 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// The versions of the protocol. Version 2 adds the seed of a request, and notices. Version 3 adds
-// the jobs of a cluster, version 4 adds heartbeats and deferred traces, version 5 adds the
-// deadline, the priority and the limit on workers of a job, version 6 converts proofs for Plonky3 0.6,
-// version 7 announces Goldilocks, and version 8 returns the shared memory. Version 9 adds the checksum of the
-// preprocessed values, the set-up and the outline, and announces the conversion of a table below the Merkle cap.
-// Version 10 adds the nodes of a key, and version 11 the light set-up and the job of a registered circuit.
-// Version 12 adds the accepted weaknesses to a request, and the refused weakness to an error.
+// The engine speaks its own version of the protocol, and that of the previous release.
 const (
-	version1  = 1
-	version2  = 2
-	version3  = 3
-	version4  = 4
-	version5  = 5
-	version6  = 6
-	version7  = 7
-	version8  = 8
-	version9  = 9
-	version10 = 10
-	version11 = 11
-	version12 = 12
+	lowestVersion  = 11
+	highestVersion = 12
+	// weaknessVersion adds the accepted weaknesses to a request, and the refused weakness to an error.
+	weaknessVersion = 12
 )
 
 // ErrNoSocket is returned when the control connection is not a Unix socket.
@@ -83,7 +69,7 @@ func (s *Server) Serve(control *os.File) error {
 	if s.LimitBytes != 0 { // Otherwise it waits until the engine is idle, because it takes a third of the start.
 		memory.ReleaseProgram()
 	}
-	if _, err := conn.Write(append([]byte("RPPPIPE"), version1, version12)); err != nil {
+	if _, err := conn.Write(append([]byte("RPPPIPE"), lowestVersion, highestVersion)); err != nil {
 		return clientGone(err)
 	}
 	s.budget.leaveGarbage()
@@ -105,9 +91,7 @@ func (s *Server) Serve(control *os.File) error {
 		if err != nil {
 			return cmp.Or(context.Cause(givenUp), clientGone(err))
 		}
-		if version >= version4 {
-			startHeartbeats()
-		}
+		startHeartbeats()
 		s.accept(version, fds)
 	}
 }

@@ -102,7 +102,7 @@ pub(crate) fn identity() -> Option<PathBuf> {
 
 /// Returns the limit in `RPP_MAX_WORKERS`, or 0 for no limit. An invalid value counts as 1.
 ///
-/// The engine reads the variable too, but an older engine would ignore it.
+/// The engine reads the variable too, but only when it starts.
 pub(crate) fn max_workers() -> u8 {
     variable("RPP_MAX_WORKERS").map_or(0, |value| {
         let workers = value.to_str().and_then(|text| text.parse().ok());

@@ -8,12 +8,9 @@ use p3_fri_08::{FriParameters, TwoAdicFriPcs};
 use p3_merkle_tree_08::MerkleTreeMmcs;
 use p3_symmetric_08::{CompressionFunctionFromHasher, SerializingHasher};
 use p3_uni_stark_08::StarkConfig;
-use rpp_p3::Error;
 use rpp_p3::v08::Prover;
 use {p3_blake3_08::Blake3, p3_sha256_08::Sha256};
 
-use crate::fallback::impostor;
-use crate::isolation::Isolated;
 use crate::v08::circuits::{Challenge, Counter, F, PLAIN};
 
 type Nodes = CompressionFunctionFromHasher<Sha256, 2, 32>;
@@ -28,24 +25,9 @@ fn config() -> StarkConfig<Pcs, Challenge, Challenger> {
     StarkConfig::new(pcs, Challenger::from_hasher(b"tag".to_vec(), Blake3))
 }
 
-fn prove(prover: Result<Prover, Error>) -> Result<(), Error> {
-    let proof = prover?.prove(&config(), &PLAIN, Counter::trace(), &[F::ZERO])?;
-    p3_uni_stark_08::verify(&config(), &PLAIN, &proof, &[F::ZERO]).unwrap();
-    Ok(())
-}
-
 #[test]
 fn the_trees_and_the_transcript_may_have_different_hashes() {
-    prove(Prover::local()).unwrap();
-}
-
-#[test]
-fn an_older_engine_is_refused_by_name() {
-    let binary = impostor(r"printf 'RPPPIPE\001\003' >&0; exec cat");
-    Isolated::new().env("RPP_NODE", binary).warns(&[], || {
-        for prover in [Prover::local(), Prover::cluster("me")] {
-            let error = prove(prover).unwrap_err().to_string();
-            assert!(error.contains("too old for SHA-256 and BLAKE3"), "{error}");
-        }
-    });
+    let prover = Prover::local().unwrap();
+    let proof = prover.prove(&config(), &PLAIN, Counter::trace(), &[F::ZERO]);
+    p3_uni_stark_08::verify(&config(), &PLAIN, &proof.unwrap(), &[F::ZERO]).unwrap();
 }

@@ -13,7 +13,7 @@ use p3_keccak_08::Keccak256Hash;
 use p3_uni_stark_08::{StarkConfig, verify};
 use rpp_p3::v08::{Prover, prove, prove_batch};
 
-use crate::hiding::{self, prove_hiding};
+use crate::hiding;
 use crate::isolation::{
     Isolated, assert_outcomes, children, eventually, is_inside, prove_tiny, scratch,
 };
@@ -152,13 +152,12 @@ fn a_newer_protocol_is_a_mismatch() {
 }
 
 #[test]
-fn an_engine_of_version_1_gets_no_hiding_call() {
-    let binary = impostor(r"printf 'RPPPIPE\001\001' >&0; exec cat");
-    let test = Isolated::new()
-        .env("RPP_FALLBACK", "unsupported")
-        .env("RPP_NODE", binary);
-    let stderr = test.warns(&[], || assert!(catch_unwind(prove_hiding).is_err()));
-    assert!(stderr.contains("too old for hiding proofs"), "{stderr}");
+fn an_older_protocol_is_a_mismatch_with_a_remedy() {
+    let stderr = assert_mismatch(
+        r"printf 'RPPPIPE\001\012' >&0",
+        "it speaks versions 1 to 10",
+    );
+    assert!(stderr.contains("Install the rpp-node that was released with this crate"));
 }
 
 #[test]
@@ -183,7 +182,7 @@ fn an_engine_that_does_not_check_the_blinding_gets_no_shared_bus() {
 
 #[test]
 fn an_engine_that_dies_before_every_answer_is_tried_only_twice() {
-    let binary = impostor(r#"echo started >>"$0.log"; printf 'RPPPIPE\001\001' >&0"#);
+    let binary = impostor(r#"echo started >>"$0.log"; printf 'RPPPIPE\013\014' >&0"#);
     let test = Isolated::new()
         .env("RPP_FALLBACK", "unsupported")
         .env("RPP_NODE", &binary);

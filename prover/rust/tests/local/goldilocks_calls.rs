@@ -7,7 +7,6 @@ use p3_goldilocks_08::Goldilocks;
 use rpp_p3::v08::{Prover, prove};
 
 use crate::cluster::{Dev, remove_floor, rpp_node};
-use crate::fallback::impostor;
 use crate::isolation::{Isolated, assert_outcomes, scratch};
 use crate::v08::circuits::{PLAIN, ROWS};
 use crate::v08::goldilocks::{bytes, config, trace, unreduced};
@@ -34,26 +33,6 @@ fn every_kind_of_call_gives_upstreams_bytes() {
         let expected = bytes(p3_uni_stark_08::prove(&config, &PLAIN, trace, &PUBLICS).unwrap());
         assert!(proofs.into_iter().all(|proof| bytes(proof) == expected));
         assert_outcomes([3, 0, 0]);
-    });
-}
-
-#[test]
-fn an_older_engine_causes_a_fallback_that_names_the_field() {
-    let cause = "too old for the field Goldilocks";
-    let test = Isolated::new().env("RPP_FALLBACK", "unsupported").env(
-        "RPP_NODE",
-        impostor(r"printf 'RPPPIPE\001\006' >&0; exec cat"),
-    );
-    test.warns(&[cause], || {
-        let (config, trace) = (config(2, Goldilocks::ONE), trace(ROWS, unreduced));
-        let cluster = Prover::cluster("me").unwrap();
-        let error = cluster
-            .prove(&config, &PLAIN, trace.clone(), &PUBLICS)
-            .err()
-            .unwrap();
-        assert!(error.to_string().contains(cause), "{error}");
-        prove(&config, &PLAIN, trace, &PUBLICS).unwrap();
-        assert_outcomes([0, 0, 1]);
     });
 }
 

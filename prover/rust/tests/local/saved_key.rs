@@ -9,13 +9,12 @@ use p3_matrix_08::dense::RowMajorMatrix;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 use rpp_p3::v08::Prover;
-use rpp_p3::{Cancellation, Error, statistics, stop_engine};
+use rpp_p3::{Cancellation, Error, stop_engine};
 
 use crate::cluster::{Dev, remove_floor, rpp_node};
-use crate::fallback::impostor;
 use crate::hiding;
 use crate::isolation::{Isolated, scratch};
-use crate::v08::circuits::{self, Counter, EVALUATIONS, F, PLAIN, PREPROCESSED, ROWS, local};
+use crate::v08::circuits::{self, Counter, EVALUATIONS, F, PLAIN, ROWS, local};
 use crate::v08::power::{COMPUTED, Power, power};
 
 const BITS: usize = ROWS.ilog2() as usize;
@@ -170,21 +169,6 @@ fn a_key_exports_its_air_once() {
     let without_key = EVALUATIONS.take();
     key.prove(&trace, &publics).unwrap();
     assert_eq!(EVALUATIONS.take(), without_key - 1);
-}
-
-#[test]
-fn an_older_engine_makes_no_set_up() {
-    let binary = impostor(r"printf 'RPPPIPE\001\012' >&0; exec cat");
-    Isolated::new().env("RPP_NODE", binary).warns(&[], || {
-        let error = salted(2)
-            .setup_uni(hiding::config(4, 2), PREPROCESSED, BITS)
-            .unwrap_err();
-        assert!(
-            error.to_string().contains("too old for a light set-up"),
-            "{error}"
-        );
-        assert_eq!((error.code(), statistics().set_ups), ("unavailable", 0));
-    });
 }
 
 #[test]

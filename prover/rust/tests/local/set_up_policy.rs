@@ -232,7 +232,7 @@ fn an_older_engine_costs_one_warning() {
     let isolated = Isolated::new().env("RPP_NODE", binary);
     isolated
         .env("RPP_FALLBACK", "unsupported")
-        .warns(&["too old for a set-up"], || {
+        .warns(&["it speaks versions 1 to 8"], || {
             set_up(0);
             set_up(0);
         });

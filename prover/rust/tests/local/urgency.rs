@@ -7,7 +7,6 @@ use rpp_p3::Error;
 use rpp_p3::v08::Prover;
 
 use crate::cluster::{Dev, rpp_node};
-use crate::fallback::impostor;
 use crate::isolation::{Isolated, scratch};
 use crate::v08::circuits::{Counter, F, PLAIN, config};
 
@@ -39,24 +38,5 @@ fn a_job_has_the_deadline_and_the_priority_of_its_prover() {
         assert!(jobs.contains(r#""priority": -7"#), "{jobs}");
         assert!(jobs.contains(r#""deadline_ms": "#), "{jobs}");
         assert!(!jobs.contains(r#""deadline_ms": 0"#), "{jobs}");
-    });
-}
-
-#[test]
-fn an_older_engine_does_not_drop_a_priority() {
-    let binary = impostor(r"printf 'RPPPIPE\001\003' >&0; exec cat");
-    Isolated::new().env("RPP_NODE", binary).warns(&[], || {
-        let error = failure(&Prover::cluster("me").unwrap().with_priority(1)).unwrap();
-        assert!(error.to_string().contains("too old for deadlines"));
-    });
-}
-
-#[test]
-fn an_older_engine_does_not_drop_the_limit_on_workers() {
-    let binary = impostor(r"printf 'RPPPIPE\001\003' >&0; exec cat");
-    let test = Isolated::new().env("RPP_NODE", binary);
-    test.env("RPP_MAX_WORKERS", " 1").warns(&[], || {
-        let error = failure(&Prover::cluster("me").unwrap()).unwrap();
-        assert!(error.to_string().contains("limits on workers"));
     });
 }

@@ -95,7 +95,7 @@ mod tests {
 
     #[test]
     fn the_passed_socket_is_kept_until_the_engine_answers() {
-        let ((engine, _control), deadline) = (Engine::without_process(4), Deadline::unlimited());
+        let ((engine, _control), deadline) = (Engine::without_process(), Deadline::unlimited());
         let memory = std::fs::File::open("/dev/null").unwrap();
         let mut connection = Connection::open(&engine, &deadline, memory.as_fd()).unwrap();
         connection.write_all(b"request").unwrap();
