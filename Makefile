@@ -124,8 +124,9 @@ release: ## build a release of the commit into dist/ (see scripts/build_release.
 release-check: ## check that a release is reproducible, signed and installable, and that mock builds are refused
 	.ci/release
 
-compat-api: ## compare the Go API and the JSON output with those of the last release
+compat-api: ## compare the public names in Go and Rust with their lists, and the JSON output with that of the last release
 	go run ./cmd/tools/compat
+	.ci/rust api
 
 compat: compat-api compat-releases ## check that the Go API, Rust crate, commands, JSON, protocol and metrics of the last release, and the stored data of each release, still work
 

@@ -9,10 +9,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"golang.org/x/tools/go/packages"
-
-	"rpp-node/cmd/tools/internal/typecheck"
 )
 
 func parse(t *testing.T, source string) *packages.Package {
@@ -33,84 +32,65 @@ func parse(t *testing.T, source string) *packages.Package {
 	return p
 }
 
-func TestBreaksOfGoAreNoticed(t *testing.T) {
+func TestChangesOfListedNamesAreNoticed(t *testing.T) {
 	const (
-		plain   = "type T struct{ A int; Next *T }; func (*T) M(int) {}; func F(T) {}"
-		generic = "type Of[E any] struct{ A E; Next *Of[E] }; func (*Of[E]) M(E) {}; type T = Of[int]; func F(Of[int]) {}"
+		plain   = "type T struct{ A int; B bool }; func (*T) M(int) {}; func F(T) {}"
+		generic = "type Of[E any] struct{ A E; B bool }; func (*Of[E]) M(E) {}; type T = Of[int]; func F(T) {}"
 	)
 	for _, c := range []struct {
 		name, old, today string
 		want             string // part of the break, empty for none
 	}{
-		{"a function is gone", "func F() {}", "", "F: removed"},
-		{"a parameter more", "func F() {}", "func F(int) {}", "F: changed"},
-		{"a field is gone", "type T struct{ A, B int }", "type T struct{ A int }", "T.B: removed"},
-		{"a constant is another", "const C = 1", "const C = 2", "C: value changed"},
-		{"what users implement has a method more", "type I interface{ A() }", "type I interface{ A(); B() }", "I.B: added"},
-		{"a call more", "type JobServiceClient interface{ A() }", "type JobServiceClient interface{ A(); B() }", ""},
-		{"a call is gone", "type JobServiceClient interface{ A(); B() }", "type JobServiceClient interface{ A() }", "B: removed"},
+		{"a function is gone", "func F() {}", "", "F is gone"},
+		{"a parameter more", "func F() {}", "func F(int) {}", "F has changed"},
+		{"a field is gone", "type T struct{ A, B int }", "type T struct{ A int }", "T.B is gone"},
+		{"a constant is another", "const C = 1", "const C = 2", "C has changed"},
+		{"what users implement has a method more", "type I interface{ A() }", "type I interface{ A(); B() }", "I has changed"},
+		{"a parameter has another name", "func F(a int, f func(b int)) {}", "func F(c int, g func(d int)) {}", ""},
+		{"a method needs a pointer", "type T struct{}; func (T) M() {}", "type T struct{}; func (*T) M() {}", "T.M has changed"},
+		{"a field is embedded", "type T struct{ A int }", "type T struct{ u }; type u struct{ A int }", ""},
 		{"more of everything", "func F() {}; type T struct{ A int }", "func F() {}; func G() {}; type T struct{ A, B int }", ""},
 		{"a constant at the end", "type K int; const (A K = iota; B)", "type K int; const (A K = iota; B; C)", ""},
-		{"a constant in the middle", "type K int; const (A K = iota; B)", "type K int; const (A K = iota; C; B)", "B: value changed"},
+		{"a constant in the middle", "type K int; const (A K = iota; B)", "type K int; const (A K = iota; C; B)", "B has changed"},
 		{"an alias of an instance", plain, generic, ""},
-		{"an alias of another instance", plain, strings.Replace(generic, "= Of[int]", "= Of[uint]", 1), "T.A: changed"},
-		{"an instance lacks a field", plain, strings.Replace(generic, "A E;", "", 1), "T.A: removed"},
-		{"an instance lacks a method", plain, strings.Replace(generic, ") M(", ") N(", 1), "M: removed"},
-		{"a method of an instance is another", plain, strings.Replace(generic, "M(E)", "M([]E)", 1), "M: changed"},
-		{"a function takes another instance", plain, strings.Replace(generic, "F(Of[int])", "F(Of[uint])", 1), "F: changed"},
-		{"a function has become generic", plain, strings.Replace(generic, "F(Of[int])", "F[E any](Of[E])", 1), "F: changed"},
-		{"a generic type lacks a field", generic, strings.Replace(generic, "A E;", "", 1), "A: removed"},
+		{"an alias of another instance", plain, strings.Replace(generic, "= Of[int]", "= Of[uint]", 1), "T.A has changed"},
+		{"an instance lacks a field", plain, strings.Replace(generic, "A E;", "", 1), "T.A is gone"},
+		{"an instance lacks a method", plain, strings.Replace(generic, ") M(", ") N(", 1), "T.M is gone"},
+		{"a method of an instance is another", plain, strings.Replace(generic, "M(E)", "M([]E)", 1), "T.M has changed"},
+		{"a function takes another instance", plain, strings.Replace(generic, "F(T)", "F(Of[uint])", 1), "F has changed"},
+		{"a function has become generic", plain, strings.Replace(generic, "F(T)", "F[E any](Of[E])", 1), "F has changed"},
+		{"a generic type lacks a field", generic, strings.Replace(generic, "A E;", "", 1), "Of.A is gone"},
 		{"a new method", "type T struct{}", "type T struct{}; func (T) M() {}", ""},
 		{"a slice in a struct that has one", "type T struct{ A []int }", "type T struct{ A, B []int }", ""},
-		{"a slice in a comparable struct", "type T struct{ A int }", "type T struct{ A int; B []int }", "old is comparable"},
+		{"a slice in a comparable struct", "type T struct{ A int }", "type T struct{ A int; B []int }", "T has changed"},
 		{"a pointer in a comparable struct", "type T struct{ A int }", "type T struct{ A int; B *[]int }", ""},
 	} {
-		found := breaks(map[string]*types.Package{"p": parse(t, c.old).Types}, map[string]*types.Package{"p": parse(t, c.today).Types})
+		found := changed(declarations(parse(t, c.old).Types), declarations(parse(t, c.today).Types))
 		if c.want == "" && len(found) > 0 || c.want != "" && (len(found) == 0 || !strings.Contains(strings.Join(found, "\n"), c.want)) {
 			t.Errorf("%s: %q, want %q", c.name, found, c.want)
 		}
 	}
-	if found := breaks(map[string]*types.Package{"p": parse(t, "").Types}, nil); len(found) != 1 {
-		t.Errorf("a package that is gone: %q", found)
-	}
-	if found := breaks(nil, map[string]*types.Package{"p": parse(t, "func F() {}").Types}); len(found) != 0 {
-		t.Errorf("a new package: %q", found)
-	}
 }
 
-func TestMovedTypesAreCompared(t *testing.T) {
-	const released = "type T struct{ A int }; func (T) M() {}"
-	// Package q uses the type of package p, which may have moved to the package "moved".
-	build := func(moved, p string) map[string]*types.Package {
-		checked := typecheck.Imports{}
-		for _, s := range [][2]string{{"moved", moved}, {"p", p}, {"q", `import "rpp-node/p"; func F(p.T) {}`}} {
-			files := token.NewFileSet()
-			f, err := parser.ParseFile(files, "", "package "+s[0]+"\n"+s[1], 0)
-			if err != nil {
-				t.Fatal(err)
-			}
-			pkg, err := (&types.Config{Importer: checked}).Check(module+s[0], files, []*ast.File{f}, nil)
-			if err != nil {
-				t.Fatal(err)
-			}
-			checked[pkg.Path()] = &packages.Package{Types: pkg}
-		}
-		return map[string]*types.Package{"p": checked[module+"p"].Types, "q": checked[module+"q"].Types}
+func TestShownNamesMustBeListed(t *testing.T) {
+	listed := parseNames("# A comment.\n\nprover/p3.Compile func()\nprover/chain/tree.New func()\n")
+	declared := names{"prover/p3.Compile": "func()", "prover/p3.Config.Floor": "field int", "prover/merkle/tree.New": "func(int)", "prover/ntt.Extend": "func()"}
+	found, err := unlisted(fstest.MapFS{
+		"README.md":             {Data: []byte("Call `p3.Compile`, `tree.New` and `circuit.Prove`.")},
+		"docs/use/go.md":        {Data: []byte("Set `p3.Config.Floor`.")},
+		"docs/internals/ntt.md": {Data: []byte("`ntt.Extend` is fast.")},
+	}, listed, declared)
+	want := []string{"docs/use/go.md shows a name that the list lacks: prover/p3.Config.Floor field int"}
+	if err != nil || !slices.Equal(found, want) {
+		t.Errorf("got %q, %v; want %q", found, err, want)
 	}
-	for moved, want := range map[string]string{
-		released:                           "",
-		"type T struct{ A int }":           "p: T.M: removed",
-		"type T struct{}; func (T) M() {}": "p: T.A: removed",
-	} {
-		found := breaks(build("", released), build(moved, `import "rpp-node/moved"; type T = moved.T`))
-		if got := strings.Join(found, "\n"); got != want {
-			t.Errorf("%s: %q, want %q", moved, got, want)
-		}
+	if got := listed.packages(); !slices.Equal(got, []string{"prover/chain/tree", "prover/p3"}) {
+		t.Errorf("the packages are %q", got)
 	}
 }
 
 const command = `
-func writeJSON(w, v any) error { return nil }
+var output struct{ WriteJSON func(w, v any) error }
 type line struct {
 	Name string ` + "`json:\"name\"`" + `
 	Size int    ` + "`json:\"size,omitempty\"`" + `
@@ -118,9 +98,9 @@ type line struct {
 	Skip int    ` + "`json:\"-\"`" + `
 }
 type listCmd struct{}
-func (c *listCmd) Run() error { return writeJSON(nil, map[string]any{"x": 1}) }
+func (c *listCmd) Run() error { return output.WriteJSON(nil, map[string]any{"x": 1}) }
 type showCmd struct{}
-func (c *showCmd) Run() error { return writeJSON(nil, []line{}) }
+func (c *showCmd) Run() error { return output.WriteJSON(nil, []line{}) }
 `
 
 func TestFieldsOfOutput(t *testing.T) {

@@ -6,13 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"go/token"
-	"go/types"
 	"io"
 	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/packages"
@@ -28,14 +26,14 @@ const program = "cmd/rpp-node"
 
 // tree is what is compared of a commit.
 type tree struct {
-	packages map[string]*types.Package // by path below the module
-	output   map[string]bool           // fields of JSON
+	declared names           // the exported names of the packages that other modules can import
+	output   map[string]bool // fields of JSON
 }
 
-// load type-checks packages of the tree in a directory. Those that it lacks are left out.
-func load(dir string, names []string) (*tree, error) {
+// load type-checks the program and further packages of the tree in a directory. Those that it lacks are left out.
+func load(dir string, further []string) (*tree, error) {
 	patterns := []string{"./" + program + "/..."}
-	for _, n := range names {
+	for _, n := range further {
 		if _, err := os.Stat(filepath.Join(dir, filepath.FromSlash(n))); err == nil {
 			patterns = append(patterns, "./"+n)
 		}
@@ -44,18 +42,20 @@ func load(dir string, names []string) (*tree, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &tree{packages: map[string]*types.Package{}, output: map[string]bool{}}
+	t := &tree{declared: names{}, output: map[string]bool{}}
 	files := token.NewFileSet()
 	for p := range packages.Postorder(list) {
-		name := strings.TrimPrefix(p.PkgPath, module)
+		name, isOurs := strings.CutPrefix(p.PkgPath, module)
 		isCommand := strings.HasPrefix(name+"/", program+"/")
 		if err := typecheck.Package(files, p, isCommand); err != nil {
 			return nil, fmt.Errorf("%s: %w", p.PkgPath, err)
 		}
 		if isCommand {
 			maps.Copy(t.output, output(p))
-		} else if slices.Contains(names, name) {
-			t.packages[name] = p.Types
+		} else if isOurs && !strings.Contains(name+"/", "/internal/") {
+			for member, signature := range declarations(p.Types) {
+				t.declared[name+"."+member] = signature
+			}
 		}
 		p.Syntax, p.TypesInfo = nil, nil // Importers need only the types.
 	}
@@ -63,7 +63,7 @@ func load(dir string, names []string) (*tree, error) {
 }
 
 // loadCommit loads a commit of this repository from a copy of its files.
-func loadCommit(commit string, names []string) (*tree, error) {
+func loadCommit(commit string) (*tree, error) {
 	dir, err := os.MkdirTemp("", "compat-")
 	if err != nil {
 		return nil, err
@@ -72,7 +72,7 @@ func loadCommit(commit string, names []string) (*tree, error) {
 	if err := checkOut(".", commit, dir); err != nil {
 		return nil, err
 	}
-	return load(dir, names)
+	return load(dir, nil)
 }
 
 // checkOut copies the files of a commit of the repository at root to a directory.

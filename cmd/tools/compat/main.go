@@ -1,62 +1,95 @@
-// Command compat compares the exported Go API and the JSON output of this checkout with those of the
-// last release. It fails if a program that was written for that release would no longer compile,
-// or would no longer find a JSON field, unless package intended lists the change:
+// Command compat checks that programs which follow the user documentation keep working:
 //
 //	go run ./cmd/tools/compat
 //
-// docs/reference/compatibility.md lists the releases, and the packages that are compared.
+// It fails if a Go name in public/go.txt is gone or has another signature, or if a page for users shows a name that
+// this list lacks. It also fails if a JSON field of the last release is gone, unless package intended lists the change.
+//
+// With packages as arguments, such as prover/p3, it prints their exported names in the format of the list.
 package main
 
 import (
 	"fmt"
+	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 
 	"rpp-node/cmd/tools/compat/intended"
 )
 
-// listPage names packages and releases, each as an item "- `NAME`" below its heading.
+// listPage names the releases, each as an item "- `COMMIT`" below the heading "Releases".
 const listPage = "docs/reference/compatibility.md"
 
 func main() {
+	run := check
+	if len(os.Args) > 1 {
+		run = func() error { return printNames(os.Args[1:]) }
+	}
 	if err := run(); err != nil {
 		fmt.Fprintln(os.Stderr, "compat:", err)
 		os.Exit(1)
 	}
 }
 
-func run() error {
-	page, err := os.ReadFile(listPage)
+func printNames(packages []string) error {
+	today, err := load(".", packages)
 	if err != nil {
 		return err
 	}
-	packages, releases := items(string(page), "## Go packages"), items(string(page), "## Releases")
-	if len(packages) == 0 || len(releases) == 0 {
-		return fmt.Errorf("%s lists %d packages and %d releases", listPage, len(packages), len(releases))
+	for _, name := range slices.Sorted(maps.Keys(today.declared)) {
+		if slices.Contains(packages, packageOf(name)) {
+			fmt.Println(name, today.declared[name])
+		}
 	}
-	here, err := filepath.Abs(".")
+	return nil
+}
+
+func check() error {
+	list, err := os.ReadFile(publicList)
 	if err != nil {
 		return err
 	}
-	today, err := load(here, packages)
+	listed := parseNames(string(list))
+	today, err := load(".", listed.packages())
 	if err != nil {
 		return err
 	}
-	release := releases[len(releases)-1]
-	old, err := loadCommit(release, packages)
+	found, err := unlisted(os.DirFS("."), listed, today.declared)
+	if err != nil {
+		return err
+	}
+	found = append(found, changed(listed, today.declared)...)
+
+	release, err := newestRelease()
+	if err != nil {
+		return err
+	}
+	old, err := loadCommit(release)
 	if err != nil {
 		return fmt.Errorf("release %s: %w", release, err)
 	}
-	found := append(breaks(old.packages, today.packages), gone(old.output, today.output)...)
-	found = slices.DeleteFunc(found, intended.Break)
+	found = append(found, slices.DeleteFunc(gone(old.output, today.output), intended.Break)...)
+
 	slices.Sort(found)
-	for _, b := range found {
-		fmt.Println(b)
+	found = slices.Compact(found)
+	for _, difference := range found {
+		fmt.Println(difference)
 	}
-	fmt.Printf("compat release=%s packages=%d fields=%d breaks=%d\n", release, len(old.packages), len(old.output), len(found))
+	fmt.Printf("compat release=%s names=%d fields=%d differences=%d\n", release, len(listed), len(old.output), len(found))
 	if len(found) > 0 {
-		return fmt.Errorf("%d incompatible changes: undo them, or list them in cmd/tools/compat/intended and in the changelog", len(found))
+		return fmt.Errorf("undo these changes, or update %s for a Go name and cmd/tools/compat/intended for a JSON field; a break needs its upgrade step in the changelog", publicList)
 	}
 	return nil
+}
+
+func newestRelease() (string, error) {
+	page, err := os.ReadFile(listPage)
+	if err != nil {
+		return "", err
+	}
+	releases := items(string(page), "## Releases")
+	if len(releases) == 0 {
+		return "", fmt.Errorf("%s lists no release", listPage)
+	}
+	return releases[len(releases)-1], nil
 }

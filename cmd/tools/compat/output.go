@@ -10,11 +10,9 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// printsJSON reports whether a call goes to the function through which every command prints JSON:
-// output.WriteJSON, or writeJSON in the releases that had all commands in one package.
+// printsJSON reports whether a call goes to the function through which every command prints JSON.
 func printsJSON(call *ast.CallExpr) bool {
-	name := types.ExprString(call.Fun)
-	return len(call.Args) == 2 && (name == "output.WriteJSON" || name == "writeJSON")
+	return len(call.Args) == 2 && types.ExprString(call.Fun) == "output.WriteJSON"
 }
 
 // output lists the fields of the JSON that a program's commands print, by the type of the

@@ -22,7 +22,7 @@ func TestChangelogNamesEveryBreak(t *testing.T) {
 }
 
 func TestOtherBreaksAreNotIntended(t *testing.T) {
-	for _, difference := range []string{"", "command verify", "prover/p3: Compile: removed", "output: verifyCmd.status text is gone"} {
+	for _, difference := range []string{"", "command verify", "output: verifyCmd.status text is gone"} {
 		if Break(difference) {
 			t.Errorf("the list covers %q", difference)
 		}
