@@ -132,9 +132,9 @@ func (a *admission) acquire(c callClass, who identity.Identity) (*permit, error)
 	party := partyOf(who)
 	switch {
 	case limits.perCaller > 0 && p.callsByCaller[who.ID] >= limits.perCaller:
-		return nil, overloadError("this caller already has %d calls of this class in progress", limits.perCaller)
+		return nil, overloadError(callerAtLimit+" %d calls of this class in progress", limits.perCaller)
 	case party != share.Privileged && p.slots.Held(party) >= p.slots.Size/2:
-		return nil, overloadError("this tenant already has %d calls of this class in progress", p.slots.Held(party))
+		return nil, overloadError(tenantAtLimit+" %d calls of this class in progress", p.slots.Held(party))
 	}
 	taken := p.slots.Take(party, 1)
 	if !taken {
@@ -192,7 +192,7 @@ func (p *permit) chargeDeclared(bytes int64) error {
 	held, half := p.pool.declaredBytes.Held(p.party), p.pool.receivedBytes.Size/2
 	hasOtherBodies := held > p.declaredBytes
 	if p.party != share.Privileged && hasOtherBodies && held+bytes > half {
-		return overloadError("this tenant's request bodies fill its share of %d MiB", half>>20)
+		return overloadError(tenantBytesAtLimit+" its share of %d MiB", half>>20)
 	}
 	p.pool.declaredBytes.Take(p.party, bytes) // This succeeds, because the pool is only a counter.
 	p.declaredBytes += bytes

@@ -23,7 +23,7 @@ func (s *Server) checkSubmit(r *rppv1.SubmitRequest) error {
 		checkSchedulingFields(r),
 		checkOneOf("profile", r.Profile, profiles...),
 		checkOneOf("hash", r.Hash, hashes...),
-		checkText("idempotency_key", r.IdempotencyKey, idempotencyBytesMax),
+		checkText("idempotency_key", r.IdempotencyKey, IdempotencyKeyBytesMax),
 		checkTenant("tenant", r.Tenant),
 	)
 }
@@ -99,7 +99,7 @@ func checkIDOrKey(id []byte, key, tenant string) error {
 	case len(id) != 0 && key != "":
 		return badField("id", "both id and idempotency_key are given")
 	case key != "":
-		return firstError(checkText("idempotency_key", key, idempotencyBytesMax), checkTenant("tenant", tenant))
+		return firstError(checkText("idempotency_key", key, IdempotencyKeyBytesMax), checkTenant("tenant", tenant))
 	}
 	return firstError(checkDigest("id", id), checkTenant("tenant", tenant))
 }

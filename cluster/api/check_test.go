@@ -113,7 +113,7 @@ func TestGoodRequestsPass(t *testing.T) {
 	for _, m := range []proto.Message{
 		goodSubmit, goodJoin, goodLift, goodReport, goodChunk, goodStore, goodProof, goodGossip, goodToken,
 		with(goodSubmit, func(r *rppv1.SubmitRequest) { r.Witness = make([]byte, WitnessBytesMax) }),
-		with(goodSubmit, func(r *rppv1.SubmitRequest) { r.IdempotencyKey = strings.Repeat("k", idempotencyBytesMax) }),
+		with(goodSubmit, func(r *rppv1.SubmitRequest) { r.IdempotencyKey = strings.Repeat("k", IdempotencyKeyBytesMax) }),
 		with(goodSubmit, func(r *rppv1.SubmitRequest) { r.Profile, r.Hash = "production-fast", "keccak" }),
 		with(goodProof, func(r *internalv1.ReceiptRequest) { r.ProofFile = make([]byte, peerProofBytesMax) }),
 		&rppv1.GetRequest{Id: digest(1)}, &rppv1.GetRequest{IdempotencyKey: "k", Tenant: "one"},
@@ -147,7 +147,7 @@ func TestMalformedRequestsAreRefused(t *testing.T) {
 		{"witness", fault.CodeTooBig, with(goodSubmit, func(r *rppv1.SubmitRequest) { r.Witness = make([]byte, WitnessBytesMax+1) })},
 		{"profile", fault.CodeField, with(goodSubmit, func(r *rppv1.SubmitRequest) { r.Profile = "weak" })},
 		{"hash", fault.CodeField, with(goodSubmit, func(r *rppv1.SubmitRequest) { r.Hash = "md5" })},
-		{"idempotency_key", fault.CodeField, with(goodSubmit, func(r *rppv1.SubmitRequest) { r.IdempotencyKey = long[:idempotencyBytesMax+1] })},
+		{"idempotency_key", fault.CodeField, with(goodSubmit, func(r *rppv1.SubmitRequest) { r.IdempotencyKey = long[:IdempotencyKeyBytesMax+1] })},
 		{"idempotency_key", fault.CodeField, with(goodSubmit, func(r *rppv1.SubmitRequest) { r.IdempotencyKey = "a\nb" })},
 		{"tenant", fault.CodeField, with(goodSubmit, func(r *rppv1.SubmitRequest) { r.Tenant = "One" })},
 		{"circuit_fingerprint", fault.CodeField, with(goodSubmit, func(r *rppv1.SubmitRequest) { r.Witness, r.WitnessDigest = nil, digest(1) })},

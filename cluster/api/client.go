@@ -53,6 +53,18 @@ type ClientConfig struct {
 	// StallLimit applies to calls, but not streams, whose context has neither a deadline nor a limit of
 	// [WithStallLimit]. The default is 30 seconds.
 	StallLimit StallLimit
+
+	// Queue makes calls wait in the client, instead of exceeding the cluster's limits for one caller or tenant. That wait
+	// does not count against a StallLimit. Watch polls a job for as long as no stream is free.
+	Queue bool
+
+	// Failover moves the calls that are safe to repeat away from a node that is frozen, or much slower than another node.
+	// HTTP should not send health checks over the connections of other calls, where they may wait behind a transfer.
+	Failover bool
+
+	// Reauthenticate, if set, is called when a node has refused the identity of an attempt, with the time at which that
+	// attempt began. If it returns true, the next attempt will have another certificate, so the call is repeated.
+	Reauthenticate func(sent time.Time) bool
 }
 
 // Client calls a cluster through any of its nodes. It is safe for concurrent use. Unary calls, and receiving from a
@@ -92,6 +104,10 @@ type Client struct {
 	stallLimit StallLimit
 	transfers  transferTracker
 
+	queues         *callQueues // nil without ClientConfig.Queue
+	checks         *nodeChecks // nil without ClientConfig.Failover
+	reauthenticate func(sent time.Time) bool
+
 	mu             sync.Mutex // guards the fields below
 	rand           *rand.Rand
 	addresses      []string
@@ -107,6 +123,13 @@ func NewClient(c ClientConfig) *Client {
 	client.stallLimit = c.StallLimit
 	if c.StallLimit.After <= 0 {
 		client.stallLimit = StallLimit{After: stallLimitDefault}
+	}
+	client.reauthenticate = c.Reauthenticate
+	if c.Queue {
+		client.queues = newCallQueues()
+	}
+	if c.Failover {
+		client.checks = &nodeChecks{turn: make(chan struct{}, 1)}
 	}
 	client.SetAddresses(c.Addresses)
 	httpClient := addressingClient{client}

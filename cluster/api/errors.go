@@ -128,7 +128,7 @@ func FromError(err error) *fault.Error {
 		code = fault.CodeInternal
 	}
 	e = fault.New(code, "%w", err)
-	if op, ok := errors.AsType[*net.OpError](err); ok && isCertificateRefused(op) {
+	if IsCertificateRefused(err) {
 		e.Remedy = "the node refuses this identity; if it was removed, use another identity or join again"
 	}
 	return e
@@ -205,11 +205,12 @@ func wasNeverSent(err error) bool {
 	if errors.As(err, &dialErr) {
 		return true
 	}
-	return errors.As(err, &op) && (op.Op == "dial" || isCertificateRefused(op))
+	return errors.As(err, &op) && (op.Op == "dial" || IsCertificateRefused(op))
 }
 
-// isCertificateRefused reports whether the server has refused the client's certificate. In TLS 1.3, the client learns
+// IsCertificateRefused reports whether the server has refused the client's certificate. In TLS 1.3, the client learns
 // this only at its first read, so it is not a dial error.
-func isCertificateRefused(op *net.OpError) bool {
-	return op.Op == "remote error" && strings.Contains(op.Error(), "bad certificate")
+func IsCertificateRefused(err error) bool {
+	op, ok := errors.AsType[*net.OpError](err)
+	return ok && op.Op == "remote error" && strings.Contains(op.Error(), "bad certificate")
 }

@@ -11,17 +11,18 @@ import (
 
 // Limits on the fields of a request.
 const (
-	WitnessBytesMax      = 64 << 20
-	ProofBytesMax        = 5 << 20
-	ItemsFilesMax        = 4096
-	CircuitBytesMax      = 64 << 20 // equals fsm's limit on a definition up to version 6 of the Raft log's format
-	StatementBytesMax    = 4 << 20  // the field statement of a submission
-	ListCountMax         = 1000
-	BundleCountMax       = 256
-	AggregationInputsMax = 1024
-	KeyGraceMax          = 7 * 24 * time.Hour
-	DeadlineMax          = 366 * 24 * time.Hour
-	PriorityMax          = 1000 // the lowest priority is -PriorityMax
+	WitnessBytesMax        = 64 << 20
+	ProofBytesMax          = 5 << 20
+	ItemsFilesMax          = 4096
+	CircuitBytesMax        = 64 << 20 // equals fsm's limit on a definition up to version 6 of the Raft log's format
+	StatementBytesMax      = 4 << 20  // the field statement of a submission
+	ListCountMax           = 1000
+	IdempotencyKeyBytesMax = 128
+	BundleCountMax         = 256
+	AggregationInputsMax   = 1024
+	KeyGraceMax            = 7 * 24 * time.Hour
+	DeadlineMax            = 366 * 24 * time.Hour
+	PriorityMax            = 1000 // the lowest priority is -PriorityMax
 
 	// DefinitionBytesMax bounds the body of a definition together with its preprocessed values, in one request.
 	// Larger values are sent in pieces.
@@ -35,7 +36,6 @@ const (
 	listCountDefault       = 100
 	digestBytes            = 32
 	seedBytes              = 32
-	idempotencyBytesMax    = 128
 	nameBytesMax           = 64 // nodes, devices, families, variants, versions
 	addressBytesMax        = 255
 	textBytesMax           = 512 // free texts, such as reasons
@@ -186,4 +186,31 @@ const (
 	// attemptTimeoutMin gives the last attempt before a StallLimit enough time to get the node's error, which is more
 	// informative than a timeout.
 	attemptTimeoutMin = 2 * time.Second
+)
+
+// Limits of a Client with ClientConfig.Queue. They stay below the limits for one caller, because a node frees a slot only
+// after it has answered, and because the caller may have other streams and processes.
+const (
+	queuedSmallSlots    = smallSlotsPerCaller / 4
+	queuedUploadSlots   = largeSlotsPerCaller - 2
+	queuedDownloadSlots = largeSlotsPerCaller
+	queuedWatchSlots    = streamSlotsPerCaller - 16
+
+	// ownLimitWaitMax is how long a call waits for the other processes of its caller or tenant, before that wait begins to
+	// count against its limits. ownLimitPause replaces overloadRetry during that time.
+	ownLimitWaitMax = longWaitTimeout
+	ownLimitPause   = 200 * time.Millisecond
+
+	// A job without a stream is polled. The pause is pollPausePerJob for each such job, but at least pollPauseMin.
+	pollPauseMin    = 500 * time.Millisecond
+	pollPausePerJob = 10 * time.Millisecond
+)
+
+// Timing of a Client with ClientConfig.Failover.
+const (
+	// checkNodeAfter is how long an attempt waits before its node is checked. The result holds for checkNodeInterval.
+	checkNodeAfter    = time.Second
+	checkNodeInterval = 5 * time.Second
+	// slowNodeDelay is how much later than another node a node may answer that check.
+	slowNodeDelay = 2 * time.Second
 )

@@ -11,6 +11,7 @@ import (
 	"connectrpc.com/connect"
 
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
 )
 
 // retryInterceptor retries the unary calls of a Client, as the comment of Client describes. For streams, it only
@@ -19,7 +20,7 @@ type retryInterceptor struct{ c *Client }
 
 func (t retryInterceptor) WrapUnary(next connect.UnaryFunc) connect.UnaryFunc {
 	return func(ctx context.Context, req connect.AnyRequest) (connect.AnyResponse, error) {
-		if req.Spec().IsClient {
+		if req.Spec().IsClient && ctx.Value(singleAttemptKey{}) == nil {
 			return t.c.callWithRetry(ctx, req, next)
 		}
 		return next(ctx, req)
@@ -43,6 +44,9 @@ func (c *Client) callWithRetry(ctx context.Context, req connect.AnyRequest, next
 		ctx = WithStallLimit(ctx, c.stallLimit)
 	}
 	r := c.newRetryState(req.Spec().Procedure)
+	rt := routes[req.Spec().Procedure]
+	r.queue = c.queues.of(rt, req.Any())
+	r.movable = r.safety != unrepeatable && rt.timeout != longWaitTimeout // A long call would lose much work.
 	// A job's deadline is a duration in the request. It is shortened before each retry, and restored at the end.
 	r.deadline = countdownOf(req)
 	defer r.deadline.restore()
@@ -87,6 +91,10 @@ type retryState struct {
 	// isWatch makes the call retry every error of the kind fault.Unavailable, even with ClientConfig.Once.
 	isWatch bool
 
+	queue     *callQueue // nil if the attempts do not wait for a slot
+	movable   bool       // ClientConfig.Failover applies
+	isRenewal bool       // ClientConfig.Reauthenticate does not apply
+
 	lastRefusal  voterRefusal
 	uncertainErr *fault.Error // the latest failure after which the mutation may have taken effect
 }
@@ -95,6 +103,7 @@ func (c *Client) newRetryState(procedure string) *retryState {
 	r := &retryState{client: c, retryFor: c.retryFor}
 	if rt := routes[procedure]; rt != nil {
 		r.safety = rt.safety
+		r.isRenewal = rt.action == identity.PeerRenew
 	}
 	if r.safety.hasRequestID() {
 		r.requestID = rand.Text() // ClientConfig.Rand is predictable, and two clients may have the same seed.
@@ -110,6 +119,9 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 	pacing := retryPacing{budget: newStallBudget(stallLimitOf(ctx)), backoff: backoffMin}
 	quickPeriodStart := time.Now() // see quickRetryPeriod
 	for failures := 1; ; failures++ {
+		if e := r.awaitTurn(ctx, &pacing); e != nil {
+			return r.withUncertainty(e)
+		}
 		sent := time.Now()
 		a := attempt{
 			address:   c.Address(),
@@ -118,7 +130,7 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 			timeout:   pacing.budget.timeout(),
 			traffic:   new(attemptTraffic),
 		}
-		err := try(context.WithValue(ctx, attemptKey{}, a))
+		err := r.attempt(ctx, a, try)
 		if err == nil {
 			return nil
 		}
@@ -136,7 +148,11 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 		if stalled || errors.Is(ctx.Err(), context.DeadlineExceeded) {
 			c.Avoid(a.address, "") // The node may be hung, so the next call goes to another node.
 		}
-		if stalled || ctx.Err() != nil || !r.shouldRetry(e, err) {
+		if ctx.Err() == nil && r.waitForOwnCalls(ctx, &pacing, e) {
+			failures--
+			continue
+		}
+		if stalled || ctx.Err() != nil || !r.shouldRetry(e, err) && !r.hasNewCertificate(e, err, sent) {
 			return cause
 		}
 		// r.retryFor counts from the end of the first attempt, or from its start if it was spent trying to connect.
@@ -159,6 +175,59 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 			return finalErr
 		}
 	}
+}
+
+// awaitTurn waits in the call's queue, if it has one.
+func (r *retryState) awaitTurn(ctx context.Context, pacing *retryPacing) *fault.Error {
+	if r.queue == nil {
+		return nil
+	}
+	arrived := time.Now()
+	if e := r.queue.enter(ctx, &pacing.budget); e != nil {
+		return e
+	}
+	waited := time.Since(arrived)
+	pacing.retryForStart = pacing.retryForStart.Add(waited)
+	if waited >= time.Millisecond {
+		r.deadline.update()
+	}
+	return nil
+}
+
+// attempt calls try once, and then frees the slot that awaitTurn has taken.
+func (r *retryState) attempt(ctx context.Context, a attempt, try func(context.Context) error) (err error) {
+	ctx = context.WithValue(ctx, attemptKey{}, a)
+	if r.queue != nil {
+		defer func() { r.queue.leave(ctx, err) }()
+	}
+	if r.movable && r.client.checks != nil {
+		return r.client.tryWithFailover(ctx, a.address, try)
+	}
+	return try(ctx)
+}
+
+// waitForOwnCalls extends the queue to other processes. If only calls of the same caller or tenant have caused the refusal
+// e, it pauses and reports true. The refused attempt then counts against no limit.
+func (r *retryState) waitForOwnCalls(ctx context.Context, pacing *retryPacing, e *fault.Error) bool {
+	if r.queue == nil || !isOwnLimit(e) || time.Since(pacing.budget.began) > ownLimitWaitMax || r.deadline.endsWithin(ownLimitPause) {
+		return false
+	}
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(r.client.jitter(ownLimitPause)):
+	}
+	pacing.budget.idleSince = time.Now()
+	pacing.retryForStart = time.Now()
+	r.deadline.update()
+	return true
+}
+
+// hasNewCertificate reports whether a node has refused the identity of an attempt, and another attempt would have another
+// certificate. Such a refusal also ends a stream when its certificate expires. e is FromError(err).
+func (r *retryState) hasNewCertificate(e *fault.Error, err error, sent time.Time) bool {
+	refused := e.Code == fault.CodeUnauthenticated || e.Code == fault.CodeRevoked
+	return refused && !wasNeverSent(err) && !r.isRenewal && r.client.reauthenticate != nil && r.client.reauthenticate(sent)
 }
 
 // retryPacing is the state that decides how long a call waits between attempts, and for how long it retries.

@@ -306,6 +306,9 @@ func (b *stallBudget) timeout() time.Duration {
 	return max(b.limit.After-time.Since(b.idleSince), min(b.limit.After, attemptTimeoutMin))
 }
 
+// excuse takes a wait out of the time without progress.
+func (b *stallBudget) excuse(wait time.Duration) { b.idleSince = b.idleSince.Add(wait) }
+
 // recordAttempt takes the result of a failed attempt, and reports whether it was progress. An attempt counts only if it
 // got further than all earlier attempts, because otherwise a request that is always refused would be sent for ever.
 func (b *stallBudget) recordAttempt(t *attemptTraffic) bool {

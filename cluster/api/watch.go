@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -34,27 +35,27 @@ func (c *Client) Watch(ctx context.Context, id [32]byte, onChange func(*rppv1.Jo
 	if onChange == nil {
 		onChange = func(*rppv1.Job) error { return nil }
 	}
-	var last *rppv1.Job
+	w := &jobWatch{client: c, id: id, onChange: onChange}
 	var callbackErr *callbackError
-	r := &retryState{client: c, safety: sideEffectFree, isWatch: true}
+	r := &retryState{client: c, safety: sideEffectFree, isWatch: true, movable: true}
 	err := r.run(WithStallLimit(ctx, StallLimit{}), func(ctx context.Context) error {
-		job, err := c.watchOnce(ctx, id, &last, onChange)
+		err := w.follow(ctx)
 		switch {
 		// Reporting success to the retry loop ends it. The callback's error is returned below.
 		case errors.As(err, &callbackErr):
 			return nil
-		case err == nil && job == nil: // The node may be shutting down. This error makes the loop try another.
+		case err == nil && !w.ended(): // The node may be shutting down. This error makes the loop try another.
 			return fault.New(fault.CodeUnreachable, "the stream ended early")
 		}
 		return err
 	})
 	switch {
 	case callbackErr != nil:
-		return last, callbackErr.err
+		return w.last, callbackErr.err
 	case err != nil:
-		return last, cmp.Or(ctx.Err(), err)
+		return w.last, cmp.Or(ctx.Err(), err)
 	}
-	return last, nil
+	return w.last, nil
 }
 
 // callbackError marks an error of Watch's onChange, so that it is not mistaken for a failed call and retried.
@@ -62,27 +63,93 @@ type callbackError struct{ err error }
 
 func (s *callbackError) Error() string { return s.err.Error() }
 
-// watchOnce follows a single stream. It returns the job in its final state, or nil and no error if the stream ends
-// cleanly before that state. It keeps the latest job in *last, so that the next stream does not report it again.
-func (c *Client) watchOnce(ctx context.Context, id [32]byte, last **rppv1.Job, onChange func(*rppv1.Job) error) (*rppv1.Job, error) {
+// jobWatch is the state of one call of Watch.
+type jobWatch struct {
+	client   *Client
+	id       [32]byte
+	onChange func(*rppv1.Job) error
+	last     *rppv1.Job // kept between attempts, so that the next stream does not report it again
+}
+
+func (w *jobWatch) ended() bool { return Final(w.last.GetState()) }
+
+func (w *jobWatch) report(job *rppv1.Job) error {
+	if w.last == nil || !proto.Equal(w.last, job) {
+		if err := w.onChange(job); err != nil {
+			return &callbackError{err}
+		}
+	}
+	w.last = job
+	return nil
+}
+
+// follow is one attempt. With ClientConfig.Queue, it polls the job whenever this client or the node has no free stream.
+func (w *jobWatch) follow(ctx context.Context) error {
+	queues := w.client.queues
+	if queues == nil {
+		return w.stream(ctx)
+	}
+	for refused := false; ; {
+		slots := queues.watches
+		if refused {
+			slots = nil // Other processes have the streams, so the next try follows a poll.
+		}
+		hasSlot := w.awaitSlot(ctx, slots)
+		var err error
+		if hasSlot {
+			err = w.stream(ctx)
+			<-slots
+		} else {
+			err = w.poll(ctx)
+		}
+		refused = err != nil && !errors.As(err, new(*callbackError)) && FromError(err).Code == fault.CodeOverload
+		if !refused && (hasSlot || err != nil || w.ended()) {
+			return err
+		}
+	}
+}
+
+// awaitSlot takes a slot, or reports false when it is time to poll. slots may be nil.
+func (w *jobWatch) awaitSlot(ctx context.Context, slots chan struct{}) bool {
+	polled := &w.client.queues.polled
+	pause := max(time.Duration(polled.Add(1))*pollPausePerJob, pollPauseMin)
+	defer polled.Add(-1)
+	select {
+	case slots <- struct{}{}:
+		return true
+	case <-ctx.Done():
+	case <-time.After(w.client.jitter(pause)):
+	}
+	return false
+}
+
+// poll reads the job once. It is a part of the watch's attempt, so it is not retried by itself.
+func (w *jobWatch) poll(ctx context.Context) error {
+	queue := w.client.queues.small
+	if e := queue.enter(ctx, new(stallBudget)); e != nil {
+		return e
+	}
+	resp, err := w.client.Jobs.Get(context.WithValue(ctx, singleAttemptKey{}, true), &rppv1.GetRequest{Id: w.id[:]})
+	queue.leave(ctx, err)
+	if err != nil {
+		return err
+	}
+	return w.report(resp.Job)
+}
+
+// stream follows a single stream, until the job or the stream ends.
+func (w *jobWatch) stream(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx) // closes the stream on every return path
 	defer cancel()
-	stream, err := c.Jobs.Watch(ctx, &rppv1.WatchRequest{Id: id[:]})
+	stream, err := w.client.Jobs.Watch(ctx, &rppv1.WatchRequest{Id: w.id[:]})
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer stream.Close()
 	for stream.Receive() {
-		job := stream.Msg().Job
-		if *last == nil || !proto.Equal(*last, job) {
-			if err := onChange(job); err != nil {
-				return nil, &callbackError{err}
-			}
-		}
-		*last = job
-		if Final(job.GetState()) {
-			return job, nil
+		if err := w.report(stream.Msg().Job); err != nil || w.ended() {
+			return err
 		}
 	}
-	return nil, stream.Err()
+	return stream.Err()
 }

@@ -19,7 +19,7 @@ const (
 	attendTimeout = 5 * time.Second
 	// The leader chooses the pause between two calls of Attend, within these bounds.
 	leastAttendPause, mostAttendPause = 10 * time.Millisecond, 10 * time.Second
-	// attendRetryPause follows a call of Attend or Watch that has failed.
+	// attendRetryPause follows a call of Attend that has failed.
 	attendRetryPause = time.Second
 )
 
@@ -31,6 +31,7 @@ func (j *CircuitJob) attend(ctx context.Context, see func(*rppv1.Job) error) (*r
 	defer abandon(nil)
 	var leases *feeder
 	leases = newFeeder(func(ctx context.Context, lease *rppv1.Feed) error {
+		j.fed.Store(false)
 		err := j.send(ctx, lease, func(sent int64) {
 			leases.advanced()
 			if progress := j.request.Progress; progress != nil {
@@ -39,6 +40,7 @@ func (j *CircuitJob) attend(ctx context.Context, see func(*rppv1.Job) error) (*r
 				progress(Feeding{Worker: lease.Worker, Sent: sent, Total: j.size})
 			}
 		})
+		j.fed.Store(err == nil)
 		if errors.Is(err, mapped.ErrLost) {
 			abandon(err)
 		}
@@ -50,7 +52,7 @@ func (j *CircuitJob) attend(ctx context.Context, see func(*rppv1.Job) error) (*r
 	helpers.Go(func() { j.stayPresent(serving, leases) })
 	var lastFailure error
 	helpers.Go(func() { lastFailure = leases.run(serving) })
-	job, err := j.watch(ctx, func(job *rppv1.Job) error {
+	job, err := j.caller.Watch(ctx, j.ID(), func(job *rppv1.Job) error {
 		leases.follow(job.GetFeed())
 		reporting.Lock()
 		defer reporting.Unlock()
@@ -65,21 +67,6 @@ func (j *CircuitJob) attend(ctx context.Context, see func(*rppv1.Job) error) (*r
 		job.Reason = fmt.Sprintf("%s; the caller's last attempt failed: %s", job.Reason, fault.Of(lastFailure).Message)
 	}
 	return job, err
-}
-
-// watch is Watch for a job that must not be given up when the caller has too many streams.
-func (j *CircuitJob) watch(ctx context.Context, see func(*rppv1.Job) error) (*rppv1.Job, error) {
-	for {
-		job, err := j.caller.Watch(ctx, j.ID(), see)
-		if !fault.Is(err, fault.CodeOverload) {
-			return job, err
-		}
-		select {
-		case <-ctx.Done():
-			return job, ctx.Err()
-		case <-time.After(attendRetryPause):
-		}
-	}
 }
 
 // stayPresent calls Attend until the context ends. The answers name the leases too, so a job is fed even while it has
@@ -109,5 +96,5 @@ func (j *CircuitJob) send(ctx context.Context, lease *rppv1.Feed, progress func(
 	}
 	c := j.caller
 	to := feed.Target{Job: j.ID(), Fence: fenceOf(lease), Worker: identity.NodeID(lease.Node), Address: lease.Address}
-	return feed.Send(ctx, c.dialer, *c.addresses.Load(), to, feed.Blob{Pieces: j.pieces, Compress: !j.request.Circuit.decoded.Scheme().Hides(), Progress: progress})
+	return feed.Send(ctx, c.dialer, *c.addresses.Load(), to, feed.Blob{Pieces: j.pieces, Compress: !j.hides(), Progress: progress})
 }

@@ -24,14 +24,16 @@ import (
 	"rpp-node/prover/proving"
 )
 
-// Caller is a client of a cluster. It authenticates with the identity in a directory.
+// Caller is a client of a cluster. It authenticates with the identity in a directory, and keeps that identity's
+// certificate valid until Close. It is safe for any number of concurrent calls, which it queues below the cluster's limits.
 type Caller struct {
 	*api.Client
+	// Membership, Identity and Roots are those of the time of Open.
 	Membership datadir.Membership
 	Identity   identity.Identity
 	Roots      [][ed25519.PublicKeySize]byte // the keys of the trusted root certificates, the newest first
 	http       *http.Client
-	credential *identity.Credential
+	renewal    *renewal
 	rand       io.Reader
 	dialer     *transport.Dialer
 	stallLimit api.StallLimit
@@ -50,7 +52,6 @@ type Options struct {
 	Dir            string   // the directory that holds the identity
 	Addresses      []string // node addresses that replace those in the directory
 	WaitOnOverload bool     // wait and retry when the cluster is overloaded
-	Expired        bool     // allow an expired certificate, which can be used only to renew itself
 	Disk           identity.FS
 	Now            func() time.Time
 	Rand           io.Reader
@@ -87,20 +88,31 @@ func (prematureError) Is(target error) bool { return target == ErrExpired }
 // it. Within that time the caller's own clock is more likely to be wrong, and the node decides.
 const prematureMax = time.Hour
 
-// Open returns a client that calls the cluster as the user or node whose identity is in o.Dir.
+// Open returns a client that calls the cluster as the user or node whose identity is in o.Dir. If the certificate has
+// expired, the error is ErrExpired.
 func Open(o Options) (*Caller, error) {
+	c, err := open(o, false)
+	if err == nil {
+		c.renewal.start()
+	}
+	return c, err
+}
+
+// open is Open without the timer of the renewal. forRenewal allows a certificate that is good only for its own renewal.
+func open(o Options, forRenewal bool) (*Caller, error) {
 	m, err := datadir.ReadMembership(o.Disk, o.Dir)
 	if err != nil {
 		return nil, err
 	}
-	c, err := identity.OpenDir(o.Disk, datadir.Dir(o.Dir).Identity()).Load(m.Cluster)
+	dir := identity.OpenDir(o.Disk, datadir.Dir(o.Dir).Identity())
+	c, err := dir.Load(m.Cluster)
 	if err != nil {
 		return nil, err
 	}
-	if end := c.Identity().NotAfter; c.Identity().Ended(o.Now()) && (!o.Expired || o.Now().Sub(end) > identity.ReturnMax) {
+	if end := c.Identity().NotAfter; c.Identity().Ended(o.Now()) && (!forRenewal || o.Now().Sub(end) > identity.ReturnMax) {
 		return nil, fmt.Errorf("%s, %s: %w", o.Dir, end.Format(time.RFC3339), ErrExpired)
 	}
-	if c.Premature(o.Now().Add(prematureMax)) && !o.Expired {
+	if c.Premature(o.Now().Add(prematureMax)) && !forRenewal {
 		return nil, prematureError{o.Dir, c.ValidFrom()}
 	}
 	peers, err := datadir.ReadPeers(o.Disk, datadir.Dir(o.Dir))
@@ -118,47 +130,63 @@ func Open(o Options) (*Caller, error) {
 			relays = named
 		}
 	}
+	renewal := newRenewal(dir, c, o.Now)
 	dialer := transport.NewDialer(transport.DialerConfig{
-		Base: dial, Credentials: fixed{c}, Now: o.Now, Relays: relays,
-		Verifier: identity.NewVerifier(identity.Trust{Cluster: m.Cluster, Roots: c.Roots(), Now: o.Now}),
+		Base: dial, Credentials: renewal, Verifier: renewal.verifier, Now: o.Now, Relays: relays, ConnectionsPerHost: connectionsPerVoter,
 	})
 	addresses = dialer.Nearest(addresses)
 	current := new(atomic.Pointer[[]string])
 	current.Store(&addresses)
-	voters := votersOnly(dialer, jitter.New(o.Rand))
+	learning := &learningVoters{
+		RoundTripper: &connections{calls: votersOnly(dialer, jitter.New(o.Rand)), upkeep: votersOnly(dialer, jitter.New(o.Rand)), renewal: renewal},
+		known:        m.Voters, stored: m.Voters, peers: peers, followRecovered: o.FollowRecovered, ignored: o.NotFollowed,
+	}
+	voters := dialer.HTTPClient(nil)
+	voters.Transport = learning
 	client := api.NewClient(api.ClientConfig{
 		HTTP: voters, Addresses: addresses, Rand: jitter.New(o.Rand), Patient: o.WaitOnOverload, Retrying: o.Retrying, RetryFor: o.RetryFor,
-		StallLimit: o.StallLimit,
+		StallLimit: o.StallLimit, Queue: true, Failover: true, Reauthenticate: renewal.mayPassNow,
 	})
-	learning := &learningVoters{RoundTripper: voters.Transport, known: m.Voters, peers: peers, followRecovered: o.FollowRecovered, ignored: o.NotFollowed}
 	learning.changed = func(list []string) {
 		if len(o.Addresses) == 0 {
 			learnt := hosts.Union(peers, list)
 			current.Store(&learnt)
 			client.UpdateAddresses(learnt)
 		}
+	}
+	learning.store = func(list []string) {
 		if !c.Identity().Role.Node() { // a node keeps its own directory up to date
 			_ = storeVoters(o.Disk, o.Dir, m.Cluster, list) // a read-only directory is no reason to fail the call
 		}
 	}
-	voters.Transport = learning
+	renewal.ask = client.Peer.Renew
+	renewal.reloaded = func() {
+		if again, err := datadir.ReadMembership(o.Disk, o.Dir); err == nil && again.Cluster == m.Cluster {
+			learning.followStored(again.Voters)
+		}
+	}
 	return &Caller{
 		Client:     client,
-		Membership: *m, Identity: c.Identity(), Roots: identity.RootKeys(c.Roots()), http: voters, credential: c,
+		Membership: *m, Identity: c.Identity(), Roots: identity.RootKeys(c.Roots()), http: voters, renewal: renewal,
 		rand: o.Rand, dialer: dialer, addresses: current, stallLimit: o.StallLimit,
 		verifier: proving.NewVerifier(m.SecurityFloor),
 	}, nil
 }
 
-// Close closes the idle connections.
-func (c *Caller) Close() { c.http.CloseIdleConnections() }
+// Close ends the renewal of the certificate, and closes the connections. It waits briefly for a renewal in progress.
+func (c *Caller) Close() {
+	c.renewal.close()
+	c.http.CloseIdleConnections()
+	c.dialer.CloseAll()
+}
 
 // ResetAddresses undoes SetAddresses.
 func (c *Caller) ResetAddresses() { c.SetAddresses(*c.addresses.Load()) }
 
 // Sign signs a message with the caller's key. It also returns the certificate chain, with the root last.
 func (c *Caller) Sign(message []byte) (signature []byte, chain [][]byte) {
-	return ed25519.Sign(c.credential.Key(), message), c.credential.Certificate().Certificate
+	own := c.renewal.current.Load()
+	return ed25519.Sign(own.Key(), message), own.Certificate().Certificate
 }
 
 // maxPageBytes is the size limit of a page. The largest page is a node's metrics.

@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"sync/atomic"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
@@ -73,6 +76,10 @@ type CircuitJob struct {
 	pieces     [][]byte             // the witness
 	size       int64
 	valuesSent bool // Register has succeeded
+
+	submitted atomic.Bool               // the cluster has the job, or may have it
+	fed       atomic.Bool               // a worker has received the traces, and no other lease has asked for them since
+	earlier   atomic.Pointer[spec.Spec] // the job that this request follows instead of its own; see resume
 }
 
 // NewCircuitJob checks a request and computes its job's ID, without calling the cluster. The ID covers the definition,
@@ -168,16 +175,33 @@ func (j *CircuitJob) announce(activity string) {
 	}
 }
 
-// ID returns the job's ID.
-func (j *CircuitJob) ID() [32]byte { return j.spec.ID() }
+// ID returns the job's ID. For a hiding request with an idempotency key, Submit and Wait may change it.
+func (j *CircuitJob) ID() [32]byte { return cmp.Or(j.earlier.Load(), j.spec).ID() }
+
+func (j *CircuitJob) hides() bool { return j.request.Circuit.decoded.Scheme().Hides() }
 
 // Attached reports whether the job needs its caller, and the request's traces and seed, until Wait has returned.
 func (j *CircuitJob) Attached() bool { return j.spec.Attached }
 
 // Submit submits the job, and registers its circuit if the cluster does not have it. It refuses an answer with
-// another ID.
+// another ID. The exception is a hiding request whose idempotency key names an earlier job of the same circuit and
+// statement. Unless that job has ended without a proof, it becomes the job of this request.
 func (j *CircuitJob) Submit(ctx context.Context) (*rppv1.SubmitResponse, error) {
+	j.earlier.Store(nil)
 	resp, err := j.submitRegistering(ctx)
+	for fault.Is(err, fault.CodeIdemKey) && j.hides() {
+		earlier, failed := j.resume(ctx, err)
+		if failed != nil {
+			return nil, failed
+		}
+		if earlier != nil {
+			return &rppv1.SubmitResponse{Job: j.noteFlaws(earlier), Existing: true}, nil
+		}
+		resp, err = j.submitRegistering(ctx)
+	}
+	if err == nil || errors.Is(err, api.ErrUncertain) {
+		j.submitted.Store(true)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -206,24 +230,34 @@ func (j *CircuitJob) Wait(ctx context.Context, see func(*rppv1.Job) error) (*rpp
 }
 
 func (j *CircuitJob) wait(ctx context.Context, see func(*rppv1.Job) error) (*rppv1.Job, error) {
-	if !j.Attached() {
-		return j.caller.Watch(ctx, j.ID(), see)
-	}
 	for range maxRevivals {
-		job, err := j.attend(ctx, func(job *rppv1.Job) error {
-			if MissedCaller(job) {
+		job, err := j.follow(ctx, func(job *rppv1.Job) error {
+			if j.canRevive(job) {
 				return nil
 			}
 			return see(job)
 		})
-		if err != nil || !MissedCaller(job) {
+		if err != nil || !j.canRevive(job) {
 			return job, err
 		}
 		if _, err := j.Submit(ctx); err != nil {
 			return job, err
 		}
 	}
-	return j.attend(ctx, see)
+	return j.follow(ctx, see)
+}
+
+// follow watches the job to its end, and feeds it if this request has its traces.
+func (j *CircuitJob) follow(ctx context.Context, see func(*rppv1.Job) error) (*rppv1.Job, error) {
+	if j.Attached() && j.earlier.Load() == nil {
+		return j.attend(ctx, see)
+	}
+	return j.caller.Watch(ctx, j.ID(), see)
+}
+
+// canRevive reports whether a job has failed only because the process with its traces was absent or has ended.
+func (j *CircuitJob) canRevive(job *rppv1.Job) bool {
+	return MissedCaller(job) || j.earlier.Load() != nil && fault.Code(job.GetCode()) == fault.CodeFeedStalled
 }
 
 // MissedCaller reports whether an attached job has failed only because its caller was absent.

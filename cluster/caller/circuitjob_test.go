@@ -44,6 +44,10 @@ func (l *forgetful) Attend(ctx context.Context, _ *rppv1.AttendRequest) (*rppv1.
 	return &rppv1.AttendResponse{AgainMs: 1}, nil
 }
 
+func (l *forgetful) Get(context.Context, *rppv1.GetRequest) (*rppv1.GetResponse, error) {
+	return &rppv1.GetResponse{Job: &rppv1.Job{Id: l.id[:], State: rppv1.JobState_JOB_STATE_ACCEPTED}}, nil
+}
+
 func (l *forgetful) Watch(_ context.Context, _ *rppv1.WatchRequest, stream *connect.ServerStream[rppv1.WatchResponse]) error {
 	if l.full.Swap(false) {
 		refusal := connect.NewError(connect.CodeResourceExhausted, errors.New("too many streams"))
@@ -87,7 +91,7 @@ func TestWaitRevivesAJobThatMissedItsCaller(t *testing.T) {
 		server.StartTLS()
 		defer server.Close()
 		c := &Caller{Client: api.NewClient(api.ClientConfig{
-			HTTP: server.Client(), Addresses: []string{strings.TrimPrefix(server.URL, "https://")}, Rand: jitter.New(rand.Reader),
+			HTTP: server.Client(), Addresses: []string{strings.TrimPrefix(server.URL, "https://")}, Rand: jitter.New(rand.Reader), Queue: true,
 		})}
 		if _, err := c.SubmitCircuit(t.Context(), r); !fault.Is(err, fault.CodeField) {
 			t.Errorf("a call that does not wait: %v", err)
@@ -103,6 +107,7 @@ func TestWaitRevivesAJobThatMissedItsCaller(t *testing.T) {
 		}
 		var seen []rppv1.JobState
 		end, err := job.Wait(t.Context(), func(j *rppv1.Job) error { seen = append(seen, j.State); return nil })
+		seen = slices.DeleteFunc(seen, func(s rppv1.JobState) bool { return !api.Final(s) }) // A job without a stream is polled.
 		if err != nil || end.State != want || !slices.Equal(seen, []rppv1.JobState{want}) || leader.submitted.Load() != 1+maxRevivals {
 			t.Errorf("after %d submissions the job is %v (%v), and the caller saw %v; want %v", leader.submitted.Load(), end.GetState(), err, seen, want)
 		}

@@ -1,5 +1,9 @@
 // Package caller calls a cluster with the identity in a directory. It is the client side of the
-// API, which the commands and the public package cluster/client use.
+// API, which the commands, the Rust crate's engine and the public package cluster/client use.
+//
+// A Caller may stay open for any time. It renews its certificate and follows the files of its
+// directory (renewal.go). It queues its calls below the cluster's limits for one caller, and leaves
+// a voter that is frozen or slow (see api.ClientConfig).
 //
 // A Caller sends tokens and witnesses to voters only, and learns new voters from their answers. The
 // exception is the witness of an attached job, which goes to the worker that the leader names. A

@@ -18,13 +18,15 @@ import (
 type learningVoters struct {
 	http.RoundTripper
 	changed func(voters []string) // called under mu
+	store   func(voters []string) // follows changed, unless the voters come from the directory
 	peers   []string              // the addresses through which the user joined
 	// followRecovered accepts the voters of a recovered cluster at an unknown address. Otherwise ignored is called, if it is set.
 	followRecovered bool
 	ignored         func(address string)
 
-	mu    sync.Mutex
-	known []string // guarded by mu
+	mu     sync.Mutex
+	known  []string // guarded by mu
+	stored []string // guarded by mu; the voters that were last read from the directory
 }
 
 // RoundTrip sends a request, and reads the list of voters from the answer.
@@ -69,6 +71,17 @@ func (l *learningVoters) learn(header, from string) {
 	}
 	if !slices.Equal(slices.Sorted(slices.Values(voters)), slices.Sorted(slices.Values(l.known))) {
 		l.known = voters
+		l.changed(voters)
+		l.store(voters)
+	}
+}
+
+// followStored takes the voters in the directory if they have changed there, as after a move to a recovered cluster.
+func (l *learningVoters) followStored(voters []string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(voters) > 0 && !slices.Equal(voters, l.stored) {
+		l.known, l.stored = voters, voters
 		l.changed(voters)
 	}
 }

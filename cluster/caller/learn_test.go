@@ -21,7 +21,7 @@ func TestLearningVoters(t *testing.T) {
 		"too many":                   {strings.Repeat("c:1,", 1000) + "d:1", "a:1", nil},
 	} {
 		var got []string
-		l := &learningVoters{known: []string{"a:1", "b:1"}, changed: func(voters []string) { got = voters }}
+		l := &learningVoters{known: []string{"a:1", "b:1"}, changed: func(voters []string) { got = voters }, store: func([]string) {}}
 		l.learn(c.header, c.from)
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: %v, want %v", name, got, c.want)

@@ -97,45 +97,37 @@ func asVoter(data string, o Options) (*datadir.Membership, *identity.Credential,
 	return m, c, err
 }
 
-// OpenRenewed is like Open, but first renews a certificate that has expired. It suits users who seldom call.
+// OpenRenewed is like Open, but first renews a certificate that has expired.
 func OpenRenewed(ctx context.Context, o Options) (*Caller, error) {
-	c, err := Open(o)
-	if !errors.Is(err, ErrExpired) {
-		return c, err
+	c, expired := Open(o)
+	if !errors.Is(expired, ErrExpired) {
+		return c, expired
 	}
-	if _, failed := Renew(ctx, o); errors.Is(failed, ErrExpired) {
+	c, err := open(o, true)
+	if err != nil {
 		return nil, err
-	} else if failed != nil {
-		return nil, fmt.Errorf("%w: %w", err, failed)
 	}
-	return Open(o)
+	renewed, err := c.renewal.renew(ctx, false)
+	if err != nil {
+		c.Close()
+		return nil, fmt.Errorf("%w: %w", expired, err)
+	}
+	c.Identity, c.Roots = renewed.Identity(), identity.RootKeys(renewed.Roots())
+	c.renewal.start()
+	return c, nil
 }
 
 // Renew replaces the certificate in a user's directory by a certificate that expires later. A certificate can be
 // renewed until identity.ReturnMax after its expiry.
 func Renew(ctx context.Context, o Options) (identity.Identity, error) {
-	o.Expired = true
-	to, err := Open(o)
+	to, err := open(o, true)
 	if err != nil {
 		return identity.Identity{}, err
 	}
 	defer to.Close()
-	d := identity.OpenDir(o.Disk, datadir.Dir(o.Dir).Identity())
-	old, err := d.Load(to.Membership.Cluster)
+	c, err := to.renewal.renew(ctx, true)
 	if err != nil {
 		return identity.Identity{}, err
 	}
-	csr, err := identity.NewCSR(old.Key())
-	if err != nil {
-		return identity.Identity{}, err
-	}
-	resp, err := to.Peer.Renew(ctx, &internalv1.RenewRequest{Csr: csr})
-	if err != nil {
-		return identity.Identity{}, api.FromError(err)
-	}
-	c, err := certs.CredentialOf(to.Membership.Cluster, old.Key(), resp, old.Roots())
-	if err != nil {
-		return identity.Identity{}, err
-	}
-	return c.Identity(), d.Save(c)
+	return c.Identity(), nil
 }

@@ -76,6 +76,13 @@ func (c *Credential) Pinning(roots []*x509.Certificate) (*Credential, error) {
 // Identity is who holds it.
 func (c *Credential) Identity() Identity { return c.identity }
 
+// RenewalTime is when the last third of the certificate's lifetime begins.
+func (c *Credential) RenewalTime() time.Time { return c.identity.NotAfter.Add(-c.lifetime() / 3) }
+
+func (c *Credential) lifetime() time.Duration {
+	return c.identity.NotAfter.Sub(c.chain[0].NotBefore.Add(backdate))
+}
+
 // Roots are the roots that it trusts.
 func (c *Credential) Roots() []*x509.Certificate { return c.roots }
 

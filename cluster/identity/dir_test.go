@@ -227,6 +227,22 @@ func TestJoiningSurvivesEveryFailedWrite(t *testing.T) {
 	}
 }
 
+// Kubernetes mounts a secret as links into a hidden folder, which it replaces.
+func TestOSReadsAMountedSecret(t *testing.T) {
+	path := t.TempDir()
+	err := errors.Join(
+		identity.OS.WriteAtomic(filepath.Join(path, "..1", "member.json"), []byte("x"), 0o400),
+		os.Symlink("..1", filepath.Join(path, "..data")),
+		os.Symlink("..data/member.json", filepath.Join(path, "member.json")),
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if data, perm, err := identity.OS.Read(filepath.Join(path, "member.json"), 10); string(data) != "x" || perm != 0o400 {
+		t.Errorf("read %q with the permissions %o: %v", data, perm, err)
+	}
+}
+
 func TestOSRefusesWhatIsNoFile(t *testing.T) {
 	path := t.TempDir()
 	target := filepath.Join(path, "target")

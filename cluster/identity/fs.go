@@ -31,7 +31,7 @@ var OS FS = osFS{}
 type osFS struct{}
 
 func (osFS) Read(path string, limit int) ([]byte, fs.FileMode, error) {
-	info, err := os.Lstat(path)
+	info, err := statWithinDir(path)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -54,6 +54,23 @@ func (osFS) Read(path string, limit int) ([]byte, fs.FileMode, error) {
 		return nil, 0, fmt.Errorf("%s: more than %d bytes", path, limit)
 	}
 	return data, info.Mode().Perm(), nil
+}
+
+// statWithinDir follows a symbolic link only if it stays within its directory, as the links of a mounted secret do.
+func statWithinDir(path string) (fs.FileInfo, error) {
+	info, err := os.Lstat(path)
+	if err != nil || info.Mode()&fs.ModeSymlink == 0 {
+		return info, err
+	}
+	dir, err := os.OpenRoot(filepath.Dir(path))
+	if err != nil {
+		return nil, err
+	}
+	defer dir.Close()
+	if target, err := dir.Stat(filepath.Base(path)); err == nil {
+		return target, nil
+	}
+	return info, nil
 }
 
 func (osFS) WriteAtomic(path string, data []byte, perm fs.FileMode) error {

@@ -175,10 +175,8 @@ func (k *Keeper) run(ctx context.Context, r Renewer) {
 // due is two thirds into the certificate's life, give or take a twentieth of it: the
 // last quarter at least is left for trying again.
 func (k *Keeper) due(jitter *rand.Rand) time.Time {
-	leaf := k.Current().chain[0]
-	issued := leaf.NotBefore.Add(backdate)
-	life := leaf.NotAfter.Sub(issued)
-	return issued.Add(life*2/3 + time.Duration((jitter.Float64()-0.5)*float64(life)/10))
+	c := k.Current()
+	return c.RenewalTime().Add(time.Duration((jitter.Float64() - 0.5) * float64(c.lifetime()) / 10))
 }
 
 // Renew exchanges the certificate at once. It is for before Start.

@@ -1,7 +1,9 @@
 package transport
 
 import (
+	"maps"
 	"net"
+	"slices"
 	"sync"
 	"time"
 )
@@ -55,4 +57,14 @@ func (d *Dialer) CloseEnded(now time.Time) int {
 		o.Close()
 	}
 	return len(list)
+}
+
+// CloseAll closes every open connection, even if a call uses it.
+func (d *Dialer) CloseAll() {
+	d.open.mu.Lock()
+	list := slices.Collect(maps.Keys(d.open.open))
+	d.open.mu.Unlock()
+	for _, o := range list {
+		o.Close()
+	}
 }

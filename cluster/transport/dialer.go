@@ -59,6 +59,8 @@ type DialerConfig struct {
 	// Relays are addresses at which some voter answers, such as a load balancer's. A voter that
 	// cannot be dialled directly is reached through them.
 	Relays []string
+	// ConnectionsPerHost bounds the connections of an HTTP client to one address that can take another call. Zero is no limit.
+	ConnectionsPerHost int
 }
 
 // Dialer connects to the ports of other nodes. Safe for concurrent use.

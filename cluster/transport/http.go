@@ -36,6 +36,7 @@ func (d *Dialer) httpTransport(g *generation, want Want) *http.Transport {
 		},
 		Protocols:              &protocols,
 		MaxIdleConnsPerHost:    idleConnsPerHost,
+		MaxConnsPerHost:        d.cfg.ConnectionsPerHost,
 		IdleConnTimeout:        idleTimeout,
 		MaxResponseHeaderBytes: maxHeaderBytes,
 		DisableCompression:     true,

@@ -24,8 +24,7 @@ const (
 
 // Cluster is the engine's connection to the cluster of one identity. It is safe for concurrent use.
 type Cluster struct {
-	// Open returns a client for the identity. It is called at the first use, and again after the
-	// certificate has expired.
+	// Open returns a client for the identity. It is called at the first use.
 	Open func(context.Context) (*caller.Caller, error)
 	// MaxWorkers limits the workers of every job, unless it is 0. A request can set a lower limit.
 	MaxWorkers uint32
@@ -42,15 +41,12 @@ type Cluster struct {
 func (c *Cluster) connect(ctx context.Context) (*caller.Caller, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.client != nil && !c.client.Identity.Ended(time.Now()) {
+	if c.client != nil {
 		return c.client, nil
 	}
 	client, err := c.Open(api.WithStallLimit(ctx, api.StallLimit{After: silentTimeout}))
 	if err != nil {
 		return nil, identityError{err}
-	}
-	if c.client != nil {
-		c.client.Close()
 	}
 	c.client = client
 	return client, nil

@@ -210,14 +210,7 @@ func (f *Flags) CallUnbounded(do func(context.Context, *caller.Caller) error) er
 	defer c.Close()
 	ctx, stop := cli.SignalContext()
 	defer stop()
-	err = do(ctx, c)
-	if err == nil && !c.Identity.Role.Node() && time.Until(c.Identity.NotAfter) < renewBefore {
-		// What was asked for is done; if this fails, the next call tries again.
-		if with, err := f.Options(); err == nil {
-			_, _ = caller.Renew(ctx, with)
-		}
-	}
-	return ContextError(ctx, f.ExplainUnreachable(err))
+	return ContextError(ctx, f.ExplainUnreachable(do(ctx, c)))
 }
 
 // ContextError returns the interruption that cancelled ctx, if there was one, instead of the error
@@ -246,10 +239,6 @@ func (f *Flags) Show(e *cli.Env, m proto.Message, format string, args ...any) er
 	_, err := fmt.Fprintf(e.Out, format+"\n", args...)
 	return err
 }
-
-// renewBefore is how long before its end a person's certificate is renewed by whatever
-// command is run: a third of the seven days that it lasts.
-const renewBefore = identity.PersonLifetimeDefault / 3
 
 // HealthTimeout returns the time after which a node that does not answer counts as unhealthy.
 func HealthTimeout() time.Duration { return Stretched(5 * time.Second) }
