@@ -237,8 +237,8 @@ gate-shards: ## share proofs among workers while shards move, rows are corrupted
 		large-key ./cluster/test/process TestLargeKeyGate \
 		shared-key ./cluster/test/process TestSharedKeyGate \
 		rust-key ./cluster/test/process TestRustKeyGate \
-		random-splits ./prover/driver TestRandomSplitsGiveTheWholeProof \
-		random-takeovers ./prover/driver TestRandomTakeoversGiveTheWholeProof \
+		random-splits ./prover/engine TestRandomSplitsGiveTheWholeProof \
+		random-takeovers ./prover/engine TestRandomTakeoversGiveTheWholeProof \
 		random-joins ./prover/decode TestHelpersThatJoinAndLeaveGiveTheWholeProof
 
 gate-console: $(web)/node_modules ## test every console view in Chromium for accessibility, and watch real proofs being split; writes screenshots to artifacts/console

@@ -20,8 +20,8 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/jitter"
 	"rpp-node/cluster/transport"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
-	"rpp-node/prover/proving"
 )
 
 // Caller is a client of a cluster. It authenticates with the identity in a directory, and keeps that identity's
@@ -42,7 +42,7 @@ type Caller struct {
 	knowsUrgency atomic.Bool // the cluster has been seen to support deadlines and priorities
 
 	keys     derive.Keeper // the keys of the proofs that were fetched
-	verifier *proving.Verifier
+	verifier *family.Verifier
 	// namedProfiles has the profiles that a submission has named. The cluster may have lowered its floor for them.
 	namedProfiles sync.Map
 }
@@ -169,7 +169,7 @@ func open(o Options, forRenewal bool) (*Caller, error) {
 		Client:     client,
 		Membership: *m, Identity: c.Identity(), Roots: identity.RootKeys(c.Roots()), http: voters, renewal: renewal,
 		rand: o.Rand, dialer: dialer, addresses: current, stallLimit: o.StallLimit,
-		verifier: proving.NewVerifier(m.SecurityFloor),
+		verifier: family.NewVerifier(m.SecurityFloor),
 	}, nil
 }
 

@@ -11,9 +11,9 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/p3"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/registered"
 )
 
@@ -35,12 +35,12 @@ func TestDamagedValuesAreNotRegistered(t *testing.T) {
 	}
 	// This caller has no connection, so it would panic if it sent the circuit.
 	_, err = new(Caller).RegisterCircuit(t.Context(), circuit, "acme", "")
-	if !fault.Is(err, fault.CodeCircuit) || !errors.Is(err, proving.ErrCommitment) {
+	if !fault.Is(err, fault.CodeCircuit) || !errors.Is(err, engine.ErrCommitment) {
 		t.Errorf("got %v, want a refusal of the values", err)
 	}
 	// The cluster may have the right values, and even a proof of the job.
 	job := &CircuitJob{caller: new(Caller), request: CircuitRequest{Circuit: circuit}}
-	if _, err := job.Submit(t.Context()); !errors.Is(err, proving.ErrCommitment) || !strings.Contains(fault.Of(err).Remedy, "definition") {
+	if _, err := job.Submit(t.Context()); !errors.Is(err, engine.ErrCommitment) || !strings.Contains(fault.Of(err).Remedy, "definition") {
 		t.Errorf("a job: got %v, want a refusal of the values", err)
 	}
 }

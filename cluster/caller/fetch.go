@@ -12,8 +12,9 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
 
@@ -96,8 +97,8 @@ func (c *Caller) checkProof(job *rppv1.Job, file []byte, minVersion uint32) erro
 // checkMinVersion takes the version from the key that was derived locally, because the job's ID does not cover the
 // version that the cluster reports.
 func checkMinVersion(job *rppv1.Job, vk *key.Verifying, minVersion uint32) error {
-	err := proving.CheckMinVersion(vk, minVersion)
-	if rejection, ok := errors.AsType[*proving.Rejection](err); ok {
+	err := family.CheckMinVersion(vk, minVersion)
+	if rejection, ok := errors.AsType[*engine.Rejection](err); ok {
 		message := fmt.Sprintf("job %x: %v", job.Id, rejection.Err)
 		return &fault.Error{Kind: fault.Rejected, Code: fault.Code(rejection.Code), Message: message, Err: rejection.Err}
 	}
@@ -108,13 +109,13 @@ func checkMinVersion(job *rppv1.Job, vk *key.Verifying, minVersion uint32) error
 // for its client, but the client's user can, by naming a profile.
 func (c *Caller) judge(job *rppv1.Job, vk *key.Verifying, asked *spec.Spec, file []byte) error {
 	err := c.verifier.Judge(vk, asked, file)
-	if rejection := (*proving.Rejection)(nil); errors.As(err, &rejection) && rejection.Code == proving.CodeFloor {
+	if rejection := (*engine.Rejection)(nil); errors.As(err, &rejection) && rejection.Code == family.CodeFloor {
 		if _, named := c.namedProfiles.Load(asked.Profile); !named {
 			refusal := fault.New(fault.CodeFloor, "the proof of job %x is below the security floor that the cluster had when this identity joined: %w", job.Id, err)
 			refusal.Remedy = "submit the job again with --profile " + asked.Profile + ", or use an identity that has joined under a lower floor"
 			return refusal
 		}
-		err = proving.NewVerifier(0).Judge(vk, asked, file)
+		err = family.NewVerifier(0).Judge(vk, asked, file)
 	}
 	if err != nil {
 		return fault.New(fault.CodeProofRejected, "job %x was released with a file that is not a valid proof of the job: %w", job.Id, err)

@@ -11,8 +11,8 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/upload"
 	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key"
-	"rpp-node/prover/proving"
 )
 
 // Submit submits a witness and checks that the job in the answer is the job of that request. A
@@ -56,7 +56,7 @@ func validSubmission(resp *rppv1.SubmitResponse, err error) (*rppv1.SubmitRespon
 // checkJob computes the identifier that the request must have and compares the job's with it.
 // It replaces the job's spec by the computed one.
 func (c *Caller) checkJob(ctx context.Context, req *rppv1.SubmitRequest, job *rppv1.Job) error {
-	p, err := proving.Prepare(req.Family, req.Witness)
+	p, err := family.Prepare(req.Family, req.Witness)
 	if err != nil {
 		return otherJob(job, "%w", err)
 	}

@@ -11,9 +11,9 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
 )
 
@@ -53,7 +53,7 @@ func (o jobTerms) job(t *testing.T) (witness []byte, job *rppv1.Job) {
 	must(err)
 	vk, err := derive.Verifying(v, profile, o.hash, device.NewCPU(1))
 	must(err)
-	p, err := proving.Prepare(f.Name, w.Binary())
+	p, err := family.Prepare(f.Name, w.Binary())
 	must(err)
 	s, _, err := p.Spec(vk, o.chain)
 	must(err)

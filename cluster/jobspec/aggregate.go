@@ -6,13 +6,13 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/bundle"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/verifier"
 )
 
 // AggregateError gives a stable code to an error from planning an aggregation, or from verifying an aggregate.
 func AggregateError(err error) error {
-	_, rejected := errors.AsType[*proving.Rejection](err)
+	_, rejected := errors.AsType[*engine.Rejection](err)
 	_, invalid := errors.AsType[*verifier.Error](err)
 	switch {
 	case errors.Is(err, aggregate.ErrSet):

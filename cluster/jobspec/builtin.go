@@ -3,8 +3,8 @@ package jobspec
 import (
 	"sync"
 
-	"rpp-node/prover/aggregate/aggregatejob"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/aggregate"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/family"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
@@ -31,13 +31,13 @@ func (p *BuiltInPlanner) Plans(sp *spec.Spec) (scheduler.Plans, error) {
 	case NoKey:
 		return nil, nil
 	case CompiledKey:
-		dimensionsOf = aggregatejob.Dimensions
+		dimensionsOf = aggregate.JobDimensions
 	}
 	dims, err := dimensionsOf(sp, 1)
 	if err != nil {
 		return nil, err
 	}
-	workload := driver.Workload{Splits: KindOf(sp).Splittable, Dimensions: func(workers int, _ driver.KeyKind) driver.Dimensions {
+	workload := engine.Workload{Splits: KindOf(sp).Splittable, Dimensions: func(workers int, _ engine.KeyKind) engine.Dimensions {
 		dims.Workers = workers
 		return dims
 	}}

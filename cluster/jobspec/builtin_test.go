@@ -3,7 +3,7 @@ package jobspec
 import (
 	"testing"
 
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
 )
@@ -18,15 +18,15 @@ func TestPlansOfAFamilyCoverLargeDevices(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, p := range plans {
-			frugal := driver.ModeBits(p.Name.Mode).Frugal()
+			frugal := engine.ModeBits(p.Name.Mode).Frugal()
 			if p.Name.Implied == frugal {
 				t.Errorf("%s has the plan %+v, but a worker of 0.7.0 has all modes except frugal mode", family, p.Name)
 			}
 			for _, threads := range []int{32, 64, 256} {
 				shape, _ := planner.Dimensions(sp, threads)
-				mode := driver.Mode{Frugal: frugal, Split: p.Use != scheduler.OnCPU, LogShards: driver.MaxLogShards, Blocks: 1}
+				mode := engine.Mode{Frugal: frugal, Split: p.Use != scheduler.OnCPU, LogShards: engine.MaxLogShards, Blocks: 1}
 				need, planned := shape.Footprint(mode).Peak, p.HostBytes[min(threads, len(p.HostBytes))-1]+p.BlockBytes
-				if driver.Mebibytes(need) != driver.Mebibytes(int64(planned)) {
+				if engine.Mebibytes(need) != engine.Mebibytes(int64(planned)) {
 					t.Errorf("%s, %+v: %d threads need %d bytes, but %d are planned", family, p.Name, threads, need, planned)
 				}
 			}

@@ -8,7 +8,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/container"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
 )
 
 // VerifyChildren combines the results for a bundle's children. walk is bundle.Verify or bundle.VerifyStream, and
@@ -39,7 +39,7 @@ func VerifyChildren(walk func(each func(*container.File) error) (bundle.Span, er
 	case errors.Is(err, bundle.ErrLink):
 		resp.Code = string(fault.CodeLink)
 	case errors.Is(err, bundle.ErrFile), errors.Is(err, container.ErrContainer):
-		resp.Code = string(proving.CodeFile)
+		resp.Code = string(engine.CodeFile)
 	default:
 		return nil, err
 	}

@@ -2,7 +2,7 @@ package jobspec
 
 import (
 	"rpp-node/cluster/fsm"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/registered"
 	"rpp-node/scheduler"
 )
@@ -13,7 +13,7 @@ func RecordOf(j *fsm.Job) registered.Record {
 }
 
 // SchedulerPlans returns the planner's list for the scheduler.
-func SchedulerPlans(list []driver.ClusterPlan) (plans scheduler.Plans) {
+func SchedulerPlans(list []engine.ClusterPlan) (plans scheduler.Plans) {
 	for i := range list {
 		p := &list[i]
 		hostBytes := make([]uint64, len(p.HostBytes))
@@ -30,7 +30,7 @@ func SchedulerPlans(list []driver.ClusterPlan) (plans scheduler.Plans) {
 	return plans
 }
 
-func useOf(m driver.Mode) scheduler.Use {
+func useOf(m engine.Mode) scheduler.Use {
 	switch {
 	case m.Split && m.Frugal:
 		return scheduler.AsFrugalCoordinator

@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/weakness"
@@ -39,7 +39,7 @@ const valuesRemedy = "export the definition again, or copy it again as binary da
 
 // BlamesValues reports whether a job has failed for this reason because its circuit's preprocessed values are damaged.
 func BlamesValues(reason string) bool {
-	return strings.Contains(reason, proving.ErrCommitment.Error()) || strings.Contains(reason, "a preprocessed word is not below the modulus")
+	return strings.Contains(reason, engine.ErrCommitment.Error()) || strings.Contains(reason, "a preprocessed word is not below the modulus")
 }
 
 // CheckLeaks refuses a job whose proof can leak its witness through a weakness that the caller has not accepted.
@@ -56,7 +56,7 @@ func CheckLeaks(s custom.Circuit, logHeights []int, acceptWeaknesses []string) e
 
 // CircuitError gives a stable code to an error from reading a user's definition, statement or traces.
 func CircuitError(err error) error {
-	var invalid *proving.InvalidWitness
+	var invalid *engine.InvalidWitness
 	var weak *weakness.Error
 	switch {
 	case errors.As(err, &weak):
@@ -65,7 +65,7 @@ func CircuitError(err error) error {
 		return e
 	case errors.Is(err, weakness.ErrUnknown):
 		return fault.New(fault.CodeField, "accept_weaknesses: %w", err)
-	case errors.Is(err, proving.ErrCommitment):
+	case errors.Is(err, engine.ErrCommitment):
 		e := fault.New(fault.CodeCircuit, "%w", err)
 		e.Remedy = valuesRemedy
 		return e

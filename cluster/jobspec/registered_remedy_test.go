@@ -6,13 +6,13 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/spec"
 )
 
 func TestRemedyTellsDamagedValuesFromWrongTraces(t *testing.T) {
 	for cause, want := range map[string]string{
-		proving.ErrCommitment.Error():                           "export the definition again",
+		engine.ErrCommitment.Error():                            "export the definition again",
 		"table 0: a preprocessed word is not below the modulus": "export the definition again",
 		"row 7 breaks constraint 1":                             "correct the traces",
 	} {

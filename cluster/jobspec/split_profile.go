@@ -2,12 +2,12 @@ package jobspec
 
 import (
 	"rpp-node/cluster/fsm"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/scheduler"
 )
 
 // SplitProfileOf returns the record of the prover's model of a split.
-func SplitProfileOf(m driver.Split) fsm.StoredSplitProfile {
+func SplitProfileOf(m engine.Split) fsm.StoredSplitProfile {
 	return fsm.StoredSplitProfile{
 		Blocks: uint8(m.Blocks), BaseBytes: uint64(m.SeatBytes), BlockBytes: uint64(m.BlockBytes), ThreadBytes: uint64(m.ThreadBytes),
 		Repeated: uint32(m.Repeated * fsm.WholeTime), Extension: uint32(m.Extension * fsm.WholeTime), WireBytes: uint64(m.WireBytes),

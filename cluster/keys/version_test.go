@@ -13,7 +13,8 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 )
 
 // Once the upgrade to this release is finalised, jobs may use every circuit. Under the first log
@@ -81,11 +82,11 @@ func TestNewFamilyIsRefusedUntilFinalise(t *testing.T) {
 		f.Variants[i].LogVersion = fsm.CommandVersion // as if this release introduced the family
 	}
 	for commands := uint32(1); commands <= fsm.CommandVersion; commands++ {
-		_, err := proving.PrepareWithin(f.Name, w.Binary(), func(v *circuit.Variant) bool {
+		_, err := family.PrepareWithin(f.Name, w.Binary(), func(v *circuit.Variant) bool {
 			return jobspec.Allowed(commands)(f.Versions(v.Name)[0])
 		})
 		keys := len(Wanted(f, commands))
-		var invalid *proving.InvalidWitness
+		var invalid *engine.InvalidWitness
 		mustWait := errors.As(err, &invalid) && errors.Is(err, circuit.ErrUnknown) // the API answers "not finalised"
 		if commands < fsm.CommandVersion && (!mustWait || keys != 0) || commands == fsm.CommandVersion && (err != nil || keys != len(f.Variants)) {
 			t.Errorf("log version %d: %d keys are preloaded, and the job gets: %v", commands, keys, err)

@@ -24,12 +24,12 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
@@ -64,10 +64,10 @@ func secretCounterWith(t *testing.T, format system.Format, salt, foldSalt int) g
 	g.Circuit, g.Seed = must(caller.NewCircuit(g.definition))(t), (*[32]byte)([]byte("this seed stays off every voter."))
 
 	cpu := device.NewCPU(1)
-	local := must(proving.NewCustom(g.system(t), cpu))(t)
+	local := must(engine.NewKey(g.system(t), cpu))(t)
 	defer local.Release()
 	local.Sys.Accepted = weakness.Of(weakness.ShortSalt)
-	g.proof = must(local.ProveWithSeed(statement, []matrix.Matrix{trace}, g.Seed, stark.Options{Device: cpu}))(t)
+	g.proof = must(engine.ProveUnchecked(local.Key, engine.NewWitness(local.Sys, statement, []matrix.Matrix{trace}, g.Seed), stark.Options{Device: cpu, Consume: true}))(t)
 	return g
 }
 

@@ -12,7 +12,6 @@ import (
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/merkle"
@@ -26,11 +25,11 @@ func goldilocks(t *testing.T, design shapetest.Goldilocks) (g golden) {
 	g.definition, g.Statement, g.Traces = design.Files(t)
 	g.Name, g.Circuit, g.Seed = "goldilocks", must(caller.NewCircuit(g.definition))(t), &custom.Seed{7}
 	cpu, c := device.NewCPU(1), must(decode.File(g.definition))(t)
-	key := must(c.NewKey(driver.KeyOrdinary, cpu))(t)
+	key := must(c.NewKey(engine.KeyOrdinary, cpu))(t)
 	defer key.Release()
 	file := custom.TraceFile{Data: bytes.NewReader(g.Traces), Size: int64(len(g.Traces))}
 	traces := must(must(decode.Statement(g.Statement, c))(t).ReadTraces(file, cpu))(t)
-	g.proof = must(key.Prove(driver.ProvingPlan{}, traces, g.Seed, engine.Options{Device: cpu, Plan: shard.DefaultPlan()}))(t)
+	g.proof = must(key.Prove(engine.ProvingPlan{}, traces, g.Seed, engine.Options{Device: cpu, Plan: shard.DefaultPlan()}))(t)
 	return g
 }
 

@@ -24,11 +24,11 @@ import (
 	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
@@ -97,10 +97,10 @@ func squaresUnder(t *testing.T, hash merkle.Kind, logRows, width int, params fri
 	g.Circuit = must(caller.NewCircuit(g.definition))(t)
 
 	cpu := device.NewCPU(1)
-	local := must(proving.NewCustom(s, cpu))(t)
+	local := must(engine.NewKey(s, cpu))(t)
 	defer local.Release()
 	read := must(definition.TraceFile{Data: bytes.NewReader(g.Traces), Size: int64(len(g.Traces))}.Read(s, statement.LogHeights, cpu.For))(t)
-	g.proof = must(local.Prove(statement, read, stark.Options{Device: cpu}))(t)
+	g.proof = must(engine.ProveUnchecked(local.Key, engine.NewWitness(local.Sys, statement, read, nil), stark.Options{Device: cpu, Consume: true}))(t)
 	return g
 }
 

@@ -12,7 +12,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/prover/decode"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/testenv"
 )
 
@@ -59,7 +59,7 @@ func TestValuesInPiecesAreSentOnce(t *testing.T) {
 	bad.Circuit = must(caller.NewCircuit(damaged))(t)
 	_, submitted := must(acme.NewCircuitJob(bad))(t).Submit(ctx)
 	_, registered := acme.RegisterCircuit(ctx, bad.Circuit, "", "")
-	if !errors.Is(submitted, proving.ErrCommitment) || !errors.Is(registered, proving.ErrCommitment) {
+	if !errors.Is(submitted, engine.ErrCommitment) || !errors.Is(registered, engine.ErrCommitment) {
 		t.Errorf("a damaged file: submitting gives %v, and registering gives %v", submitted, registered)
 	}
 

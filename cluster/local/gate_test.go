@@ -21,9 +21,10 @@ import (
 	"rpp-node/cluster/caller"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/testenv"
@@ -76,8 +77,8 @@ func localProver(in io.Reader, out io.Writer) error {
 // alone proves and verifies in this process, without a cluster.
 type alone struct {
 	dev   *device.CPU
-	keys  *proving.Keys
-	judge *proving.Verifier
+	keys  *family.Keys
+	judge *family.Verifier
 }
 
 func newAlone() (*alone, error) {
@@ -103,12 +104,12 @@ func newAlone() (*alone, error) {
 		return nil, err
 	}
 	pk.Programs.Compile()
-	return &alone{dev, &proving.Keys{VK: vk, PK: pk}, proving.NewVerifier(soundness.DefaultFloor)}, nil
+	return &alone{dev, &family.Keys{VK: vk, PK: pk, Floor: soundness.DefaultFloor}, family.NewVerifier(soundness.DefaultFloor)}, nil
 }
 
 // prove makes the proof file of a witness.
 func (l *alone) prove(witness []byte) (*spec.Spec, []byte, error) {
-	p, err := proving.Prepare(gateFamily(), witness)
+	p, err := family.Prepare(gateFamily(), witness)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -116,7 +117,7 @@ func (l *alone) prove(witness []byte) (*spec.Spec, []byte, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	made, err := proving.Make(l.keys, s, b, proving.Options{Device: l.dev, Floor: soundness.DefaultFloor, KeepMemory: true})
+	made, err := family.Make(l.keys, s, b, engine.Options{Device: l.dev, KeepMemory: true})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -30,7 +30,7 @@ import (
 	"rpp-node/cluster/load"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/family"
 	"rpp-node/prover/testenv"
 	"rpp-node/store"
 	"rpp-node/store/audit"
@@ -266,7 +266,7 @@ func verifiesStored(ctx context.Context, t *testing.T, v *caller.Caller, file []
 	t.Helper()
 	r := must(v.Jobs.Verify(ctx, &rppv1.VerifyRequest{ProofFile: file}))(t)
 	if r.Spec.GetWeakness() != "" {
-		if r.Accepted || r.Code != string(proving.CodeMinVersion) {
+		if r.Accepted || r.Code != string(family.CodeMinVersion) {
 			t.Errorf("a superseded version, by default: %v", r)
 		}
 		r = must(v.Jobs.Verify(ctx, &rppv1.VerifyRequest{ProofFile: file, MinVersion: 1}))(t)

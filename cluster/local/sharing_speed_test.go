@@ -15,10 +15,10 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/worker"
 	proverdevice "rpp-node/prover/device"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
@@ -64,7 +64,7 @@ func (k took) into(times paired.Times, name string) paired.Times {
 
 // inTurns is a runner whose participants work one after another. It counts what a barrier would not wait for.
 type inTurns struct {
-	parts  []*shard.Participant
+	parts  []shard.Participant
 	beside time.Duration
 }
 
@@ -87,7 +87,7 @@ func (r *inTurns) RunStep(s *shard.Step) (out []shard.Result, err error) {
 func accounted(t *testing.T, pk *stark.Key, witness []byte, participants int) took {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	began, turns := time.Now(), &inTurns{}
-	p, err := proving.Prepare("state", witness)
+	p, err := family.Prepare("state", witness)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,7 +99,7 @@ func accounted(t *testing.T, pk *stark.Key, witness []byte, participants int) to
 	o := stark.Options{Device: proverdevice.NewCPU(1), Plan: shard.DefaultPlan(), Consume: true}
 	if participants > 1 {
 		o.Plan.LogShards = 2
-		o.Runner = func(j *shard.Job, own *shard.Participant) shard.Runner {
+		o.Runner = func(j *shard.Job, own shard.Participant) shard.Runner {
 			for turns.parts = append(turns.parts, own); len(turns.parts) < participants; {
 				turns.parts = append(turns.parts, shard.NewParticipant(j, traces, o.Device, shard.Part{}))
 			}
@@ -181,7 +181,7 @@ func TestMeasureSharing(t *testing.T) {
 func TestMeasureFourParticipants(t *testing.T) {
 	paired.Only(t)
 	block := chainOf(t, "state", 1, 1)[0]
-	p, err := proving.Prepare("state", block)
+	p, err := family.Prepare("state", block)
 	if err != nil {
 		t.Fatal(err)
 	}

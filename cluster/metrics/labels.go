@@ -6,7 +6,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/family"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/verifier"
 )
@@ -75,7 +75,7 @@ func rejections() set {
 	for _, c := range verifier.Codes() {
 		s = append(s, string(c))
 	}
-	for _, c := range proving.Codes() {
+	for _, c := range family.Codes() {
 		s = append(s, string(c))
 	}
 	return s

@@ -18,7 +18,7 @@ import (
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/store/artifact"
 )
 
@@ -123,13 +123,13 @@ func TestLeaseOpensTheProofsOfChildren(t *testing.T) {
 			t.Errorf("the reference device did not get the proof of the child (%v)", err)
 		}
 
-		var kind driver.KeyKind
+		var kind engine.KeyKind
 		w.setRule(func(_ context.Context, _ string, t *worker.Task) (*worker.Result, error) {
 			kind = t.KeyKind
 			return &worker.Result{}, nil
 		})
 		ref, j := n.referenceFor(fsm.JobID(lift), standIn{w, "reference"})
-		if _, err := ref.Audit(ctx, j, &internalv1.Crew{LogShards: 1}); err != nil || kind != driver.KeyDivided {
+		if _, err := ref.Audit(ctx, j, &internalv1.Crew{LogShards: 1}); err != nil || kind != engine.KeyDivided {
 			t.Errorf("an audit asks for key %v, but only a divided key has all steps (%v)", kind, err)
 		}
 	})

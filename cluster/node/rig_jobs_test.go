@@ -12,9 +12,10 @@ import (
 	"rpp-node/cluster/worker"
 	"rpp-node/prover/circuit"
 	proverdevice "rpp-node/prover/device"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 )
@@ -76,7 +77,7 @@ func proveOnce(t *worker.Task) ([]byte, error) {
 		return nil, err
 	}
 	defer pk.Release()
-	made, err := proving.Make(&proving.Keys{VK: vk, PK: pk}, t.Spec, t.Witness, proving.Options{Device: cpu, Plan: shard.DefaultPlan()})
+	made, err := family.Make(&family.Keys{VK: vk, PK: pk}, t.Spec, t.Witness, engine.Options{Device: cpu, Plan: shard.DefaultPlan()})
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +89,7 @@ func proveOnce(t *worker.Task) ([]byte, error) {
 // independentProof proves a witness without the cluster's keys, specs or devices.
 func (w *world) independentProof(witness []byte) []byte {
 	cpu := proverdevice.NewCPU(1)
-	p, err := proving.Prepare("pruning", witness)
+	p, err := family.Prepare("pruning", witness)
 	check(w.t, err)
 	profile, err := soundness.ProfileByName("production")
 	check(w.t, err)
@@ -97,7 +98,7 @@ func (w *world) independentProof(witness []byte) []byte {
 	pk, err := derive.Proving(vk, p.Variant.Circuit(), 0, cpu)
 	check(w.t, err)
 	defer pk.Release()
-	made, err := p.Prove(&proving.Keys{VK: vk, PK: pk}, 0, proving.Options{Device: cpu})
+	made, err := p.Prove(&family.Keys{VK: vk, PK: pk}, 0, engine.Options{Device: cpu})
 	check(w.t, err)
 	return made.File.Encode()
 }

@@ -6,7 +6,7 @@ import (
 
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/node/internal/policy"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/registered"
 	"rpp-node/scheduler"
 )
@@ -36,12 +36,12 @@ func TestTimeLimitFollowsTheWork(t *testing.T) {
 		slowed       = 2 // a core that is slower, or shared
 	)
 	for _, work := range []time.Duration{time.Second, 215 * time.Second, time.Hour, 100 * time.Hour} {
-		limit := grantedTime(t, config.Default(), uint64(work/driver.CellCost))
+		limit := grantedTime(t, config.Default(), uint64(work/engine.CellCost))
 		if limit < mispredicted*repeated*slowed*work || limit > max(2*time.Minute, 21*work) {
 			t.Errorf("%s of work has the time limit %s", work, limit)
 		}
 	}
-	if limit := grantedTime(t, config.Default(), registered.MaxCells); limit < repeated*registered.MaxCells*driver.CellCost {
+	if limit := grantedTime(t, config.Default(), registered.MaxCells); limit < repeated*registered.MaxCells*engine.CellCost {
 		t.Errorf("the most work has the time limit %s", limit)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"rpp-node/cluster/internal/feed"
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/handover"
 	"rpp-node/prover/spec"
 )
@@ -175,7 +175,7 @@ type Task struct {
 	Values       []byte
 	ValuesDigest [32]byte
 	// KeyKind is the kind of key that the grant's plan names for a registered circuit, or 0 if the device chooses.
-	KeyKind driver.KeyKind
+	KeyKind engine.KeyKind
 	// ValuesFile is the memory file that replaces large Values. The worker closes it. It ends with ValuesPadding unused
 	// bytes, because some systems round its size up to whole pages.
 	ValuesFile    *os.File

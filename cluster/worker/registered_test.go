@@ -9,7 +9,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/family"
 	"rpp-node/prover/spec"
 )
 
@@ -34,7 +34,7 @@ func registeredGrant(n int) *internalv1.Grant {
 }
 
 func TestRegisteredCircuitComesUnderTheLease(t *testing.T) {
-	change := func(c *Config) { c.Circuits, c.Cost = leasedCircuits{}, new(proving.Predictor).Cost }
+	change := func(c *Config) { c.Circuits, c.Cost = leasedCircuits{}, new(family.Predictor).Cost }
 	bubbleWith(t, change, func(r *rig) {
 		c := r.connect()
 		c.grant(registeredGrant(1))
@@ -52,7 +52,7 @@ func TestRegisteredCircuitComesUnderTheLease(t *testing.T) {
 
 func TestRegisteredCircuitHasItsOwnTimeLimit(t *testing.T) {
 	change := func(c *Config) {
-		c.Circuits, c.Cost = leasedCircuits{}, new(proving.Predictor).Cost
+		c.Circuits, c.Cost = leasedCircuits{}, new(family.Predictor).Cost
 		c.TimeLimits = func() (_, _ time.Duration) { return time.Minute, time.Hour }
 	}
 	bubbleWith(t, change, func(r *rig) {

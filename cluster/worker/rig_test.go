@@ -19,8 +19,8 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
 
@@ -405,14 +405,14 @@ func bubbleWith(t *testing.T, change func(*Config), test func(r *rig)) {
 		}
 		cfg := Config{
 			Version: "v1", Build: "b1", Leader: r.net, Keys: r.store, Witnesses: r.store, Devices: []Device{r.dev},
-			Cost: func(s *spec.Spec, threads int) (proving.Cost, error) {
+			Cost: func(s *spec.Spec, threads int) (engine.Cost, error) {
 				if s.Variant == "unknown" {
-					return proving.Cost{}, errors.New("no such variant")
+					return engine.Cost{}, errors.New("no such variant")
 				}
 				if s.Variant == "huge" {
-					return proving.Cost{Cells: 1e9, PeakBytes: 2 << 30}, nil
+					return engine.Cost{Cells: 1e9, PeakBytes: 2 << 30}, nil
 				}
-				return proving.Cost{Cells: 1000, PeakBytes: 1 << 20}, nil
+				return engine.Cost{Cells: 1000, PeakBytes: 1 << 20}, nil
 			},
 			Log: slog.New(slog.NewTextHandler(io.Discard, nil)), Now: time.Now, Jitter: rand.New(rand.NewPCG(1, 2)).Float64,
 		}

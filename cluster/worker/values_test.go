@@ -14,8 +14,8 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/workerstate"
-	"rpp-node/prover/driver"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 )
 
 // twoPieces serves values of two pieces. The download of the second piece fails under the first lease.
@@ -41,7 +41,7 @@ func (s *twoPieces) Download(_ context.Context, g *internalv1.Grant, digest fsm.
 func TestLargeValuesAreDownloadedOnceAndMakeWay(t *testing.T) {
 	source := &twoPieces{values: bytes.Repeat([]byte("seventeen bytes. "), 1<<20)}
 	source.pieces = fsm.PiecesOf(source.values)
-	change := func(c *Config) { c.Circuits, c.Cost = source, new(proving.Predictor).Cost }
+	change := func(c *Config) { c.Circuits, c.Cost = source, new(family.Predictor).Cost }
 	bubbleWith(t, change, func(r *rig) {
 		c := r.connect()
 		run := func(g *internalv1.Grant, want internalv1.Outcome) {
@@ -76,11 +76,11 @@ func TestLargeValuesAreDownloadedOnceAndMakeWay(t *testing.T) {
 func TestValuesOfACompactKeyGetNoMemoryFile(t *testing.T) {
 	source := &twoPieces{values: bytes.Repeat([]byte("seventeen bytes. "), 1<<20)}
 	source.pieces = fsm.PiecesOf(source.values)
-	change := func(c *Config) { c.Circuits, c.Cost = source, new(proving.Predictor).Cost }
+	change := func(c *Config) { c.Circuits, c.Cost = source, new(family.Predictor).Cost }
 	bubbleWith(t, change, func(r *rig) {
 		c, g := r.connect(), registeredGrant(2)
 		g.CircuitPieces, g.CircuitValuesBytes = []byte(source.pieces), uint64(len(source.values))
-		g.Plan = &internalv1.Plan{Key: uint32(driver.KeyCompact)}
+		g.Plan = &internalv1.Plan{Key: uint32(engine.KeyCompact)}
 		c.grant(g)
 		time.Sleep(lease / 2)
 		c.report(r.t, fence(2), internalv1.Outcome_OUTCOME_PROVED)
@@ -112,7 +112,7 @@ func withOnePiece(t *testing.T, test func(*rig, *internalv1.Grant)) {
 	g.CircuitValuesBytes = 1
 	change := func(c *Config) {
 		c.Circuits = onePiece{}
-		c.Cost = new(proving.Predictor).Cost
+		c.Cost = new(family.Predictor).Cost
 	}
 	bubbleWith(t, change, func(r *rig) { test(r, g) })
 }

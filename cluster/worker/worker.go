@@ -14,7 +14,8 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/spec"
 )
 
@@ -47,7 +48,7 @@ type Config struct {
 	Rates    map[string]map[string]float64
 
 	// Cost predicts the resources that a job needs on that many threads. If it is nil, the prover's predictions apply.
-	Cost func(s *spec.Spec, threads int) (proving.Cost, error)
+	Cost func(s *spec.Spec, threads int) (engine.Cost, error)
 
 	Log *slog.Logger
 	Now func() time.Time
@@ -110,9 +111,9 @@ func New(cfg Config) (*Worker, error) {
 }
 
 // defaultCostFunc returns a function that predicts the jobs of the built-in families, and the nodes of aggregates.
-func defaultCostFunc() func(*spec.Spec, int) (proving.Cost, error) {
-	families := new(proving.Predictor)
-	return func(s *spec.Spec, threads int) (proving.Cost, error) {
+func defaultCostFunc() func(*spec.Spec, int) (engine.Cost, error) {
+	families := new(family.Predictor)
+	return func(s *spec.Spec, threads int) (engine.Cost, error) {
 		if jobspec.KindOf(s).Recursive {
 			return aggregate.SetOf(s.ChainID).Cost(s, threads)
 		}

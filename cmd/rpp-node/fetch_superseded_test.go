@@ -14,7 +14,7 @@ import (
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/family"
 	"rpp-node/prover/testenv"
 )
 
@@ -82,7 +82,7 @@ func TestFetchRefusesSupersededVersionByDefault(t *testing.T) {
 		}
 		for _, minVersion := range []uint32{0, 2} {
 			file, err := fetch(minVersion)
-			if file != nil || !errors.Is(err, circuit.ErrMinVersion) || !fault.Is(err, fault.Code(proving.CodeMinVersion)) {
+			if file != nil || !errors.Is(err, circuit.ErrMinVersion) || !fault.Is(err, fault.Code(family.CodeMinVersion)) {
 				t.Errorf("with the minimum %d: %d bytes, %v", minVersion, len(file), err)
 			}
 		}

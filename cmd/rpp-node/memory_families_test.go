@@ -19,11 +19,10 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/testenv"
 )
@@ -86,14 +85,14 @@ type familyRun struct {
 	name     string
 	threads  int
 	task     worker.Task
-	plans    driver.ProvingPlans
+	plans    engine.ProvingPlans
 	limit    int64               // of the runs at hand
 	files    map[[32]byte][]byte // the latest proof under each key
 }
 
 // prove runs the job on a device and by the command, with exactly the memory of a plan.
-func (g *familyRun) prove(found *familyMemory, v *circuit.Variant, hash merkle.Kind, jobs int, plan driver.ProvingPlan) {
-	g.limit = driver.Mebibytes(plan.Footprint.Peak) << 20
+func (g *familyRun) prove(found *familyMemory, v *circuit.Variant, hash merkle.Kind, jobs int, plan engine.ProvingPlan) {
+	g.limit = engine.Mebibytes(plan.Footprint.Peak) << 20
 	for _, peak := range append(g.onDevice(jobs), g.byCommand(v, hash)) {
 		part := float64(peak) / float64(g.limit)
 		found.closest = max(found.closest, part)
@@ -130,13 +129,13 @@ func (g *familyRun) prepare(v *circuit.Variant, w circuit.Witness, profile sound
 	g.must(err)
 	defer pk.Release()
 	g.task.Key = derive.Encode(vk, pk)
-	p := &proving.Prepared{Variant: v, Witness: w}
+	p := &family.Prepared{Variant: v, Witness: w}
 	g.task.Spec, g.task.Witness, err = p.Spec(vk, 0)
 	g.must(err)
 	shape, err := new(family.Predictor).Dimensions(g.task.Spec, g.threads)
 	g.must(err)
 	g.files = map[[32]byte][]byte{}
-	g.plans = shape.Plans(driver.Mode{})
+	g.plans = shape.Plans(engine.Mode{})
 }
 
 // onDevice proves the job again and again on a worker's device, and returns what each took.

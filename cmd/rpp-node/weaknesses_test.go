@@ -24,12 +24,9 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/p3"
 	"rpp-node/prover/proof"
-	"rpp-node/prover/proving"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/testenv"
 	"rpp-node/prover/weakness"
@@ -153,7 +150,6 @@ func localEntryPoints() []entryPoint {
 			name: "p3", refuses: everything, final: weakness.Masks, try: proveAndVerifyInGo,
 			lacks: weakness.Of(weakness.FewCodewords, weakness.ShortSalt, weakness.WeakHash, weakness.UnboundPeriodic),
 		},
-		{name: "proving", refuses: weakness.Leaks, try: proveWithSystem},
 		{name: "prove", refuses: weakness.Leaks, try: command("prove")},
 		{name: "check", refuses: everything, lacksTraces: true, try: command("circuits", "inspect", "--check")},
 		{name: "check without a floor", refuses: everything &^ belowFloor, lacksTraces: true, try: command("circuits", "inspect", "--check", "--security-floor=0")},
@@ -260,25 +256,6 @@ func proveAndVerifyInGo(t *testing.T, c *weakCircuit, accept []string) error {
 		t.Errorf("Prove returns %v, but Verify returns %v", proveErr, verifyErr)
 	}
 	return verifyErr
-}
-
-func proveWithSystem(_ *testing.T, c *weakCircuit, accept []string) error {
-	s, err := definition.Decode(c.Definition)
-	if err != nil {
-		return err
-	}
-	if s.Accepted, err = weakness.Parse(accept); err != nil {
-		return err
-	}
-	cpu := device.NewCPU(1)
-	key, err := proving.NewCustom(s, cpu)
-	if err != nil {
-		return err
-	}
-	defer key.Release()
-	_, st, traces := c.inputs()
-	_, err = key.ProveWithSeed(&st, traces, &[32]byte{7}, stark.Options{Device: cpu})
-	return err
 }
 
 func proveWithClient(t *testing.T, identity string, c *weakCircuit, accept []string) error {

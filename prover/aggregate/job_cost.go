@@ -1,9 +1,8 @@
 package aggregate
 
 import (
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/internal/required"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
 
@@ -23,17 +22,17 @@ const (
 )
 
 // Cost predicts what a node job takes in normal mode on a device with that many workers, without compiling its program.
-// The cells count the work as driver.Cells does, so they include the blow-up and the grinding. The
+// The cells count the work as engine.Cells does, so they include the blow-up and the grinding. The
 // bits are those that Verify reports.
-func (s *Set) Cost(sp *spec.Spec, workers int) (proving.Cost, error) {
+func (s *Set) Cost(sp *spec.Spec, workers int) (engine.Cost, error) {
 	if err := required.NonNil("spec", sp); err != nil {
-		return proving.Cost{}, err
+		return engine.Cost{}, err
 	}
 	own, l, err := s.locateJob(sp)
 	if err != nil {
-		return proving.Cost{}, err
+		return engine.Cost{}, err
 	}
-	c := proving.Cost{Cells: importCells, PeakBytes: importBytes, Bits: min(own.bits, l.Bits)}
+	c := engine.Cost{Cells: importCells, PeakBytes: importBytes, Bits: min(own.bits, l.Bits)}
 	if !sp.IsImport() {
 		layer := s.scheme.layerOf(l)
 		c.Cells, c.PeakBytes = layer.cells(), layer.peakBytes(workers)
@@ -41,21 +40,30 @@ func (s *Set) Cost(sp *spec.Spec, workers int) (proving.Cost, error) {
 	return c, nil
 }
 
-func (l *layer) cells() uint64 { return driver.Cells(l.system(), []int{l.logRows}) }
+func (l *layer) cells() uint64 { return engine.Cells(l.system(), []int{l.logRows}) }
 
-// programDimensions implements aggregatejob.ProgramDimensions.
-func (s *Set) programDimensions(name string, workers int) driver.Dimensions {
+// JobDimensions describes the proof of a node job on a device with that many workers. Its plans are those from which that
+// device chooses. An import has no proof to make, so only Set.Cost describes it.
+func JobDimensions(sp *spec.Spec, workers int) (engine.Dimensions, error) {
+	if _, err := RecordOf(sp); err != nil {
+		return engine.Dimensions{}, err
+	}
+	return SetOf(sp.ChainID).ProgramDimensions(sp.Variant, workers), nil
+}
+
+// ProgramDimensions is JobDimensions for any node of a program.
+func (s *Set) ProgramDimensions(name string, workers int) engine.Dimensions {
 	return s.scheme.layerOf(&listing{Name: name}).dimensions(workers)
 }
 
 // dimensions describes a node of the layer in a process that holds no other key.
-func (l *layer) dimensions(workers int) driver.Dimensions {
-	dims := driver.BuiltInDimensions(l.system(), []int{l.logRows}, workers)
+func (l *layer) dimensions(workers int) engine.Dimensions {
+	dims := engine.BuiltInDimensions(l.system(), []int{l.logRows}, workers)
 	dims.OtherBytes = nodeBytes
 	return dims
 }
 
 // peakBytes is the memory of that process in normal mode.
 func (l *layer) peakBytes(workers int) int64 {
-	return l.dimensions(workers).Footprint(driver.Mode{}).Peak
+	return l.dimensions(workers).Footprint(engine.Mode{}).Peak
 }

@@ -7,12 +7,8 @@ import (
 
 	"rpp-node/prover/aggregate/internal/program"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/internal/required"
-	"rpp-node/prover/proving"
-	"rpp-node/prover/proving/options"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
 )
@@ -23,9 +19,6 @@ type Key struct {
 	prover  *Prover
 	listing *listing
 	loaded  *loaded
-
-	//lint:ignore U1000 The package hidden reaches it through a promoted method.
-	forJobs // holds makeNode
 }
 
 // LoadKey compiles a program of the set and commits to it. Before that, it tells admit how many bytes a
@@ -37,7 +30,7 @@ func (s *Set) LoadKey(name string, dev *device.CPU, admit func(peakBytes int64) 
 	}
 	l := s.named(name)
 	if l == nil {
-		return nil, fmt.Errorf("%w: the set has no program %q", proving.ErrKey, name)
+		return nil, fmt.Errorf("%w: the set has no program %q", engine.ErrKey, name)
 	}
 	if err := admit(s.scheme.layerOf(l).peakBytes(dev.Workers())); err != nil {
 		return nil, err
@@ -48,9 +41,7 @@ func (s *Set) LoadKey(name string, dev *device.CPU, admit func(peakBytes int64) 
 		p.Release()
 		return nil, fmt.Errorf("%w: %s: %w", ErrProgram, name, err)
 	}
-	k := &Key{prover: p, listing: l, loaded: made}
-	hidden.Set(k, k.makeNode)
-	return k, nil
+	return &Key{prover: p, listing: l, loaded: made}, nil
 }
 
 // Release gives back what the key holds outside the Go heap. The key must not be used again.
@@ -62,14 +53,10 @@ func (k *Key) Bytes() int64 { return k.loaded.bytes() }
 // Cells is the work of one node, as Set.Cost counts it.
 func (k *Key) Cells() uint64 { return k.prover.set.scheme.layerOf(k.listing).cells() }
 
-// Make returns the file of a node job, given the files of its children. It ignores the helpers of the
-// options, and chooses frugal mode if only that fits their memory limit. If the children are not valid, do not
-// give the spec's record, or are refused by the program, the error is a *proving.InvalidWitness.
-func (k *Key) Make(sp *spec.Spec, children [][]byte, o proving.Options) ([]byte, error) {
-	return k.makeNode(sp, children, options.ForEngine(&o))
-}
-
-func (k *Key) makeNode(sp *spec.Spec, children [][]byte, o engine.Options) ([]byte, error) {
+// Make returns the file of a node job, given the files of its children. The options must have no
+// group. It chooses frugal mode if only that fits their memory limit. If the children are not valid, do not
+// give the spec's record, or are refused by the program, the error is a *engine.InvalidWitness.
+func (k *Key) Make(sp *spec.Spec, children [][]byte, o engine.Options) ([]byte, error) {
 	if err := cmp.Or(required.NonZero("proving key", k), required.NonNil("spec", sp)); err != nil {
 		return nil, err
 	}
@@ -79,7 +66,7 @@ func (k *Key) makeNode(sp *spec.Spec, children [][]byte, o engine.Options) ([]by
 		return nil, err
 	}
 	if sp.Variant != k.listing.Name || sp.ChainID != s.chainID || want.Set != s.Root() {
-		return nil, fmt.Errorf("%w: the key is for %s of set %s on chain %d", proving.ErrKey, k.listing.Name, s.Root(), s.chainID)
+		return nil, fmt.Errorf("%w: the key is for %s of set %s on chain %d", engine.ErrKey, k.listing.Name, s.Root(), s.chainID)
 	}
 	t, err := s.prepare(s.witnessOf(k.listing, sp.Loose), children)
 	if err == nil && (t.program != k.listing || t.record != want.Record) {
@@ -90,10 +77,10 @@ func (k *Key) makeNode(sp *spec.Spec, children [][]byte, o engine.Options) ([]by
 		run, err = k.loaded.run(t)
 	}
 	if err != nil {
-		return nil, &proving.InvalidWitness{Err: err}
+		return nil, &engine.InvalidWitness{Err: err}
 	}
-	want.Proof, err = k.loaded.order(run, o.Device).Make(o)
-	if errors.Is(err, driver.ErrFault) || errors.Is(err, shard.ErrWrong) {
+	want.Proof, err = k.loaded.job(run, o.CPU()).Prove(o)
+	if errors.Is(err, engine.ErrFault) || errors.Is(err, shard.ErrWrong) {
 		return nil, fmt.Errorf("%s accepts its children, but the proof is not valid: %w", k.listing.Name, err)
 	}
 	if err != nil {

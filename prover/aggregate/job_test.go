@@ -12,17 +12,17 @@ import (
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/testenv"
 )
 
-var jobOptions = proving.Options{Device: cpu, Plan: shard.DefaultPlan(), KeepMemory: true}
+var jobOptions = engine.Options{Device: cpu, Plan: shard.DefaultPlan(), KeepMemory: true}
 
 func leafJobs(files ...*container.File) (inputs []JobInput) {
 	for _, f := range files {
@@ -136,21 +136,21 @@ func TestVerifyJobRejectsOtherFiles(t *testing.T) {
 		change(&f)
 		return f.Encode()
 	}
-	for code, file := range map[proving.Code][]byte{
-		proving.CodeFile:    w.segments[0].Encode(),
-		proving.CodeChain:   changed(func(f *File) { f.ChainID++ }),
-		proving.CodeVariant: changed(func(f *File) { f.Program = Join.String() }),
-		proving.CodePublics: w.lifts[1].Encode(),
-		"V":                 changed(func(f *File) { f.Proof = w.lifts[1].Proof }),
+	for code, file := range map[engine.Code][]byte{
+		engine.CodeFile:    w.segments[0].Encode(),
+		family.CodeChain:   changed(func(f *File) { f.ChainID++ }),
+		family.CodeVariant: changed(func(f *File) { f.Program = Join.String() }),
+		engine.CodePublics: w.lifts[1].Encode(),
+		"V":                changed(func(f *File) { f.Proof = w.lifts[1].Proof }),
 	} {
 		_, err := w.set.VerifyJob(sp, file)
-		if r, ok := errors.AsType[*proving.Rejection](err); !ok || !strings.HasPrefix(string(r.Code), string(code)) {
+		if r, ok := errors.AsType[*engine.Rejection](err); !ok || !strings.HasPrefix(string(r.Code), string(code)) {
 			t.Errorf("%v, want %s", err, code)
 		}
 	}
 	// A voter that lacks the set has no verdict.
 	_, err := w.set.earlier[0].VerifyJob(sp, w.lifts[0].Encode())
-	if _, rejected := errors.AsType[*proving.Rejection](err); rejected || !errors.Is(err, ErrSet) {
+	if _, rejected := errors.AsType[*engine.Rejection](err); rejected || !errors.Is(err, ErrSet) {
 		t.Errorf("an unknown set: %v", err)
 	}
 }
@@ -166,18 +166,18 @@ func TestKeyRefusesWhatTheSpecDoesNotState(t *testing.T) {
 		"a false child":  {w.lifts[0].Encode(), corrupted.Encode()},
 		"one child":      {w.lifts[0].Encode()},
 	} {
-		if _, invalid := errors.AsType[*proving.InvalidWitness](second(k.Make(join, children, jobOptions))); !invalid {
+		if _, invalid := errors.AsType[*engine.InvalidWitness](second(k.Make(join, children, jobOptions))); !invalid {
 			t.Errorf("%s are not an invalid witness", name)
 		}
 	}
 	children := [][]byte{w.lifts[0].Encode(), w.lifts[1].Encode()}
-	if _, err := w.key(Adopt.String()).Make(join, children, jobOptions); !errors.Is(err, proving.ErrKey) {
+	if _, err := w.key(Adopt.String()).Make(join, children, jobOptions); !errors.Is(err, engine.ErrKey) {
 		t.Errorf("the key of another program: %v", err)
 	}
 	tight := jobOptions
 	tight.MemoryLimit = 1 << 20
-	e, ok := errors.AsType[*proving.MemoryError](second(k.Make(join, children, tight)))
-	plans := w.set.programDimensions(join.Variant, cpu.Workers()).Plans(driver.Mode{})
+	e, ok := errors.AsType[*engine.MemoryError](second(k.Make(join, children, tight)))
+	plans := w.set.ProgramDimensions(join.Variant, cpu.Workers()).Plans(engine.Mode{})
 	least := plans.Smallest()
 	if !ok || e.Need != least.Footprint.Peak {
 		t.Fatalf("%v, want the need of the plan %+v", e, least)
@@ -186,7 +186,7 @@ func TestKeyRefusesWhatTheSpecDoesNotState(t *testing.T) {
 		t.Errorf("the cost is %+v, with %d cells and the first plan %+v", cost, k.Cells(), plans[0])
 	}
 	defer debug.SetMemoryLimit(math.MaxInt64)
-	tight.MemoryLimit = driver.Mebibytes(e.Need) << 20
+	tight.MemoryLimit = engine.Mebibytes(e.Need) << 20
 	if !bytes.Equal(must(k.Make(join, children, tight)), must(k.Make(join, children, jobOptions))) {
 		t.Error("the least memory gives another node")
 	}
@@ -212,7 +212,7 @@ func TestImportOfAnEarlierSetIsAdopted(t *testing.T) {
 		t.Errorf("the adopt states %+v", f.Record)
 	}
 	imported.Witness[0]++
-	if _, rejected := errors.AsType[*proving.Rejection](second(w.set.VerifyJob(imported, old))); !rejected {
+	if _, rejected := errors.AsType[*engine.Rejection](second(w.set.VerifyJob(imported, old))); !rejected {
 		t.Error("an import accepts a file with another digest")
 	}
 	if _, err := w.set.ImportSpec(w.lifts[0].Encode()); !errors.Is(err, bundle.ErrLink) {

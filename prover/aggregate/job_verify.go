@@ -7,14 +7,15 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/bundle"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/internal/required"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/verifier"
 )
 
 // VerifyJob checks that a file is the proof of a node job. Like VerifyNode, it accepts chains that
-// begin or end within a block. If the file is at fault, the error is a *proving.Rejection. Any other
+// begin or end within a block. If the file is at fault, the error is a *engine.Rejection. Any other
 // error is about the spec, which may belong to a set that this release does not list.
 func (s *Set) VerifyJob(sp *spec.Spec, file []byte) (*Verified, error) {
 	if err := required.NonNil("spec", sp); err != nil {
@@ -27,21 +28,21 @@ func (s *Set) VerifyJob(sp *spec.Spec, file []byte) (*Verified, error) {
 	if err != nil {
 		return nil, err
 	}
-	reject := func(code proving.Code, format string, a ...any) (*Verified, error) {
-		return nil, &proving.Rejection{Code: code, Err: fmt.Errorf(format, a...)}
+	reject := func(code engine.Code, format string, a ...any) (*Verified, error) {
+		return nil, &engine.Rejection{Code: code, Err: fmt.Errorf(format, a...)}
 	}
 	f, err := Decode(file)
 	switch {
 	case err != nil:
 		return nil, Rejection(err)
 	case f.ChainID != want.ChainID:
-		return reject(proving.CodeChain, "the aggregate is bound to chain %d, but the spec is for chain %d", f.ChainID, want.ChainID)
+		return reject(family.CodeChain, "the aggregate is bound to chain %d, but the spec is for chain %d", f.ChainID, want.ChainID)
 	case sp.IsImport() && (blake3.Sum256(file) != sp.Witness || f.Sealed()):
-		return reject(proving.CodeFile, "the file is not the unsealed aggregate that was imported")
+		return reject(engine.CodeFile, "the file is not the unsealed aggregate that was imported")
 	case !sp.IsImport() && f.Program != want.Program:
-		return reject(proving.CodeVariant, "the aggregate has the program %q, but the spec has %q", f.Program, want.Program)
+		return reject(family.CodeVariant, "the aggregate has the program %q, but the spec has %q", f.Program, want.Program)
 	case f.Record != want.Record:
-		return reject(proving.CodePublics, "the aggregate's record differs from that in the spec")
+		return reject(engine.CodePublics, "the aggregate's record differs from that in the spec")
 	}
 	v, err := s.VerifyNode(file)
 	if err != nil {
@@ -51,29 +52,29 @@ func (s *Set) VerifyJob(sp *spec.Spec, file []byte) (*Verified, error) {
 }
 
 // CodeLeaves rejects a valid aggregate whose items files are false, or do not show every leaf.
-const CodeLeaves proving.Code = "J014-leaves"
+const CodeLeaves engine.Code = "J014-leaves"
 
-// CheckFloor returns a *proving.Rejection if the aggregate has fewer proven bits than floor.
+// CheckFloor returns a *engine.Rejection if the aggregate has fewer proven bits than floor.
 func (v *Verified) CheckFloor(floor float64) error {
 	if v.Bits >= floor {
 		return nil
 	}
-	return &proving.Rejection{Code: proving.CodeFloor, Err: fmt.Errorf("the aggregate has %.2f proven bits, but the minimum is %g", v.Bits, floor)}
+	return &engine.Rejection{Code: family.CodeFloor, Err: fmt.Errorf("the aggregate has %.2f proven bits, but the minimum is %g", v.Bits, floor)}
 }
 
 // Rejection gives an error of Verify or of VerifyNode the code that it has in a cluster.
-func Rejection(err error) *proving.Rejection {
+func Rejection(err error) *engine.Rejection {
 	if v, ok := errors.AsType[*verifier.Error](err); ok {
-		return &proving.Rejection{Code: proving.Code(v.Code), Err: v.Err}
+		return &engine.Rejection{Code: engine.Code(v.Code), Err: v.Err}
 	}
-	code := proving.CodeFile
+	code := engine.CodeFile
 	switch {
 	case errors.Is(err, ErrSet):
-		code = proving.CodeFingerprint
+		code = engine.CodeFingerprint
 	case errors.Is(err, bundle.ErrLink):
-		code = proving.CodeStatement
+		code = family.CodeStatement
 	}
-	return &proving.Rejection{Code: code, Err: err}
+	return &engine.Rejection{Code: code, Err: err}
 }
 
 // ImportSpec verifies an aggregate that was made elsewhere, and returns the spec of the job whose

@@ -9,10 +9,10 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/container"
 	"rpp-node/prover/device"
+	"rpp-node/prover/family"
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/verifier"
 )
@@ -58,7 +58,7 @@ func (s *Set) leafRecord(f *container.File, loose bool) (*listing, Record, error
 	if err != nil {
 		return nil, Record{}, err
 	}
-	if err := proving.CheckPublics(v, f.Publics, s.chainID); err != nil {
+	if err := family.CheckPublics(v, f.Publics, s.chainID); err != nil {
 		return nil, Record{}, err
 	}
 	i := slices.Index(ChainFamilies(), v.Family)

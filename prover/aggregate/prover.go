@@ -11,7 +11,6 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/container"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
@@ -53,7 +52,7 @@ type Witness struct {
 type Prover struct {
 	// MemoryLimit keeps the process below this many bytes, or is 0 for no limit. A prover with a limit makes one node at a time.
 	// If a node does not fit, the prover releases the keys of other programs, and then switches to frugal mode. If that
-	// does not suffice, the error is a *proving.MemoryError. Set the limit before the first node.
+	// does not suffice, the error is a *engine.MemoryError. Set the limit before the first node.
 	MemoryLimit int64
 	// OtherBytes is the part of MemoryLimit that the caller needs, for example for the inputs.
 	OtherBytes int64
@@ -87,8 +86,8 @@ func (p *Prover) Release() {
 }
 
 // Prove makes one node from the files of its children. It verifies the children first, and an error
-// that a child causes wraps a *bundle.ChildError. The options, which must have a device, do not
-// change the result.
+// that a child causes wraps a *bundle.ChildError. The options do not change the result. Of them,
+// Prove reads Device, Accelerator, Plan, Frugal, Begin and Stop.
 func (p *Prover) Prove(w Witness, children [][]byte, o stark.Options) (*File, error) {
 	if o.Device == nil {
 		o.Device = new(device.CPU)
@@ -97,10 +96,10 @@ func (p *Prover) Prove(w Witness, children [][]byte, o stark.Options) (*File, er
 	if err != nil {
 		return nil, err
 	}
+	want := engine.Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil}
 	if p.MemoryLimit != 0 {
 		p.limited.Lock()
 		defer p.limited.Unlock()
-		want := driver.Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil}
 		if err := p.freeMemoryFor(t.program, o.Device.Workers(), want); err != nil {
 			return nil, err
 		}
@@ -113,9 +112,14 @@ func (p *Prover) Prove(w Witness, children [][]byte, o stark.Options) (*File, er
 	if err != nil {
 		return nil, err
 	}
-	order := l.order(run, o.Device)
-	order.OtherBytes += p.OtherBytes
-	proof, err := order.MakeWith(o, p.MemoryLimit)
+	job := l.job(run, o.Device)
+	job.OtherBytes += p.OtherBytes
+	if p.MemoryLimit == 0 { // Nodes may then be made concurrently, so none may change the process's memory settings.
+		job.Plan = &engine.ProvingPlan{Mode: want}
+	}
+	proof, err := job.Prove(engine.Options{
+		Device: o.Device, Accelerator: o.Accelerator, Plan: o.Plan, Frugal: o.Frugal, Begin: o.Begin, Stop: o.Stop, MemoryLimit: p.MemoryLimit,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -163,12 +167,12 @@ func (l *loaded) run(t *task) (*program.Run, error) {
 	return run, nil
 }
 
-// order asks for the proof of a run. The run has succeeded, so its rows need no diagnosis.
-func (l *loaded) order(run *program.Run, dev device.Device) *engine.Order {
-	traces := func(driver.Mode) (*stark.Witness, error) { return l.witness(run, dev), nil }
-	return &engine.Order{
-		Key: &engine.Key{Key: l.key}, BuiltIn: true, OtherBytes: nodeBytes,
-		Statement: &verifier.Statement{LogHeights: []int{l.logRows}}, Traces: driver.GeneratedTraces(traces),
+// job describes the proof of a run. The run has succeeded, so its rows need no diagnosis.
+func (l *loaded) job(run *program.Run, dev device.Device) *engine.Job {
+	traces := func(engine.Mode) (*stark.Witness, error) { return l.witness(run, dev), nil }
+	return &engine.Job{
+		Key: &engine.Key{Key: l.key}, Policy: engine.BuiltIn, OtherBytes: nodeBytes,
+		Statement: &verifier.Statement{LogHeights: []int{l.logRows}}, Traces: engine.GeneratedTraces(traces),
 	}
 }
 

@@ -3,14 +3,13 @@ package aggregate
 import (
 	"runtime/debug"
 
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/memory"
 )
 
 // freeMemoryFor refuses a program whose nodes cannot fit the memory limit, before its key takes any memory. It releases the keys of
 // the other programs unless a node fits beside them in the wanted mode.
-func (p *Prover) freeMemoryFor(next *listing, workers int, want driver.Mode) error {
+func (p *Prover) freeMemoryFor(next *listing, workers int, want engine.Mode) error {
 	dims := p.set.scheme.layerOf(next).dimensions(workers)
 	dims.OtherBytes += p.OtherBytes
 	plans := dims.Plans(want)
@@ -27,7 +26,7 @@ func (p *Prover) freeMemoryFor(next *listing, workers int, want driver.Mode) err
 			need += l.bytes()
 		}
 	}
-	if driver.Fits(need, p.MemoryLimit) {
+	if engine.Fits(need, p.MemoryLimit) {
 		return nil
 	}
 	for _, name := range others {

@@ -10,7 +10,6 @@ import (
 	"rpp-node/prover/chain/tree"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/key"
 	"rpp-node/prover/merkle"
@@ -32,13 +31,7 @@ type Set struct {
 	entries   []Digest
 	tree      *tree.Tree
 	bits      float64 // of the weakest key that a node can depend on
-
-	//lint:ignore U1000 The package hidden reaches it through a promoted method.
-	forJobs // holds programDimensions
 }
-
-// forJobs keeps the name of an embedded field unexported. The field holds a method for package aggregatejob.
-type forJobs = hidden.Value
 
 // NewSet returns this release's set for a chain. It derives no key.
 func NewSet(chainID uint64) *Set { return newSet(released, editions(), chainID) }
@@ -60,7 +53,6 @@ func newSet(sc *scheme, catalog []edition, chainID uint64) (s *Set) {
 	var earlier []*Set
 	for _, e := range catalog {
 		s = &Set{scheme: sc, chainID: chainID, programs: e.Programs, earlier: slices.Clone(earlier), bits: math.Inf(1)}
-		hidden.Set(s, s.programDimensions)
 		for i := range s.programs {
 			l := &s.programs[i]
 			if sc.layerOf(l) != sc.inner {

@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/container"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/testenv"
@@ -28,7 +29,7 @@ type cheat func(section string, advice []Digest)
 // judge proves a run, whether or not it has failed, and returns the verifier's verdict.
 func judge(l *loaded, r *program.Run) error {
 	st := &verifier.Statement{LogHeights: []int{l.logRows}, Publics: [][]field.Elem{r.Public[:]}}
-	return verifier.VerifyBytes(l.key.Sys, st, must(l.order(r, cpu).MakeWith(forcing, 0)), codec.MaxProofBytes)
+	return verifier.VerifyBytes(l.key.Sys, st, must(engine.ProveUnchecked(l.key, l.witness(r, cpu), forcing)), codec.MaxProofBytes)
 }
 
 // Sections of the programs, in which bad runs fail.
@@ -89,7 +90,7 @@ func (w *world) nodeInput(children ...*File) *input {
 func (w *world) stating(r Record) *File {
 	l := w.program(anyRecord)
 	run := must(l.Run(&input{children: []childInput{{record: r.blocks()}}}))
-	return &File{ChainID: testChain, Program: anyRecord, Record: r, Proof: must(l.order(run, cpu).MakeWith(onCPU, 0))}
+	return &File{ChainID: testChain, Program: anyRecord, Record: r, Proof: must(engine.ProveUnchecked(l.key, l.witness(run, cpu), onCPU))}
 }
 
 // nth changes one element of the nth block of advice, and reports whether there was such a block.

@@ -83,7 +83,7 @@ func TestProgram(t *testing.T) {
 				}
 				var want [][]field.E
 				for r := range n {
-					want = append(want, tab.EvalPoint(x, rowPoint(x, b, r, publics)))
+					want = append(want, EvalPointOf(&tab, field.Over[field.E](x), rowPoint(x, b, r, publics)))
 				}
 				emitted := map[int]bool{}
 				m.Run(b, func(k int, values []field.Elem) {
@@ -110,14 +110,14 @@ func TestProgram(t *testing.T) {
 	}
 }
 
-func rowPoint(x *field.Ext, b *Block, r int, publics []field.Elem) *Point {
+func rowPoint(x *field.Ext, b *Block, r int, publics []field.Elem) *PointOf[field.E] {
 	row := func(cols [][]field.Elem) (out []field.E) {
 		for _, c := range cols {
 			out = append(out, x.FromBase(c[r]))
 		}
 		return out
 	}
-	return &Point{
+	return &PointOf[field.E]{
 		Main: row(b.Main), MainNext: row(b.MainNext), Prep: row(b.Prep), PrepNext: row(b.PrepNext), Publics: publics,
 		First: x.FromBase(b.First[r]), Last: x.FromBase(b.Last[r]), Trans: x.FromBase(b.Transit[r]),
 	}

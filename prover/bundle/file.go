@@ -7,7 +7,6 @@ import (
 	"fmt"
 
 	"rpp-node/prover/container"
-	"rpp-node/prover/internal/required"
 )
 
 // The first 8 bytes of a file.
@@ -82,9 +81,6 @@ func Decode(file []byte) (children [][]byte, err error) {
 // Verify checks what links the children of a file, which is cheap, and then has verify judge
 // every child.
 func Verify(file []byte, verify func(*container.File) error) (Span, error) {
-	if err := required.NonNil("verify function", verify); err != nil {
-		return Span{}, err
-	}
 	children, err := Decode(file)
 	if err != nil {
 		return Span{}, err

@@ -7,16 +7,12 @@ import (
 	"io"
 
 	"rpp-node/prover/container"
-	"rpp-node/prover/internal/required"
 )
 
 // VerifyStream is Verify for a bundle that is not in memory. It holds one child at a time, and
 // checks the child's size, its header and its link to the child before it calls verify. If r can
 // seek, it checks all links before the first call of verify.
 func VerifyStream(r io.Reader, verify func(*container.File) error) (Span, error) {
-	if err := required.NonNil("verify function", verify); err != nil {
-		return Span{}, err
-	}
 	if s, ok := r.(io.Seeker); ok {
 		if start, err := s.Seek(0, io.SeekCurrent); err == nil {
 			if _, err := scan(r, func(*container.File) error { return nil }); err != nil {

@@ -4,5 +4,5 @@
 // needs it contains. The needs depend on the circuit alone, so the cluster's log records them. For
 // the same reason, a released bit never changes its number or its meaning.
 //
-// The leader, workers, package proving and package gpu use this package. All functions are pure.
+// The leader, workers, package engine and package gpu use this package. All functions are pure.
 package capability

@@ -8,30 +8,6 @@ import (
 	"rpp-node/prover/merkle"
 )
 
-// Absorb is Transcript.ObserveExt for either element type of a 31-bit field.
-//
-// Deprecated: use AbsorbOver.
-func Absorb[T field.Element](t Transcript, label string, v ...T) {
-	if elements, ok := any(v).([]field.E); ok {
-		t.ObserveExt(label, elements...)
-	} else {
-		t.Observe(label, field.Flatten(v)...)
-	}
-}
-
-// Draw is Transcript.SampleExt for either element type of a 31-bit field.
-//
-// Deprecated: use DrawOver.
-func Draw[T field.Element](t Transcript, label string) (v T) {
-	low := t.SampleExt(label)
-	copy(field.Parts(&v), low[:])
-	if len(v) == field.WideDegree {
-		high := t.SampleExt(label)
-		copy(field.Parts(&v)[field.WideDegree/2:], high[:])
-	}
-	return v
-}
-
 // Solve returns the smallest witness in [from, to), as an integer, or to if there is none.
 func (p Puzzle) Solve(k merkle.Kind, f *field.Field, bits int, from, to uint32, workers int) (uint32, error) {
 	if bits > MaxPoWBits {

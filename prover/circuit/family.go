@@ -9,7 +9,6 @@ import (
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/rules"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/required"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/plaintext"
 )
@@ -79,9 +78,6 @@ type Witness interface {
 // TracesOn is w.Traces, made as the tracer says. A witness that does not come from a Family, or that
 // is wrapped in another type, ignores the tracer.
 func TracesOn(w Witness, t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
-	if err := required.NonNil("witness", w); err != nil {
-		return nil, nil, err
-	}
 	if own, ok := w.(interface {
 		tracesOn(gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error)
 	}); ok {

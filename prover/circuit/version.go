@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"rpp-node/prover/internal/required"
 )
 
 // ErrMinVersion is wrapped by the errors of CheckMinVersion and CheckProvable.
@@ -108,8 +106,5 @@ func (f *Family) ByKeyName(name string) (*Variant, error) {
 // Take returns w as a witness of this version: what it encodes to, its public values and
 // its traces are those that the version asks for. The error says what w lacks for that.
 func (v *Variant) Take(w Witness) (Witness, error) {
-	if err := cmp.Or(required.NonZero("variant", v), required.NonNil("witness", w)); err != nil {
-		return nil, err
-	}
 	return v.take(w)
 }

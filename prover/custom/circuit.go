@@ -7,7 +7,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/capability"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
 	"rpp-node/prover/registered"
@@ -78,7 +78,7 @@ func (c circuit) CommitValues(cpu *CPU, memoryLimit int64) error {
 	return registered.CommitValues(c.s, ownCPU(cpu), memoryLimit)
 }
 
-func (c circuit) ClusterPlans(logHeights []int, r registered.Record) []driver.ClusterPlan {
+func (c circuit) ClusterPlans(logHeights []int, r registered.Record) []engine.ClusterPlan {
 	return registered.Plans(c.s, logHeights, r)
 }
 

@@ -9,7 +9,6 @@ import (
 	"rpp-node/prover/capability"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/lint"
 	"rpp-node/prover/mask"
@@ -30,7 +29,7 @@ type Reader interface {
 	// Open, Split and Load are the functions of package registered.
 	Open(body []byte) (Circuit, error)
 	Split(file []byte) (body, values []byte, err error)
-	Load(body []byte, values driver.KeyValues, kind driver.KeyKind, cpu *CPU, checkMemory func(bytes int64) error,
+	Load(body []byte, values engine.KeyValues, kind engine.KeyKind, cpu *CPU, checkMemory func(bytes int64) error,
 		progress func(done, begun float64),
 	) (JobKey, error)
 }
@@ -51,19 +50,19 @@ type Circuit interface {
 	ZeroStatement(logHeights []int) (Statement, error)
 
 	// KeyMemory predicts the memory of the key that NewKey makes.
-	KeyMemory(kind driver.KeyKind, workers int) driver.KeyMemory
+	KeyMemory(kind engine.KeyKind, workers int) engine.KeyMemory
 	// NewKey is engine.BuildKey.
-	NewKey(kind driver.KeyKind, cpu *CPU) (Key, error)
+	NewKey(kind engine.KeyKind, cpu *CPU) (Key, error)
 	// ExportKey is NewKey for an ordinary or compact key of a circuit that does not hide. It passes the LDEs and the Merkle
-	// tree to write, as driver.KeyExchange describes, and also returns the commitment as a definition encodes it.
-	ExportKey(kind driver.KeyKind, cpu *CPU, write func(part int, offset int64, data []byte)) (Key, []byte, error)
-	// ExportCommitment is driver.KeyPlan.ExportCommitment.
-	ExportCommitment(cpu *CPU, auditor driver.Auditor) error
-	// ExportMemory is driver.KeyPlan.ExportMemory.
-	ExportMemory(workers int) driver.KeyMemory
+	// tree to write, as engine.KeyExchange describes, and also returns the commitment as a definition encodes it.
+	ExportKey(kind engine.KeyKind, cpu *CPU, write func(part int, offset int64, data []byte)) (Key, []byte, error)
+	// ExportCommitment is engine.KeyPlan.ExportCommitment.
+	ExportCommitment(cpu *CPU, auditor engine.Auditor) error
+	// ExportMemory is engine.KeyPlan.ExportMemory.
+	ExportMemory(workers int) engine.KeyMemory
 	// ImportKey is NewKey for an ordinary or compact key, if the caller has the level of the Merkle tree with
-	// ImportedNodes nodes (see driver.KeyExchange).
-	ImportKey(kind driver.KeyKind, cpu *CPU, nodes []merkle.Digest) (Key, error)
+	// ImportedNodes nodes (see engine.KeyExchange).
+	ImportKey(kind engine.KeyKind, cpu *CPU, nodes []merkle.Digest) (Key, error)
 	ImportedNodes() int
 }
 
@@ -113,7 +112,7 @@ type Jobs interface {
 	Estimate(statementFile []byte) (registered.Job, error)
 	Verify(sp *spec.Spec, file []byte) error
 	// ClusterPlans is registered.Plans.
-	ClusterPlans(logHeights []int, r registered.Record) []driver.ClusterPlan
+	ClusterPlans(logHeights []int, r registered.Record) []engine.ClusterPlan
 }
 
 // Statement is a statement that fits its circuit. It keeps that circuit in memory.
@@ -132,8 +131,8 @@ type Statement interface {
 	// Convert06 returns a proof in the encoding of Plonky3 0.6.
 	Convert06(proof []byte) ([]byte, error)
 
-	// Plans is driver.Dimensions.Plans for a proof on this machine, by so many threads and with one of these kinds of key.
-	Plans(workers int, keys driver.KeyKind, want driver.Mode) driver.ProvingPlans
+	// Plans is engine.Dimensions.Plans for a proof on this machine, by so many threads and with one of these kinds of key.
+	Plans(workers int, keys engine.KeyKind, want engine.Mode) engine.ProvingPlans
 	// ProofBytes estimates the size of a proof, and ProofTime estimates its time from a trial proof.
 	ProofBytes() int64
 	ProofTime(cpu *CPU, now func() time.Time) (time.Duration, error)
@@ -146,13 +145,13 @@ type Statement interface {
 	CheckBlinding(file TraceFile) error
 	// OpenTraces returns traces that each attempt reads from the file, so that Key.Prove can also search them for a broken row.
 	OpenTraces(file TraceFile, cpu *CPU) Traces
-	// CommitEarly is for the statement of an outline. It reads the traces and calls driver.CommitEarly.
+	// CommitEarly is for the statement of an outline. It reads the traces and calls engine.CommitEarly.
 	CommitEarly(file TraceFile, hasLookups bool, cpu *CPU) (Early, error)
 	// TracesOf returns the traces of an early commitment for Key.Prove, unless the commitment does not fit this statement.
 	TracesOf(e Early) (_ Traces, fits bool)
 }
 
-// Early is a *driver.EarlyCommitment.
+// Early is a *engine.EarlyCommitment.
 type Early interface{ Release() }
 
 // Traces are the tables of one statement. One call of Key.Prove or Key.Diagnose uses them up.
@@ -169,8 +168,8 @@ type Key interface {
 	Circuit() Circuit
 	// CheckValues is engine.Key.CheckValues.
 	CheckValues(cpu *CPU) error
-	// Prove is engine.Order.Make for a plan with the key's kind. The caller has reserved memory for the plan.
-	Prove(p driver.ProvingPlan, t Traces, seed *Seed, o engine.Options) ([]byte, error)
+	// Prove is engine.Job.Prove for a plan with the key's kind. The caller has reserved memory for the plan.
+	Prove(p engine.ProvingPlan, t Traces, seed *Seed, o engine.Options) ([]byte, error)
 	// Diagnose is engine.Diagnose.
 	Diagnose(t Traces, cpu *CPU, stop func() error) error
 	Release()

@@ -4,7 +4,7 @@ import (
 	"io"
 
 	"rpp-node/prover/definition"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/system"
 )
@@ -23,7 +23,7 @@ func (reader) DecodeBody(body []byte) (Circuit, error)            { return wrap(
 func (reader) Open(body []byte) (Circuit, error)                  { return wrap(registered.Open(body)) }
 func (reader) Split(file []byte) (body, values []byte, err error) { return registered.Split(file) }
 
-func (reader) Load(body []byte, values driver.KeyValues, kind driver.KeyKind, cpu *CPU, checkMemory func(bytes int64) error,
+func (reader) Load(body []byte, values engine.KeyValues, kind engine.KeyKind, cpu *CPU, checkMemory func(bytes int64) error,
 	progress func(done, begun float64),
 ) (JobKey, error) {
 	k, err := registered.Load(body, values, kind, ownCPU(cpu), checkMemory, progress)

@@ -7,7 +7,7 @@ import (
 	"rpp-node/prover/custom/internal/estimate"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/format06"
 	"rpp-node/prover/key"
 	"rpp-node/prover/registered"
@@ -48,8 +48,8 @@ func (t *statement) Convert06(proof []byte) ([]byte, error) {
 	return format06.Convert(t.s, t.st, proof)
 }
 
-func (t *statement) Plans(workers int, keys driver.KeyKind, want driver.Mode) driver.ProvingPlans {
-	return driver.Dimensions{Sys: t.s, Statement: t.st, Workers: workers, Keys: keys}.Plans(want)
+func (t *statement) Plans(workers int, keys engine.KeyKind, want engine.Mode) engine.ProvingPlans {
+	return engine.Dimensions{Sys: t.s, Statement: t.st, Workers: workers, Keys: keys}.Plans(want)
 }
 
 func (t *statement) ProofBytes() int64 { return estimate.ProofBytes(t.s, t.st.LogHeights) }
@@ -79,11 +79,11 @@ func (t *statement) ReadTraces(file TraceFile, cpu *CPU) (Traces, error) {
 	if err != nil {
 		return nil, err
 	}
-	return traces{driver.NewOwnedTraces(tables), t.st}, nil
+	return traces{engine.NewOwnedTraces(tables), t.st}, nil
 }
 
 func (t *statement) OpenTraces(file TraceFile, cpu *CPU) Traces {
-	return traces{driver.FileTraces{Source: definition.TraceFile(file), Sys: t.s, LogHeights: t.st.LogHeights, Each: cpu.For}, t.st}
+	return traces{engine.FileTraces{Source: definition.TraceFile(file), Sys: t.s, LogHeights: t.st.LogHeights, Each: cpu.For}, t.st}
 }
 
 func (t *statement) CommitEarly(file TraceFile, hasLookups bool, cpu *CPU) (Early, error) {
@@ -92,11 +92,11 @@ func (t *statement) CommitEarly(file TraceFile, hasLookups bool, cpu *CPU) (Earl
 	if err != nil {
 		return nil, err
 	}
-	return driver.CommitEarly(t.s, hasLookups, tables, ownCPU(cpu)), nil
+	return engine.CommitEarly(t.s, hasLookups, tables, ownCPU(cpu)), nil
 }
 
 func (t *statement) TracesOf(e Early) (_ Traces, fits bool) {
-	early, sameField := e.(*driver.EarlyCommitment)
+	early, sameField := e.(*engine.EarlyCommitment)
 	if !sameField || !early.Matches(t.s, t.st.LogHeights) {
 		return nil, false
 	}
@@ -105,7 +105,7 @@ func (t *statement) TracesOf(e Early) (_ Traces, fits bool) {
 
 // traces is the type of Traces.
 type traces struct {
-	driver.Traces
+	engine.Traces
 	st *verifier.Statement
 }
 

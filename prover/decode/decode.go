@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	goldilocks "rpp-node/prover/goldilocks/custom"
 )
 
@@ -65,7 +65,7 @@ func Split(file []byte) (body, values []byte, err error) {
 }
 
 // JobKey makes the key with which a device proves a registered circuit.
-func JobKey(body []byte, values driver.KeyValues, kind driver.KeyKind, cpu *custom.CPU, checkMemory func(bytes int64) error,
+func JobKey(body []byte, values engine.KeyValues, kind engine.KeyKind, cpu *custom.CPU, checkMemory func(bytes int64) error,
 	progress func(done, begun float64),
 ) (custom.JobKey, error) {
 	return readerOf(bytes.NewReader(body)).Load(body, values, kind, cpu, checkMemory, progress)

@@ -18,11 +18,9 @@ import (
 	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
@@ -91,9 +89,9 @@ func (f files) prove(frugal bool) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	key := must(c.NewKey(driver.KeyOrdinary, cpu))
+	key := must(c.NewKey(engine.KeyOrdinary, cpu))
 	defer key.Release()
-	return key.Prove(driver.ProvingPlan{Mode: driver.Mode{Frugal: frugal}}, traces, f.seed, engine.Options{Device: cpu, Plan: shard.DefaultPlan()})
+	return key.Prove(engine.ProvingPlan{Mode: engine.Mode{Frugal: frugal}}, traces, f.seed, engine.Options{Device: cpu, Plan: shard.DefaultPlan()})
 }
 
 func TestProofsEqualThoseOfPlonky3(t *testing.T) {
@@ -126,7 +124,7 @@ func TestGPUsRefuseTheFieldByName(t *testing.T) {
 	if err != nil || capability.CPU.Check(c.Needs()) != nil {
 		t.Fatal(err)
 	}
-	if choice := st.Plans(1, driver.AnyKey, driver.Mode{GPU: true}).Choose(); choice.GPU || !strings.Contains(choice.Notice, "the field Goldilocks") {
+	if choice := st.Plans(1, engine.AnyKey, engine.Mode{GPU: true}).Choose(); choice.GPU || !strings.Contains(choice.Notice, "the field Goldilocks") {
 		t.Errorf("the choice is %+v, with the notice %q", choice.Mode, choice.Notice)
 	}
 }
@@ -139,14 +137,14 @@ func TestErrorsAreShared(t *testing.T) {
 		t.Errorf("proving a broken trace: %v", err)
 	}
 	c, _, traces, _ := f.open()
-	key := must(c.NewKey(driver.KeyOrdinary, cpu))
+	key := must(c.NewKey(engine.KeyOrdinary, cpu))
 	defer key.Release()
 	if broken, ok := errors.AsType[*air.ConstraintError](key.Diagnose(traces, cpu, nil)); !ok || broken.Row != 15 {
 		t.Errorf("checking a broken trace: %v", broken)
 	}
 	other := must(decode.Body(c.Body()))
 	must(0, other.ReadValues(bytes.NewReader(make([]byte, c.ValuesBytes())), c.ValuesBytes()))
-	if err := other.CommitValues(cpu, 0); !errors.Is(err, proving.ErrCommitment) {
+	if err := other.CommitValues(cpu, 0); !errors.Is(err, engine.ErrCommitment) {
 		t.Errorf("other preprocessed values: %v", err)
 	}
 }

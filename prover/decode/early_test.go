@@ -9,7 +9,6 @@ import (
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/lookup"
@@ -66,12 +65,12 @@ func TestEarlyCommitmentGivesTheSameProof(t *testing.T) {
 		want := must(c.prove(false))
 		for _, frugal := range []bool{false, true} {
 			early, circuit := c.commitEarly(c.hasLookups), must(decode.File(c.circuit))
-			key := must(circuit.NewKey(driver.KeyOrdinary, cpu))
+			key := must(circuit.NewKey(engine.KeyOrdinary, cpu))
 			traces, fits := must(decode.Statement(c.statement, circuit)).TracesOf(early)
 			if !fits {
 				t.Fatalf("%s: the commitment does not fit", name)
 			}
-			proof, err := key.Prove(driver.ProvingPlan{Mode: driver.Mode{Frugal: frugal}}, traces, nil, engine.Options{Device: cpu, Plan: shard.DefaultPlan()})
+			proof, err := key.Prove(engine.ProvingPlan{Mode: engine.Mode{Frugal: frugal}}, traces, nil, engine.Options{Device: cpu, Plan: shard.DefaultPlan()})
 			if err != nil || !bytes.Equal(proof, want) {
 				t.Errorf("%s, frugal: %t: the proof differs (%v)", name, frugal, err)
 			}

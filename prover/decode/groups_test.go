@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"net"
 	"slices"
@@ -17,16 +16,15 @@ import (
 	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
+	"rpp-node/prover/split"
 	"rpp-node/prover/system"
 	"rpp-node/prover/testenv"
 )
@@ -80,9 +78,9 @@ func (f files) order() order {
 	return order{f.jobKey(0), must(sp, err), witness}
 }
 
-func (f files) jobKey(kind driver.KeyKind) custom.JobKey {
+func (f files) jobKey(kind engine.KeyKind) custom.JobKey {
 	body, values, err := decode.Split(f.circuit)
-	return must(decode.JobKey(must(body, err), driver.KeyValues{Bytes: values}, kind, cpu, func(int64) error { return nil }, nil))
+	return must(decode.JobKey(must(body, err), engine.KeyValues{Bytes: values}, kind, cpu, func(int64) error { return nil }, nil))
 }
 
 // transientHelper is a helper that comes and goes. The steps count the results that the coordinator has taken.
@@ -104,22 +102,22 @@ func (d delayed) Write(b []byte) (int, error) {
 }
 
 // proveWith proves in an open group, in virtual time. It returns the coordinator's journal too.
-func (o order) proveWith(t *testing.T, plan shard.Plan, helpers []transientHelper) (proof []byte, journal []proving.Entry, err error) {
+func (o order) proveWith(t *testing.T, plan shard.Plan, helpers []transientHelper) (proof []byte, journal []split.Entry, err error) {
 	synctest.Test(t, func(*testing.T) {
 		var helping sync.WaitGroup
 		defer helping.Wait()
 		options := func(g *engine.Group) engine.Options {
-			g.State, g.Clock = new(engine.StateHolder), &proving.Clock{Now: time.Now, After: time.After}
+			g.State, g.Clock = new(engine.StateHolder), &split.Clock{Now: time.Now, After: time.After}
 			return engine.Options{Device: device.NewCPU(1), Plan: plan, Group: g}
 		}
-		joins, steps, members := make(chan driver.Joiner, len(helpers)), 0, 1
-		listener := &driver.Listener{Joins: joins, OnResult: func() {
+		joins, steps, members := make(chan split.Joiner, len(helpers)), 0, 1
+		listener := &split.Listener{Joins: joins, OnResult: func() {
 			for i := range helpers {
 				g := &helpers[i]
 				if steps == g.joinsAt {
 					here, there := net.Pipe()
 					g.stream, members = here, members+1
-					joins <- driver.Joiner{Rank: 1 + i, Stream: here, Shares: slices.Repeat([]int{1 << plan.LogShards / members}, 1+len(helpers))}
+					joins <- split.Joiner{Rank: 1 + i, Stream: here, Shares: slices.Repeat([]int{1 << plan.LogShards / members}, 1+len(helpers))}
 					helping.Go(func() {
 						own := options(new(engine.Group))
 						defer own.Group.State.Release()
@@ -133,9 +131,9 @@ func (o order) proveWith(t *testing.T, plan shard.Plan, helpers []transientHelpe
 			steps++
 			time.Sleep(100 * time.Millisecond)
 		}}
-		own := options(&engine.Group{Listener: listener, Helpers: []io.ReadWriteCloser{}})
+		own := options(&engine.Group{Listener: listener})
 		defer own.Group.State.Release()
-		var made *proving.Made
+		var made *engine.Made
 		if made, err = o.key.Make(o.spec, registered.Witness{Bytes: slices.Clone(o.witness)}, own); err == nil {
 			proof = made.File.Proof
 		}
@@ -170,7 +168,7 @@ func TestHelpersThatJoinAndLeaveGiveTheWholeProof(t *testing.T) {
 		}
 		whole := must(o.key.Make(o.spec, registered.Witness{Bytes: slices.Clone(o.witness)}, engine.Options{Device: cpu, Plan: shard.DefaultPlan()}))
 		// The scheduler chooses the kind of key for each member.
-		kinds := []driver.KeyKind{driver.KeyOrdinary, driver.KeyDivided}
+		kinds := []engine.KeyKind{engine.KeyOrdinary, engine.KeyDivided}
 		o.key.Release()
 		o.key = f.jobKey(kinds[random.IntN(len(kinds))])
 		for i := range helpers {

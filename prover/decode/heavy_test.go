@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"rpp-node/prover/decode"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/goldilocks/air"
 	"rpp-node/prover/goldilocks/definition"
 	"rpp-node/prover/registered"
@@ -52,7 +52,7 @@ func TestClusterAcceptsAndSplitsAHeavyJob(t *testing.T) {
 		table.Width = 4000
 		addNodes(table, 1_000_000)
 	})
-	work := time.Duration(job.Cost.Cells * driver.CellCost)
+	work := time.Duration(job.Cost.Cells * engine.CellCost)
 	if err != nil || work < 100*time.Hour || job.Cost.PeakBytes < 400e9 || job.Split.Blocks < 16 || job.Split.WireBytes <= 1<<30 {
 		t.Errorf("%s of work, %d bytes of memory, the split %+v: %v", work, job.Cost.PeakBytes, job.Split, err)
 	}

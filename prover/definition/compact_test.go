@@ -7,10 +7,9 @@ import (
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/testenv"
 	"rpp-node/prover/weakness"
@@ -28,7 +27,7 @@ func TestCompactKeysMakeTheSameProofs(t *testing.T) {
 
 // nodesOf returns the level of a key's tree that another key can import, or nil if the key's Merkle cap lies below that level.
 func nodesOf(key *stark.Key) []merkle.Digest {
-	nodes := make([]merkle.Digest, driver.KeyPlan{Sys: key.Sys}.ImportedNodes())
+	nodes := make([]merkle.Digest, engine.KeyPlan{Sys: key.Sys}.ImportedNodes())
 	if len(nodes) < len(key.Sys.PrepCap) {
 		return nil
 	}
@@ -49,7 +48,7 @@ func checkCompactKey(t *testing.T, f files, seed uint64) bool {
 	ordinary, st := f.open(t)
 	s, err := definition.Decode(f.circuit)
 	check(err)
-	plan := driver.KeyPlan{Sys: s}
+	plan := engine.KeyPlan{Sys: s}
 	for _, log := range st.LogHeights {
 		plan.Compact = append(plan.Compact, log >= 2)
 	}
@@ -57,11 +56,11 @@ func checkCompactKey(t *testing.T, f files, seed uint64) bool {
 		return false
 	}
 	dev := device.NewCPU(1 + int(seed%3))
-	var exchange driver.KeyExchange
+	var exchange engine.KeyExchange
 	if seed%4 < 2 {
 		exchange.Nodes = nodesOf(ordinary.Key)
 	}
-	key := driver.NewCompactKey(plan, dev, exchange)
+	key := engine.NewCompactKey(plan, dev, exchange)
 	defer key.Release()
 	if s.PrepCap = ordinary.Sys.PrepCap; !slices.Equal(key.Prep.Tree.Top(), s.PrepCap) {
 		t.Fatalf("seed %d: the commitment differs", seed)
@@ -75,7 +74,7 @@ func checkCompactKey(t *testing.T, f files, seed uint64) bool {
 		traces, err := readTraces(f.traces, s, st)
 		check(err)
 		key.Sys.Accepted = weakness.Of(weakness.ShortSalt, weakness.RevealedBus)
-		got, err := (&proving.Custom{Key: key.Key}).ProveWithSeed(st, traces, &[32]byte{1}, stark.Options{Device: dev, Frugal: frugal})
+		got, err := engine.ProveUnchecked(key.Key, engine.NewWitness(key.Sys, st, traces, &[32]byte{1}), stark.Options{Consume: true, Device: dev, Frugal: frugal})
 		if check(err); !bytes.Equal(got, want) {
 			t.Errorf("seed %d: the proof differs (frugal mode: %t)", seed, frugal)
 		}

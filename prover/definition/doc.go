@@ -9,7 +9,7 @@
 //	statement, err := definition.DecodeStatement(statementFile, s)
 //	err = verifier.VerifyBytes(s, statement, proof, definition.MaxProofBytes)
 //
-// If the definition has preprocessed values, proving.NewCustom checks or computes their commitment.
+// If the definition has preprocessed values, engine.NewKey checks or computes their commitment.
 //
 // Every reader checks a size against its limit, and against the bytes that are left, before it
 // allocates. No input makes a reader panic, and no error contains the value of a trace's cell.

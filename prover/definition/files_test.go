@@ -15,8 +15,8 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/merkle/tree"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/testenv"
@@ -214,7 +214,7 @@ func TestPreprocessedValuesAndCommitment(t *testing.T) {
 	if err := verifier.VerifyBytes(bare, st, v.proof(t), definition.MaxProofBytes); err != nil {
 		t.Errorf("without the values: %v", err)
 	}
-	if _, err := proving.NewCustom(bare, device.NewCPU(1)); !errors.Is(err, proving.ErrNoValues) {
+	if _, err := engine.NewKey(bare, device.NewCPU(1)); !errors.Is(err, engine.ErrNoValues) {
 		t.Errorf("proving without the values: %v", err)
 	}
 	complete[len(complete)-4] ^= 1
@@ -222,7 +222,7 @@ func TestPreprocessedValuesAndCommitment(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := proving.NewCustom(changed, device.NewCPU(1)); !errors.Is(err, proving.ErrCommitment) {
+	if _, err := engine.NewKey(changed, device.NewCPU(1)); !errors.Is(err, engine.ErrCommitment) {
 		t.Errorf("with a changed value: %v", err)
 	}
 	bare.PrepCap = nil
@@ -242,7 +242,7 @@ func TestDiagnosis(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return c.Diagnose(st, traces, nil)
+		return engine.Diagnose(c.Sys, st, traces, nil)
 	}
 	f := named(t, "periodic_xp3_p2_batch_small").files(t)
 	f.traces[len(f.traces)-4] ^= 1
@@ -254,14 +254,14 @@ func TestDiagnosis(t *testing.T) {
 	const unbalanced = "negative/range_p2_d5_small_table1.instance.json"
 	c, _ := named(t, "range_p2_d5_small").files(t).open(t)
 	err := diagnose(loadVector(t, "format08", "range_p2_d5_small.circuit.json", unbalanced, c.Sys.Custom.Format, c.Sys.Custom.Kind))
-	if e, ok := errors.AsType[*proving.BusError](err); !ok || e.Bus == "" || strings.Contains(e.Error(), "[") {
+	if e, ok := errors.AsType[*engine.BusError](err); !ok || e.Bus == "" || strings.Contains(e.Error(), "[") {
 		t.Errorf("an unbalanced bus: %v", err)
 	}
 
 	// In format 0.7, a degree hint that is too small replaces the true degree.
 	hint := named(t, "hint2_p2_batch_small")
 	hint.format = 0
-	if err := diagnose(hint.files(t)); !errors.Is(err, proving.ErrTooFewChunks) {
+	if err := diagnose(hint.files(t)); !errors.Is(err, engine.ErrTooFewChunks) {
 		t.Errorf("a degree hint that is too small: %v", err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/internal/vectors"
@@ -18,7 +19,6 @@ import (
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/merkle/tree"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
@@ -39,7 +39,7 @@ func encode(tb testing.TB, s *system.System, st *verifier.Statement, traces []ma
 }
 
 // open reads the definition and the statement.
-func (f files) open(tb testing.TB) (*proving.Custom, *verifier.Statement) {
+func (f files) open(tb testing.TB) (*engine.Key, *verifier.Statement) {
 	tb.Helper()
 	s, err := definition.Decode(f.circuit)
 	if err != nil {
@@ -50,7 +50,7 @@ func (f files) open(tb testing.TB) (*proving.Custom, *verifier.Statement) {
 		tb.Fatal(err)
 	}
 	s.Accepted = weakness.Of(weakness.ShortSalt, weakness.RevealedBus)
-	c, err := proving.NewCustom(s, device.NewCPU(1))
+	c, err := engine.NewKey(s, device.NewCPU(1))
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -74,7 +74,8 @@ func (f files) proveWithSeed(tb testing.TB, seed *[32]byte, o stark.Options) ([]
 	if err != nil {
 		tb.Fatal(err)
 	}
-	return c.ProveWithSeed(st, traces, seed, o)
+	o.Consume = true
+	return engine.ProveUnchecked(c.Key, engine.NewWitnessOn(o.Device, c.Sys, st, traces, seed), o)
 }
 
 func (f files) verify(tb testing.TB, proof []byte) error {

@@ -11,11 +11,11 @@ import (
 
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/internal/vectors"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
@@ -43,7 +43,7 @@ func reproduce(t *testing.T, v vector) {
 		ways["frugally"] = stark.Options{Device: device.NewCPU(1), Frugal: true}
 		ways["with shared grinding"] = stark.Options{
 			Device: device.NewCPU(1), Plan: shard.Plan{LogShards: 1},
-			Runner: func(_ *shard.Job, own *shard.Participant) shard.Runner { return shard.LocalOf(own) },
+			Runner: func(_ *shard.Job, own shard.Participant) shard.Runner { return shard.LocalOf(own) },
 		}
 	} else {
 		testenv.FullOnly(t, "the vector grinds 20 bits")
@@ -171,10 +171,10 @@ func proveSample(t *testing.T, familyName, variantName string, profile soundness
 	rules := slices.Repeat([]lookup.Rules{{HintRaises: true}}, len(traces))
 	s, err := system.NewCustom(lookup.Pack(own.Circuit, rules), own.Ext, hash, own.FRI, protocol)
 	must(err)
-	c, err := proving.NewCustom(s, device.NewCPU(2))
+	c, err := engine.NewKey(s, device.NewCPU(2))
 	must(err)
 	defer c.Release()
-	proof, err := c.Prove(&verifier.Statement{Publics: publics, Start: seeded(t, s, own.Seed)}, traces, whole())
+	proof, err := engine.ProveUnchecked(c.Key, &stark.Witness{Traces: traces, Publics: publics, Start: seeded(t, s, own.Seed)}, whole())
 	must(err)
 	return proof
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
@@ -22,7 +21,7 @@ func Diagnose(s *system.System, st *verifier.Statement, traces []matrix.Matrix, 
 	if err != nil {
 		return err
 	}
-	heights := driver.LogHeights(traces)
+	heights := LogHeights(traces)
 	for i := range s.Circuit.Tables {
 		t, layout := &s.Circuit.Tables[i], &s.Layout.Tables[i]
 		var periods []int

@@ -6,14 +6,11 @@ import (
 	"errors"
 	"fmt"
 
-	"rpp-node/prover/driver"
 	"rpp-node/prover/shard/divided"
 )
 
 // The ways in which a request can be wrong, besides its witness.
 var (
-	// ErrKey says that a key is not the one that the spec names.
-	ErrKey = driver.ErrKey
 	// ErrSpec says that a spec asks for what its own key rules out.
 	ErrSpec = errors.New("proving: the spec contradicts its key")
 	// ErrDigest says that the witness differs from the witness that the spec names. The fault lies
@@ -21,13 +18,10 @@ var (
 	ErrDigest = errors.New("proving: the witness does not match the digest in the spec")
 )
 
-// ErrFault says that the proof of a valid witness went wrong, so the job is not to blame.
-var ErrFault = driver.ErrFault
-
 // InvalidWitness says that a witness proves nothing: it cannot be read, it breaks the
 // circuit, or it is of another statement than the spec's.
 type InvalidWitness struct {
-	// Broken says that the witness could be expanded, and breaks a constraint or a bus.
+	// Broken says that the witness is well formed, but its traces break a constraint or a bus.
 	Broken bool
 	Err    error
 }
@@ -41,7 +35,7 @@ func (e *InvalidWitness) Unwrap() error { return e.Err }
 type MemoryError struct{ Need, Limit int64 }
 
 func (e *MemoryError) Error() string {
-	return fmt.Sprintf("the proof needs %d MiB, but the limit is %d MiB", driver.Mebibytes(e.Need), e.Limit>>20)
+	return fmt.Sprintf("the proof needs %d MiB, but the limit is %d MiB", Mebibytes(e.Need), e.Limit>>20)
 }
 
 var (

@@ -3,8 +3,7 @@
 package engine
 
 import (
-	"rpp-node/prover/driver"
-	"rpp-node/prover/driver/admission"
+	"rpp-node/prover/engine/admission"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/stark"
 )
@@ -12,7 +11,7 @@ import (
 // CheckMemory returns a *MemoryError if work that needs so many bytes exceeds the limit. It compares
 // whole mebibytes, as the error prints them. A limit of 0 means no limit.
 func CheckMemory(need, limit int64) error {
-	if !driver.Fits(need, limit) {
+	if !Fits(need, limit) {
 		return &MemoryError{need, limit}
 	}
 	return nil
@@ -21,7 +20,7 @@ func CheckMemory(need, limit int64) error {
 // SystemLimit returns a limit that excludes the plans for which the operating system would refuse memory, for example because of
 // 'ulimit -v'. The limit is 0 if no plan is excluded. If all are, there is also a *memory.ExhaustedError. The process already
 // has heldBytes of each plan's memory. Callers ask in advance, because Go ends a program whose heap cannot grow.
-func SystemLimit(plans driver.ProvingPlans, heldBytes int64) (limit int64, err error) {
+func SystemLimit(plans ProvingPlans, heldBytes int64) (limit int64, err error) {
 	const arenaBytes = 64 << 20 // the step in which the Go heap takes address space
 	for i, p := range plans {
 		more := p.Footprint.Peak - heldBytes
@@ -30,7 +29,7 @@ func SystemLimit(plans driver.ProvingPlans, heldBytes int64) (limit int64, err e
 			continue
 		}
 		if i > 0 {
-			limit = driver.Mebibytes(p.Footprint.Peak) << 20
+			limit = Mebibytes(p.Footprint.Peak) << 20
 		}
 		return limit, nil
 	}

@@ -3,10 +3,7 @@
 package engine
 
 import (
-	"io"
-
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/split"
 	"rpp-node/prover/stark"
@@ -14,10 +11,10 @@ import (
 
 // Options say how a proof of any kind of circuit is made. No option changes its bytes.
 type Options struct {
-	Device      *device.CPU
+	Device      device.Device     // nil for all CPU cores
 	Accelerator shard.Accelerator // Goldilocks never uses it.
 	Plan        shard.Plan
-	Frugal      bool
+	Group       *Group // nil unless the proof is split
 	// Begin, if set, is called when a stage begins.
 	Begin func(stark.Stage)
 	// Stop, if set, is called before every step. An error from it ends the proof.
@@ -27,43 +24,51 @@ type Options struct {
 	// before each stage, and between the shards of a split or frugal proof, perhaps concurrently.
 	Progress func(done, begun float64)
 
-	// The remaining options do not apply to an Order that has a plan.
+	// The next four options are for choosing a plan, so they do not apply to a Job that has one.
 
-	// MemoryLimit refuses a proof that needs more bytes, and keeps the process below that size. 0 means no limit.
+	// Frugal asks for the plan that needs the least memory. It cannot be combined with a Group.
+	Frugal bool
+	// MemoryLimit keeps the process below this many bytes, or is 0 for no limit. A proof that would exceed it gives up the
+	// accelerator and the helpers, and then switches to frugal mode. If that does not suffice, the error is a *MemoryError.
 	MemoryLimit int64
 	// FreeMemory, if set, is called before each attempt is admitted, with its mode and its predicted peak.
-	FreeMemory func(m driver.Mode, peakBytes int64)
+	FreeMemory func(m Mode, peakBytes int64)
 	// KeepMemory keeps the buffers that the next proof can use, within MemoryLimit.
 	KeepMemory bool
-	// Group is nil unless the proof is split.
-	Group *Group
 }
 
-// StageCheck begins when an Order that has a plan searches its traces for a broken row.
+// CPU returns the device, or all CPU cores if there is none.
+func (o Options) CPU() device.Device {
+	if o.Device == nil {
+		return new(device.CPU)
+	}
+	return o.Device
+}
+
+// StageCheck begins when a job with the policy Local searches its traces for a broken row.
 const StageCheck stark.Stage = "check"
 
-// Group is one participant's view of a split proof. Every participant has the witness.
+// Group is one participant's view of a split proof.
 type Group struct {
 	// State is empty or belongs to this proof. The caller releases it.
 	State *StateHolder
-	// Helpers are the coordinator's streams to its helpers.
-	Helpers []io.ReadWriteCloser
+	// Helpers are the coordinator's connections to its helpers.
+	Helpers []*split.Peer
 	// Shares, if set, is the number of shards with which each participant begins, the coordinator first.
 	Shares []int
 	// Relay, if set, carries the quotient from the coordinator to all helpers.
-	Relay io.ReadWriteCloser
+	Relay *split.Peer
 	// Clock, if set, lets participants steal the shards of a late participant.
 	Clock *split.Clock
 	// Listener, if set, lets helpers join the proof that this participant coordinates.
-	Listener *driver.Listener
+	Listener *split.Listener
 }
 
 // StateHolder holds a participant's data of one proof, for any field and any kind of circuit. The zero value is empty.
 type StateHolder struct {
-	// Held is the *Participant of the field whose proof uses the holder.
+	// Held is the *SplitState of the field whose proof uses the holder.
 	Held interface {
-		Journal() []split.Entry
-		Made() shard.Work
+		Progress() ([]split.Entry, shard.Work)
 		Release()
 	}
 }
@@ -73,7 +78,7 @@ func (s *StateHolder) Progress() ([]split.Entry, shard.Work) {
 	if s.Held == nil {
 		return nil, shard.Work{}
 	}
-	return s.Held.Journal(), s.Held.Made()
+	return s.Held.Progress()
 }
 
 // Release gives the buffers back, and leaves the holder empty.

@@ -7,7 +7,7 @@ import "fmt"
 // Code is the stable name of a reason for which a proof file is rejected.
 type Code string
 
-// These codes also apply to a user's circuit. Package proving has the complete list.
+// These codes also apply to a user's circuit. Package family has the complete list.
 const (
 	CodeFile        Code = "J001-proof-file"
 	CodeFamily      Code = "J002-family"

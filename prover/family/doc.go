@@ -1,10 +1,13 @@
-// Package family proves and verifies the statements of the built-in families.
+// Package family proves and verifies the statements of the built-in families. A spec is the exact description of what
+// must be proved.
 //
 //   - Prepare decodes a witness and identifies its variant.
-//   - Order is the proof of such a witness. It supplies the traces to an engine.Order, which plans, admits and makes the proof.
-//   - Predictor gives the shape of a spec's proof without keys. The shape lists the plans.
-//   - Verifier judges a proof file against a spec.
+//   - Make proves what a spec asks for, and Prepared.Prove proves a witness without a spec. Both supply the traces to an
+//     engine.Job, which plans, admits and makes the proof. Help and Serve are their counterparts in a split proof.
+//   - Predictor gives the dimensions of a spec's proof without keys. The dimensions list the plans.
+//   - Verifier accepts a proof file only if each of its fields matches the spec and the verifier accepts the proof. The
+//     file has no influence on how it is verified.
 //
-// This package is not promised. Package proving is its promised face, and has aliases of Keys, Verifier and Judgement, so the
-// exported fields and methods of these types are promised too. It uses no clock and no files, and no goroutine outlives a call.
+// The package uses no clock and no files, and no goroutine outlives a call. A proof sets the heap limit of the whole
+// process and the pace of its garbage collector, so a process makes one proof at a time.
 package family

@@ -11,7 +11,6 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
@@ -35,7 +34,7 @@ func (p *Prepared) expand(k *Keys, dev device.Device, deferring bool) (*stark.Wi
 	}
 	traces, publics, err := circuit.TracesOn(p.Witness, tracer)
 	if err != nil {
-		driver.PutDeferred(slices.Collect(maps.Values(deferred)))
+		engine.PutDeferred(slices.Collect(maps.Values(deferred)))
 		return nil, &engine.InvalidWitness{Err: err}
 	}
 	w := &stark.Witness{Traces: traces, Publics: publics}
@@ -43,8 +42,8 @@ func (p *Prepared) expand(k *Keys, dev device.Device, deferring bool) (*stark.Wi
 		w.Deferred = append(w.Deferred, deferred[unsafe.SliceData(t.Values)])
 	}
 	if err := k.PK.Sys.Circuit.CheckShape(traces, publics); err != nil {
-		driver.PutTraces(traces)
-		driver.PutDeferred(w.Deferred)
+		engine.PutTraces(traces)
+		engine.PutDeferred(w.Deferred)
 		return nil, &engine.InvalidWitness{Broken: true, Err: err}
 	}
 	return w, nil
@@ -56,7 +55,7 @@ func (p *Prepared) diagnose(c *air.Circuit) error {
 	if err != nil {
 		return fmt.Errorf("%w: the first trace generation from the witness succeeded, but the second failed: %w", engine.ErrFault, err)
 	}
-	defer driver.PutTraces(traces)
+	defer engine.PutTraces(traces)
 	if err := c.Check(traces, publics); err != nil {
 		return &engine.InvalidWitness{Broken: true, Err: err}
 	}

@@ -2,10 +2,13 @@ package family
 
 import (
 	"sync"
+	"testing"
 
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/circuit/pruning"
 	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shard"
@@ -42,20 +45,63 @@ type fixture struct {
 func newFixture(family, variant string) *fixture {
 	known, chainID := must(circuit.ByName(family)), uint64(chain)
 	sample := must(known.SampleOf(circuit.SampleOptions{Variant: variant, Size: must(known.SampleSize(variant)), Seed: 1, Chain: &chainID}))
-	p, f := must(Prepare(nil, family, sample.Binary(), nil)), new(fixture)
+	p, f := must(Prepare(family, sample.Binary())), new(fixture)
 	f.keys.VK = must(derive.Verifying(p.Variant, must(soundness.ProfileByName("fast")), merkle.Poseidon2, cpu))
 	f.keys.PK = must(derive.Proving(f.keys.VK, p.Variant.Circuit(), chain, cpu))
 	var err error
 	if f.spec, f.witness, err = p.Spec(f.keys.VK, chain); err != nil {
 		panic(err)
 	}
-	f.file = must(f.order(nil).Make(onCPU)).File.Encode()
+	f.file = must(f.make(onCPU)).File.Encode()
 	return f
 }
 
-// order returns the job as a worker's device orders it. The group may be nil.
-func (f *fixture) order(g *engine.Group) *Order {
-	r := must(OrderOf(&f.keys, f.spec, f.witness, cpu))
-	r.Group = engine.DriverGroup(g, f.spec)
-	return r
+func (f *fixture) make(o engine.Options) (*engine.Made, error) {
+	return Make(&f.keys, f.spec, f.witness, o)
+}
+
+func pruningFamily() *circuit.Family {
+	f, err := circuit.ByName(pruning.Family)
+	if err != nil {
+		panic(err)
+	}
+	return f
+}
+
+// with returns a copy of the fixture's spec, changed.
+func (f *fixture) with(change func(*spec.Spec)) *spec.Spec {
+	s := *f.spec
+	s.Publics = nil
+	for _, p := range f.spec.Publics {
+		s.Publics = append(s.Publics, append(p[:0:0], p...))
+	}
+	change(&s)
+	return &s
+}
+
+// first is the index of the first table with public values.
+func (f *fixture) first() int {
+	for i, p := range f.spec.Publics {
+		if len(p) > 0 {
+			return i
+		}
+	}
+	panic("no public values")
+}
+
+func otherKey(t *testing.T, variant, profile string) *key.Verifying {
+	t.Helper()
+	v, err := pruningFamily().Variant(variant)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := soundness.ProfileByName(profile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	vk, err := derive.Verifying(v, p, merkle.Poseidon2, cpu)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return vk
 }

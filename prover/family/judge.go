@@ -9,7 +9,6 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/internal/required"
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/soundness"
@@ -148,9 +147,6 @@ func (v *Verifier) known(fp key.Digest, chainID uint64) *knownSystem {
 // CheckMinVersion returns a *Rejection if the key's circuit is superseded and below the minimum.
 // The minimum 0 refuses every superseded circuit.
 func CheckMinVersion(vk *key.Verifying, minimum uint32) error {
-	if err := required.NonNil("verifying key", vk); err != nil {
-		return err
-	}
 	v, err := circuit.Find(vk.Family, vk.Variant, vk.Version)
 	if err != nil {
 		return err

@@ -7,7 +7,6 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/required"
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/soundness"
@@ -28,9 +27,6 @@ type Judgement struct {
 // key must be one of this release's (derive.System), the heights the key's, the bits at
 // least floor.
 func Begin(vk *key.Verifying, chainID uint64, logHeights []int, floor float64) (*Judgement, error) {
-	if err := required.NonNil("verifying key", vk); err != nil {
-		return nil, err
-	}
 	if err := vk.CheckHeights(logHeights); err != nil {
 		return nil, err
 	}
@@ -65,9 +61,6 @@ func acceptable(vk *key.Verifying, sys *system.System, heights []int, floor floa
 
 // CheckPublics refuses public values that are no statement of the key's circuit on a chain.
 func CheckPublics(v *circuit.Variant, publics [][]field.Elem, chainID uint64) error {
-	if err := required.NonZero("variant", v); err != nil {
-		return err
-	}
 	err := v.CheckPublics(publics, chainID)
 	switch {
 	case errors.Is(err, circuit.ErrChain):

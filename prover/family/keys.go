@@ -1,10 +1,8 @@
 package family
 
 import (
-	"cmp"
-
-	"rpp-node/prover/internal/required"
 	"rpp-node/prover/key"
+	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
 )
 
@@ -12,15 +10,11 @@ import (
 type Keys struct {
 	VK *key.Verifying
 	PK *stark.Key
+	// Floor is the fewest proven bits with which the keys make a proof.
+	Floor float64
+	// Checked, if set, gets the bits that a proof will have, before it is made.
+	Checked func(soundness.Report)
 }
 
 // Release gives back what the keys hold outside the Go heap.
 func (k *Keys) Release() { k.PK.Release() }
-
-// checkKeys refuses a pair that lacks a key.
-func checkKeys(k *Keys) error {
-	if err := required.NonNil("pair of keys", k); err != nil {
-		return err
-	}
-	return cmp.Or(required.NonNil("verifying key", k.VK), required.NonZero("proving key", k.PK))
-}

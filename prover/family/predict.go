@@ -6,9 +6,7 @@ import (
 	"sync"
 
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/internal/required"
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
@@ -35,10 +33,10 @@ type model struct {
 
 // Dimensions describes the largest proof of the spec on a device with that many workers. Its Plans are those from which that
 // device chooses. The errors wrap circuit.ErrUnknown for names that this release does not know.
-func (p *Predictor) Dimensions(s *spec.Spec, workers int) (driver.Dimensions, error) {
+func (p *Predictor) Dimensions(s *spec.Spec, workers int) (engine.Dimensions, error) {
 	m, err := p.model(s)
 	if err != nil {
-		return driver.Dimensions{}, err
+		return engine.Dimensions{}, err
 	}
 	return m.dimensions(workers), nil
 }
@@ -49,7 +47,7 @@ func (p *Predictor) Cost(s *spec.Spec, workers int) (engine.Cost, error) {
 	if err != nil {
 		return engine.Cost{}, err
 	}
-	c := engine.Cost{Bits: m.bits, PeakBytes: m.dimensions(workers).Footprint(driver.Mode{}).Peak}
+	c := engine.Cost{Bits: m.bits, PeakBytes: m.dimensions(workers).Footprint(engine.Mode{}).Peak}
 	for i, h := range tallest(m.variant.Heights) {
 		c.Cells += uint64(m.sys.Circuit.Tables[i].Width) << h
 	}
@@ -57,23 +55,23 @@ func (p *Predictor) Cost(s *spec.Spec, workers int) (engine.Cost, error) {
 }
 
 // Split models the split of a proof of the spec.
-func (p *Predictor) Split(s *spec.Spec) (driver.Split, error) {
+func (p *Predictor) Split(s *spec.Spec) (engine.Split, error) {
 	m, err := p.model(s)
 	if err != nil {
-		return driver.Split{}, err
+		return engine.Split{}, err
 	}
-	return driver.SplitOf(m.sys, tallest(m.variant.Heights), func(workers, logShards int) driver.ParticipantMemory {
+	return engine.SplitOf(m.sys, tallest(m.variant.Heights), func(workers, logShards int) engine.ParticipantMemory {
 		return m.dimensions(workers).ParticipantMemory(logShards)
 	}), nil
 }
 
-func (m *model) dimensions(workers int) driver.Dimensions {
+func (m *model) dimensions(workers int) engine.Dimensions {
 	return DimensionsOf(m.sys, m.variant, workers)
 }
 
 // DimensionsOf is Predictor.Dimensions for a caller that has the system of a variant.
-func DimensionsOf(s *system.System, v *circuit.Variant, workers int) driver.Dimensions {
-	return driver.BuiltInDimensions(s, tallest(v.Heights), workers)
+func DimensionsOf(s *system.System, v *circuit.Variant, workers int) engine.Dimensions {
+	return engine.BuiltInDimensions(s, tallest(v.Heights), workers)
 }
 
 // tallest returns each table's greatest log height among those that a variant may have.
@@ -88,9 +86,6 @@ func tallest(heights [][]int) []int {
 }
 
 func (p *Predictor) model(s *spec.Spec) (*model, error) {
-	if err := required.NonNil("spec", s); err != nil {
-		return nil, err
-	}
 	n := modelName{s.Family, s.Variant, s.Profile, s.Hash}
 	p.mu.Lock()
 	m := p.known[n]

@@ -1,7 +1,6 @@
 package family
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/zeebo/blake3"
@@ -10,7 +9,6 @@ import (
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/required"
 	"rpp-node/prover/key"
 	"rpp-node/prover/spec"
 )
@@ -22,8 +20,24 @@ type Prepared struct {
 }
 
 // Prepare reads a witness of a family for the newest version of its variant, which is the only version that is proved.
-// If allowed is not nil, it must allow that version. If loop is nil, the work runs on all CPU cores.
-func Prepare(loop gadget.Loop, family string, witness []byte, allowed func(*circuit.Variant) bool) (*Prepared, error) {
+// A witness that cannot be read, or that suits only a superseded version, is an *engine.InvalidWitness. The error for an
+// unknown family wraps circuit.ErrUnknown.
+func Prepare(family string, witness []byte) (*Prepared, error) {
+	return PrepareOn(nil, family, witness)
+}
+
+// PrepareWithin is Prepare for a cluster whose members may not all know the newest version yet. It refuses a version that
+// is not allowed, and never takes an older version instead.
+func PrepareWithin(family string, witness []byte, allowed func(*circuit.Variant) bool) (*Prepared, error) {
+	p, err := Prepare(family, witness)
+	if err == nil && !allowed(p.Variant) {
+		return nil, &engine.InvalidWitness{Err: fmt.Errorf("%w: the witness is for a version of %s/%s that may not be used yet", circuit.ErrUnknown, family, p.Variant.Name)}
+	}
+	return p, err
+}
+
+// PrepareOn is Prepare with a loop for its parallel work. If the loop is nil, the work runs on all CPU cores.
+func PrepareOn(loop gadget.Loop, family string, witness []byte) (*Prepared, error) {
 	f, err := circuit.ByName(family)
 	if err != nil {
 		return nil, err
@@ -43,9 +57,6 @@ func Prepare(loop gadget.Loop, family string, witness []byte, allowed func(*circ
 	if err != nil {
 		return nil, &engine.InvalidWitness{Err: explainFormer(f, w, err)}
 	}
-	if allowed != nil && !allowed(v) {
-		return nil, &engine.InvalidWitness{Err: fmt.Errorf("%w: the witness is for a version of %s/%s that may not be used yet", circuit.ErrUnknown, family, v.Name)}
-	}
 	return &Prepared{Variant: v, Witness: taken}, nil
 }
 
@@ -59,12 +70,9 @@ func explainFormer(f *circuit.Family, w circuit.Witness, lacks error) error {
 	return lacks
 }
 
-// For is p for the version that a key is for. Every order and every spec passes through it, so it is the place that
+// For is p for the version that a key is for. Every proof and every spec passes through it, so it is the place that
 // refuses the key of a superseded version.
 func (p *Prepared) For(vk *key.Verifying) (*Prepared, error) {
-	if err := cmp.Or(required.NonZero("prepared witness", p), required.NonNil("verifying key", vk)); err != nil {
-		return nil, err
-	}
 	if vk.Family != p.Variant.Family || vk.Variant != p.Variant.Name {
 		return nil, fmt.Errorf("%w: the witness is for %s/%s, but the key is for %s/%s", engine.ErrKey, p.Variant.Family, p.Variant.Name, vk.Family, vk.Variant)
 	}
@@ -88,9 +96,6 @@ func (p *Prepared) For(vk *key.Verifying) (*Prepared, error) {
 // Publics are the public values that a proof of the witness has, by table. The witness is
 // expanded for them, not checked.
 func (p *Prepared) Publics() ([][]field.Elem, error) {
-	if err := required.NonZero("prepared witness", p); err != nil {
-		return nil, err
-	}
 	publics, err := p.Witness.Publics()
 	if err != nil {
 		return nil, &engine.InvalidWitness{Err: err}
@@ -121,9 +126,6 @@ func (p *Prepared) Spec(vk *key.Verifying, chainID uint64) (*spec.Spec, []byte, 
 
 // CheckSpec refuses a spec that its own key contradicts.
 func CheckSpec(vk *key.Verifying, s *spec.Spec) error {
-	if err := cmp.Or(required.NonZero("verifying key", vk), required.NonNil("spec", s)); err != nil {
-		return err
-	}
 	if fp := vk.Fingerprint(); fp != key.Digest(s.Fingerprint) {
 		return fmt.Errorf("%w: the spec names key %x, but this key is %s", engine.ErrKey, s.Fingerprint, fp)
 	}

@@ -2,15 +2,16 @@ package family
 
 import (
 	"bytes"
-	"io"
+	"errors"
+	"math"
 	"net"
 	"slices"
 	"sync"
 	"testing"
 
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/shard"
+	"rpp-node/prover/split"
 	"rpp-node/prover/stark"
 )
 
@@ -39,14 +40,14 @@ func TestFamilyReportsProgressWithinAStage(t *testing.T) {
 	for name, change := range map[string]func(*engine.Options){
 		"frugal": func(o *engine.Options) { o.Frugal = true },
 		"open split": func(o *engine.Options) {
-			o.Group = &engine.Group{State: new(engine.StateHolder), Listener: new(driver.Listener)}
+			o.Group = &engine.Group{State: new(engine.StateHolder), Listener: new(split.Listener)}
 		},
 		"split with a helper": func(o *engine.Options) {
 			here, there := net.Pipe()
 			helping := engine.Options{Device: cpu, Plan: o.Plan, Group: &engine.Group{State: new(engine.StateHolder)}}
-			o.Group = &engine.Group{State: new(engine.StateHolder), Helpers: []io.ReadWriteCloser{here}}
+			o.Group = &engine.Group{State: new(engine.StateHolder), Helpers: []*split.Peer{{Stream: here}}}
 			ended := make(chan error)
-			go func() { ended <- f.order(helping.Group).Help(there, helping) }()
+			go func() { ended <- Help(there, &f.keys, f.spec, f.witness, helping) }()
 			t.Cleanup(func() {
 				here.Close()
 				if err := <-ended; err != nil {
@@ -58,7 +59,7 @@ func TestFamilyReportsProgressWithinAStage(t *testing.T) {
 	} {
 		o, marks := followed()
 		change(&o)
-		made, err := f.order(o.Group).Make(o)
+		made, err := f.make(o)
 		if o.Group != nil {
 			o.Group.State.Release()
 		}
@@ -69,5 +70,21 @@ func TestFamilyReportsProgressWithinAStage(t *testing.T) {
 		if trace := marks[stark.StageTrace]; len(trace) < 3 || !slices.IsSorted(trace) {
 			t.Errorf("%s: the commitment to the traces has the marks %v", name, trace)
 		}
+	}
+}
+
+func TestFamilyCanBeFollowedAndStopped(t *testing.T) {
+	f, errEnough := small(), errors.New("enough")
+	var done float64
+	o := onCPU
+	o.Progress = func(fraction, _ float64) { done = math.Max(done, fraction) }
+	o.Stop = func() error {
+		if done > 0.3 {
+			return errEnough
+		}
+		return nil
+	}
+	if _, err := Make(&f.keys, f.spec, f.witness, o); !errors.Is(err, errEnough) || done > 0.99 {
+		t.Errorf("%v after %v of the work", err, done)
 	}
 }

@@ -53,15 +53,15 @@ func TestRowsOfExt(t *testing.T) {
 	x, a, b := field.BabyBear5, field.E{1, 2, 3, 4, 5}, field.E{6, 7, 8, 9, 10}
 	rows := []field.Elem{11, 12, 13, 14}
 	combine := func(u, v field.E, i, j int) field.E { return x.Add(x.MulBase(u, rows[i]), x.MulBase(v, rows[j])) }
-	sum, other := x.NewRowSum(2, 1), x.NewRowSum(2, 1)
+	sum, other := field.Over[field.E](x).NewRowSum(2, 1), field.Over[field.E](x).NewRowSum(2, 1)
 	sum.Add(rows, 2, [][]field.E{{a}})
 	other.Add(rows[2:], 2, [][]field.E{{b}})
 	sum.Merge(other)
 	if got, want := sum.Sum(0), []field.E{combine(a, b, 0, 2), combine(a, b, 1, 3)}; !slices.Equal(got, want) {
 		t.Errorf("RowSum gives %v, want %v", got, want)
 	}
-	powers, got := field.KoalaBear4.NewPowers(field.E{3}, 40), make([]field.E, 2)
-	powers.Set(x, a, 2)
+	powers, got := field.Over[field.E](field.KoalaBear4).NewPowers(field.E{3}, 40), make([]field.E, 2)
+	powers.Set(field.Over[field.E](x), a, 2)
 	powers.RowDots(got, rows, 2, 2)
 	if want := []field.E{combine(x.One(), a, 0, 1), combine(x.One(), a, 2, 3)}; !slices.Equal(got, want) {
 		t.Errorf("RowDots gives %v, want %v", got, want)

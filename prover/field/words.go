@@ -15,11 +15,6 @@ func Bytes(v []Elem) []byte {
 	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(v))), WordBytes*len(v))
 }
 
-// Coefficients lends extension elements as theirs, MaxDegree for each.
-func Coefficients(v []E) []Elem {
-	return unsafe.Slice((*Elem)(unsafe.Pointer(unsafe.SliceData(v))), len(v)*MaxDegree)
-}
-
 // Stride returns the number of coefficients in a T, including those that an extension of a lower
 // degree leaves zero.
 func Stride[T Element]() int {

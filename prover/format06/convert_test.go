@@ -13,12 +13,12 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
@@ -41,7 +41,7 @@ func TestOnlyValidProofsOfFormat07AreConverted(t *testing.T) {
 			return must(os.ReadFile(strings.TrimSuffix(path, ".circuit") + extension))
 		}
 		s := must(definition.Decode(read(".circuit")))
-		must(proving.NewCustom(s, device.NewCPU(1))).Release() // which commits to the preprocessed columns
+		must(engine.NewKey(s, device.NewCPU(1))).Release() // which commits to the preprocessed columns
 		st, proof := must(definition.DecodeStatement(read(".statement"), s)), read(".proof")
 		got, err := Convert(s, st, proof)
 		if s.Custom.Format != system.Format07 {
@@ -76,10 +76,10 @@ func TestTableBelowTheCapIsConverted(t *testing.T) {
 	params := fri.Params{LogBlowup: 1, MaxLogArity: 2, NumQueries: 8, CapHeight: 3}
 	s := must(system.NewCustom(c, field.ExtOf(f, 4), merkle.Keccak, params, system.DefaultProtocol(merkle.Keccak, params)))
 	s.Accepted = weakness.Of(weakness.ShortSalt, weakness.RevealedBus)
-	key := must(proving.NewCustom(s, device.NewCPU(1)))
+	key := must(engine.NewKey(s, device.NewCPU(1)))
 	defer key.Release()
 	traces := []matrix.Matrix{matrix.New(32, 2), matrix.New(1, 2)}
-	proof := must(key.ProveChecked(st, traces, nil, stark.Options{Device: device.NewCPU(1)}))
+	proof := must(engine.ProveUnchecked(key.Key, engine.NewWitness(s, st, traces, nil), stark.Options{Device: device.NewCPU(1)}))
 	if _, err := Convert(s, st, proof); err != nil {
 		t.Error(err)
 	}

@@ -25,7 +25,7 @@ func TestFoldVectors(t *testing.T) {
 	for i, v := range list {
 		c := tape.Config{Name: v.Field, Ext: exts[v.Field]}
 		in, out, beta := c.Es(t, v.In), c.Es(t, v.Out), c.E(t, v.Beta)
-		folder := NewFolder(c.Ext, v.After+v.LogArity, v.LogArity, beta)
+		folder := NewFolderOf(field.Over[field.E](c.Ext), v.After+v.LogArity, v.LogArity, beta)
 		if len(in) != len(out)<<v.LogArity || len(out) != 1<<v.After {
 			t.Fatalf("vector %d: %d values fold to %d", i, len(in), len(out))
 		}
@@ -70,7 +70,7 @@ func TestFoldInterpolates(t *testing.T) {
 			for i := range values {
 				values[i] = at(x.FromBase(f.Exp(f.Root(log), uint64(field.ReverseBits(row<<a+i, log)))))
 			}
-			if got := NewFolder(x, log, a, beta).Fold(row, values); got != at(beta) {
+			if got := NewFolderOf(field.Over[field.E](x), log, a, beta).Fold(row, values); got != at(beta) {
 				t.Errorf("%s degree %d, arity 2^%d: folding is not interpolating", f.Name(), x.D, a)
 			}
 		}

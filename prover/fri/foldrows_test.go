@@ -42,7 +42,7 @@ func TestFoldRows(t *testing.T) {
 // checkFoldRows folds rows from on, and as many anywhere.
 func checkFoldRows(t *testing.T, x *field.Ext, rng *rand.Rand, logHeight, logArity, from, rows int) {
 	t.Helper()
-	d := NewFolder(x, logHeight, logArity, randomWord(x, rng, 1)[0])
+	d := NewFolderOf(field.Over[field.E](x), logHeight, logArity, randomWord(x, rng, 1)[0])
 	word := randomWord(x, rng, rows<<logArity)
 	before, dst := slices.Clone(word), make([]field.E, rows+1)
 	d.FoldRows(dst[:rows], word, from)
@@ -87,7 +87,7 @@ func BenchmarkFoldRows(b *testing.B) {
 		for _, a := range []int{1, 2, 3, 4} {
 			const log = 16
 			word, dst := randomWord(x, rng, 1<<log), make([]field.E, 1<<(log-a))
-			d := NewFolder(x, log, a, word[1])
+			d := NewFolderOf(field.Over[field.E](x), log, a, word[1])
 			for _, set := range kernels.Supported() {
 				b.Run(fmt.Sprintf("degree=%d/arity=%d/%s", x.D, 1<<a, set), func(b *testing.B) {
 					defer kernels.Use(kernels.Use(set))

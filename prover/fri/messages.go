@@ -10,17 +10,14 @@ import (
 // MessagesOf are the parts of an opening's transcript that differ between the formats. The prover
 // and the verifier both make these calls.
 type MessagesOf[T field.Element] struct {
-	Ext          *field.Ext
-	Params       Params
-	V08          bool // format 0.8 instead of 0.7
+	Ext    *field.Ext
+	Params Params
+	// Row has the properties of the proof format. Nil stands for the first format.
+	Row          *formats.Row
 	BatchPoWBits int
-
-	formatChoice
 }
 
-type formatChoice = formats.Choice
-
-func (m *MessagesOf[T]) properties() *formats.Row { return formats.Chosen(m.formatChoice, m.V08) }
+func (m *MessagesOf[T]) properties() *formats.Row { return formats.OrFirst(m.Row) }
 
 // Claims absorbs the claimed values, given by commitment, matrix and point. In format 0.8, the
 // proof of work of BatchPoWBits follows.

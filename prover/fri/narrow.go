@@ -12,11 +12,4 @@ type (
 	Mat      = MatOf[field.E]
 	Round    = RoundOf[field.E]
 	Verifier = VerifierOf[field.E]
-	Folder   = FolderOf[field.E]
-	Messages = MessagesOf[field.E]
 )
-
-// NewFolder is NewFolderOf for field.E.
-func NewFolder(x *field.Ext, logHeight, logArity int, beta field.E) *Folder {
-	return NewFolderOf(field.Over[field.E](x), logHeight, logArity, beta)
-}

@@ -132,7 +132,7 @@ func (o *opener) prove(t challenger.Transcript, ch cheat) *codec.FRIProof {
 		beta := t.SampleExt("beta")
 		next := make([]field.E, 1<<(h-a))
 		for i := range next {
-			next[i] = fri.NewFolder(x, h, a, beta).Fold(i, slices.Clone(word[i<<a:(i+1)<<a]))
+			next[i] = fri.NewFolderOf(field.Over[field.E](x), h, a, beta).Fold(i, slices.Clone(word[i<<a:(i+1)<<a]))
 			if in, ok := words[h-a]; ok {
 				factor := x.Exp2(beta, a)
 				if ch.plainRollIn {

@@ -7,8 +7,9 @@ import (
 
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/circuit/circuittest/small"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/testenv"
 )
@@ -20,10 +21,10 @@ func TestAggregateGate(t *testing.T) {
 		testenv.SkipToStep(t, "make gate-gpu SCALE=1")
 	}
 	s, set := smallest(t, "pruning", "production", merkle.Poseidon2), aggregate.SetOf(small.Chain)
-	o := proving.Options{Device: cpu, Plan: shard.DefaultPlan(), KeepMemory: true}
+	o := engine.Options{Device: cpu, Plan: shard.DefaultPlan(), KeepMemory: true}
 	leaf, witness, err := s.Spec(s.keys.VK, small.Chain)
 	must(t, err)
-	made, err := proving.Make(s.keys, leaf, witness, o)
+	made, err := family.Make(s.keys, leaf, witness, o)
 	must(t, err)
 	plan, err := set.PlanJobs([]aggregate.JobInput{{Spec: leaf}}, merkle.Poseidon2.String())
 	must(t, err)

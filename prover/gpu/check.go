@@ -135,7 +135,7 @@ func (d *Device) examine(e *exam) error {
 	var x examiner
 	_, err = stark.Prove(k, w, stark.Options{
 		Device: device.NewCPU(1), Plan: e.plan, Force: true,
-		Runner: func(j *shard.Job, own *shard.Participant) shard.Runner {
+		Runner: func(j *shard.Job, own shard.Participant) shard.Runner {
 			x = examiner{shard.LocalOf(own), d.begin(j, w.Traces)}
 			return x
 		},

@@ -77,7 +77,7 @@ func tracedProof(t *testing.T, name string, s *system.System, logRows, logShards
 	must(t, d.CheckOnce(field.KoalaBear))
 	o := stark.Options{Device: cpu, Plan: shard.Plan{LogShards: logShards, LogCrown: 5, LogGather: 5, Even: logShards > 0}, Accelerator: d}
 	if logShards > 0 { // The participant then gets its steps as in a split.
-		o.Runner = func(_ *shard.Job, own *shard.Participant) shard.Runner { return shard.LocalOf(own) }
+		o.Runner = func(_ *shard.Job, own shard.Participant) shard.Runner { return shard.LocalOf(own) }
 	}
 	calls := traced(t, func() { _, err = stark.Prove(k, &stark.Witness{Traces: traces, Publics: publics}, o) })
 	must(t, err)

@@ -7,12 +7,14 @@ import (
 	"testing"
 
 	"rpp-node/prover/circuit/circuittest/small"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
+	"rpp-node/prover/split"
 )
 
 // faulty is a driver that gives its launches to a function first.
@@ -82,10 +84,10 @@ func TestSharedWithAProcessor(t *testing.T) {
 	must(t, err)
 	here, there := net.Pipe()
 	ended := make(chan error)
-	go func() { ended <- proving.Help(there, s.keys, small.Chain, cpu) }()
-	helper := proving.NewHelper(here)
-	made, err := s.Prove(s.keys, small.Chain, proving.Options{Device: cpu, Plan: lowCrown, Accelerator: d, Helpers: []*proving.Helper{helper}})
-	must(t, errors.Join(err, helper.Err(), here.Close(), <-ended))
+	go func() { ended <- family.Serve(there, s.keys, small.Chain, cpu) }()
+	helper := &split.Peer{Stream: here}
+	made, err := s.Prove(s.keys, small.Chain, engine.Options{Device: cpu, Plan: lowCrown, Accelerator: d}, helper)
+	must(t, errors.Join(err, helper.Err, here.Close(), <-ended))
 	if u := d.Usage(); string(made.File.Proof) != want || u.Tasks == 0 || u.Fallbacks > 0 {
 		t.Errorf("%+v", u)
 	}

@@ -18,12 +18,13 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/circuittest/small"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/feed"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/span"
 	"rpp-node/prover/spec"
@@ -49,7 +50,7 @@ const (
 type feeding struct {
 	*testing.T
 	gpu     *Device
-	keys    *proving.Keys
+	keys    *family.Keys
 	spec    *spec.Spec
 	witness []byte
 	plan    shard.Plan
@@ -83,7 +84,7 @@ func newFeeding(t *testing.T) *feeding {
 
 // prove goes from the bytes of the witness to the bytes of the proof.
 func (f *feeding) prove(host *device.CPU, a shard.Accelerator) []byte {
-	made, err := proving.Make(f.keys, f.spec, f.witness, proving.Options{Device: host, Plan: f.plan, Accelerator: a, KeepMemory: true})
+	made, err := family.Make(f.keys, f.spec, f.witness, engine.Options{Device: host, Plan: f.plan, Accelerator: a, KeepMemory: true})
 	must(f.T, err)
 	return made.File.Encode()
 }

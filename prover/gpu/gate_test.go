@@ -10,11 +10,12 @@ import (
 	"rpp-node/prover/circuit/circuittest/small"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
@@ -23,8 +24,8 @@ import (
 
 // sample is a witness with its keys.
 type sample struct {
-	*proving.Prepared
-	keys *proving.Keys
+	*family.Prepared
+	keys *family.Keys
 }
 
 var cpu = device.NewCPU(2)
@@ -38,12 +39,12 @@ func smallest(t *testing.T, family, profile string, hash merkle.Kind) sample {
 	return sampleOf(t, family, w, profile, hash)
 }
 
-func sampleOf(t *testing.T, family string, witness []byte, profile string, hash merkle.Kind) sample {
-	p, err := proving.Prepare(family, witness)
+func sampleOf(t *testing.T, name string, witness []byte, profile string, hash merkle.Kind) sample {
+	p, err := family.Prepare(name, witness)
 	must(t, err)
 	parameters, err := soundness.ProfileByName(profile)
 	must(t, err)
-	k := new(proving.Keys)
+	k := new(family.Keys)
 	k.VK, err = derive.Verifying(p.Variant, parameters, hash, cpu)
 	must(t, err)
 	k.PK, err = derive.Proving(k.VK, p.Variant.Circuit(), small.Chain, cpu)
@@ -53,7 +54,7 @@ func sampleOf(t *testing.T, family string, witness []byte, profile string, hash 
 }
 
 func (s sample) prove(a shard.Accelerator) (string, error) {
-	made, err := s.Prove(s.keys, small.Chain, proving.Options{Device: cpu, Plan: lowCrown, Accelerator: a, KeepMemory: true})
+	made, err := s.Prove(s.keys, small.Chain, engine.Options{Device: cpu, Plan: lowCrown, Accelerator: a, KeepMemory: true})
 	if err != nil {
 		return "", err
 	}
@@ -61,7 +62,7 @@ func (s sample) prove(a shard.Accelerator) (string, error) {
 }
 
 // alternating gives each shard to the other participant with every step.
-type alternating [2]*shard.Participant
+type alternating [2]shard.Participant
 
 func (a *alternating) RunStep(s *shard.Step) ([]shard.Result, error) {
 	a[0], a[1] = a[1], a[0]
@@ -73,7 +74,7 @@ func (s sample) alternate(t *testing.T, d *Device) string {
 	must(t, err)
 	o := stark.Options{Device: cpu, Plan: lowCrown, Accelerator: d}
 	o.Plan.LogShards = 1
-	o.Runner = func(j *shard.Job, own *shard.Participant) shard.Runner {
+	o.Runner = func(j *shard.Job, own shard.Participant) shard.Runner {
 		return &alternating{own, shard.NewParticipant(j, traces, cpu, shard.Part{})}
 	}
 	p, err := stark.Prove(s.keys.PK, &stark.Witness{Traces: traces, Publics: publics}, o)

@@ -10,12 +10,11 @@ import (
 	"testing"
 
 	"rpp-node/prover/definition"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shapetest"
+	"rpp-node/prover/split"
 )
 
 // team is a group in which the participant at one place has the GPU.
@@ -26,28 +25,28 @@ type team struct {
 
 // inGroup proves with participants that borrow the traces.
 func (o order) inGroup(t *testing.T, d *Device, g team) ([]byte, error) {
-	options := make([]proving.Options, g.size)
+	options := make([]engine.Options, g.size)
 	for i := range options {
-		options[i] = proving.Options{Device: cpu, Plan: lowCrown, HelpersHaveWitness: true}
+		options[i] = engine.Options{Device: cpu, Plan: lowCrown, Group: &engine.Group{State: new(engine.StateHolder)}}
 		options[i].Plan.LogShards, options[i].Plan.Even = g.logShards, g.even
 	}
-	options[g.place].Accelerator, options[0].Seat = d, new(proving.Seat)
-	defer options[0].Seat.Release()
+	options[g.place].Accelerator = d
+	group := options[0].Group
+	defer group.State.Release()
 	var helping sync.WaitGroup
 	defer helping.Wait()
 	for _, of := range options[1:] {
 		here, there := net.Pipe()
 		defer here.Close()
-		options[0].Helpers = append(options[0].Helpers, proving.NewHelper(here))
+		group.Helpers = append(group.Helpers, &split.Peer{Stream: here})
 		helping.Go(func() {
-			state := new(proving.Seat)
-			defer state.Release()
-			if err := o.Help(state, there, of); err != nil {
+			defer of.Group.State.Release()
+			if err := o.tenantJob(of.Group).Help(there, of); err != nil {
 				t.Errorf("a helper: %v", err)
 			}
 		})
 	}
-	return o.Make(options[0])
+	return o.tenantJob(group).Prove(options[0])
 }
 
 // After an invalid proof, the participants repeat each other's steps. That must not look like a failure of the GPU.
@@ -80,7 +79,7 @@ func testUsersCircuitInAGroup(t *testing.T, d *Device) {
 			if g.size == 1 { // Nobody could repeat its steps.
 				continue
 			}
-			if _, err := invalid.inGroup(t, d, g); !errors.As(err, new(*proving.InvalidWitness)) {
+			if _, err := invalid.inGroup(t, d, g); !errors.As(err, new(*engine.InvalidWitness)) {
 				t.Errorf("%s: an invalid witness gives %v", what, err)
 			}
 			wantOnGPU(t, d, what+", invalid")
@@ -93,8 +92,8 @@ func testDividedKey(t *testing.T, d *Device, design shapetest.Design, want []byt
 	must(t, err)
 	defer key.Release()
 	traces := design.Traces(rand.New(rand.NewPCG(1, 2)))
-	order := engine.Order{Key: key, Statement: design.Statement(), Traces: driver.LentTraces(traces), Seed: &[32]byte{7}, Plan: &driver.ProvingPlan{Mode: driver.Mode{GPU: true}}}
-	got, err := order.Make(engine.Options{Device: cpu, Plan: lowCrown, Accelerator: d})
+	job := engine.Job{Key: key, Policy: engine.Local, Statement: design.Statement(), Traces: engine.LentTraces(traces), Seed: &[32]byte{7}, Plan: &engine.ProvingPlan{Mode: engine.Mode{GPU: true}}}
+	got, err := job.Prove(engine.Options{Device: cpu, Plan: lowCrown, Accelerator: d})
 	if !bytes.Equal(got, want) {
 		t.Errorf("%v: the proof with a divided key differs: %v", design, err)
 	}

@@ -10,12 +10,12 @@ import (
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpusize"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
 )
@@ -120,7 +120,7 @@ func BenchmarkMaskCheck(b *testing.B) {
 				must(b, err)
 				var proof []byte
 				proving += cpuTime(b, func() {
-					proof, err = o.Key.ProveWithSeed(o.Statement, traces, o.Seed, stark.Options{Device: one, Plan: shard.DefaultPlan()})
+					proof, err = o.proveTraces(traces, engine.Options{Device: one, Plan: shard.DefaultPlan()})
 				})
 				must(b, err)
 				checking += cpuTime(b, func() {

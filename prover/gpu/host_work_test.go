@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/device"
-	proverdriver "rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/gpu/internal/driver"
@@ -133,7 +133,7 @@ func newLightProof(t *testing.T, logRows int, hides, lookups bool) *lightProof {
 func (p *lightProof) prove(host device.Device, stop func() error) error {
 	p.calls = nil
 	statement := &verifier.Statement{LogHeights: p.job.LogHeights, Publics: [][]field.Elem{nil}}
-	w := proverdriver.NewWitnessOn(host, p.key.Sys, statement, []matrix.Matrix{p.trace}, &[mask.SeedBytes]byte{7})
+	w := engine.NewWitnessOn(host, p.key.Sys, statement, []matrix.Matrix{p.trace}, &[mask.SeedBytes]byte{7})
 	_, err := stark.Prove(p.key, w, stark.Options{Device: host, Plan: shard.DefaultPlan(), Accelerator: p.device, Force: true, Stop: stop})
 	return err
 }

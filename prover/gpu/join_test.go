@@ -20,12 +20,12 @@ import (
 
 // helper is a participant with a GPU in a proof that the CPU makes. It repeats the shards that a test chooses.
 type helper struct {
-	*shard.Participant // nil until its first task
-	join               func() *shard.Participant
-	job                *shard.Job
-	reference          *shard.Participant
-	choose             func(h *helper, s *shard.Step) (shards []int)
-	tasks              int // that the GPU should have done
+	shard.Participant // nil until its first task
+	join              func() shard.Participant
+	job               *shard.Job
+	reference         shard.Participant
+	choose            func(h *helper, s *shard.Step) (shards []int)
+	tasks             int // that the GPU should have done
 }
 
 var errOtherResult = errors.New("the result differs from the result on the CPU")
@@ -82,9 +82,9 @@ func (e *exam) help(t *testing.T, d *Device, choose func(*helper, *shard.Step) [
 	defer h.leave()
 	_, err = stark.Prove(k, w, stark.Options{
 		Device: cpu, Plan: e.plan, Force: true,
-		Runner: func(j *shard.Job, own *shard.Participant) shard.Runner {
+		Runner: func(j *shard.Job, own shard.Participant) shard.Runner {
 			h.job, h.reference = j, own
-			h.join = func() *shard.Participant { return shard.NewParticipant(j, w.Traces, cpu, shard.Part{Accelerator: d}) }
+			h.join = func() shard.Participant { return shard.NewParticipant(j, w.Traces, cpu, shard.Part{Accelerator: d}) }
 			return h
 		},
 	})

@@ -127,7 +127,7 @@ func TestDenominatorThatVanishes(t *testing.T) {
 	must(t, err)
 	job := d.Take(shard.NewJob(k.Sys, k.Prep, k.Programs, e.logs, w.Publics, e.plan), w.Traces)
 	defer job.Release()
-	c := &shard.Challenges{Lookups: k.Sys.Lookup(challenger.New(e.hash, e.x))}
+	c := &shard.Challenges{Lookups: system.Over[field.E](k.Sys).Lookup(challenger.New(e.hash, e.x))}
 	clear(c.Lookups.Prefix)
 	if _, err := job.Terminal(c, 0); !errors.Is(err, shard.ErrDenominator) {
 		t.Error(err)

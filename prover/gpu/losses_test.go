@@ -11,11 +11,11 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/testenv"
 )
@@ -114,7 +114,7 @@ func lossyProver(t *testing.T, batch bool, width int) func(shard.Accelerator) ([
 	return func(a shard.Accelerator) ([]byte, error) {
 		traces, err := o.Traces.Read(o.Key.Sys, o.Statement.LogHeights, cpu.For)
 		must(t, err)
-		return o.Key.ProveWithSeed(o.Statement, traces, o.Seed, stark.Options{Device: cpu, Plan: shard.Plan{LogCrown: 5}, Accelerator: a})
+		return o.proveTraces(traces, engine.Options{Device: cpu, Plan: shard.Plan{LogCrown: 5}, Accelerator: a})
 	}
 }
 

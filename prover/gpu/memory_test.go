@@ -4,13 +4,14 @@ import (
 	"testing"
 
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/gpusize"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
@@ -38,7 +39,7 @@ func TestTrafficAndMemory(t *testing.T) {
 
 // What a scheduler admits by a processor's peak fits the GPU and its host.
 func TestAdmits(t *testing.T) {
-	var costs proving.Predictor
+	var costs family.Predictor
 	for _, f := range circuit.Families() {
 		for _, v := range f.Variants {
 			for _, profile := range soundness.Profiles()[:2] {
@@ -47,7 +48,7 @@ func TestAdmits(t *testing.T) {
 				s, err := derive.Check(&v, profile, merkle.Keccak)
 				must(t, err)
 				for _, heights := range v.Heights {
-					gpuBytes, host := gpusize.Footprint(shard.NewJob(s, nil, nil, heights, nil, shard.DefaultPlan())), proving.SeatBytes(cost.PeakBytes, cost.Cells)
+					gpuBytes, host := gpusize.Footprint(shard.NewJob(s, nil, nil, heights, nil, shard.DefaultPlan())), engine.ParticipantBytes(cost.PeakBytes, cost.Cells)
 					if Admits(gpuBytes, 0) > cost.PeakBytes || Admits(1<<50, host) > cost.PeakBytes {
 						t.Errorf("%s/%s, %s: %d bytes on a processor, %d on a GPU, %d on its host", f.Name, v.Name, profile.Name, cost.PeakBytes, gpuBytes, host)
 					}

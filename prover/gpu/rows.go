@@ -106,7 +106,7 @@ func (r *run) fill(v view, k system.RoundKind, mat int) {
 // fillKey makes a preprocessed matrix. A divided key has only the values, which the GPU extends.
 func (r *run) fillKey(v view, mat int) {
 	j := r.job
-	if divided.CacheOf(j.Prep) == nil {
+	if j.Prep.Cache == nil {
 		r.uploadMatrix(j.Prep.LDE[mat], ntt.Reversed, v)
 		return
 	}

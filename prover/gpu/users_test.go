@@ -14,6 +14,7 @@ import (
 	"rpp-node/prover/capability"
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/gpu/internal/driver"
@@ -23,9 +24,7 @@ import (
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
-	"rpp-node/prover/spec"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/testenv"
@@ -72,20 +71,41 @@ func wantOnGPU(t *testing.T, d *Device, what any) Usage {
 }
 
 // order is a user's circuit with a witness.
-type order struct{ *proving.Order }
+type order struct {
+	Key       *engine.Key
+	Statement *verifier.Statement
+	Traces    definition.TraceFile
+	// TracesInMemory, if set, holds the same file, which the participants of a split then borrow.
+	TracesInMemory []byte
+	Seed           *[mask.SeedBytes]byte
+}
 
 func newOrder(t testing.TB, s *system.System, st *verifier.Statement, traces []byte) order {
 	s.Accepted = weakness.Of(weakness.ShortSalt, weakness.RevealedBus)
-	key, err := proving.NewCustom(s, cpu)
+	key, err := engine.NewKey(s, cpu)
 	must(t, err)
 	t.Cleanup(key.Release)
 	file := definition.TraceFile{Data: bytes.NewReader(traces), Size: int64(len(traces))}
-	return order{&proving.Order{Key: key, Spec: new(spec.Spec), Statement: st, Traces: file, Seed: &[mask.SeedBytes]byte{7}}}
+	return order{Key: key, Statement: st, Traces: file, Seed: &[mask.SeedBytes]byte{7}}
+}
+
+// tenantJob returns the job of a worker's device. The group may be nil.
+func (o order) tenantJob(g *engine.Group) *engine.Job {
+	file := engine.FileTraces{Source: o.Traces, Sys: o.Key.Sys, LogHeights: o.Statement.LogHeights, Each: cpu.For}
+	return &engine.Job{Key: o.Key, Policy: engine.Tenant, Statement: o.Statement, Traces: file.SharedWith(o.TracesInMemory, g), Seed: o.Seed}
+}
+
+// proveTraces proves on the user's machine, with the accelerator of the options if there is one. It uses the traces up.
+func (o order) proveTraces(traces []matrix.Matrix, options engine.Options) ([]byte, error) {
+	plan := &engine.ProvingPlan{Mode: engine.Mode{GPU: options.Accelerator != nil}}
+	job := engine.Job{Key: o.Key, Policy: engine.Local, Statement: o.Statement, Traces: engine.NewOwnedTraces(traces), Seed: o.Seed, Plan: plan}
+	defer job.Traces.Release()
+	return job.Prove(options)
 }
 
 // inCluster proves as a worker's device does, and locally as the Rust crate's engine does.
 func (o order) inCluster(a shard.Accelerator) ([]byte, error) {
-	return o.Make(proving.Options{Device: cpu, Plan: lowCrown, Accelerator: a, KeepMemory: true})
+	return o.tenantJob(nil).Prove(engine.Options{Device: cpu, Plan: lowCrown, Accelerator: a, KeepMemory: true})
 }
 
 func (o order) locally(a shard.Accelerator) ([]byte, error) {
@@ -93,7 +113,7 @@ func (o order) locally(a shard.Accelerator) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return o.Key.ProveChecked(o.Statement, traces, o.Seed, stark.Options{Device: cpu, Plan: lowCrown, Accelerator: a})
+	return o.proveTraces(traces, engine.Options{Device: cpu, Plan: lowCrown, Accelerator: a})
 }
 
 // same checks that both modes give the CPU's proof on the device, and returns that proof.

@@ -1,7 +1,7 @@
 package gpusize
 
 import (
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard"
@@ -21,7 +21,7 @@ const (
 // leaves out the periodic columns, whose length only the statement gives.
 func Planned(s *system.System, logHeights []int) int64 {
 	plan := shard.DefaultPlan()
-	plan.LogShards = driver.MaxLogShards
+	plan.LogShards = engine.MaxLogShards
 	plan.Even = true
 	return Footprint(shard.NewJob(s, nil, nil, logHeights, nil, plan))
 }

@@ -2,7 +2,7 @@ package gpusize
 
 import (
 	"rpp-node/prover/capability"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/internal/flat"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
@@ -77,7 +77,7 @@ func programWords(j *shard.Job, table int) int {
 	rows := 1 << j.LogQuotient(table)
 	if j.Programs == nil {
 		const operationWords = 8 // at most two instructions
-		registers := flat.Selectors + driver.LiveVectors(j.Sys, &j.Sys.Circuit.Tables[table])
+		registers := flat.Selectors + engine.LiveVectors(j.Sys, &j.Sys.Circuit.Tables[table])
 		return words(operationWords*operations, min(registerBudget(j, table, registers), RegisterWords(registers, rows)), operations)
 	}
 	most := 0

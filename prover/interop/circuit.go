@@ -8,7 +8,6 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
-	"rpp-node/prover/internal/required"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/plaintext"
 	"rpp-node/prover/system"
@@ -98,9 +97,6 @@ func DecodeCircuit(b []byte, open func(name string) ([]byte, error)) (*system.Sy
 
 // EncodeCircuit writes a system as one rpp-circuit-1 file, tables included.
 func EncodeCircuit(s *system.System) ([]byte, error) {
-	if err := required.NonZero("system", s); err != nil {
-		return nil, err
-	}
 	tables, err := json.Marshal(encodeTables(s.Ext.Base, s.Circuit.Tables))
 	if err != nil {
 		return nil, err

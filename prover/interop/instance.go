@@ -1,13 +1,11 @@
 package interop
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/required"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/system"
 )
@@ -29,9 +27,6 @@ type Instance struct {
 
 // DecodeInstance reads an rpp-instance-1 file for the given system.
 func DecodeInstance(b []byte, s *system.System) (*Instance, error) {
-	if err := required.NonZero("system", s); err != nil {
-		return nil, err
-	}
 	var file instanceFile
 	if err := strict(b, rootInstance, &file); err != nil {
 		return nil, err
@@ -75,9 +70,6 @@ func DecodeInstance(b []byte, s *system.System) (*Instance, error) {
 
 // EncodeInstance writes an rpp-instance-1 file; traces may be nil.
 func EncodeInstance(f *field.Field, circuit string, in *Instance) ([]byte, error) {
-	if err := cmp.Or(required.NonNil("field", f), required.NonNil("instance", in)); err != nil {
-		return nil, err
-	}
 	file := instanceFile{Format: InstanceFormat, Circuit: circuit, LogHeights: in.LogHeights, PublicValues: [][]uint32{}}
 	for _, p := range in.Publics {
 		file.PublicValues = append(file.PublicValues, uints(f, p))

@@ -3,7 +3,6 @@
 package key
 
 import (
-	"cmp"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -15,7 +14,6 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
-	"rpp-node/prover/internal/required"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
@@ -101,9 +99,6 @@ func Params(p soundness.Profile) fri.Params {
 // from the key. Which heights and parameters the circuit may have is for the caller to know
 // (derive.System).
 func (k *Verifying) System(c *air.Circuit, chainID uint64) (*system.System, error) {
-	if err := cmp.Or(required.NonNil("verifying key", k), required.NonZero("circuit", c)); err != nil {
-		return nil, err
-	}
 	x := field.ExtOf(c.Field, k.Profile.Degree)
 	s, err := system.New(c, x, k.Hash, Params(k.Profile), k.seed(c.Field, chainID))
 	if err != nil {

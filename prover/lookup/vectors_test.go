@@ -179,7 +179,7 @@ func TestBusChallenges(t *testing.T) {
 		if len(names) == 0 || v.Challenges.LookupAlpha == nil {
 			continue
 		}
-		ch := v.sys.Layout.NewChallenges(v.sys.Ext, v.c.E(t, v.Challenges.LookupAlpha), v.c.E(t, v.Challenges.LookupBeta))
+		ch := lookup.NewChallengesOf(v.sys.Layout, field.Over[field.E](v.sys.Ext), v.c.E(t, v.Challenges.LookupAlpha), v.c.E(t, v.Challenges.LookupBeta))
 		for k, b := range v.Buses {
 			buses++
 			if ch.Prefix[k] != v.c.E(t, b.Prefix) {
@@ -208,11 +208,11 @@ func TestConstraintsAtZeta(t *testing.T) {
 		}
 		var ch *lookup.Challenges
 		if v.Challenges.LookupAlpha != nil {
-			ch = v.sys.Layout.NewChallenges(x, v.c.E(t, v.Challenges.LookupAlpha), v.c.E(t, v.Challenges.LookupBeta))
+			ch = lookup.NewChallengesOf(v.sys.Layout, field.Over[field.E](x), v.c.E(t, v.Challenges.LookupAlpha), v.c.E(t, v.Challenges.LookupBeta))
 		}
 		for i, want := range v.AtZeta {
 			tab, l, o := &v.sys.Circuit.Tables[i], &v.sys.Layout.Tables[i], &p.Instances[i]
-			sel, ok := system.SelectorsAt(x, v.Derived[i].LogHeight, v.c.E(t, v.Challenges.Zeta))
+			sel, ok := system.SelectorsAtOf(field.Over[field.E](x), v.Derived[i].LogHeight, v.c.E(t, v.Challenges.Zeta))
 			if !ok {
 				t.Fatalf("%s: ζ in the domain", v.name)
 			}
@@ -220,7 +220,7 @@ func TestConstraintsAtZeta(t *testing.T) {
 				x.Inv(sel.InvVanishing) != v.c.E(t, want.Vanishing) {
 				t.Errorf("%s table %q: selectors differ from upstream's", v.name, tab.Name)
 			}
-			nodes := tab.EvalPoint(x, &air.Point{
+			nodes := air.EvalPointOf(tab, field.Over[field.E](x), &air.PointOf[field.E]{
 				Main: o.MainLocal, MainNext: o.MainNext, Prep: o.PrepLocal, PrepNext: o.PrepNext,
 				Publics: v.publics[i], First: sel.First, Last: sel.Last, Trans: sel.Trans,
 			})
@@ -230,7 +230,7 @@ func TestConstraintsAtZeta(t *testing.T) {
 			}
 			if l.Width() > 0 {
 				lookups++
-				got = append(got, l.Eval(x, ch, &lookup.Point{
+				got = append(got, lookup.EvalOf(l, field.Over[field.E](x), ch, &lookup.PointOf[field.E]{
 					Nodes: nodes, Perm: recompose(x, o.PermLocal), PermNext: recompose(x, o.PermNext),
 					Terminal: *p.Terminals[i], First: sel.First, Last: sel.Last, Trans: sel.Trans,
 				})...)

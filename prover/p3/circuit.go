@@ -15,7 +15,6 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/authoring"
-	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/system"
 	"rpp-node/prover/weakness"
@@ -165,7 +164,7 @@ func release(key *engine.Key) {
 
 // notesOf returns a copy of a builder's notes.
 func notesOf(b *air.Builder) authoring.Notes {
-	notes := *hidden.Of(b).(*authoring.Notes)
+	notes := *air.NotesOf(b)
 	notes.Periodic = maps.Clone(notes.Periodic)
 	notes.AllowedLeaves = maps.Clone(notes.AllowedLeaves)
 	return notes

@@ -20,7 +20,6 @@ import (
 	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/lint"
@@ -135,11 +134,11 @@ func TestExportedFilesKeepPeriodicColumnsFixed(t *testing.T) {
 
 	// The files give the same proof as the circuit. A cluster wraps it in a file that names the definition.
 	s := must(definition.Decode(files.Definition))
-	order := engine.Order{
+	job := engine.Job{
 		Key: must(engine.NewKey(s, device.NewCPU(1))), Statement: must(definition.DecodeStatement(files.Statement, s)),
-		Traces: driver.LentTraces([]matrix.Matrix{traceOf(6)}), Plan: new(driver.ProvingPlan),
+		Policy: engine.Local, Traces: engine.LentTraces([]matrix.Matrix{traceOf(6)}), Plan: new(engine.ProvingPlan),
 	}
-	again := must(order.Make(engine.Options{Device: device.NewCPU(1), Plan: shard.DefaultPlan()}))
+	again := must(job.Prove(engine.Options{Device: device.NewCPU(1), Plan: shard.DefaultPlan()}))
 	if !bytes.Equal(again, made) {
 		t.Error("the files give another proof")
 	}
@@ -239,7 +238,7 @@ func TestFixedPeriodicValuesAddNoWorkToEachRow(t *testing.T) {
 			st.Periodic = air.Periodic{{make([]field.Elem, 1<<logRows)}}
 		}
 		files := must(must(p3.Compile(quiet, b)).Export(st))
-		return driver.CommittedCells(must(definition.Decode(files.Definition)), st.LogHeights)
+		return engine.CommittedCells(must(definition.Decode(files.Definition)), st.LogHeights)
 	}
 	if got, want := work(true), work(false); got != want {
 		t.Errorf("the estimate is %v cells, want %v", got, want)

@@ -7,7 +7,7 @@ import (
 	"runtime"
 	"sync"
 
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/memory"
 )
 
@@ -29,7 +29,7 @@ func (c *Config) allows(d demand) bool { return c.MemoryLimit <= 0 || d.mapped+d
 func (c *Config) withMemory(ctx context.Context, d demand, work func() error) error {
 	if !c.allows(d) {
 		return fmt.Errorf("%w: the call needs %d MiB, but Config.MemoryLimit is %d MiB; raise the limit, or use fewer threads or shorter tables",
-			ErrMemory, driver.Mebibytes(d.mapped+d.heap), c.MemoryLimit>>20)
+			ErrMemory, engine.Mebibytes(d.mapped+d.heap), c.MemoryLimit>>20)
 	}
 	err := runReserved(ctx, d, c.MemoryLimit, work)
 	if _, refused := errors.AsType[*memory.ExhaustedError](err); refused {

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/memory"
@@ -87,8 +87,8 @@ func TestEveryPlanGivesTheSameProofAndTheSameErrors(t *testing.T) {
 	c := plantest.Case{Copy: shape, Sys: shape.Body(t), Workers: 2}
 	var want p3.Files
 	var wantProof []byte
-	for i, p := range c.Plans(driver.KeyOrdinary | driver.KeyDivided) {
-		limit := driver.Mebibytes(p.Footprint.Peak) << 20
+	for i, p := range c.Plans(engine.KeyOrdinary | engine.KeyDivided) {
+		limit := engine.Mebibytes(p.Footprint.Peak) << 20
 		circuit := must(p3.Compile(p3.Config{Hash: merkle.Keccak, FRI: shape.FRI(), Floor: -1, Threads: 2, MemoryLimit: limit}, shape.Builder()))
 		st, trace := *shape.Statement(), shape.Trace()
 		proof, files := must(circuit.Prove(t.Context(), st, trace)), must(circuit.Export(st))

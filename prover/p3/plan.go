@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"rpp-node/prover/definition"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/system"
@@ -14,10 +13,10 @@ import (
 
 // plans lists the ways to make a proof, from the first whose whole process fits Config.MemoryLimit on. That limit bounds
 // only what a call adds, so the faster plans are listed too if the call would otherwise be refused.
-func (c *Config) plans(s *system.System, st *Statement, keys driver.KeyKind, need func(driver.ProvingPlan) demand) driver.ProvingPlans {
-	all := driver.Dimensions{Sys: s, Statement: st, Workers: c.cpu().Workers(), Keys: keys}.Plans(driver.Mode{})
+func (c *Config) plans(s *system.System, st *Statement, keys engine.KeyKind, need func(engine.ProvingPlan) demand) engine.ProvingPlans {
+	all := engine.Dimensions{Sys: s, Statement: st, Workers: c.cpu().Workers(), Keys: keys}.Plans(engine.Mode{})
 	lean := all[all.Index(c.MemoryLimit):]
-	allowed := func(p driver.ProvingPlan) bool { return c.allows(need(p)) }
+	allowed := func(p engine.ProvingPlan) bool { return c.allows(need(p)) }
 	if !slices.ContainsFunc(lean, allowed) && slices.ContainsFunc(all, allowed) {
 		return all
 	}
@@ -28,19 +27,19 @@ func (c *Config) plans(s *system.System, st *Statement, keys driver.KeyKind, nee
 // values for Export and for the search for a broken row.
 //
 // A divided key makes each proof add its cosets. It is therefore the first choice only if all proofs are known to fit with it.
-func (c *Config) keyKinds(s *system.System) []driver.KeyKind {
+func (c *Config) keyKinds(s *system.System) []engine.KeyKind {
 	if !s.HasPreprocessed() {
-		return []driver.KeyKind{driver.KeyOrdinary}
+		return []engine.KeyKind{engine.KeyOrdinary}
 	}
 	if st := onlyShape(s); st != nil && !c.BlindBuses {
-		need := func(p driver.ProvingPlan) demand { return proofDemand(s, st, p) }
-		plans := c.plans(s, st, driver.KeyOrdinary|driver.KeyDivided, need)
-		allowed := func(p driver.ProvingPlan) bool { return p.Key == driver.KeyDivided && c.allows(need(p)) }
-		if plans[0].Key == driver.KeyDivided && slices.ContainsFunc(plans, allowed) {
-			return []driver.KeyKind{driver.KeyDivided, driver.KeyOrdinary}
+		need := func(p engine.ProvingPlan) demand { return proofDemand(s, st, p) }
+		plans := c.plans(s, st, engine.KeyOrdinary|engine.KeyDivided, need)
+		allowed := func(p engine.ProvingPlan) bool { return p.Key == engine.KeyDivided && c.allows(need(p)) }
+		if plans[0].Key == engine.KeyDivided && slices.ContainsFunc(plans, allowed) {
+			return []engine.KeyKind{engine.KeyDivided, engine.KeyOrdinary}
 		}
 	}
-	return []driver.KeyKind{driver.KeyOrdinary, driver.KeyDivided}
+	return []engine.KeyKind{engine.KeyOrdinary, engine.KeyDivided}
 }
 
 // onlyShape returns the shape of all statements of a circuit, or nil if a statement chooses a height or a period.
@@ -62,11 +61,11 @@ func onlyShape(s *system.System) *Statement {
 // newKey commits to the preprocessed columns.
 func (c *Config) newKey(s *system.System) (key *engine.Key, err error) {
 	cpu := c.cpu()
-	need := func(kind driver.KeyKind) demand {
-		m := driver.PlanKey(s, kind).Memory(cpu.Workers())
+	need := func(kind engine.KeyKind) demand {
+		m := engine.PlanKey(s, kind).Memory(cpu.Workers())
 		return demand{mapped: m.Tree + m.Building, heap: m.Heap}
 	}
-	err = withFirst(context.Background(), c, c.keyKinds(s), need, func(kind driver.KeyKind) (err error) {
+	err = withFirst(context.Background(), c, c.keyKinds(s), need, func(kind engine.KeyKind) (err error) {
 		addSalts(s)
 		key, err = engine.BuildKey(s, kind, cpu)
 		if err == nil {
@@ -79,7 +78,7 @@ func (c *Config) newKey(s *system.System) (key *engine.Key, err error) {
 
 // proofDemand is the memory that a proof adds to its key and its traces. At the collector's default pace, the Go
 // heap has as much garbage as live data.
-func proofDemand(s *system.System, st *Statement, p driver.ProvingPlan) demand {
+func proofDemand(s *system.System, st *Statement, p engine.ProvingPlan) demand {
 	var constants int64
 	for _, h := range st.LogHeights {
 		constants += 2 * ntt.ConstantBytes(h+s.LogCosets())

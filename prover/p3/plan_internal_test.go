@@ -4,24 +4,23 @@ import (
 	"slices"
 	"testing"
 
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/shapetest/plantest"
 )
 
 // plansOf returns the plans that Prove tries for a case, and whether the limit allows any of them.
-func plansOf(c plantest.Case) (_ driver.ProvingPlans, allowed bool) {
+func plansOf(c plantest.Case) (_ engine.ProvingPlans, allowed bool) {
 	config := Config{Threads: c.Workers, MemoryLimit: c.Limit}
-	need := func(p driver.ProvingPlan) demand { return proofDemand(c.Sys, c.Statement(), p) }
+	need := func(p engine.ProvingPlan) demand { return proofDemand(c.Sys, c.Statement(), p) }
 	plans := config.plans(c.Sys, c.Statement(), config.keyKinds(c.Sys)[0], need)
-	return plans, slices.ContainsFunc(plans, func(p driver.ProvingPlan) bool { return config.allows(need(p)) })
+	return plans, slices.ContainsFunc(plans, func(p engine.ProvingPlan) bool { return config.allows(need(p)) })
 }
 
 func TestCompileAndProveGetTheCommonPlan(t *testing.T) {
-	const keys = driver.KeyOrdinary | driver.KeyDivided
+	const keys = engine.KeyOrdinary | engine.KeyDivided
 	for _, c := range plantest.Cases(t) {
 		config := Config{Threads: c.Workers, MemoryLimit: c.Limit}
-		allows := func(p driver.ProvingPlan) bool { return config.allows(proofDemand(c.Sys, c.Statement(), p)) }
+		allows := func(p engine.ProvingPlan) bool { return config.allows(proofDemand(c.Sys, c.Statement(), p)) }
 		all := c.Plans(keys)
 		common := all.Index(c.Limit)
 		plans, allowed := plansOf(c)
@@ -46,8 +45,8 @@ func TestCompileAndProveGetTheCommonPlan(t *testing.T) {
 // The limit of each case is the least with which the fastest plan is allowed.
 func TestLeanerPlanNeverCausesARefusal(t *testing.T) {
 	for _, c := range plantest.Cases(t) {
-		key := driver.PlanKey(c.Sys, driver.KeyOrdinary).Memory(c.Workers)
-		proof := proofDemand(c.Sys, c.Statement(), c.Plans(driver.KeyOrdinary)[0])
+		key := engine.PlanKey(c.Sys, engine.KeyOrdinary).Memory(c.Workers)
+		proof := proofDemand(c.Sys, c.Statement(), c.Plans(engine.KeyOrdinary)[0])
 		c.Limit = max(key.Heap+key.Tree+key.Building, proof.mapped+proof.heap)
 		if plans, allowed := plansOf(c); !allowed {
 			t.Errorf("%+v, %d threads: %d MiB allow no plan with key %d", c.Copy, c.Workers, c.Limit>>20, plans[0].Key)

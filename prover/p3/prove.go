@@ -7,7 +7,6 @@ import (
 	"fmt"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/key"
 	"rpp-node/prover/mask"
@@ -46,19 +45,19 @@ func (c *Circuit) Prove(ctx context.Context, st Statement, traces ...matrix.Matr
 		return nil, err
 	}
 	var proof []byte
-	need := func(p driver.ProvingPlan) demand {
+	need := func(p engine.ProvingPlan) demand {
 		d := proofDemand(l.key.Sys, &st, p)
 		d.heap += circuit.blindingBytes(&st)
 		return d
 	}
-	err = withFirst(ctx, &circuit.config, circuit.config.plans(l.key.Sys, &st, l.key.Kind(), need), need, func(p driver.ProvingPlan) (err error) {
+	err = withFirst(ctx, &circuit.config, circuit.config.plans(l.key.Sys, &st, l.key.Kind(), need), need, func(p engine.ProvingPlan) (err error) {
 		proof, err = circuit.prove(ctx, l.key, p, &st, traces)
 		return err
 	})
 	return proof, err
 }
 
-func (c *compiled) prove(ctx context.Context, k *engine.Key, p driver.ProvingPlan, st *Statement, traces []matrix.Matrix) ([]byte, error) {
+func (c *compiled) prove(ctx context.Context, k *engine.Key, p engine.ProvingPlan, st *Statement, traces []matrix.Matrix) ([]byte, error) {
 	blinded := c.blindTraces(traces)
 	if err := key.CheckBlindingOf(k.Sys, blinded); err != nil {
 		return nil, err
@@ -66,9 +65,9 @@ func (c *compiled) prove(ctx context.Context, k *engine.Key, p driver.ProvingPla
 	var seed [mask.SeedBytes]byte
 	rand.Read(seed[:]) // It never returns an error.
 	defer clear(seed[:])
-	order := engine.Order{Key: k, Statement: st, Traces: driver.LentTraces(blinded), Seed: &seed, Plan: &p}
-	order.Explain = func() error { return c.locate(ctx, st, traces) }
-	return order.Make(engine.Options{Device: c.config.cpu(), Plan: shard.DefaultPlan(), Stop: ctx.Err})
+	job := engine.Job{Key: k, Policy: engine.Local, Statement: st, Traces: engine.LentTraces(blinded), Seed: &seed, Plan: &p}
+	job.Explain = func() error { return c.locate(ctx, st, traces) }
+	return job.Prove(engine.Options{Device: c.config.cpu(), Plan: shard.DefaultPlan(), Stop: ctx.Err})
 }
 
 // locate returns the first fault of the traces with its source line, or nil. It checks the tables as they were written,

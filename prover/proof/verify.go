@@ -7,9 +7,9 @@ import (
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
+	"rpp-node/prover/family"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key/derive"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
 )
 
@@ -112,7 +112,7 @@ func (v *Verifier) judge(f *container.File, chain uint64) (*Proof, error) {
 	if floor == 0 {
 		floor = soundness.DefaultFloor
 	}
-	j, err := proving.Begin(vk, chain, f.LogHeights, floor)
+	j, err := family.Begin(vk, chain, f.LogHeights, floor)
 	if err != nil {
 		return nil, err
 	}

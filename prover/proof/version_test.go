@@ -12,7 +12,7 @@ import (
 )
 
 func TestMinVersion(t *testing.T) {
-	file, err := os.ReadFile("../proving/testdata/transaction-1.proof")
+	file, err := os.ReadFile("../family/testdata/transaction-1.proof")
 	if err != nil {
 		t.Fatal(err)
 	}

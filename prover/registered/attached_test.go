@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"rpp-node/prover/definition"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 )
@@ -46,8 +45,8 @@ func TestAttachedJobsGiveTheProofsOfLocalMode(t *testing.T) {
 			if err := Verify(stored.sys, sp, made.File.Encode()); err != nil {
 				t.Error(err)
 			}
-			local := engine.Order{Key: stored.key.key, Statement: &sc.statement, Traces: driver.LentTraces(sc.traces), Seed: &sc.seed, Plan: new(driver.ProvingPlan)}
-			want := must(local.Make(options()))
+			local := engine.Job{Key: stored.key.key, Policy: engine.Local, Statement: &sc.statement, Traces: engine.LentTraces(sc.traces), Seed: &sc.seed, Plan: new(engine.ProvingPlan)}
+			want := must(local.Prove(options()))
 			if !bytes.Equal(made.File.Proof, want) {
 				t.Error("the proof differs from that of local mode")
 			}

@@ -6,7 +6,7 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/system"
 )
 
@@ -41,7 +41,7 @@ func Check(s *system.System) error {
 func checkLimits(s *system.System) error {
 	return cmp.Or(
 		checkTables(s.Circuit), checkScheme(s), ForCluster(s.FewCodewords().Refusal()),
-		atMost("operations of the constraints and lookups", driver.Operations(s), MaxOperations),
+		atMost("operations of the constraints and lookups", engine.Operations(s), MaxOperations),
 		atMost("bytes of preprocessed values", definition.ValuesBytes(s), MaxValuesBytes),
 	)
 }

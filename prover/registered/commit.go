@@ -8,7 +8,6 @@ import (
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/ntt"
@@ -29,7 +28,7 @@ func CommitValues(s *system.System, dev device.Device, memoryLimit int64) (err e
 		dev = new(device.CPU)
 	}
 	need := CommitBytes(s, dev.Workers())
-	if !driver.Fits(need, memoryLimit) {
+	if !engine.Fits(need, memoryLimit) {
 		return commitMemoryError{&engine.MemoryError{Need: need, Limit: memoryLimit}}
 	}
 	defer memory.Catch(&err)
@@ -42,7 +41,7 @@ func CommitValues(s *system.System, dev device.Device, memoryLimit int64) (err e
 	}
 	afterCoset := func() {}
 	most := need + arenaBytes + garbageBytes()
-	if !driver.Fits(most, memoryLimit) || memory.Probe(most) != nil {
+	if !engine.Fits(most, memoryLimit) || memory.Probe(most) != nil {
 		afterCoset = runtime.GC
 	}
 	defer memory.Shed()
@@ -54,7 +53,7 @@ func CommitBytes(s *system.System, workers int) int64 {
 	if whole := engine.KeyBytes(s); whole <= mostWholeBytes {
 		return whole
 	}
-	return driver.CommitKeyBytes(s, workers)
+	return engine.CommitKeyBytes(s, workers)
 }
 
 // garbageBytes is about the garbage that the Go heap may gather before the collector runs by itself. That depends on the
@@ -78,7 +77,7 @@ func commitByCosets(s *system.System, dev device.Device, afterCoset func()) erro
 	if !definition.HasValues(s) {
 		return engine.ErrNoValues
 	}
-	computed := driver.CommitSystem(s, dev, afterCoset)
+	computed := engine.CommitSystem(s, dev, afterCoset)
 	if s.PrepCap == nil {
 		s.PrepCap = computed
 	}
@@ -93,7 +92,7 @@ type commitMemoryError struct{ cause *engine.MemoryError }
 
 func (e commitMemoryError) Error() string {
 	return fmt.Sprintf("the commitment to the preprocessed columns needs %d MiB, but the limit is %d MiB; "+
-		"give the process more memory, or use fewer threads or shorter tables", driver.Mebibytes(e.cause.Need), e.cause.Limit>>20)
+		"give the process more memory, or use fewer threads or shorter tables", engine.Mebibytes(e.cause.Need), e.cause.Limit>>20)
 }
 
 func (e commitMemoryError) Unwrap() error { return e.cause }

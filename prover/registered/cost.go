@@ -1,8 +1,8 @@
 package registered
 
 import (
-	"rpp-node/prover/driver"
-	"rpp-node/prover/driver/admission"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/admission"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
@@ -54,7 +54,7 @@ const (
 
 // peakBytes is the memory of a process that proves a job alone: if it keeps buffers for the next job, and in the
 // mode that needs least.
-func peakBytes(s *system.System, in *outline, workers int, key driver.KeyKind) (normal, least int64) {
+func peakBytes(s *system.System, in *outline, workers int, key engine.KeyKind) (normal, least int64) {
 	other := overheadOf(s, in).bytes(workers)
 	normal, least = proverBytes(s, in, workers, key)
 	return normal + other, least + other
@@ -63,26 +63,26 @@ func peakBytes(s *system.System, in *outline, workers int, key driver.KeyKind) (
 // plannedBytes is the memory that the log records, which does for the implied key with any number of threads. More threads
 // may need less, because the prover then extends a matrix or a codeword in another way.
 func plannedBytes(s *system.System, in *outline, o overhead) (normal, least int64) {
-	other := o.impliedBytes(driver.PlannedWorkers)
-	for workers := 1; workers <= driver.PlannedWorkers; workers++ {
-		n, l := proverBytes(s, in, workers, driver.DefaultClusterKey(s))
+	other := o.impliedBytes(engine.PlannedWorkers)
+	for workers := 1; workers <= engine.PlannedWorkers; workers++ {
+		n, l := proverBytes(s, in, workers, engine.DefaultClusterKey(s))
 		normal, least = max(normal, n+other), max(least, l+other)
 	}
 	return normal, least
 }
 
 // splitOf models the split of a job.
-func splitOf(s *system.System, in *outline, o overhead) driver.Split {
-	return driver.SplitOf(s, in.statement.LogHeights, func(workers, logShards int) driver.ParticipantMemory {
-		dims := dimensionsOf(s, in, workers, driver.DefaultClusterKey(s))
+func splitOf(s *system.System, in *outline, o overhead) engine.Split {
+	return engine.SplitOf(s, in.statement.LogHeights, func(workers, logShards int) engine.ParticipantMemory {
+		dims := dimensionsOf(s, in, workers, engine.DefaultClusterKey(s))
 		dims.OtherBytes += o.impliedBytes(workers)
 		return dims.ParticipantMemory(logShards)
 	})
 }
 
 // proverBytes is peakBytes without the overhead.
-func proverBytes(s *system.System, in *outline, workers int, key driver.KeyKind) (normal, least int64) {
-	plans := dimensionsOf(s, in, workers, key).Plans(driver.Mode{})
+func proverBytes(s *system.System, in *outline, workers int, key engine.KeyKind) (normal, least int64) {
+	plans := dimensionsOf(s, in, workers, key).Plans(engine.Mode{})
 	return admission.KeptPeak(plans[0].Footprint) + previousBytes(in.witnessBytes), plans.Smallest().Footprint.Peak
 }
 
@@ -92,10 +92,10 @@ func previousBytes(witnessBytes int64) int64 { return min(witnessBytes, MaxWitne
 
 // dimensionsOf describes a job and its witness on a device of a cluster. The device can take the witness over, unless that is so small
 // that it may lie in the heap.
-func dimensionsOf(s *system.System, in *outline, workers int, key driver.KeyKind) driver.Dimensions {
-	dims := driver.Dimensions{
+func dimensionsOf(s *system.System, in *outline, workers int, key engine.KeyKind) engine.Dimensions {
+	dims := engine.Dimensions{
 		Sys: s, Statement: in.statement, Workers: workers, Keys: key, KeySetupInOtherBytes: true,
-		Traces: driver.TraceMemory{HeldBytes: in.witnessBytes}, OtherBytes: driver.DeviceValuesBytes(s, key),
+		Traces: engine.TraceMemory{HeldBytes: in.witnessBytes}, OtherBytes: engine.DeviceValuesBytes(s, key),
 	}
 	if in.witnessBytes <= MaxInlineBytes {
 		dims.OtherBytes += in.witnessBytes
@@ -126,7 +126,7 @@ func overheadOf(s *system.System, in *outline) overhead {
 	heights := in.statement.LogHeights
 	fixed := slackBytes + statementCopies*int64(len(in.statementFile)) +
 		proofCopies*(2*mostProofBytes(s, heights)-s.LeastProofBytes(heights)) +
-		operationBytes*driver.Operations(s) + weights
+		operationBytes*engine.Operations(s) + weights
 	return overhead{fixed, registersOf(s)}
 }
 
@@ -147,17 +147,17 @@ type loading struct {
 }
 
 func loadingOf(s *system.System, bodyBytes int) loading {
-	return loading{s, int64(bodyBytes), driver.Operations(s)}
+	return loading{s, int64(bodyBytes), engine.Operations(s)}
 }
 
 // bytes is the most memory of the device's process.
-func (l loading) bytes(workers int, key driver.KeyKind) int64 {
-	_, making := driver.DeviceKeyBytes(l.sys, key, workers)
+func (l loading) bytes(workers int, key engine.KeyKind) int64 {
+	_, making := engine.DeviceKeyBytes(l.sys, key, workers)
 	return slackBytes + l.bodyBytes + making + operationBytes*l.operations
 }
 
 // heldBytes is the memory that remains for the key and the programs.
-func (l loading) heldBytes(workers int, key driver.KeyKind) int64 {
-	held, _ := driver.DeviceKeyBytes(l.sys, key, workers)
+func (l loading) heldBytes(workers int, key engine.KeyKind) int64 {
+	held, _ := engine.DeviceKeyBytes(l.sys, key, workers)
 	return held + programBytes*l.operations
 }

@@ -5,12 +5,11 @@ import (
 	"testing"
 
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/testenv"
@@ -59,9 +58,9 @@ func TestMemoryStaysWithinPrediction(t *testing.T) {
 			memory.Trim()
 			others, _ := memory.Mapped()
 			traces := must(must(readWitness(task.sys, task.witness)).traces.Read(task.sys, st.LogHeights, cpu.For))
-			job := driver.Job{Key: task.key.key.Key, Policy: driver.Local, Traces: driver.NewOwnedTraces(traces), Statement: st, Seed: &sc.seed}
-			must(job.Prove(stark.Options{Device: cpu, Plan: options().Plan}))
-			if got, buffers := cpu.mapped-others, proving.CustomFootprint(task.sys, st, 1, false).Buffers; got > buffers || got < buffers/2 {
+			job := engine.Job{Key: task.key.key, Policy: engine.Local, Plan: new(engine.ProvingPlan), Traces: engine.NewOwnedTraces(traces), Statement: st, Seed: &sc.seed}
+			must(job.Prove(engine.Options{Device: cpu, Plan: options().Plan}))
+			if got, buffers := cpu.mapped-others, (engine.Dimensions{Sys: task.sys, Statement: st, Workers: 1}).Footprint(engine.Mode{}).Buffers; got > buffers || got < buffers/2 {
 				t.Errorf("%d bytes were mapped, but %d were predicted", got, buffers)
 			}
 
@@ -91,8 +90,8 @@ func TestPlannedMemoryCoversFewerThreads(t *testing.T) {
 		sc.tables[0].Width = width
 		s, in := sc.system(), &outline{statement: &verifier.Statement{LogHeights: []int{20}}}
 		planned, plannedLeast := plannedBytes(s, in, overheadOf(s, in))
-		for workers := 1; workers <= driver.PlannedWorkers; workers++ {
-			if normal, least := peakBytes(s, in, workers, driver.DefaultClusterKey(s)); normal > planned || least > plannedLeast {
+		for workers := 1; workers <= engine.PlannedWorkers; workers++ {
+			if normal, least := peakBytes(s, in, workers, engine.DefaultClusterKey(s)); normal > planned || least > plannedLeast {
 				t.Errorf("%d columns, %d threads: need %d or %d bytes, but %d and %d are planned", width, workers, normal, least, planned, plannedLeast)
 			}
 		}

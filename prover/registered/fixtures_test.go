@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
-	"io"
 	"net"
 	"os"
 	"path/filepath"
@@ -14,7 +13,6 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
@@ -128,7 +126,7 @@ func (sc *scene) blobs() blobs {
 }
 
 func (b blobs) load() (*Key, error) {
-	return Load(b.body, driver.KeyValues{Bytes: b.values}, 0, device.NewCPU(1), func(int64) error { return nil }, nil)
+	return Load(b.body, engine.KeyValues{Bytes: b.values}, 0, device.NewCPU(1), func(int64) error { return nil }, nil)
 }
 
 // task is a job that has been accepted and whose key is loaded.
@@ -166,7 +164,7 @@ func (t *task) whole() (*engine.Made, error) {
 }
 
 // split proves with one helper, and cuts even small tables. It also returns the helper's journal.
-func (t *task) split(helper *engine.Participant) (made *engine.Made, helped []split.Entry, err error) {
+func (t *task) split(helper *engine.SplitState) (made *engine.Made, helped []split.Entry, err error) {
 	here, there := net.Pipe()
 	o := options()
 	o.Plan = shard.Plan{LogCrown: 1, LogGather: 2}
@@ -178,10 +176,10 @@ func (t *task) split(helper *engine.Participant) (made *engine.Made, helped []sp
 		defer helper.Release()
 		o.Group = &engine.Group{State: &engine.StateHolder{Held: helper}}
 		helperErr = t.key.Help(there, t.spec, Witness{Bytes: t.witness}, o)
-		helped = helper.Journal()
+		helped = helper.Journal
 	}(o)
 	o.Device = device.NewCPU(1)
-	o.Group = &engine.Group{State: new(engine.StateHolder), Helpers: []io.ReadWriteCloser{here}}
+	o.Group = &engine.Group{State: new(engine.StateHolder), Helpers: []*split.Peer{{Stream: here}}}
 	defer o.Group.State.Release()
 	made, err = t.key.Make(t.spec, Witness{Bytes: t.witness}, o)
 	here.Close()

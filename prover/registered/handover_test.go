@@ -3,7 +3,6 @@ package registered
 import (
 	"bytes"
 	"errors"
-	"io"
 	"math/rand/v2"
 	"net"
 	"sync"
@@ -11,7 +10,6 @@ import (
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/handover"
@@ -19,6 +17,7 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/shard"
+	"rpp-node/prover/split"
 	"rpp-node/prover/stark"
 )
 
@@ -127,7 +126,7 @@ func TestWitnessIsRecoveredThroughoutASplit(t *testing.T) {
 				}
 			}
 		})
-		o.Group.Helpers = []io.ReadWriteCloser{here}
+		o.Group.Helpers = []*split.Peer{{Stream: here}}
 		o.Begin = func(stage stark.Stage) {
 			if bytes.Equal(own.Bytes(), task.witness) || !bytes.Equal(readPanels(own), task.witness) {
 				t.Errorf("%s: the witness has not been freed, or is not recovered", stage)
@@ -168,7 +167,7 @@ func TestInvalidWitnessIsDiagnosedAfterTheHandover(t *testing.T) {
 // Rows that a fault has changed must not pass for an invalid witness.
 func TestChangedRowsAreAFault(t *testing.T) {
 	task, o := designTask(t, false, 0, nil), coordinatorOptions(t, 2)
-	o.Group.State.Held = &engine.Participant{Expanded: func(traces []matrix.Matrix) { traces[0].Row(9)[20] ^= 1 }}
+	o.Group.State.Held = &engine.SplitState{OnTraces: func(traces []matrix.Matrix) { traces[0].Row(9)[20] ^= 1 }}
 	if _, err := task.makeFrom(task.handOver(t), o); !errors.Is(err, engine.ErrFault) {
 		t.Errorf("got %v, want a fault", err)
 	}
@@ -207,7 +206,7 @@ func TestFrugalProofTakesTheWitnessOver(t *testing.T) {
 // frugalLimit is a memory limit that is just too low for the normal mode of one thread.
 func frugalLimit(t *task) int64 {
 	in := must(readWitness(t.sys, t.witness))
-	shape := dimensionsOf(t.sys, &in.outline, 1, driver.KeyOrdinary)
+	shape := dimensionsOf(t.sys, &in.outline, 1, engine.KeyOrdinary)
 	shape.OtherBytes = overheadOf(t.sys, &in.outline).bytes(1) // the device has no copy in its heap
-	return shape.Footprint(driver.Mode{}).Peak - 1<<20
+	return shape.Footprint(engine.Mode{}).Peak - 1<<20
 }

@@ -3,7 +3,6 @@
 package registered
 
 import (
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/handover"
 	"rpp-node/prover/internal/blake3sum"
@@ -25,7 +24,7 @@ type Job struct {
 	// does not exceed Cost.PeakBytes. Another key may need less (see Plans).
 	FrugalBytes int64
 	// Split says how the work and the memory divide among devices.
-	Split driver.Split
+	Split engine.Split
 	// KeyCells is the part of Cost.Cells that a device saves if it has the circuit's key.
 	KeyCells uint64
 	// WitnessBytes is the exact size of the witness.

@@ -13,10 +13,10 @@ import (
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/spec"
+	"rpp-node/prover/split"
 	"rpp-node/prover/system"
 )
 
@@ -31,23 +31,23 @@ type Key struct {
 // recomputes their commitment. A circuit that has no key fails every job, so each error is a
 // *engine.InvalidWitness. The caller calls Release after the last proof.
 //
-// The kind is that of a plan, or 0 for driver.DefaultClusterKey. A divided key reads the values where they lie until it is
+// The kind is that of a plan, or 0 for engine.DefaultClusterKey. A divided key reads the values where they lie until it is
 // released, and its first proof checks the commitment.
 //
 // Before it extends the preprocessed columns, Load calls checkMemory with the most memory that the process
 // needs for loading. An error from checkMemory is returned as it is. progress, unless it is nil, is called as by
-// driver.WithKeyProgress.
-func Load(body []byte, values driver.KeyValues, kind driver.KeyKind, dev device.Device, checkMemory func(bytes int64) error,
+// engine.WithKeyProgress.
+func Load(body []byte, values engine.KeyValues, kind engine.KeyKind, dev device.Device, checkMemory func(bytes int64) error,
 	progress func(done, begun float64),
 ) (*Key, error) {
 	s, err := Open(body)
 	if err != nil {
 		return nil, &engine.InvalidWitness{Err: err}
 	}
-	kind = driver.PlanKey(s, cmp.Or(kind, driver.DefaultClusterKey(s))).Kind()
+	kind = engine.PlanKey(s, cmp.Or(kind, engine.DefaultClusterKey(s))).Kind()
 	size := loadingOf(s, len(body))
 	need := size.bytes(dev.Workers(), kind)
-	if kind.ReadsInPlace() && !driver.CanBorrow(values.Bytes) {
+	if kind.ReadsInPlace() && !engine.CanBorrow(values.Bytes) {
 		need += int64(len(values.Bytes))
 	}
 	if err := checkMemory(need); err != nil {
@@ -65,7 +65,7 @@ func Load(body []byte, values driver.KeyValues, kind driver.KeyKind, dev device.
 		return nil, &engine.InvalidWitness{Err: err}
 	}
 	if progress != nil && !kind.ReadsInPlace() {
-		dev = driver.WithKeyProgress(s, dev, progress)
+		dev = engine.WithKeyProgress(s, dev, progress)
 	}
 	c, err := engine.BuildKey(s, kind, dev)
 	if err != nil {
@@ -101,12 +101,12 @@ func (f *followedStream) laterProgress(done, begun float64) {
 }
 
 // loadValues gives a system its values.
-func loadValues(s *system.System, values driver.KeyValues, kind driver.KeyKind, dev device.Device) error {
+func loadValues(s *system.System, values engine.KeyValues, kind engine.KeyKind, dev device.Device) error {
 	switch {
 	case values.Stream != nil:
 		return definition.ReadValues(values.Stream, definition.ValuesBytes(s), s)
 	case kind.ReadsInPlace():
-		return driver.BorrowValues(values.Bytes, s, dev.For)
+		return engine.BorrowValues(values.Bytes, s, dev.For)
 	}
 	return definition.ReadValues(bytes.NewReader(values.Bytes), int64(len(values.Bytes)), s)
 }
@@ -117,7 +117,7 @@ func (k *Key) Fingerprint() [32]byte { return k.fingerprint }
 // Bytes is about the memory that the key holds now.
 func (k *Key) Bytes() int64 {
 	n := k.bytes
-	if cache := driver.KeyCache(k.key.Key); cache != nil {
+	if cache := engine.KeyCache(k.key.Key); cache != nil {
 		n += cache.Bytes()
 	}
 	return n
@@ -144,19 +144,19 @@ func (k *Key) PeakBytes(witness []byte, workers int) int64 {
 	return normal
 }
 
-// Make proves a job. See engine.Order.Make for the options and the errors.
+// Make proves a job. See engine.Job.Prove for the options and the errors.
 // The result has no soundness report, because the job's bits are known from Prepare. The witness may be a
 // read-only mapping: each table goes from there straight into the buffer in which the prover extends it.
 func (k *Key) Make(sp *spec.Spec, witness Witness, o engine.Options) (*engine.Made, error) {
-	order, in, err := k.order(sp, witness, o)
+	job, in, err := k.job(sp, witness, o)
 	if err != nil {
 		return nil, err
 	}
-	proof, err := order.Make(o)
+	proof, err := job.Prove(o)
 	if err != nil {
 		return nil, err
 	}
-	return &engine.Made{Cells: driver.Cells(k.key.Sys, sp.LogHeights), File: &container.File{
+	return &engine.Made{Cells: engine.Cells(k.key.Sys, sp.LogHeights), File: &container.File{
 		Family: sp.Family, Variant: sp.Variant, Profile: sp.Profile, Hash: sp.Hash, Field: sp.Field, Fingerprint: sp.Fingerprint,
 		Statement: bytes.Clone(in.statementFile), Proof: proof, // the caller overwrites the witness
 	}}, nil
@@ -164,11 +164,11 @@ func (k *Key) Make(sp *spec.Spec, witness Witness, o engine.Options) (*engine.Ma
 
 // Help takes part in a split proof, in the group of the options. The witness must stay as it is until the state is released.
 func (k *Key) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness Witness, o engine.Options) error {
-	order, _, err := k.order(sp, witness, o)
+	job, _, err := k.job(sp, witness, o)
 	if err != nil {
 		return err
 	}
-	return order.Help(stream, o)
+	return job.Help(stream, o)
 }
 
 // checkDigest refuses a witness that the spec does not name.
@@ -179,8 +179,8 @@ func checkDigest(sp *spec.Spec, witness []byte) error {
 	return nil
 }
 
-// order checks a spec against the key, and a witness against the spec.
-func (k *Key) order(sp *spec.Spec, w Witness, o engine.Options) (*engine.Order, *inputs, error) {
+// job checks a spec against the key, and a witness against the spec.
+func (k *Key) job(sp *spec.Spec, w Witness, o engine.Options) (*engine.Job, *inputs, error) {
 	witness := w.Bytes
 	if w.Handover != nil {
 		witness = w.Handover.Bytes()
@@ -200,17 +200,17 @@ func (k *Key) order(sp *spec.Spec, w Witness, o engine.Options) (*engine.Order, 
 	if blake3.Sum256(in.statementFile) != sp.Statement || !slices.Equal(in.statement.LogHeights, sp.LogHeights) {
 		return nil, nil, &engine.InvalidWitness{Err: errors.New("the statement in the witness differs from the one in the spec")}
 	}
-	order := &engine.Order{
-		Key: k.key, Statement: in.statement, Seed: in.seed,
-		OtherBytes: overheadOf(s, &in.outline).bytes(o.Device.Workers()) + driver.DeviceValuesBytes(s, k.key.Kind()),
-		Group:      engine.DriverGroup(o.Group, sp),
+	job := &engine.Job{
+		Key: k.key, Policy: engine.Tenant, Statement: in.statement, Seed: in.seed,
+		OtherBytes: overheadOf(s, &in.outline).bytes(o.CPU().Workers()) + engine.DeviceValuesBytes(s, k.key.Kind()),
+		Invitation: split.Invitation{Fingerprint: sp.Fingerprint, ChainID: sp.ChainID},
 	}
-	file := driver.FileTraces{Source: in.traces, Sys: s, LogHeights: sp.LogHeights, Each: o.Device.For, Mapped: sp.Attached}
+	file := engine.FileTraces{Source: in.traces, Sys: s, LogHeights: sp.LogHeights, Each: o.CPU().For, Mapped: sp.Attached}
 	if w.Handover != nil {
-		order.Traces = driver.HandoverTraces{FileTraces: file, Bytes: in.file, Witness: w.Handover, Digest: sp.Witness}
+		job.Traces = engine.HandoverTraces{FileTraces: file, Bytes: in.file, Witness: w.Handover, Digest: sp.Witness}
 	} else {
-		order.Traces = file.SharedWith(in.file, order.Group)
-		order.OtherBytes += in.witnessBytes
+		job.Traces = file.SharedWith(in.file, o.Group)
+		job.OtherBytes += in.witnessBytes
 	}
-	return order, in, nil
+	return job, in, nil
 }

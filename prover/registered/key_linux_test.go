@@ -9,7 +9,6 @@ import (
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/memory"
@@ -42,7 +41,7 @@ func TestDeviceWithoutMemoryForTheValuesDoesNotBlameTheJob(t *testing.T) {
 	s := sc.system()
 	s.PrepCap = make([]merkle.Digest, 1<<s.FRI.CapHeight)
 	restore := func() {}
-	_, err := Load(definition.EncodeBody(s), driver.KeyValues{Bytes: make([]byte, definition.ValuesBytes(s))}, 0, device.NewCPU(1), func(int64) error {
+	_, err := Load(definition.EncodeBody(s), engine.KeyValues{Bytes: make([]byte, definition.ValuesBytes(s))}, 0, device.NewCPU(1), func(int64) error {
 		restore = leaveAddressSpace(t, 96<<20) // enough for the runtime, but not for the values beside it
 		return nil
 	}, nil)

@@ -13,7 +13,6 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
@@ -41,7 +40,7 @@ func TestProofsEqualPlonky3s(t *testing.T) {
 			if made.Cells != task.job.Cost.Cells {
 				t.Errorf("%d cells, but %d were predicted", made.Cells, task.job.Cost.Cells)
 			}
-			made, helped, err := task.split(new(engine.Participant))
+			made, helped, err := task.split(new(engine.SplitState))
 			if err != nil || !bytes.Equal(made.File.Proof, want) {
 				t.Fatalf("the split proof differs from Plonky3's (%v)", err)
 			}
@@ -87,7 +86,7 @@ func checkSplit(t *testing.T, task *task) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, helped, err := task.split(new(engine.Participant))
+	got, helped, err := task.split(new(engine.SplitState))
 	if err != nil || !bytes.Equal(got.File.Encode(), want.File.Encode()) {
 		t.Fatalf("the split proof differs from the whole one (%v)", err)
 	}
@@ -125,7 +124,7 @@ func TestTenantFaults(t *testing.T) {
 			if err != nil && strings.Contains(err.Error(), "123456789") {
 				t.Errorf("the error reveals a cell: %v", err)
 			}
-			_, _, err = task.split(new(engine.Participant))
+			_, _, err = task.split(new(engine.SplitState))
 			wantTenantFault(t, err, c.want)
 		})
 	}
@@ -159,7 +158,7 @@ func TestUnsolvableProofOfWork(t *testing.T) {
 
 func TestFalseHelperIsNotTheTenantsFault(t *testing.T) {
 	task := newScene(6).blobs().accept(t)
-	_, _, err := task.split(&engine.Participant{Expanded: func(traces []matrix.Matrix) { traces[0].Row(3)[0] = 1 }})
+	_, _, err := task.split(&engine.SplitState{OnTraces: func(traces []matrix.Matrix) { traces[0].Row(3)[0] = 1 }})
 	if _, tenant := errors.AsType[*engine.InvalidWitness](err); tenant || !errors.Is(err, engine.ErrFault) {
 		t.Errorf("%v, want a fault of a machine", err)
 	}
@@ -221,8 +220,8 @@ func TestStreamedValuesCountAsProgress(t *testing.T) {
 			atHalf = done
 		}
 	}
-	values := driver.KeyValues{Stream: iotest.OneByteReader(stream)}
-	must(Load(b.body, values, driver.KeyCompact, device.NewCPU(1), func(int64) error { return nil }, progress)).Release()
+	values := engine.KeyValues{Stream: iotest.OneByteReader(stream)}
+	must(Load(b.body, values, engine.KeyCompact, device.NewCPU(1), func(int64) error { return nil }, progress)).Release()
 	if last := shares[len(shares)-1]; atHalf != 0.25 || !slices.IsSorted(shares) || last <= 0.5 || last > 1 {
 		t.Errorf("%v at half of the values, and %v at the end; rising: %v", atHalf, last, slices.IsSorted(shares))
 	}

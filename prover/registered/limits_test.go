@@ -8,7 +8,7 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
@@ -141,7 +141,7 @@ func TestCellsCountSlowNodesAndConstraints(t *testing.T) {
 			n := int32(len(table.Nodes))
 			table.Nodes = append(table.Nodes, air.Node{Op: air.OpAdd, A: n - 1, B: operand(n)})
 		}
-		return driver.Cells(sc.system(), []int{16})
+		return engine.Cells(sc.system(), []int{16})
 	}
 	if near, far := sum(func(int32) int32 { return 0 }), sum(func(n int32) int32 { return n / 2 }); far < 2*near {
 		t.Errorf("%d cells with distant operands, want at least twice %d", far, near)
@@ -149,7 +149,7 @@ func TestCellsCountSlowNodesAndConstraints(t *testing.T) {
 	constraints := func(degree int) uint64 {
 		sc := newScene(2)
 		sc.degree, sc.tables[0].Constraints = degree, make([]air.NodeID, MaxConstraints)
-		return driver.Cells(sc.system(), []int{16})
+		return engine.Cells(sc.system(), []int{16})
 	}
 	if four, eight := constraints(4), constraints(8); 2*eight < 3*four {
 		t.Errorf("%d cells for an extension of degree 8, want at least 1.5 times %d", eight, four)
@@ -160,7 +160,7 @@ func TestCellsCountAllWork(t *testing.T) {
 	count := func(change func(*scene)) uint64 {
 		sc := newScene(2)
 		change(sc)
-		return driver.Cells(sc.system(), []int{16})
+		return engine.Cells(sc.system(), []int{16})
 	}
 	plain := count(func(*scene) {})
 	for name, change := range map[string]func(*scene){

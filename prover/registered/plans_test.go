@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/system"
@@ -15,7 +15,7 @@ import (
 )
 
 // deviceBytes is what a device predicts for itself under a plan. It knows the statement.
-func deviceBytes(s *system.System, in *outline, p *driver.ClusterPlan, threads int) int64 {
+func deviceBytes(s *system.System, in *outline, p *engine.ClusterPlan, threads int) int64 {
 	shape := dimensionsOf(s, in, threads, p.Key)
 	if other := overheadOf(s, in); p.Implied {
 		shape.OtherBytes += other.impliedBytes(threads)
@@ -24,7 +24,7 @@ func deviceBytes(s *system.System, in *outline, p *driver.ClusterPlan, threads i
 	}
 	m := p.Mode
 	if m.Split {
-		m.LogShards = driver.MaxLogShards
+		m.LogShards = engine.MaxLogShards
 	}
 	if m.Split && m.Frugal {
 		m.Blocks = 1
@@ -52,12 +52,12 @@ func TestPlansOfARecordCoverTheDevice(t *testing.T) {
 			for _, threads := range []int{1, 2, 7, 32} {
 				for _, p := range plans {
 					planned, need := p.BytesWith(threads)+p.AllBlocksBytes, deviceBytes(s, in, &p, threads)
-					loose := r.MemoryBytes == frugal && p.Mode == driver.Mode{Frugal: true} && planned != driver.Mebibytes(need)<<20
+					loose := r.MemoryBytes == frugal && p.Mode == engine.Mode{Frugal: true} && planned != engine.Mebibytes(need)<<20
 					if planned < need || loose {
 						t.Fatalf("%+v, %+v, %d threads: %d bytes are planned, and %d are needed", r, p.Mode, threads, planned, need)
 					}
 				}
-				if least := driver.LeastBytes(plans, threads); least > driver.Mebibytes(r.MemoryBytes)<<20 {
+				if least := engine.LeastBytes(plans, threads); least > engine.Mebibytes(r.MemoryBytes)<<20 {
 					t.Fatalf("%+v, %d threads: the least plan needs %d bytes, which would strand an accepted job", r, threads, least)
 				}
 			}
@@ -71,7 +71,7 @@ func TestPlanOfAGPUHasItsExtension(t *testing.T) {
 		sc.tables[0].Width = width
 		s := sc.system()
 		plans := Plans(s, []int{20}, Record{})
-		p := plans[slices.IndexFunc(plans, func(p driver.ClusterPlan) bool { return p.Mode.GPU })]
+		p := plans[slices.IndexFunc(plans, func(p engine.ClusterPlan) bool { return p.Mode.GPU })]
 		if extension := int64(field.WordBytes*width) << (20 + s.FRI.LogBlowup); p.GPUBytes < extension {
 			t.Errorf("%d columns: %d bytes of the GPU for an extension of %d", width, p.GPUBytes, extension)
 		}
@@ -84,8 +84,8 @@ func TestMemberPlanOfANewerWorkerOmitsTheSecondBuffer(t *testing.T) {
 	c := shapetest.Copy{LogRows: 18, Width: 60, LogBlowup: 3}
 	s := c.Body(t)
 	job := must(Estimate(s, definition.EncodeStatement(c.Statement())))
-	members := slices.DeleteFunc(Plans(s, []int{c.LogRows}, job.Record()), func(p driver.ClusterPlan) bool {
-		return p.Mode != driver.Mode{Split: true}
+	members := slices.DeleteFunc(Plans(s, []int{c.LogRows}, job.Record()), func(p engine.ClusterPlan) bool {
+		return p.Mode != engine.Mode{Split: true}
 	})
 	if len(members) != 2 || !members[0].Implied || members[1].Implied {
 		t.Fatalf("the plans for a member are %+v, want an implied plan and a leaner plan", members)
@@ -102,7 +102,7 @@ func TestMemberPlanOfANewerWorkerOmitsTheSecondBuffer(t *testing.T) {
 	c.PrepWidth = 4
 	keyed := c.Body(t)
 	for _, p := range Plans(keyed, []int{c.LogRows}, job.Record()) {
-		if p.Mode.Split && !p.Implied && p.Key == driver.DefaultClusterKey(keyed) {
+		if p.Mode.Split && !p.Implied && p.Key == engine.DefaultClusterKey(keyed) {
 			t.Errorf("a device would build its key again for the plan %+v", p)
 		}
 	}

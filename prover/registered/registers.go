@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/op"
 	"rpp-node/prover/stark/footprint"
@@ -29,7 +29,7 @@ type registers struct {
 func registersOf(s *system.System) (r registers) {
 	for i := range s.Circuit.Tables {
 		t := &s.Circuit.Tables[i]
-		vectors := driver.LiveVectors(s, t)
+		vectors := engine.LiveVectors(s, t)
 		r.checkedRow = max(r.checkedRow, field.WordBytes*int64(vectors))
 		if columns := t.Width + t.PrepWidth; columns > wideColumns {
 			vectors -= max(0, 2*columns-liveColumns(t))

@@ -7,7 +7,6 @@ import (
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 )
 
@@ -15,7 +14,7 @@ import (
 const (
 	// maxCommitBytes bounds the memory that Split spends on a commitment.
 	maxCommitBytes = 64 << 20
-	// maxCommitCost bounds driver.KeyCost together with bodyByteCost for each byte of the body, in nanoseconds.
+	// maxCommitCost bounds engine.KeyCost together with bodyByteCost for each byte of the body, in nanoseconds.
 	maxCommitCost, bodyByteCost = 250e6, 12
 )
 
@@ -56,7 +55,7 @@ func withCommitment(body, values []byte) ([]byte, error) {
 	if err := checkLimits(s); err != nil {
 		return nil, err
 	}
-	if driver.KeyCost(s)+bodyByteCost*float64(len(body)) > maxCommitCost {
+	if engine.KeyCost(s)+bodyByteCost*float64(len(body)) > maxCommitCost {
 		return nil, tooLargeToCommit()
 	}
 	if err = definition.ReadValues(bytes.NewReader(values), int64(len(values)), s); err == nil {

@@ -11,7 +11,6 @@ import (
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/lint"
 	"rpp-node/prover/shard"
@@ -59,11 +58,11 @@ func BenchmarkFindings(b *testing.B) {
 		}
 	}
 	check := (cpuTime(b) - start) / time.Duration(b.N)
-	key := must(c.NewKey(driver.KeyOrdinary, cpu))
+	key := must(c.NewKey(engine.KeyOrdinary, cpu))
 	defer key.Release()
 	traces := must(st.ReadTraces(custom.TraceFile{Data: bytes.NewReader(files[2]), Size: int64(len(files[2]))}, cpu))
 	start = cpuTime(b)
-	must(key.Prove(driver.ProvingPlan{}, traces, new(custom.Seed), engine.Options{Device: cpu, Plan: shard.DefaultPlan()}))
+	must(key.Prove(engine.ProvingPlan{}, traces, new(custom.Seed), engine.Options{Device: cpu, Plan: shard.DefaultPlan()}))
 	b.ReportMetric(1000*check.Seconds(), "cpu-ms/op")
 	b.ReportMetric(100*check.Seconds()/(cpuTime(b)-start).Seconds(), "%-of-proof")
 }

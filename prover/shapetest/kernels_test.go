@@ -13,7 +13,6 @@ import (
 
 	"rpp-node/prover/circuit/bench"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
@@ -21,7 +20,6 @@ import (
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
@@ -77,8 +75,8 @@ func floatRatio(b *testing.B, build shape) float64 {
 	defer key.Release()
 	prove := func(a kernels.Arithmetic) []byte {
 		_ = kernels.Select(a.String())
-		job := driver.Job{Key: key.Key, Policy: driver.Local, Traces: driver.LentTraces(traces), Statement: statement, Seed: new([mask.SeedBytes]byte)}
-		proof, err := job.Prove(stark.Options{Device: cpu})
+		job := engine.Job{Key: key, Policy: engine.Local, Plan: new(engine.ProvingPlan), Traces: engine.LentTraces(traces), Statement: statement, Seed: new([mask.SeedBytes]byte)}
+		proof, err := job.Prove(engine.Options{Device: cpu})
 		if err != nil {
 			b.Fatal(err)
 		}

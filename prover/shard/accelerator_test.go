@@ -11,7 +11,6 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
@@ -25,7 +24,7 @@ import (
 
 // emulated is an accelerator that computes on the CPU. Its hook sees each result, and may change it or fail.
 type emulated struct {
-	cpu  *shard.Participant
+	cpu  shard.Participant
 	hook func(*shard.Step, *shard.Result) error
 }
 
@@ -151,7 +150,7 @@ func TestChecksumsOfTwoParticipantsDifferWithTheirMasks(t *testing.T) {
 			}
 			digests = results[0].Digests
 		}
-		return digests, hidden.Of(p).(checksummer).Checksum(id, at)
+		return digests, p.Checksum(id, at)
 	}
 	for at := range 2 {
 		wantDigests, want := answer(at, mask.Polynomial, &shard.Step{Kind: shard.Commit, Tree: id}, query) // This tree has no such masks.
@@ -183,10 +182,6 @@ func TestEachTreeHasItsOwnSalts(t *testing.T) {
 	if len(seen) < 10 {
 		t.Errorf("five trees have only %d salts in two leaves", len(seen))
 	}
-}
-
-type checksummer interface {
-	Checksum(id shard.TreeID, shard int) [32]byte
 }
 
 // without is a generator that has lost the masks of one purpose.

@@ -37,7 +37,7 @@ func (p *participant[T]) Checksum(id TreeID, shard int) [32]byte {
 // for the tree of the proving key. In the modes alone and frugal, one participant does all shards, so it answers the
 // queries for its own subtrees.
 func (p *participant[T]) needsChecksum(id TreeID) bool {
-	doesAllShards := p.alone || p.frugal
+	doesAllShards := p.mode == Alone || p.mode == Frugal
 	return p.job.Sys.Hides() && !doesAllShards && id != keyTree
 }
 

@@ -32,7 +32,7 @@ import (
 // so they may alias the results.
 func (p *participant[T]) Split(results []ResultOf[T]) []matrix.Matrix {
 	j := p.job
-	if !p.alone && !p.frugal {
+	if p.mode != Alone && p.mode != Frugal {
 		p.chunks = chunksOf(j, p.dev, results)
 		return slices.Clone(p.chunks)
 	}

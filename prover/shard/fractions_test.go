@@ -32,7 +32,7 @@ func TestExtGraph(t *testing.T) {
 				want = append(want, x.Frobenius(a, k))
 			}
 			want = append(want, x.Inv(a))
-			nodes := tab.EvalPoint(x, &air.Point{Publics: append(append([]field.Elem(nil), a[:x.D]...), c[:x.D]...)})
+			nodes := air.EvalPointOf(&tab, field.Over[field.E](x), &air.PointOf[field.E]{Publics: append(append([]field.Elem(nil), a[:x.D]...), c[:x.D]...)})
 			for k, id := range tab.Constraints {
 				if nodes[id][0] != want[k/x.D][k%x.D] {
 					t.Fatalf("degree %d: result %d, coefficient %d", x.D, k/x.D, k%x.D)

@@ -19,7 +19,6 @@ type (
 	Step        = StepOf[field.E]
 	Seen        = SeenOf[field.E]
 	Challenges  = system.Challenges[field.E]
-	Claims      = ClaimsOf[field.E]
 	Result      = ResultOf[field.E]
 	OpenSum     = OpenSumOf[field.E]
 	Runner      = RunnerOf[field.E]
@@ -27,38 +26,14 @@ type (
 	Local       = InProcess[field.E]
 	Accelerated = AcceleratedOf[field.E]
 	Starter     = StarterOf[field.E]
-	Opener      = OpenerOf[field.E]
-	Reducer     = ReducerOf[field.E]
 )
 
-// NewLocal prepares a job on count participants in this process, but at least one. Several participants get the shards
-// (ranges of committed rows) round-robin, and each recomputes any data that it needs from the other shards. consume
-// lets a single participant overwrite and free the traces (Part.Consume), and is ignored if there are several.
-func NewLocal(j *Job, traces []matrix.Matrix, dev device.Device, count int, consume bool) *Local {
-	part := Part{Alone: count <= 1, Consume: consume && count <= 1}
-	participants := make([]*Participant, max(1, count))
-	for i := range participants {
-		participants[i] = NewParticipant(j, traces, dev, part)
-	}
-	return LocalOf(participants...)
-}
-
 // LocalOf returns a Local that consists of the given participants. It is NewInProcess for field.E.
-func LocalOf(participants ...*Participant) *Local { return NewInProcess(participants...) }
+func LocalOf(participants ...Participant) *Local { return NewInProcess(participants...) }
 
 // NewParticipant is NewParticipantOf for field.E.
-func NewParticipant(j *Job, traces []matrix.Matrix, dev device.Device, part Part) *Participant {
+func NewParticipant(j *Job, traces []matrix.Matrix, dev device.Device, part Part) Participant {
 	return NewParticipantOf[field.E](j, traces, dev, part)
-}
-
-// NewOpener is NewOpenerOf for field.E.
-func NewOpener(j *Job, each func(n int, body func(from, to int)), zeta field.E) *Opener {
-	return NewOpenerOf(j, each, zeta)
-}
-
-// NewClaims is NewClaimsOf for field.E.
-func NewClaims(j *Job, alpha field.E, values [][][][]field.E) *Claims {
-	return NewClaimsOf(j, alpha, values)
 }
 
 // CodewordRows is CodewordRowsOf for field.E.
@@ -66,26 +41,8 @@ func CodewordRows(x *field.Ext, codeword []field.E, logArity int) matrix.Matrix 
 	return CodewordRowsOf(field.Over[field.E](x), codeword, logArity)
 }
 
-// FoldWord is FoldWordOf for field.E.
-func FoldWord(dev device.Device, x *field.Ext, codeword []field.E, log, logArity, from int, beta field.E) []field.E {
-	return FoldWordOf(dev, field.Over[field.E](x), codeword, log, logArity, from, beta)
-}
-
-// RollIn is RollInOf for field.E.
-func RollIn(x *field.Ext, codeword, input []field.E, logArity int, beta field.E) {
-	RollInOf(field.Over[field.E](x), codeword, input, logArity, beta)
-}
-
-// Check returns an error that wraps ErrStep if a step refers to something that the job does not have, or lacks a
-// challenge or value on which it depends.
-func (j *Job) Check(s *Step) error { return checkStep(j, s) }
-
 // Points returns the points at which a matrix is opened.
 func (j *Job) Points(m *system.Mat, zeta field.E) []field.E { return openingPoints(j, m, zeta) }
-
-// Chunks returns the chunks of the quotient for Seen.Chunks, from all shards' results of the Evaluate step. The chunks
-// may alias the results' Values, and are empty for a table that the results lack.
-func (j *Job) Chunks(results []Result) []matrix.Matrix { return chunksOf(j, device.NewCPU(1), results) }
 
 // Constraints returns the program and inputs that evaluate a table's quotient. terminal is the total of the table's
 // lookup fractions, and may be nil if the table has no lookups.

@@ -213,7 +213,7 @@ func (p *participant[T]) extendSourceCoset(codeword []T, logHeight, shard int, s
 func (p *participant[T]) verifyExtension(codeword []T, seen *SeenOf[T], logHeight, shard int) bool {
 	// A frugal participant recomputes rows instead of storing them. Like one whose key lacks the rows, it does all
 	// shards, so it has computed the claims itself.
-	if p.frugal || p.job.keyLacksRows(logHeight) {
+	if p.mode == Frugal || p.job.keyLacksRows(logHeight) {
 		return true
 	}
 	if p.sharesSlot() && p.claimsVerified[logHeight] {

@@ -1,5 +1,5 @@
 // Package split lets several processes compute one proof together. They are called the participants, or members, of a
-// group, and communicate over any byte stream (docs/formats/step.md). Package prover/driver uses this package.
+// group, and communicate over any byte stream (docs/formats/step.md). Package prover/engine uses this package.
 //
 // # One proof
 //

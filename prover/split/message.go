@@ -28,9 +28,8 @@ import (
 // function measures, encodes or decodes the message. For example, visitNumber(c, &n, 7) writes n when encoding. When
 // decoding, it sets n, and refuses a value above 7. For an enumeration, that limit is the highest constant.
 
-// magic begins an invitation. Its last byte is the protocol version, and a helper refuses any other value. The byte stays
-// 5 in version 6, so that helpers of version 5 can still take part. A helper announces version 6 in its answer.
-var magic = [8]byte{'R', 'P', 'P', 'S', 'T', 'E', 'P', 5}
+// magic begins an invitation. Its last byte is the protocol version, and a helper refuses any other value.
+var magic = [8]byte{'R', 'P', 'P', 'S', 'T', 'E', 'P', 7}
 
 // maxLogHeight exceeds the base-2 logarithm of every height.
 const maxLogHeight = 32
@@ -47,7 +46,7 @@ func (m *Invitation) visit(c *coder) {
 	gotMagic := magic
 	chain := binary.LittleEndian.AppendUint64(nil, m.ChainID)
 	c.bytes(gotMagic[:])
-	c.require(gotMagic == magic, "the message is not an invitation of protocol version 5, so the coordinator probably runs another release")
+	c.require(gotMagic == magic, "the message is not an invitation of protocol version 7, so the coordinator probably runs another release")
 	c.bytes(m.Fingerprint[:])
 	c.bytes(chain)
 	if c.mode == modeDecode {

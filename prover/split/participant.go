@@ -7,7 +7,6 @@ import (
 
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
@@ -45,8 +44,8 @@ type ParticipantState struct {
 // Participant computes a device's shards. It wraps a shard.ParticipantOf and hides its element type, which Load chooses
 // at run time. serve runs it as a helper (see Serve), and coordinate runs it as the coordinator and returns the proof.
 type Participant interface {
+	shard.TraceHolder
 	Made() shard.Work
-	Release()
 
 	serve(s *ParticipantState, l, relay *Link, clock *optionalClock) error
 	coordinate(c *Coordinator, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error)
@@ -57,7 +56,7 @@ type Participant interface {
 func (s *ParticipantState) Load(j *shard.Job, traces []matrix.Matrix, dev device.Device, part shard.Part) {
 	s.Job = j
 	s.capacity = part.Blocks
-	s.frugal = part.Frugal
+	s.frugal = part.Mode == shard.SharedFrugal
 	s.crowns = nil
 	s.recency = make([]int, j.Shards())
 	if j.Sys.Ext.Wide() {
@@ -73,18 +72,13 @@ func (s *ParticipantState) Load(j *shard.Job, traces []matrix.Matrix, dev device
 // the participant would answer from stale data, and be blamed for the wrong result. It therefore remembers the
 // challenges, and refuses a step that contradicts them.
 type participant[T field.Element] struct {
-	*shard.ParticipantOf[T]
+	shard.ParticipantOf[T]
 	dev          device.Device
 	challenges   shard.SeenOf[T]
 	chunksDigest Digest // identifies the chunks of the quotient polynomial (chunks.go); zero before they exist
 }
 
 var errChallengeChanged = fmt.Errorf("%w: a step contradicts the challenges of an earlier step", stark.ErrResult)
-
-// checksummer is a method of shard.ParticipantOf that is not in its public API, and is reached through hidden.Of.
-type checksummer interface {
-	Checksum(id shard.TreeID, shard int) Digest
-}
 
 // runRequest computes the request's step for r.shards. For each shard, it returns the result and the frame (the message
 // on the link) that encodes it.
@@ -105,7 +99,7 @@ func (p *participant[T]) runRequest(r *request[T]) ([]shardResult, []frame, erro
 	}
 	shardResults, frames := make([]shardResult, len(results)), make([]frame, len(results))
 	device.Each(p.dev, len(results), func(k int) {
-		checksum := hidden.Of(p.ParticipantOf).(checksummer).Checksum(r.step.Tree, r.shards[k])
+		checksum := p.Checksum(r.step.Tree, r.shards[k])
 		m := newResultMessage(r.job, &r.step, &results[k], &checksum)
 		frames[k] = encodeFrame(m.visit)
 		shardResults[k] = m.shardResult(frames[k].digest())

@@ -23,12 +23,11 @@ import (
 
 // readyMessage is a helper's answer to an invitation: its memory capacity, and the work that it has kept.
 type readyMessage struct {
-	heldShards      []int       // the shards that it has computed
-	recency         []int       // for each of them, how recently; see updateRecency
-	capacity        int         // the blocks whose rows it can hold; 0 if unlimited or not yet reported
-	crowns          crowns      // the crowns that it has kept, one for each finished commitment
-	builtSubtrees   []subtreeID // the subtrees that it has built, and can answer queries from
-	supportsConfirm bool        // it supports protocol version 6, which adds Confirm steps
+	heldShards    []int       // the shards that it has computed
+	recency       []int       // for each of them, how recently; see updateRecency
+	capacity      int         // the blocks whose rows it can hold; 0 if unlimited or not yet reported
+	crowns        crowns      // the crowns that it has kept, one for each finished commitment
+	builtSubtrees []subtreeID // the subtrees that it has built, and can answer queries from
 	// These are its times as a helper so far: the longest for one request, and the time for one shard.
 	longestRequest, earlierTimePerShard time.Duration
 }
@@ -39,10 +38,6 @@ type subtreeID struct {
 	shard  int
 	result Digest
 }
-
-// version6Marker is a dummy entry at the start of the list of subtrees, by which a helper announces protocol version 6.
-// A coordinator of version 5 would refuse a further field, but ignores a subtree of an unknown step.
-var version6Marker = subtreeID{step: Digest{'R', 'P', 'P', 'S', 'T', 'E', 'P', 6}}
 
 // visitor returns the function by which a coder measures, encodes or decodes the message. The plan limits the shard
 // numbers.
@@ -57,31 +52,13 @@ func (m *readyMessage) visitor(plan shard.Plan) func(*coder) {
 		visitMilliseconds(c, &m.longestRequest)
 		visitMilliseconds(c, &m.earlierTimePerShard)
 		m.crowns.visit(c)
-		m.visitSubtrees(c, shards)
+		for i := range visitLength(c, &m.builtSubtrees, MaxEntries) {
+			subtree := &m.builtSubtrees[i]
+			c.bytes(subtree.step[:])
+			visitNumber(c, &subtree.shard, shards-1)
+			c.bytes(subtree.result[:])
+		}
 	}
-}
-
-// visitSubtrees measures, encodes or decodes builtSubtrees and supportsConfirm. They travel as one list, which begins
-// with version6Marker if supportsConfirm is set.
-func (m *readyMessage) visitSubtrees(c *coder, shards int) {
-	list := m.builtSubtrees
-	if m.supportsConfirm {
-		kept := min(len(list), MaxEntries-1) // Leave one entry for the marker.
-		list = slices.Concat([]subtreeID{version6Marker}, list[:kept])
-	}
-	for i := range visitLength(c, &list, MaxEntries) {
-		c.bytes(list[i].step[:])
-		visitNumber(c, &list[i].shard, shards-1)
-		c.bytes(list[i].result[:])
-	}
-	if c.mode != modeDecode {
-		return
-	}
-	m.supportsConfirm = len(list) > 0 && list[0] == version6Marker
-	if m.supportsConfirm {
-		list = list[1:]
-	}
-	m.builtSubtrees = list
 }
 
 // visitMilliseconds visits a duration as whole milliseconds, capped at math.MaxInt32.
@@ -126,6 +103,7 @@ func (s *ParticipantState) readyMessage() readyMessage {
 			m.builtSubtrees = append(m.builtSubtrees, subtreeID{e.Step, e.Shard, e.Result})
 		}
 	}
+	m.builtSubtrees = m.builtSubtrees[:min(len(m.builtSubtrees), MaxEntries)]
 	return m
 }
 

@@ -50,24 +50,24 @@ func (r *recorded) Close() error {
 }
 
 // Two versions meet only if a worker has started a device of a newly installed release before its own restart.
-func TestHelperRefusesVersion4(t *testing.T) {
-	old := replay(t, "conductor_v4.bin")
+func TestHelperRefusesVersion6(t *testing.T) {
+	old := replay(t, "conductor_v6.bin")
 	_, err := new(ParticipantState).Accept(&Link{Stream: old}, 16, nil)
 	if !errors.Is(err, ErrFrame) || !strings.Contains(err.Error(), "another release") || !old.closed || old.written.Len() > 0 {
 		t.Errorf("the helper has written %d bytes, and closed=%t: %v", old.written.Len(), old.closed, err)
 	}
 }
 
-func TestCoordinatorProvesWithoutAHelperOfVersion4(t *testing.T) {
+func TestCoordinatorProvesWithoutAHelperThatRefusesItsVersion(t *testing.T) {
 	v, plan := load(t, "range_kk_d5_small", "range"), shard.Plan{LogShards: 1, Even: true}
-	old := &Link{Stream: replay(t, "helper_v4.bin")}
+	old := &Link{Stream: &recorded{Reader: bytes.NewReader(nil)}} // Such a helper closes its stream without an answer.
 	c := Invite([]*Link{old}, nil, nil, &Invitation{Plan: plan}, nil)
 	defer c.Dismiss()
 	s, own := v.newState(plan)
 	defer own.Release()
 	c.AssignShards(s, nil)
 	got, err := c.Prove(v.key, &stark.Witness{Traces: v.in.Traces, Publics: v.in.Publics}, stark.Options{Device: device.NewCPU(1), Plan: plan})
-	if err != nil || !bytes.Equal(got, v.proof) || !errors.Is(old.Err, ErrFrame) {
+	if err != nil || !bytes.Equal(got, v.proof) || !errors.Is(old.Err, io.EOF) {
 		t.Errorf("the proof differs (%v), or the helper's link has not failed (%v)", err, old.Err)
 	}
 }
@@ -93,7 +93,7 @@ func TestGolden(t *testing.T) {
 	if ran := hidingVector(t).prove(t, shard.Plan{LogShards: 1, LogCrown: 7, Even: true}, h); ran[shard.Confirm] != 4 {
 		t.Errorf("the proof has %d Confirm steps, want one for the streams and one for each of three commitments", ran[shard.Confirm])
 	}
-	for name, tap := range map[string]tap{"conductor_v6.bin": h.down, "helper_v6.bin": h.up} {
+	for name, tap := range map[string]tap{"conductor_v7.bin": h.down, "helper_v7.bin": h.up} {
 		got := bytes.Join(tap.frames, nil)
 		if *update {
 			if err := os.WriteFile("testdata/"+name, got, 0o644); err != nil {
@@ -103,37 +103,5 @@ func TestGolden(t *testing.T) {
 		if !bytes.Equal(got, golden(t, name)) {
 			t.Errorf("%s differs", name)
 		}
-	}
-}
-
-var planOfVersion5 = shard.Plan{LogShards: 1, Even: true}
-
-func TestCoordinatorSpeaksVersion5(t *testing.T) {
-	v, old := load(t, "range_kk_d5_small", "range"), replay(t, "helper_v5.bin")
-	link := &Link{Stream: old}
-	c := Invite([]*Link{link}, nil, nil, &Invitation{Fingerprint: [32]byte{1}, ChainID: 7, Plan: planOfVersion5, Witness: []byte("witness")}, nil)
-	s, own := v.newState(planOfVersion5)
-	defer own.Release()
-	c.AssignShards(s, nil)
-	got, err := c.Prove(v.key, &stark.Witness{Traces: v.in.Traces, Publics: v.in.Publics}, stark.Options{Device: device.NewCPU(1), Plan: planOfVersion5})
-	c.Dismiss()
-	if err != nil || link.Err != nil || !bytes.Equal(got, v.proof) || !bytes.Equal(old.written.Bytes(), golden(t, "conductor_v5.bin")) {
-		t.Errorf("the proof (%v) or the requests (%v) differ", err, link.Err)
-	}
-}
-
-// Apart from one more subtree in its first answer, a helper writes the bytes of version 5.
-func TestHelperSpeaksVersion5(t *testing.T) {
-	old := replay(t, "conductor_v5.bin")
-	link := &Link{Stream: old}
-	if _, err := new(ParticipantState).Accept(link, 16, nil); err != nil {
-		t.Fatal(err)
-	}
-	announcing := encodeFrame((&readyMessage{builtSubtrees: []subtreeID{version6Marker}}).visitor(planOfVersion5))
-	s, p := load(t, "range_kk_d5_small", "range").newState(planOfVersion5)
-	defer p.Release()
-	results := golden(t, "helper_v5.bin")[len(encodeFrame(new(readyMessage).visitor(planOfVersion5))):]
-	if err := s.Serve(link, nil, nil); err != nil || !bytes.Equal(old.written.Bytes(), append(announcing, results...)) {
-		t.Errorf("the answers differ (%v)", err)
 	}
 }

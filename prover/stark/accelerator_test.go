@@ -17,7 +17,7 @@ type keeper struct {
 	failsAt shard.Kind
 
 	job     *shard.Job
-	part    *shard.Participant
+	part    shard.Participant
 	values  []shard.Result // of the quotient, by shard
 	started map[*shard.Step]bool
 	cold    int // tasks that were not started first
@@ -46,7 +46,7 @@ func (k *keeper) Do(s *shard.Step, at int) (shard.Result, error) {
 	}
 	step := *s
 	if step.Seen.Chunks != nil {
-		step.Seen.Chunks = k.job.Chunks(k.values)
+		step.Seen.Chunks = k.part.Split(k.values)
 	}
 	results, err := k.part.Do(&step, at)
 	if err != nil {

@@ -28,7 +28,7 @@ type coordinator[T field.Element] struct {
 	shared bool // with other devices
 	sole   bool // own does all shards
 	frugal bool // own holds one coset at a time
-	own    *shard.ParticipantOf[T]
+	own    shard.ParticipantOf[T]
 	t      challenger.Transcript
 	begin  func(Stage)
 	force  bool
@@ -236,7 +236,7 @@ func (c *coordinator[T]) commitKey() (err error) {
 		return nil
 	}
 	ct := &cutTree{logMax: j.LogLeaves(id), cut: j.Cut(id), compact: j.Prep.Open != nil, crown: j.Prep.Tree}
-	cache, width := divided.CacheOf(j.Prep), 1<<j.CrownLog()
+	cache, width := j.Prep.Cache, 1<<j.CrownLog()
 	if cache == nil {
 		c.trees[id.Round] = ct
 		return nil

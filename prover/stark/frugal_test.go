@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
@@ -20,9 +20,9 @@ import (
 // proveDesign proves the same witness of a design in every call.
 func proveDesign(t *testing.T, d shapetest.Design, k *stark.Key, o stark.Options) []byte {
 	t.Helper()
-	w := driver.NewWitness(k.Sys, d.Statement(), d.Traces(rand.New(rand.NewPCG(1, 2))), &[32]byte{1})
+	w := engine.NewWitness(k.Sys, d.Statement(), d.Traces(rand.New(rand.NewPCG(1, 2))), &[32]byte{1})
 	o.Plan = shard.DefaultPlan()
-	proof, err := driver.ProveUnchecked(k, w, o)
+	proof, err := engine.ProveUnchecked(k, w, o)
 	if err != nil {
 		t.Fatal(err)
 	}

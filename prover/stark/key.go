@@ -10,8 +10,6 @@ import (
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
-	"rpp-node/prover/shard/divided"
-	"rpp-node/prover/stark/footprint"
 	"rpp-node/prover/system"
 )
 
@@ -38,25 +36,11 @@ func (k *Key) Release() {
 	if k.Prep == nil {
 		return
 	}
-	if cache := divided.CacheOf(k.Prep); cache != nil {
-		cache.Close()
+	if k.Prep.Cache != nil {
+		k.Prep.Cache.Close()
 		return
 	}
 	k.Prep.Tree.Release()
-}
-
-// Footprint predicts the peak of a proof by one participant with that many workers.
-// consume and mapped say whether the traces may be used up (Options.Consume) and whether
-// they lie outside the Go heap, with capacity for their extension unless lookups need them
-// (matrix.GetWithin). The key is counted; what else the process holds is not.
-func (k *Key) Footprint(logHeights []int, workers int, consume, mapped bool) Footprint {
-	return footprint.Proof{Sys: k.Sys, LogHeights: logHeights, Workers: workers}.Whole(consume, mapped)
-}
-
-// FrugalFootprint is Footprint for Options.Frugal with the default plan, and traces outside the Go
-// heap that may be used up. They need no spare capacity.
-func (k *Key) FrugalFootprint(logHeights []int, workers int) Footprint {
-	return footprint.Proof{Sys: k.Sys, LogHeights: logHeights, Workers: workers}.Frugal()
 }
 
 // Witness is what a proof is made from: traces in table order and public values.

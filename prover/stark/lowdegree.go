@@ -8,7 +8,6 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/formats"
-	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
@@ -204,9 +203,6 @@ func (f *folding[T]) interpolate(word []T) []T {
 	return final
 }
 
-// A discarder is a participant that can free a commitment after its queries have been answered.
-type discarder interface{ Discard(system.RoundKind) }
-
 // answerOrder lists the commitments in the order in which they are opened. A frugal proof opens the traces last,
 // because it computes their rows in the memory of the other commitments.
 func (c *coordinator[T]) answerOrder() []int {
@@ -252,7 +248,7 @@ func (c *coordinator[T]) answer(p *codec.FRIProofOf[T], rounds []*foldRound[T], 
 		}
 		p.Inputs[r] = in
 		if c.frugal {
-			hidden.Of(c.own).(discarder).Discard(round.Kind)
+			c.own.Discard(round.Kind)
 		}
 	}
 	for k, r := range rounds {

@@ -7,7 +7,6 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/required"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard"
@@ -20,16 +19,16 @@ type Options struct {
 	Plan         shard.Plan
 	Participants int // in this process; at least one
 	// Accelerator, if set, does the steps of the first participant. Prove does not verify what comes of it.
-	// An invalid proof does not hide, so verify a hiding proof before it leaves the process, as package proving does.
+	// An invalid proof does not hide, so verify a hiding proof before it leaves the process, as package engine does.
 	Accelerator shard.Accelerator
 	// Runner, if set, is asked who runs the job's steps instead. own is the coordinator's participant:
 	// it may be given shards like any other, and is left alone between steps.
-	Runner func(job *shard.Job, own *shard.ParticipantOf[field.E]) shard.RunnerOf[field.E]
+	Runner func(job *shard.Job, own shard.ParticipantOf[field.E]) shard.RunnerOf[field.E]
 	// Own, with Runner, is the coordinator's participant: one of the same key, traces and plan that
 	// may have made shards already. It stays the caller's.
-	Own *shard.ParticipantOf[field.E]
+	Own shard.ParticipantOf[field.E]
 	// Frugal has a single participant hold one coset of every extension at a time, and make
-	// the others again in every stage (Key.FrugalFootprint). It chooses the number of shards.
+	// the others again in every stage. It chooses the number of shards.
 	Frugal bool
 	// Consume gives the traces away: they are extended where they lie, if their buffers
 	// have the capacity (matrix.GetWithin), and put back. The witness must not be used again, even
@@ -54,8 +53,8 @@ type Options struct {
 // ProveOf makes the proof of a witness, for the element type of any extension. A witness that breaks the circuit
 // is an ErrContradiction, before the low-degree test begins. Options.Runner is possible only with field.E.
 func ProveOf[T field.Element](k *Key, w *Witness, o Options) (*codec.ProofOf[T], error) {
-	runner, _ := any(o.Runner).(func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T])
-	own, _ := any(o.Own).(*shard.ParticipantOf[T])
+	runner, _ := any(o.Runner).(func(*shard.Job, shard.ParticipantOf[T]) shard.RunnerOf[T])
+	own, _ := any(o.Own).(shard.ParticipantOf[T])
 	if runner == nil {
 		own = nil
 	}
@@ -65,13 +64,13 @@ func ProveOf[T field.Element](k *Key, w *Witness, o Options) (*codec.ProofOf[T],
 // ConductOf coordinates a proof. It is ProveOf with arguments of any element type in place of Options.Own and
 // Options.Runner. If own is given without a runner, it does all steps, and its plan must be the one that the options lead to.
 func ConductOf[T field.Element](
-	k *Key, w *Witness, o Options, own *shard.ParticipantOf[T], runner func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T],
+	k *Key, w *Witness, o Options, own shard.ParticipantOf[T], runner func(*shard.Job, shard.ParticipantOf[T]) shard.RunnerOf[T],
 ) (*codec.ProofOf[T], error) {
 	return coordinateFor(field.Stride[T]()).(coordinateFunc[T])(k, w, o, own, runner)
 }
 
 type coordinateFunc[T field.Element] func(
-	*Key, *Witness, Options, *shard.ParticipantOf[T], func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T],
+	*Key, *Witness, Options, shard.ParticipantOf[T], func(*shard.Job, shard.ParticipantOf[T]) shard.RunnerOf[T],
 ) (*codec.ProofOf[T], error)
 
 // coordinateFor instantiates coordinate in this package alone, for the element type with this stride.
@@ -86,13 +85,10 @@ func coordinateFor(stride int) any {
 }
 
 func coordinate[T field.Element](
-	k *Key, w *Witness, o Options, own *shard.ParticipantOf[T], runner func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T],
+	k *Key, w *Witness, o Options, own shard.ParticipantOf[T], runner func(*shard.Job, shard.ParticipantOf[T]) shard.RunnerOf[T],
 ) (*codec.ProofOf[T], error) {
 	if o.Device == nil {
 		o.Device = new(device.CPU)
-	}
-	if err := required.NonNil("witness", w); err != nil {
-		return nil, err
 	}
 	var kept []matrix.Matrix // to be put back here
 	if o.Consume {
@@ -103,9 +99,6 @@ func coordinate[T field.Element](
 			t.Put()
 		}
 	}()
-	if err := required.NonZero("proving key", k); err != nil {
-		return nil, err
-	}
 	s := k.Sys
 	if err := o.Plan.Validate(); err != nil {
 		return nil, err
@@ -137,19 +130,19 @@ func coordinate[T field.Element](
 		o.Begin = func(Stage) {}
 	}
 	sole := o.Participants <= 1 && runner == nil
-	alone := sole && o.Accelerator == nil // others need the traces to the end
-	o.Plan.Even = o.Plan.Even && !sole
-	if o.Frugal && alone {
-		o.Plan.LogShards = s.FRI.LogBlowup
+	part := shard.Part{Accelerator: o.Accelerator}
+	if sole {
+		part, o.Plan = shard.SolePart(s, o.Plan, o.Frugal, o.Accelerator)
 	}
+	alone := part.Mode.DoesAllShards()
+	part.Consume = alone && o.Consume // others need the traces to the end
 	job := shard.NewJob(s, k.Prep, k.Programs, heights, w.Publics, o.Plan)
 	job.Periodic, job.Masks, job.Deferred = w.Periodic, w.Masks, w.Deferred
 	job.Progress = o.Progress
 	o.Begin(StagePrepare)
-	parts := []*shard.ParticipantOf[T]{own}
+	parts := []shard.ParticipantOf[T]{own}
 	if own == nil || runner != nil {
-		parts = make([]*shard.ParticipantOf[T], max(1, o.Participants))
-		part := shard.Part{Alone: alone, Consume: alone && o.Consume, Frugal: o.Frugal, Accelerator: o.Accelerator}
+		parts = make([]shard.ParticipantOf[T], max(1, o.Participants))
 		for i := range parts {
 			parts[i] = shard.NewParticipantOf[T](job, w.Traces, o.Device, part)
 			part.Accelerator = nil
@@ -162,7 +155,7 @@ func coordinate[T field.Element](
 	}
 	c := &coordinator[T]{
 		job: job, sys: system.Over[T](s), dev: o.Device, runner: local, own: cmp.Or(own, parts[0]), t: transcript, begin: o.Begin, force: o.Force, stop: o.Stop,
-		trees: map[system.RoundKind]*cutTree{}, shared: runner != nil || o.Accelerator != nil, sole: sole, frugal: o.Frugal && alone,
+		trees: map[system.RoundKind]*cutTree{}, shared: runner != nil || o.Accelerator != nil, sole: sole, frugal: part.Mode == shard.Frugal,
 	}
 	if o.Transcript != nil {
 		c.t = o.Transcript(c.t)

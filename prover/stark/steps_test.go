@@ -34,9 +34,9 @@ func TestStepsRepeatAnywhere(t *testing.T) {
 		if v.key.Sys.FRI.QueryPoWBits > 8 || testing.Short() && v.name != "mixed_p2_d5_odd" && v.name != "range_kk_d4_small" {
 			continue
 		}
-		unruly := func(j *shard.Job, own *shard.Participant) shard.Runner {
-			fresh := func() *shard.Participant { return shard.NewParticipant(j, v.in.Traces, device.NewCPU(1), shard.Part{}) }
-			parts := []*shard.Participant{own, shard.NewParticipant(j, v.in.Traces, struct{ device.Device }{device.NewCPU(1)}, shard.Part{}), fresh()}
+		unruly := func(j *shard.Job, own shard.Participant) shard.Runner {
+			fresh := func() shard.Participant { return shard.NewParticipant(j, v.in.Traces, device.NewCPU(1), shard.Part{}) }
+			parts := []shard.Participant{own, shard.NewParticipant(j, v.in.Traces, struct{ device.Device }{device.NewCPU(1)}, shard.Part{}), fresh()}
 			anywhere := func(s *shard.Step, i int) shard.Result {
 				r, err := parts[rng.IntN(len(parts))].Do(s, i)
 				if err != nil {
@@ -115,7 +115,7 @@ func TestFalseClaimsHaveOneResult(t *testing.T) {
 		}
 	}
 	for log := range 3 {
-		o := stark.Options{Device: dev, Plan: shard.Plan{LogShards: log}, Runner: func(j *shard.Job, own *shard.Participant) shard.Runner {
+		o := stark.Options{Device: dev, Plan: shard.Plan{LogShards: log}, Runner: func(j *shard.Job, own shard.Participant) shard.Runner {
 			if !shard.ExtendsCodeword(j.Rounds, 4, 1) || shard.ExtendsCodeword(j.Rounds, 4, 64) {
 				t.Fatal("both take the same way")
 			}
@@ -142,7 +142,7 @@ func TestFalseProofOfWork(t *testing.T) {
 		}
 		_, err := stark.Prove(v.key, &stark.Witness{Traces: v.in.Traces, Publics: v.in.Publics}, stark.Options{
 			Device: device.NewCPU(1),
-			Runner: func(_ *shard.Job, own *shard.Participant) shard.Runner {
+			Runner: func(_ *shard.Job, own shard.Participant) shard.Runner {
 				return runnerFunc(func(s *shard.Step) ([]shard.Result, error) {
 					if s.Kind == shard.Grind {
 						return []shard.Result{{Nonce: 1}}, nil

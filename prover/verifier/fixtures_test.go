@@ -59,7 +59,7 @@ func openSystem(tb testing.TB, name string) *stark.Key {
 const format08 = "format08/"
 
 // hidingFixture is a hiding proof that Plonky3 made.
-const hidingFixture = "../proving/testdata/upstream/batch-koalabear4-keccak-hiding-salt5"
+const hidingFixture = "../engine/testdata/upstream/batch-koalabear4-keccak-hiding-salt5"
 
 func loadHiding(tb testing.TB) *fixture {
 	tb.Helper()

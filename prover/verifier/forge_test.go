@@ -325,7 +325,7 @@ func TestForgeFS5(t *testing.T) {
 	st := &verifier.Statement{LogHeights: []int{3, 3}, Publics: w.Publics}
 	tape, err := f.weak(st, p)
 	wantCode(t, err, "V051-constraints")
-	sel, _ := system.SelectorsAt(x, 3, challenge(t, tape, "zeta"))
+	sel, _ := system.SelectorsAtOf(field.Over[field.E](x), 3, challenge(t, tape, "zeta"))
 	for i := range 2 {
 		// The terminal stands in the last constraint alone, times the last row's
 		// selector.

@@ -8,27 +8,20 @@ import (
 	"rpp-node/prover/system"
 )
 
-// Inspect is Verify for any extension, and for a caller that needs what a proof leaves out. It returns the index
-// of each query in the tallest committed matrix. It hashes the Merkle trees on the caller's goroutine, with the
-// suites that watch returns for those of the system. They must compute the same digests. watch may be nil.
-func Inspect[T field.Element](s *system.System, st *Statement, p *codec.ProofOf[T], watch func(merkle.Suite) merkle.Suite) ([]int, error) {
-	return inspect(s, st, p, watch, &fri.VerifierOf[T]{})
-}
-
-// InspectProvable is Inspect for all heights that the prover allows, including a table that is shorter than the
-// Merkle cap. Nothing binds the rows of such a table, so its success does not prove the statement.
+// InspectProvable checks a proof for a caller that needs what the proof leaves out. It returns the index of each query in
+// the tallest committed matrix. It hashes the Merkle trees on the caller's goroutine, with the suites that watch returns
+// for those of the system. They must compute the same digests. watch may be nil.
+//
+// It accepts all heights that the prover allows, including a table that is shorter than the Merkle cap. Nothing binds
+// the rows of such a table, so its success does not prove the statement.
 func InspectProvable[T field.Element](s *system.System, st *Statement, p *codec.ProofOf[T], watch func(merkle.Suite) merkle.Suite) ([]int, error) {
-	return inspect(s, st, p, watch, &fri.VerifierOf[T]{AllowBelowCap: true})
-}
-
-func inspect[T field.Element](s *system.System, st *Statement, p *codec.ProofOf[T], watch func(merkle.Suite) merkle.Suite, f *fri.VerifierOf[T]) ([]int, error) {
 	if err := checkArguments(s, st, p); err != nil {
 		return nil, err
 	}
 	if !field.Holds[T](s.Ext) {
 		return nil, field.ErrElementType
 	}
-	v := newVerification(s, st, p, f)
+	v := newVerification(s, st, p, &fri.VerifierOf[T]{AllowBelowCap: true})
 	if watch != nil {
 		v.fri.Suite, v.fri.Folds.Suite = watch(v.fri.Suite), watch(v.fri.Folds.Suite)
 	}

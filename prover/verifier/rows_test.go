@@ -291,7 +291,7 @@ func TestUnreducedWords(t *testing.T) {
 				try(v)
 			case v.Kind() == reflect.Struct:
 				for i := range v.NumField() {
-					if f.format().V08 || !slices.Contains([]string{"OODPoW", "BatchPoW"}, v.Type().Field(i).Name) { // format 0.7 lacks them
+					if f.format().Row.Separators || !slices.Contains([]string{"OODPoW", "BatchPoW"}, v.Type().Field(i).Name) { // format 0.7 lacks them
 						walk(v.Field(i))
 					}
 				}

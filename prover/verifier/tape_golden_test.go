@@ -142,7 +142,7 @@ func TestTapeBindsEveryField(t *testing.T) {
 	for _, name := range []string{"mixed_p2_d4_odd", "mixed_kk_d5_seeded", "fib6_p2_d5_seeded", format08 + "mixed_kk_d4_odd", hidingFixture} {
 		f := loadFixture(t, name)
 		absent := only08
-		if f.format().V08 {
+		if f.format().Row.Separators {
 			absent = only07
 		}
 		tape := record(t, f, f.proof)

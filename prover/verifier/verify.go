@@ -90,7 +90,7 @@ func newVerification[T field.Element](s *system.System, st *Statement, p *codec.
 	protocol := s.Protocol()
 	f.Ext, f.Suite, f.Params, f.Folds = s.Ext, s.Suite(), s.FRI, new(s.Folds())
 	format := formats.Of(protocol.Format)
-	f.V08 = formats.Choose(f, format)
+	f.Row = format
 	f.BatchPoWBits, f.Salt = protocol.BatchPoWBits, protocol.Hiding.Salt
 	t, err := s.Challenger().Start(s.Ext, &st.Start)
 	return &verification[T]{Typed: system.Over[T](s), st: st, p: p, t: t, fri: f, format: format, invalidStart: err}

@@ -8,7 +8,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/split"
 	"rpp-node/scheduler"
 )
 
@@ -189,7 +189,7 @@ func (a *audit) blame(isFaulty func(*participantJournal) bool) scheduler.Audited
 func (t *Term) AuditDone(a RunAudit, reference *internalv1.Journal, err error) {
 	t.runningAudits--
 	// A journal that has reached its maximum length may lack the later steps.
-	if err != nil || len(reference.GetEntries()) >= proving.MaxEntries {
+	if err != nil || len(reference.GetEntries()) >= split.MaxEntries {
 		t.cfg.Log.Warn("the reference prover's journal is incomplete, so no participant is blamed", "target", "plonky3", "job", a.Job.ID, "error", err)
 		return
 	}

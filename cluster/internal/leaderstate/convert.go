@@ -10,7 +10,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	proofsplit "rpp-node/prover/split"
 	"rpp-node/scheduler"
 )
@@ -182,7 +182,7 @@ func schedulerResident(r *internalv1.Resident, job scheduler.JobID, isHelper boo
 		IsCoordinator: !isHelper && hasHadHelpers(group),
 		InvalidProof:  r.Spoiled,
 		Division: scheduler.Division{
-			LogShards:   int(min(group.GetLogShards(), driver.MaxLogShards)),
+			LogShards:   int(min(group.GetLogShards(), engine.MaxLogShards)),
 			Accelerated: group.GetAccelerated(),
 		},
 	}

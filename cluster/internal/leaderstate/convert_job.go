@@ -7,7 +7,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/capability"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/soundness"
 	"rpp-node/scheduler"
 )
@@ -73,7 +73,7 @@ func (t *Term) splitProfileOf(j *fsm.Job) (_ scheduler.SplitProfile, needs uint6
 	security, _ := soundness.ProfileByName(j.Profile) // zero if unknown, which gives one block
 	// Devices divide the low-degree extension by blocks. Unless the circuit records their number, each coset is a block.
 	blocks := cmp.Or(int(circuit.Shards), 1<<security.LogBlowup)
-	return scheduler.AssumedSplitProfile(blocks, uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)), j.Cells), circuit.Needs
+	return scheduler.AssumedSplitProfile(blocks, uint64(engine.ParticipantBytes(int64(j.MemoryBytes), j.Cells)), j.Cells), circuit.Needs
 }
 
 // variantLevel returns the level that a worker needs for one variant of a built-in circuit. A recursive circuit, which

@@ -17,7 +17,6 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/handover"
 	"rpp-node/prover/mask"
@@ -46,7 +45,7 @@ func TestWorkerFitsWhateverProveFits(t *testing.T) {
 	keys := map[string]int{}
 	for _, c := range append(plantest.Cases(t), extremeCases(t)...) {
 		j := newFitJob(t, c)
-		local := c.Plans(driver.AnyKey).Smallest().Footprint.Peak + j.job.WitnessBytes
+		local := c.Plans(engine.AnyKey).Smallest().Footprint.Peak + j.job.WitnessBytes
 		memory := local + workerOverheadBytes
 		state := j.worker(memory)
 		g, err := j.submit(state.OpenSession().Hello.GetHello())
@@ -57,8 +56,8 @@ func TestWorkerFitsWhateverProveFits(t *testing.T) {
 			t.Errorf("%+v, %d threads, %d MiB: %v", c.Copy, c.Workers, memory>>20, err)
 			continue
 		}
-		keys[driver.KeyKind(g.Plan.Key).Name()]++
-		most = max(most, driver.LeastBytes(j.plans, c.Workers)-local)
+		keys[engine.KeyKind(g.Plan.Key).Name()]++
+		most = max(most, engine.LeastBytes(j.plans, c.Workers)-local)
 	}
 	t.Logf("a worker needs at most %d MiB beyond 'prove' and the witness; the keys are %v", most>>20, keys)
 }
@@ -68,8 +67,8 @@ func extremeCases(t *testing.T) []plantest.Case {
 	cases := []plantest.Case{
 		{Copy: shapetest.Copy{LogRows: 18, Width: 4, PrepWidth: 72, LogBlowup: 1}, Workers: 2},
 		{Copy: shapetest.Copy{LogRows: 18, Width: 4, PrepWidth: 60, LogBlowup: 1}, Workers: 2},
-		{Copy: shapetest.Copy{LogRows: 10, Width: 16_000, LogBlowup: 1}, Workers: driver.PlannedWorkers},
-		{Copy: shapetest.Copy{LogRows: 10, Width: 8000, PrepWidth: 8000, LogBlowup: 1}, Workers: driver.PlannedWorkers},
+		{Copy: shapetest.Copy{LogRows: 10, Width: 16_000, LogBlowup: 1}, Workers: engine.PlannedWorkers},
+		{Copy: shapetest.Copy{LogRows: 10, Width: 8000, PrepWidth: 8000, LogBlowup: 1}, Workers: engine.PlannedWorkers},
 		{Copy: shapetest.Copy{LogRows: 20, Width: 4, PrepWidth: 300, LogBlowup: 1}, Workers: 2},
 	}
 	for i := range cases {
@@ -85,7 +84,7 @@ func TestDeviceFollowsEachPlanInExactlyItsMemory(t *testing.T) {
 	for _, c := range []plantest.Case{
 		{Copy: shapetest.Copy{LogRows: 13, Width: 200, PrepWidth: 40, LogBlowup: 4}, Workers: 1},
 		{Copy: shapetest.Copy{LogRows: 14, Width: 70, PrepWidth: 33, LogBlowup: 2, Hides: true}, Workers: 5},
-		{Copy: shapetest.Copy{LogRows: 10, Width: 1500, PrepWidth: 700, LogBlowup: 1}, Workers: driver.PlannedWorkers},
+		{Copy: shapetest.Copy{LogRows: 10, Width: 1500, PrepWidth: 700, LogBlowup: 1}, Workers: engine.PlannedWorkers},
 	} {
 		c.Sys = c.Body(t)
 		for _, p := range newFitJob(t, c).plans {
@@ -116,10 +115,10 @@ func TestOlderWorkerGetsOnlyImpliedPlans(t *testing.T) {
 			h.KnownPlans = nil
 			return j.submit(h)
 		}
-		if g, err := submitTo(driver.Mebibytes(j.job.FrugalBytes) << 20); err != nil || !g.Plan.Implied {
+		if g, err := submitTo(engine.Mebibytes(j.job.FrugalBytes) << 20); err != nil || !g.Plan.Implied {
 			t.Errorf("%+v: with the recorded memory, the plan is %v (%v)", c.Copy, g.GetPlan(), err)
 		}
-		if g, err := submitTo(driver.LeastBytes(j.plans, c.Workers)); err != nil {
+		if g, err := submitTo(engine.LeastBytes(j.plans, c.Workers)); err != nil {
 			refused++
 		} else if !g.Plan.Implied {
 			t.Errorf("%+v: the plan is %v", c.Copy, g.Plan)
@@ -137,7 +136,7 @@ type fitJob struct {
 	statementFile []byte
 	job           registered.Job
 	spec          *spec.Spec
-	plans         []driver.ClusterPlan
+	plans         []engine.ClusterPlan
 }
 
 func newFitJob(t *testing.T, c plantest.Case) *fitJob {
@@ -211,7 +210,7 @@ func (j *fitJob) begin(state *workerstate.State, g *internalv1.Grant, memory int
 		return err
 	}
 	checkMemory := func(need int64) error { return engine.CheckMemory(need, memory) }
-	key, err := registered.Load(definition.EncodeBody(j.Sys), driver.KeyValues{Bytes: values}, part.KeyKind(), cpu, checkMemory, nil)
+	key, err := registered.Load(definition.EncodeBody(j.Sys), engine.KeyValues{Bytes: values}, part.KeyKind(), cpu, checkMemory, nil)
 	if err != nil {
 		return fmt.Errorf("the device refuses the key of %v: %w", g.Plan, err)
 	}

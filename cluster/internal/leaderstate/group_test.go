@@ -7,20 +7,20 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/split"
 	"rpp-node/scheduler"
 )
 
 // split is a rig in which worker a coordinates the job "job", and worker b helps.
-type split struct {
+type splitCase struct {
 	*rig
 	a, b               *Session
 	coordinates, helps *internalv1.Grant
 }
 
-func splitting(t *testing.T) split {
+func splitting(t *testing.T) splitCase {
 	r := newRig(t)
-	s := split{rig: r, a: r.join("a"), b: r.join("b")}
+	s := splitCase{rig: r, a: r.join("a"), b: r.join("b")}
 	c := submission("t", "job")
 	c.Cells = 40e6
 	r.commit(c)
@@ -85,27 +85,27 @@ func TestNobodyIsBlamedWithoutAWholeReference(t *testing.T) {
 	s.hand(s.a, journalReport(s.coordinates, journal("false", true, 0)))
 	a := one(t, take[RunAudit](s.rig))
 	s.AuditDone(a, journal("right", false, 0), io.EOF)
-	s.AuditDone(a, &internalv1.Journal{Entries: slices.Repeat(journal("right", false, 0).Entries, proving.MaxEntries)}, nil)
+	s.AuditDone(a, &internalv1.Journal{Entries: slices.Repeat(journal("right", false, 0).Entries, split.MaxEntries)}, nil)
 	none(t, told[scheduler.Audited](s.rig))
 }
 
 func TestOnlyAnInvalidProofIsAudited(t *testing.T) {
 	invalid := journal("false", true, 0)
-	coordinator := func(s split) { s.hand(s.a, journalReport(s.coordinates, invalid)) }
-	for name, happen := range map[string]func(split){
-		"no journal":       func(s split) { s.hand(s.a, journalReport(s.coordinates, nil)) },
-		"not spoiled":      func(s split) { s.hand(s.a, journalReport(s.coordinates, journal("right", false, 0))) },
-		"a helper says so": func(s split) { s.hand(s.b, journalReport(s.helps, invalid)) },
-		"another build":    func(s split) { s.a.hello.Build = "other"; coordinator(s) },
-		"too many audits":  func(s split) { s.runningAudits = auditsMax; coordinator(s) },
-		"a whole proof":    func(s split) { s.recordJournal(&part{job: fsm.JobID(s.helps.Job), worker: "a"}, invalid) },
-		"the job has ended": func(s split) {
+	coordinator := func(s splitCase) { s.hand(s.a, journalReport(s.coordinates, invalid)) }
+	for name, happen := range map[string]func(splitCase){
+		"no journal":       func(s splitCase) { s.hand(s.a, journalReport(s.coordinates, nil)) },
+		"not spoiled":      func(s splitCase) { s.hand(s.a, journalReport(s.coordinates, journal("right", false, 0))) },
+		"a helper says so": func(s splitCase) { s.hand(s.b, journalReport(s.helps, invalid)) },
+		"another build":    func(s splitCase) { s.a.hello.Build = "other"; coordinator(s) },
+		"too many audits":  func(s splitCase) { s.runningAudits = auditsMax; coordinator(s) },
+		"a whole proof":    func(s splitCase) { s.recordJournal(&part{job: fsm.JobID(s.helps.Job), worker: "a"}, invalid) },
+		"the job has ended": func(s splitCase) {
 			p := s.parts[fenceOf(s.coordinates.Fence)]
 			s.commit(cancellation("job"))
 			s.recordJournal(p, invalid)
 		},
-		"the job is forgotten": func(s split) { s.state = fsm.New("c"); coordinator(s) },
-		"it was audited before": func(s split) {
+		"the job is forgotten": func(s splitCase) { s.state = fsm.New("c"); coordinator(s) },
+		"it was audited before": func(s splitCase) {
 			p := s.parts[fenceOf(s.coordinates.Fence)]
 			coordinator(s)
 			one(t, take[RunAudit](s.rig))

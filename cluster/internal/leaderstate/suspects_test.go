@@ -12,14 +12,14 @@ import (
 )
 
 // failedCheck has a and b split a hiding job under a version of the log, and a report a failed check.
-func failedCheck(t *testing.T, version uint32) (split, *fsm.SubmitJob) {
+func failedCheck(t *testing.T, version uint32) (splitCase, *fsm.SubmitJob) {
 	r := newRig(t)
 	for _, m := range r.state.Members() {
 		r.commit(&fsm.AnnounceVersion{NodeID: m.ID, CommandVersion: version})
 	}
 	r.commit(&fsm.Finalise{Version: version})
 	r.hides = true
-	s, job := split{rig: r, a: r.join("a"), b: r.join("b")}, submission("t", "job")
+	s, job := splitCase{rig: r, a: r.join("a"), b: r.join("b")}, submission("t", "job")
 	job.Cells = 40e6
 	r.commit(job)
 	s.coordinates, s.helps = r.granted(s.a), r.granted(s.b)

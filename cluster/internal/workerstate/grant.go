@@ -7,8 +7,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/jobspec"
-	"rpp-node/prover/driver"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
 )
@@ -70,7 +69,7 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 	// its device declines if no shard fits. With a plan, the device declines if none of the leader's plans fits.
 	deviceDecides := g.Crew != nil || g.Plan != nil
 	if !deviceDecides && d.MemoryBytes > 0 && cost.PeakBytes > d.MemoryBytes {
-		err := proving.MemoryError{Need: cost.PeakBytes, Limit: d.MemoryBytes}
+		err := engine.MemoryError{Need: cost.PeakBytes, Limit: d.MemoryBytes}
 		return nil, fault.CodeNoDevice, err.Error()
 	}
 	var attached *Attachment
@@ -81,7 +80,7 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 			return nil, fault.CodeField, "the grant describes its attached traces wrongly"
 		}
 		if d.MemoryBytes > 0 && attached.Bytes > d.MemoryBytes {
-			err := proving.MemoryError{Need: attached.Bytes, Limit: d.MemoryBytes}
+			err := engine.MemoryError{Need: attached.Bytes, Limit: d.MemoryBytes}
 			return nil, fault.CodeNoDevice, err.Error()
 		}
 	}
@@ -108,14 +107,14 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 // predictCost returns this worker's own prediction of a grant's cost, or the code and reason for declining the grant.
 // PeakBytes counts only the memory that the worker can predict, which may be none. The grant has the leader's
 // prediction too, and newPart takes the larger of the two.
-func (s *State) predictCost(g *internalv1.Grant, sp *spec.Spec, d *Device) (cost proving.Cost, _ fault.Code, reason string) {
+func (s *State) predictCost(g *internalv1.Grant, sp *spec.Spec, d *Device) (cost engine.Cost, _ fault.Code, reason string) {
 	// The cost of a job with a registered (user-defined) circuit follows from that circuit, which has not been fetched
 	// yet. The device declines such a job if it does not fit.
 	if jobspec.KindOf(sp).Key != jobspec.RegisteredKey {
 		var err error
 		cost, err = s.cfg.Cost(sp, d.Threads)
 		if err != nil {
-			return proving.Cost{}, fault.CodeFamily, err.Error()
+			return engine.Cost{}, fault.CodeFamily, err.Error()
 		}
 	}
 	// A plan says how to make the proof (see plan.go). Config.Cost assumes the device's default plan, so for any other
@@ -126,12 +125,12 @@ func (s *State) predictCost(g *internalv1.Grant, sp *spec.Spec, d *Device) (cost
 	group := g.Crew
 	switch {
 	case group == nil: // The proof is not split.
-	case !s.canJoinGroup(group) || group.LogShards > driver.MaxLogShards:
-		return proving.Cost{}, fault.CodeField, "this worker cannot take that position in a proving group"
+	case !s.canJoinGroup(group) || group.LogShards > engine.MaxLogShards:
+		return engine.Cost{}, fault.CodeField, "this worker cannot take that position in a proving group"
 	case group.Open: // Helpers can still join, so only the leader knows this participant's share.
 		cost.PeakBytes = 0
 	default: // The group is fixed. Assume that this participant holds all shards.
-		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells)
+		cost.PeakBytes = engine.ParticipantBytes(cost.PeakBytes, cost.Cells)
 	}
 	return cost, "", ""
 }

@@ -3,7 +3,7 @@ package workerstate
 import (
 	"time"
 
-	"rpp-node/prover/proving"
+	"rpp-node/prover/split"
 )
 
 const (
@@ -37,7 +37,7 @@ const (
 
 	// maxPartSteps bounds the ended steps in a part's timeline, however long the part runs. It allows one step for each
 	// entry in the journal (the list of results) of a split proof, and 64 steps for the stages of the proof.
-	maxPartSteps = proving.MaxEntries + 64
+	maxPartSteps = split.MaxEntries + 64
 	// maxHeartbeatSteps bounds the ended steps in one heartbeat, which must stay small on a slow link.
 	maxHeartbeatSteps = 256
 

@@ -3,7 +3,7 @@ package workerstate
 import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/jobspec"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 )
 
 // A device can make the same proof in several ways, which differ in time and memory. A plan names one of them: a kind
@@ -20,7 +20,7 @@ import (
 
 // knownPlans returns the bit masks of the key kinds and modes that this release supports, for the worker's Hello.
 func knownPlans() *internalv1.Plan {
-	return &internalv1.Plan{Key: uint32(driver.AnyKey), Mode: uint32(driver.AnyMode)}
+	return &internalv1.Plan{Key: uint32(engine.AnyKey), Mode: uint32(engine.AnyMode)}
 }
 
 // isExplicitPlan reports whether a grant has a plan that is not implied.
@@ -32,16 +32,16 @@ func supportsPlan(plan *internalv1.Plan) bool {
 		return true
 	}
 	// The first test refuses unknown bits, and the second refuses a value that names no kind of key.
-	knownKey := plan.Key&^uint32(driver.AnyKey) == 0 && driver.KeyKind(plan.Key).Name() != ""
-	return knownKey && plan.Mode&^uint32(driver.AnyMode) == 0
+	knownKey := plan.Key&^uint32(engine.AnyKey) == 0 && engine.KeyKind(plan.Key).Name() != ""
+	return knownKey && plan.Mode&^uint32(engine.AnyMode) == 0
 }
 
 // KeyKind returns the kind of key that the plan demands, or 0 for the device's default. An implied plan gives 0, so
 // that its grant shares a cached key with grants that have no plan. Only a circuit that a user has registered has a
 // choice of keys, so any other circuit gives 0 too.
-func (p *Part) KeyKind() driver.KeyKind {
+func (p *Part) KeyKind() engine.KeyKind {
 	if !isExplicitPlan(p.plan) || jobspec.KindOf(p.Spec).Key != jobspec.RegisteredKey {
 		return 0
 	}
-	return driver.KeyKind(p.plan.Key)
+	return engine.KeyKind(p.plan.Key)
 }

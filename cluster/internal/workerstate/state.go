@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/spec"
 )
 
@@ -24,7 +24,7 @@ type Config struct {
 	CopiesWholeWitness bool   // its devices cannot free a witness piece by piece while they copy it
 	Devices            []Info
 	// Cost predicts the resources that a job needs on that many threads.
-	Cost func(s *spec.Spec, threads int) (proving.Cost, error)
+	Cost func(s *spec.Spec, threads int) (engine.Cost, error)
 	Log  *slog.Logger
 	Now  func() time.Time
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
 )
@@ -71,8 +71,8 @@ func verify(job fsm.JobID, proof []byte) error {
 	return nil
 }
 
-func cost(*spec.Spec, int) (proving.Cost, error) {
-	return proving.Cost{Cells: cellsCount, PeakBytes: 1 << 20, Bits: 128}, nil
+func cost(*spec.Spec, int) (engine.Cost, error) {
+	return engine.Cost{Cells: cellsCount, PeakBytes: 1 << 20, Bits: 128}, nil
 }
 
 // putKey makes the variant known to the cluster.

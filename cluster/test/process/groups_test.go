@@ -17,20 +17,22 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/circuittest/small"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
+	families "rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
+	"rpp-node/prover/split"
 )
 
 // These tests run groups in this process, so that they can inject faults between participants at any frame, many times a second.
 
 // task is a witness with its keys, and the proof that one participant makes of it.
 type task struct {
-	keys    *proving.Keys
+	keys    *families.Keys
 	spec    *spec.Spec
 	witness []byte
 	file    []byte
@@ -43,8 +45,8 @@ func newTask(t *testing.T, family string, witness []byte, profile soundness.Prof
 			t.Fatal(err)
 		}
 	}
-	k, dev := &task{keys: &proving.Keys{}}, device.NewCPU(runtime.GOMAXPROCS(0))
-	p, err := proving.Prepare(family, witness)
+	k, dev := &task{keys: &families.Keys{}}, device.NewCPU(runtime.GOMAXPROCS(0))
+	p, err := families.Prepare(family, witness)
 	must(err)
 	k.keys.VK, err = derive.Verifying(p.Variant, profile, hash, dev)
 	must(err)
@@ -53,7 +55,7 @@ func newTask(t *testing.T, family string, witness []byte, profile soundness.Prof
 	t.Cleanup(k.keys.Release)
 	k.spec, k.witness, err = p.Spec(k.keys.VK, 0)
 	must(err)
-	made, err := proving.Make(k.keys, k.spec, k.witness, proving.Options{Device: dev, Plan: shard.DefaultPlan()})
+	made, err := families.Make(k.keys, k.spec, k.witness, engine.Options{Device: dev, Plan: shard.DefaultPlan()})
 	must(err)
 	k.file = made.File.Encode()
 	return k
@@ -74,10 +76,10 @@ func (c troubled) Write(b []byte) (int, error) {
 }
 
 // hasty runs so fast that everybody is late now and then.
-func hasty() *proving.Clock {
+func hasty() *split.Clock {
 	const times = 500
 	began := time.Now()
-	return &proving.Clock{
+	return &split.Clock{
 		Now:   func() time.Time { return began.Add(times * time.Since(began)) },
 		After: func(d time.Duration) <-chan time.Time { return time.After(d / times) },
 	}
@@ -96,7 +98,7 @@ const (
 )
 
 // share has the first participant coordinate and the others help. The last one meets the trouble at the given frame.
-func (k *task) share(states []*proving.Seat, o proving.Options, what trouble, frame int32) (*proving.Made, error) {
+func (k *task) share(states []*engine.SplitState, o engine.Options, clock *split.Clock, what trouble, frame int32) (*engine.Made, error) {
 	var ends []net.Conn
 	var helpers sync.WaitGroup
 	over := make(chan struct{})
@@ -105,48 +107,54 @@ func (k *task) share(states []*proving.Seat, o proving.Options, what trouble, fr
 			c.Close()
 		}
 	}
-	coordinatorOptions := o
-	coordinatorOptions.Seat, coordinatorOptions.HelpersHaveWitness = states[0], true
+	optionsOf := func(s *engine.SplitState) engine.Options {
+		own := o
+		own.Group = &engine.Group{State: &engine.StateHolder{Held: s}, Clock: clock}
+		return own
+	}
+	coordinatorOptions := optionsOf(states[0])
 	for i, s := range states[1:] {
 		here, there := net.Pipe()
-		ends, coordinatorOptions.Helpers = append(ends, here), append(coordinatorOptions.Helpers, proving.NewHelper(here))
+		ends = append(ends, here)
+		coordinatorOptions.Group.Helpers = append(coordinatorOptions.Group.Helpers, &split.Peer{Stream: here})
 		c := troubled{there, new(atomic.Int32), map[trouble]func(){helperLost: func() { there.Close() }, helperStalls: func() { <-over }, coordinatorLost: hangUp}[what]}
 		if i == len(states)-2 && c.happen != nil {
 			c.frames.Store(frame)
 		}
 		helpers.Go(func() {
 			defer there.Close()
-			_ = s.Help(c, k.keys, k.spec, k.witness, o) // it may have been left
+			_ = families.Help(c, k.keys, k.spec, k.witness, optionsOf(s)) // it may have been left
 		})
 	}
 	defer helpers.Wait()
 	defer hangUp()
 	defer close(over)
-	return proving.Make(k.keys, k.spec, k.witness, coordinatorOptions)
+	return families.Make(k.keys, k.spec, k.witness, coordinatorOptions)
 }
 
 // play is one seeded run.
 func (k *task) play(t *testing.T, seed uint64, n *shardTally) {
 	rng := rand.New(rand.NewPCG(seed, 1))
-	states, what := make([]*proving.Seat, 1+rng.IntN(4)), trouble(rng.IntN(int(troubles)))
+	states, what := make([]*engine.SplitState, 1+rng.IntN(4)), trouble(rng.IntN(int(troubles)))
 	for i := range states {
-		states[i] = new(proving.Seat)
+		states[i] = new(engine.SplitState)
 		defer states[i].Release()
 	}
-	o := proving.Options{Device: device.NewCPU(1), Plan: shard.Plan{LogShards: 2 + rng.IntN(2), LogCrown: rng.IntN(6), LogGather: rng.IntN(7)}}
+	o := engine.Options{Device: device.NewCPU(1), Plan: shard.Plan{LogShards: 2 + rng.IntN(2), LogCrown: rng.IntN(6), LogGather: rng.IntN(7)}}
+	var clock *split.Clock
 	switch {
 	case len(states) == 1:
 		what = calm
 	case what == falseRow:
-		states[rng.IntN(len(states))].Expanded = func(traces []matrix.Matrix) {
+		states[rng.IntN(len(states))].OnTraces = func(traces []matrix.Matrix) {
 			tallest := slices.MaxFunc(traces, func(a, b matrix.Matrix) int { return a.Height() - b.Height() })
 			tallest.Values[rng.IntN(len(tallest.Values))] ^= 1
 		}
 	case what == helperStalls || what == calm:
-		o.Clock = hasty()
+		clock = hasty()
 	}
 	const stepsOfAProof = 30
-	made, err := k.share(states, o, what, 1+rng.Int32N(stepsOfAProof<<o.Plan.LogShards/int32(len(states))))
+	made, err := k.share(states, o, clock, what, 1+rng.Int32N(stepsOfAProof<<o.Plan.LogShards/int32(len(states))))
 	if what == coordinatorLost && err == nil {
 		var kept int64
 		for _, s := range states[1:] {
@@ -154,7 +162,7 @@ func (k *task) play(t *testing.T, seed uint64, n *shardTally) {
 		}
 		whole := states[0].Made().LeavesHashed + kept // at least: the first coordinator went on to the end
 		states = states[1:]
-		made, err = k.share(states, o, calm, 0)
+		made, err = k.share(states, o, clock, calm, 0)
 		for _, s := range states {
 			whole -= s.Made().LeavesHashed
 		}
@@ -166,11 +174,11 @@ func (k *task) play(t *testing.T, seed uint64, n *shardTally) {
 	defer n.mu.Unlock()
 	n.runs++
 	n.groups[len(states)]++
-	for _, e := range states[0].Journal() {
+	for _, e := range states[0].Journal {
 		n.moves[string(e.Moved)+" "+e.Name]++
 	}
 	switch {
-	case what == falseRow && errors.Is(err, proving.ErrFault):
+	case what == falseRow && errors.Is(err, engine.ErrFault):
 		n.flips++
 	case err != nil:
 		t.Errorf("seed %d: %v", seed, err)

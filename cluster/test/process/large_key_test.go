@@ -12,7 +12,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/goldilocks/definition"
-	"rpp-node/prover/goldilocks/driver"
+	"rpp-node/prover/goldilocks/engine"
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/testenv"
 )
@@ -28,7 +28,7 @@ func TestLargeKeyGate(t *testing.T) {
 	}
 	shape := shapetest.H.WithLogRows(logRows)
 	s := shape.Body(t)
-	if whole := (driver.Dimensions{Sys: s, Statement: shape.Statement(), Workers: 1, Keys: driver.KeyDivided}).Footprint(driver.Mode{}); whole.Peak <= workerBytes {
+	if whole := (engine.Dimensions{Sys: s, Statement: shape.Statement(), Workers: 1, Keys: engine.KeyDivided}).Footprint(engine.Mode{}); whole.Peak <= workerBytes {
 		t.Fatalf("one worker can hold the %d MiB of the whole proof", whole.Peak>>20)
 	}
 	h := newHeavyFleet(t, program(t))

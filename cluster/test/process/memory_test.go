@@ -15,7 +15,7 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/merkle"
@@ -121,12 +121,12 @@ func (c memoryCase) reservation(t *testing.T, circuit, statement []byte) int64 {
 	}
 	plans := opened.ClusterPlans(sp.LogHeights, job.Record())
 	if c.workers == 1 {
-		return driver.LeastBytes(plans, 1)
+		return engine.LeastBytes(plans, 1)
 	}
 	blocks := int64((job.Split.Blocks + c.workers - 1) / c.workers)
 	least := job.Split.SeatBytes + blocks*job.Split.BlockBytes
 	for _, p := range plans {
-		if p.Mode == (driver.Mode{Split: true}) {
+		if p.Mode == (engine.Mode{Split: true}) {
 			least = min(least, p.BytesWith(1)+blocks*p.BlockBytes)
 		}
 	}

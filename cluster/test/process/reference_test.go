@@ -9,9 +9,10 @@ import (
 
 	"rpp-node/cluster/keys"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
+	families "rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 )
@@ -19,8 +20,8 @@ import (
 // reference says what a job's proof must be, from nothing but the library.
 type reference struct {
 	variant string
-	keys    *proving.Keys
-	judge   *proving.Verifier
+	keys    *families.Keys
+	judge   *families.Verifier
 }
 
 var (
@@ -29,8 +30,8 @@ var (
 )
 
 // referenceFor derives the keys of a witness's variant, once.
-func referenceFor(body []byte) (*reference, *proving.Prepared, error) {
-	p, err := proving.Prepare(family, body)
+func referenceFor(body []byte) (*reference, *families.Prepared, error) {
+	p, err := families.Prepare(family, body)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -56,7 +57,7 @@ func referenceFor(body []byte) (*reference, *proving.Prepared, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	r := &reference{variant: p.Variant.Name, keys: &proving.Keys{VK: vk, PK: pk}, judge: proving.NewVerifier(soundness.DefaultFloor)}
+	r := &reference{variant: p.Variant.Name, keys: &families.Keys{VK: vk, PK: pk, Floor: soundness.DefaultFloor}, judge: families.NewVerifier(soundness.DefaultFloor)}
 	references[p.Variant.Name] = r
 	return r, p, nil
 }
@@ -84,7 +85,7 @@ func prove(body []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	made, err := p.Prove(r.keys, 0, proving.Options{Device: device.NewCPU(1), Plan: shard.DefaultPlan(), Floor: soundness.DefaultFloor})
+	made, err := p.Prove(r.keys, 0, engine.Options{Device: device.NewCPU(1), Plan: shard.DefaultPlan()})
 	if err != nil {
 		return nil, err
 	}

@@ -50,8 +50,7 @@ var stopping = []patch{
 			time.Sleep(5 * time.Millisecond)
 		}
 	}
-	engine.DriverGroup(g, sp)
-	expanded := &s.state.Held.(*engine.Participant).Expanded
+	expanded := &engine.SplitStateIn(&s.state).OnTraces
 	if *expanded = nil; t.Role == Helps && os.Remove(notes+"lie") == nil {
 		*expanded = func(traces []matrix.Matrix) {
 			_ = os.WriteFile(notes+"liar", []byte(strconv.Itoa(os.Getppid())), 0o600)

@@ -18,7 +18,6 @@ import (
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/registered"
@@ -78,7 +77,7 @@ func Participate(t *testing.T) {
 
 func (p *participant) load() {
 	var err error
-	p.key, err = decode.JobKey(p.mapFile("body"), driver.KeyValues{Bytes: p.mapFile("values")}, 0, device.NewCPU(1), func(int64) error { return nil }, nil)
+	p.key, err = decode.JobKey(p.mapFile("body"), engine.KeyValues{Bytes: p.mapFile("values")}, 0, device.NewCPU(1), func(int64) error { return nil }, nil)
 	must(p.t, err)
 	p.spec, err = spec.Decode(p.mapFile("spec"))
 	must(p.t, err)
@@ -141,8 +140,10 @@ func (p *participant) prove() Measurement {
 		g.Clock.CPU = since(model.mainTime)
 		must(p.t, p.key.Help(p.links[0], p.spec, witness, o))
 	} else {
-		g.Helpers = p.links
-		g.Listener = new(driver.Listener)
+		for _, link := range p.links {
+			g.Helpers = append(g.Helpers, &split.Peer{Stream: link})
+		}
+		g.Listener = new(split.Listener)
 		made, err := p.key.Make(p.spec, witness, o)
 		must(p.t, err)
 		o.Begin("")

@@ -33,7 +33,7 @@ type dayShape struct {
 }
 
 var (
-	// dayShapes have the figures that driver.SplitOf gives for the manual's shapes A and B.
+	// dayShapes have the figures that engine.SplitOf gives for the manual's shapes A and B.
 	dayShapes = []dayShape{{"a", 16, 5, 27}, {"b", 4, 17, 14}}
 	// recordedShape is the shape with which medianBefore was measured.
 	recordedShape = dayShape{"recorded", 16, 5, 50}

@@ -13,8 +13,8 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
-	"rpp-node/prover/proving"
 	proofspec "rpp-node/prover/spec"
 	"rpp-node/scheduler"
 )
@@ -105,9 +105,9 @@ type deviceFaults struct {
 	mute                             bool    // never ends anything, nor says so
 }
 
-func (w *world) cost(s *proofspec.Spec, _ int) (proving.Cost, error) {
+func (w *world) cost(s *proofspec.Spec, _ int) (engine.Cost, error) {
 	d := w.spec(fsm.JobID(s.ID())).demand
-	return proving.Cost{Cells: d.Cells, PeakBytes: int64(d.MemoryBytes)}, nil
+	return engine.Cost{Cells: d.Cells, PeakBytes: int64(d.MemoryBytes)}, nil
 }
 
 // ending is what a device makes of a part, and how long it takes.

@@ -7,7 +7,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/decode"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/testenv"
@@ -21,7 +21,7 @@ func giantJob(t *testing.T) registered.Job {
 		t.Fatal(err)
 	}
 	job, err := c.Estimate(statement)
-	work := time.Duration(job.Cost.Cells * driver.CellCost)
+	work := time.Duration(job.Cost.Cells * engine.CellCost)
 	if err != nil || work < 100*time.Hour || job.Cost.PeakBytes < 400e9 {
 		t.Fatalf("%v of work and %d bytes: %v", work, job.Cost.PeakBytes, err)
 	}
@@ -47,7 +47,7 @@ func TestGiantProofEndsUnderFaults(t *testing.T) {
 		w.config.LongCircuits = true
 		for _, o := range w.workers {
 			o.slots[0].memory = 192 << 30
-			o.slots[0].rate = 32 * 1e9 / driver.CellCost
+			o.slots[0].rate = 32 * 1e9 / engine.CellCost
 		}
 		giant = w.nextSpec(3, 0, 0).forCircuit(w.swarm.oldCircuits[0]).attached()
 		giant.statement.WitnessBytes = uint64(job.WitnessBytes)

@@ -6,8 +6,7 @@ import (
 
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/jobspec"
-	"rpp-node/prover/driver"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
 	"rpp-node/scheduler"
 	"rpp-node/scheduler/splitmodel"
 )
@@ -63,7 +62,7 @@ func (w *worker) blocked(s *slot, memory uint64) bool {
 func (w *worker) addsGPU(s *slot, sp *spec, chosen []*slot) bool {
 	memory := sp.demand.MemoryBytes
 	if !sp.hasSplitProfile() {
-		memory = uint64(proving.SeatBytes(int64(memory), sp.demand.Cells))
+		memory = uint64(engine.ParticipantBytes(int64(memory), sp.demand.Cells))
 	}
 	if p := w.neighbour(s); w.blocked(s, memory) || p != nil && p.Job == sp.id {
 		return false
@@ -114,7 +113,7 @@ func (s *spec) plans() scheduler.Plans {
 	const frugalSlowdown = 1.3
 	h := jobspec.SchedulerSplitProfile(s.demand.SplitProfile)
 	coordinator := scheduler.DevicePlan{Use: scheduler.AsFrugalCoordinator}
-	for threads := 1; threads <= driver.PlannedWorkers; threads++ {
+	for threads := 1; threads <= engine.PlannedWorkers; threads++ {
 		coordinator.HostBytes = append(coordinator.HostBytes, h.Bytes(0, threads)+s.frugalBlocksBytes())
 	}
 	return scheduler.Plans{

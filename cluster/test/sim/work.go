@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fsm"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/soundness"
 	"rpp-node/scheduler"
 	"rpp-node/scheduler/splitmodel"
@@ -41,7 +41,7 @@ func (s *spec) blocksOn(d *slot) int {
 		return 0
 	case s.hasSplitProfile():
 		return s.maxBlocks(uint64(d.memory))
-	case proving.SeatBytes(int64(s.demand.MemoryBytes), s.demand.Cells) <= d.memory:
+	case engine.ParticipantBytes(int64(s.demand.MemoryBytes), s.demand.Cells) <= d.memory:
 		return s.blocks()
 	}
 	return 0

@@ -18,9 +18,10 @@ import (
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/circuit/pruning"
 	cpudevice "rpp-node/prover/device"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/testenv"
@@ -29,7 +30,7 @@ import (
 // job is a task and the file that a single process makes of it.
 type job struct {
 	task worker.Task
-	keys *proving.Keys
+	keys *family.Keys
 	file []byte
 }
 
@@ -42,7 +43,7 @@ func newJob(variant, profile string, size int, chainID uint64) (*job, error) {
 	if err != nil {
 		return nil, err
 	}
-	in, err := proving.Prepare(pruning.Family, w.AppendBinary(nil))
+	in, err := family.Prepare(pruning.Family, w.AppendBinary(nil))
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +52,7 @@ func newJob(variant, profile string, size int, chainID uint64) (*job, error) {
 		return nil, err
 	}
 	dev := cpudevice.NewCPU(1)
-	k := &proving.Keys{}
+	k := &family.Keys{}
 	if k.VK, err = derive.Verifying(in.Variant, p, merkle.Poseidon2, dev); err != nil {
 		return nil, err
 	}
@@ -72,8 +73,8 @@ func newJob(variant, profile string, size int, chainID uint64) (*job, error) {
 }
 
 // local proves the task in this process.
-func (j *job) local() (*proving.Made, error) {
-	return proving.Make(j.keys, j.task.Spec, j.task.Witness, proving.Options{Device: cpudevice.NewCPU(1), Plan: shard.DefaultPlan()})
+func (j *job) local() (*engine.Made, error) {
+	return family.Make(j.keys, j.task.Spec, j.task.Witness, engine.Options{Device: cpudevice.NewCPU(1), Plan: shard.DefaultPlan()})
 }
 
 var smallJob = sync.OnceValues(func() (*job, error) { return newJob("block-16", "fast", 9, 7) })

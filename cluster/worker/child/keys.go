@@ -14,7 +14,7 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 )
 
 // Each device proves in a child process of the worker. Loading a proving key is slow, so the process caches its keys, and
@@ -274,7 +274,7 @@ func (p *process) requestKey(t *worker.Task, isPreload bool) (device.Message, er
 type valuesID struct {
 	digest [32]byte
 	file   *os.File
-	kind   driver.KeyKind // the kind of key that was built from the values
+	kind   engine.KeyKind // the kind of key that was built from the values
 }
 
 func valuesIDOf(t *worker.Task) valuesID { return valuesID{t.ValuesDigest, t.ValuesFile, t.KeyKind} }

@@ -8,13 +8,12 @@ import (
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/aggregate/aggregatejob"
 	"rpp-node/prover/circuit"
 	proverdevice "rpp-node/prover/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
@@ -31,12 +30,12 @@ func must[T any](v T, err error) T {
 // leafOf proves a sample of a family's default variant on chain 0, and returns its spec and its proof file.
 func leafOf(f *circuit.Family) (*spec.Spec, []byte) {
 	w := must(f.SampleOf(circuit.SampleOptions{Variant: f.Default, Size: must(f.SampleSize(f.Default)), Seed: 1, Chain: new(uint64)}))
-	in, cpu := must(proving.Prepare(f.Name, w.Binary())), proverdevice.NewCPU(2)
-	k := &proving.Keys{VK: must(derive.Verifying(in.Variant, must(soundness.ProfileByName("production")), merkle.Poseidon2, cpu))}
+	in, cpu := must(family.Prepare(f.Name, w.Binary())), proverdevice.NewCPU(2)
+	k := &family.Keys{VK: must(derive.Verifying(in.Variant, must(soundness.ProfileByName("production")), merkle.Poseidon2, cpu))}
 	k.PK = must(derive.Proving(k.VK, in.Variant.Circuit(), 0, cpu))
 	defer k.Release()
 	sp, witness, err := in.Spec(k.VK, 0)
-	return sp, must(proving.Make(k, must(sp, err), witness, proving.Options{Device: cpu, Plan: shard.DefaultPlan()})).File.Encode()
+	return sp, must(family.Make(k, must(sp, err), witness, engine.Options{Device: cpu, Plan: shard.DefaultPlan()})).File.Encode()
 }
 
 // TestNodeMemoryGate proves an aggregate of all families. Each node runs in a process whose memory limit is that
@@ -55,8 +54,8 @@ func TestNodeMemoryGate(t *testing.T) {
 		inputs, files = append(inputs, aggregate.JobInput{Spec: sp}), append(files, file)
 	}
 	set, devices := aggregate.SetOf(0), map[int64]*rig{}
-	prove := func(sp *spec.Spec, witness []byte, plan driver.ProvingPlan) []byte {
-		limit := proving.Mebibytes(plan.Footprint.Peak) << 20
+	prove := func(sp *spec.Spec, witness []byte, plan engine.ProvingPlan) []byte {
+		limit := engine.Mebibytes(plan.Footprint.Peak) << 20
 		if devices[limit] == nil {
 			devices[limit] = open(t, func(o *Options) { o.MemoryBytes, o.Env = limit, append(o.Env, fmt.Sprint(limitVariable, "=", limit)) })
 		}
@@ -79,7 +78,7 @@ func TestNodeMemoryGate(t *testing.T) {
 		for _, place := range j.Children {
 			witness = device.AppendChild(witness, files[place])
 		}
-		plans := must(aggregatejob.Dimensions(j.Spec, 1)).Plans(driver.Mode{})
+		plans := must(aggregate.JobDimensions(j.Spec, 1)).Plans(engine.Mode{})
 		file := prove(j.Spec, witness, plans[0])
 		if !bytes.Equal(prove(j.Spec, witness, plans.Smallest()), file) {
 			t.Errorf("%s has other bytes with the least memory", j.Spec.Variant)

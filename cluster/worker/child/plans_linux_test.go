@@ -10,7 +10,7 @@ import (
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/shapetest"
@@ -21,27 +21,27 @@ import (
 // same proof.
 func TestWideKeyMemoryGate(t *testing.T) {
 	testenv.Gate(t, "gate-memory")
-	run := func(name string, shape shapetest.Copy, threads int, wanted func(driver.ClusterPlan) bool) {
+	run := func(name string, shape shapetest.Copy, threads int, wanted func(engine.ClusterPlan) bool) {
 		t.Run(name, func(t *testing.T) { measurePlans(t, shape, threads, wanted) })
 	}
-	all := func(p driver.ClusterPlan) bool { return !p.Mode.Split || !p.Implied } // TestSplitMemory measures the others.
-	namedWhole := func(p driver.ClusterPlan) bool { return !p.Mode.Split && !p.Implied }
+	all := func(p engine.ClusterPlan) bool { return !p.Mode.Split || !p.Implied } // TestSplitMemory measures the others.
+	namedWhole := func(p engine.ClusterPlan) bool { return !p.Mode.Split && !p.Implied }
 	run("compact", shapetest.Copy{LogRows: 17, Width: 16, PrepWidth: 72, LogBlowup: 3}, 1, all)
 	run("values", shapetest.Copy{LogRows: 18, Width: 4, PrepWidth: 72, LogBlowup: 1}, 1, namedWhole)
-	run("registers", shapetest.Copy{LogRows: 11, Width: 6000, PrepWidth: 3000, LogBlowup: 1}, driver.PlannedWorkers, namedWhole)
+	run("registers", shapetest.Copy{LogRows: 11, Width: 6000, PrepWidth: 3000, LogBlowup: 1}, engine.PlannedWorkers, namedWhole)
 	if testenv.FullSize(t) {
 		run("wide", shapetest.WideKey, 1, all)
 	}
 }
 
-func measurePlans(t *testing.T, shape shapetest.Copy, threads int, wanted func(driver.ClusterPlan) bool) {
+func measurePlans(t *testing.T, shape shapetest.Copy, threads int, wanted func(engine.ClusterPlan) bool) {
 	j := newPlannedJob(t, shape)
 	var first []byte
 	for _, p := range j.plans {
 		if p.Mode.GPU || !wanted(p) {
 			continue
 		}
-		limit := driver.Mebibytes(p.BytesWith(threads)+p.AllBlocksBytes) << 20
+		limit := engine.Mebibytes(p.BytesWith(threads)+p.AllBlocksBytes) << 20
 		proof, peak, err := j.prove(openWithin(t, limit, threads), p)
 		if first == nil {
 			first = proof
@@ -80,8 +80,8 @@ func TestDeviceMakesTheKeyOfItsPlan(t *testing.T) {
 func TestKeyOfAnotherKindIsReplaced(t *testing.T) {
 	j, r := newPlannedJob(t, shapetest.Copy{LogRows: 10, Width: 4, PrepWidth: 64, LogBlowup: 4}), open(t, nil)
 	var first []byte
-	for i, kind := range []driver.KeyKind{driver.KeyCompact, driver.KeyCompact, driver.KeyDivided, driver.KeyDivided, 0, 0} {
-		proof, _, err := j.prove(r, driver.ClusterPlan{Key: kind})
+	for i, kind := range []engine.KeyKind{engine.KeyCompact, engine.KeyCompact, engine.KeyDivided, engine.KeyDivided, 0, 0} {
+		proof, _, err := j.prove(r, engine.ClusterPlan{Key: kind})
 		if first == nil {
 			first = proof
 		}
@@ -93,9 +93,9 @@ func TestKeyOfAnotherKindIsReplaced(t *testing.T) {
 
 func TestFrugalProofEvictsOnlyWhatItNeeds(t *testing.T) {
 	j := newPlannedJob(t, shapetest.Copy{LogRows: 13, Width: 160, PrepWidth: 1, LogBlowup: 4})
-	limit := driver.LeastBytes(j.plans, 1) + 24<<20
+	limit := engine.LeastBytes(j.plans, 1) + 24<<20
 	for _, p := range j.plans {
-		if p.Mode == (driver.Mode{}) && p.BytesWith(1) <= limit {
+		if p.Mode == (engine.Mode{}) && p.BytesWith(1) <= limit {
 			t.Fatal("the proof fits in normal mode")
 		}
 	}
@@ -111,12 +111,12 @@ func TestFrugalProofEvictsOnlyWhatItNeeds(t *testing.T) {
 type plannedJob struct {
 	t     *testing.T
 	task  *worker.Task
-	plans []driver.ClusterPlan
+	plans []engine.ClusterPlan
 }
 
 func newPlannedJob(t *testing.T, shape shapetest.Copy) *plannedJob {
 	s := shape.System(t)
-	driver.NewDividedKey(s, nil).Release() // for the commitment
+	s.PrepCap = engine.CommitSystem(s, nil, func() {})
 	var traces bytes.Buffer
 	must(0, definition.WriteTraces(&traces, []matrix.Matrix{shape.Trace()}))
 	statement := definition.EncodeStatement(shape.Statement())
@@ -136,14 +136,14 @@ func openWithin(t *testing.T, limit int64, threads int) *rig {
 
 // prove returns the proof file and the device's peak memory. The device reports only the peak of the proof, so the peak
 // while it makes the key is sampled.
-func (j *plannedJob) prove(r *rig, p driver.ClusterPlan) (proof []byte, peak int64, err error) {
+func (j *plannedJob) prove(r *rig, p engine.ClusterPlan) (proof []byte, peak int64, err error) {
 	task := groupTaskInFile(j.t, j.task, device.Whole, nil) // as a worker passes a large witness
 	task.Links = nil
 	if !p.Implied {
 		task.KeyKind = p.Key
 	}
 	if p.Mode.Split {
-		task.Role, task.Cut = device.Coordinates|device.AcceptsHelpers, device.Cut{LogShards: driver.MaxLogShards, Shares: []uint8{1 << driver.MaxLogShards}}
+		task.Role, task.Cut = device.Coordinates|device.AcceptsHelpers, device.Cut{LogShards: engine.MaxLogShards, Shares: []uint8{1 << engine.MaxLogShards}}
 	}
 	ended := make(chan *worker.Result)
 	go func() {

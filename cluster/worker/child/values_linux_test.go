@@ -8,7 +8,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/shapetest"
 )
 
@@ -16,7 +16,7 @@ import (
 func TestValuesOfACompactKeyAreDownloadedOnDemand(t *testing.T) {
 	task, r := newPlannedJob(t, shapetest.Copy{LogRows: 10, Width: 4, PrepWidth: 64, LogBlowup: 4}).task, open(t, nil)
 	values := task.Values
-	task.KeyKind, task.Values = driver.KeyCompact, nil
+	task.KeyKind, task.Values = engine.KeyCompact, nil
 	runWithHalf := func(ctx context.Context, then func() error) error {
 		interrupted := *task
 		interrupted.DownloadValues = func(to io.Writer) error {

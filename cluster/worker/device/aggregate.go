@@ -11,10 +11,7 @@ import (
 	"rpp-node/cluster/internal/wire"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/aggregate/aggregatejob"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
 
@@ -49,7 +46,7 @@ func decodeChildren(witness []byte, n int) ([][]byte, error) {
 	}
 	r.End()
 	if r.Err() != nil {
-		return nil, fmt.Errorf("%w: it does not consist of the proofs of %d children", proving.ErrDigest, n)
+		return nil, fmt.Errorf("%w: it does not consist of the proofs of %d children", engine.ErrDigest, n)
 	}
 	return children, nil
 }
@@ -65,7 +62,7 @@ func (s *server) loadProgram(l *Load) error {
 		// Record the peak of the normal mode, so that other keys are evicted before a node falls back to frugal mode,
 		// which is slower but needs less memory.
 		loaded.peakBytes = peakBytes
-		plans := aggregatejob.ProgramDimensions(set, l.Variant, s.cpu.Workers()).Plans(driver.Mode{})
+		plans := set.ProgramDimensions(l.Variant, s.cpu.Workers()).Plans(engine.Mode{})
 		return s.reserveKeyMemory(plans.Choose(s.o.MemoryLimit).Footprint.Peak)
 	})
 	if err != nil {
@@ -78,7 +75,7 @@ func (s *server) loadProgram(l *Load) error {
 // programKey is the prover of the nodes of one program.
 type programKey struct{ *aggregate.Key }
 
-var errNodeSplit = fmt.Errorf("%w: a node of an aggregate cannot be split", proving.ErrSpec)
+var errNodeSplit = fmt.Errorf("%w: a node of an aggregate cannot be split", engine.ErrSpec)
 
 func (k programKey) Make(sp *spec.Spec, witness []byte, o engine.Options) (proof, error) {
 	if o.Group != nil {
@@ -88,7 +85,7 @@ func (k programKey) Make(sp *spec.Spec, witness []byte, o engine.Options) (proof
 	if err != nil {
 		return proof{}, err
 	}
-	file, err := aggregatejob.Make(k.Key, sp, children, o)
+	file, err := k.Key.Make(sp, children, o)
 	return proof{file, k.Cells()}, err
 }
 
@@ -103,7 +100,7 @@ func (programKey) PeakBytes([]byte, int) int64 { return 0 }
 // copy. It counts no cells, because an import says nothing about the device's speed.
 func importProof(sp *spec.Spec, witness []byte) (proof, error) {
 	if d := blake3.Sum256(witness); d != sp.Witness {
-		return proof{}, fmt.Errorf("%w: %x, want %x", proving.ErrDigest, d, sp.Witness)
+		return proof{}, fmt.Errorf("%w: %x, want %x", engine.ErrDigest, d, sp.Witness)
 	}
 	return proof{file: bytes.Clone(witness)}, nil
 }

@@ -10,13 +10,12 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/aggregate/aggregatejob"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
@@ -34,15 +33,15 @@ func must[T any](v T, err error) T {
 func productionLeaf(t *testing.T) (*spec.Spec, []byte) {
 	t.Helper()
 	w := must(must(circuit.ByName("pruning")).SampleOf(circuit.SampleOptions{Variant: "block-16", Size: 4, Seed: 1}))
-	in, cpu := must(proving.Prepare("pruning", w.Binary())), device.NewCPU(2)
-	k := &proving.Keys{VK: must(derive.Verifying(in.Variant, must(soundness.ProfileByName("production")), merkle.Poseidon2, cpu))}
+	in, cpu := must(family.Prepare("pruning", w.Binary())), device.NewCPU(2)
+	k := &family.Keys{VK: must(derive.Verifying(in.Variant, must(soundness.ProfileByName("production")), merkle.Poseidon2, cpu))}
 	k.PK = must(derive.Proving(k.VK, in.Variant.Circuit(), 3, cpu))
 	defer k.Release()
 	sp, witness, err := in.Spec(k.VK, 3)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return sp, must(proving.Make(k, sp, witness, proving.Options{Device: cpu, Plan: shard.DefaultPlan()})).File.Encode()
+	return sp, must(family.Make(k, sp, witness, engine.Options{Device: cpu, Plan: shard.DefaultPlan()})).File.Encode()
 }
 
 func loadOf(sp *spec.Spec) *Load {
@@ -58,14 +57,14 @@ func TestNodeIsProvedWithinTheMemoryLimit(t *testing.T) {
 	lift, seal := plan.Jobs[0].Spec, plan.Jobs[1].Spec
 	task := func(witness []byte) *Task { return &Task{ID: 1, Spec: lift.Encode(), Witness: witness} }
 	cost := must(set.Cost(lift, 1))
-	p := serveCancelling(t, Options{MemoryLimit: proving.Mebibytes(cost.PeakBytes) << 20})
+	p := serveCancelling(t, Options{MemoryLimit: engine.Mebibytes(cost.PeakBytes) << 20})
 
 	wantFailure(t, p.ask(t, task(AppendChild(nil, file))), Unavailable, fault.CodeKeyMissing, "no such key")
 	p.hold(t, small(t).load(3))
 	if held := p.hold(t, loadOf(lift)); !slices.Equal(held, []KeyID{KeyIDOf(lift)}) {
 		t.Errorf("the device holds %x, but only the lift fits", held)
 	}
-	least := proving.Mebibytes(must(aggregatejob.Dimensions(seal, 1)).Plans(driver.Mode{}).Smallest().Footprint.Peak)
+	least := engine.Mebibytes(must(aggregate.JobDimensions(seal, 1)).Plans(engine.Mode{}).Smallest().Footprint.Peak)
 	tooSmall := serve(t, Options{MemoryLimit: (least - 1) << 20})
 	wantFailure(t, tooSmall.ask(t, loadOf(seal)), Declined, fault.CodeNoDevice, fmt.Sprintf("needs %d MiB, but the limit is", least))
 	foreign := loadOf(lift)

@@ -9,7 +9,7 @@ import (
 
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
@@ -78,7 +78,7 @@ func (s *server) measure(sample string) (Usage, error) {
 	if err != nil {
 		return Usage{}, err
 	}
-	p, err := family.Prepare(nil, name, w.Binary(), nil)
+	p, err := family.Prepare(name, w.Binary())
 	if err != nil {
 		return Usage{}, err
 	}
@@ -99,10 +99,6 @@ func (s *server) measure(sample string) (Usage, error) {
 	}
 	defer k.Release()
 	k.PK.Programs.Compile()
-	order, err := family.NewOrder(k, p, 0)
-	if err != nil {
-		return Usage{}, err
-	}
 	var usage Usage
 	var logHeights []int
 	// The first sample of a process is proved twice, because the first run only warms the process up.
@@ -111,7 +107,7 @@ func (s *server) measure(sample string) (Usage, error) {
 		m := newMeter(s.o.Now)
 		o := s.engineOptions(func(stage stark.Stage) { m.beginStage(stage) })
 		// Unlike a job's time, this time does not include reading the witness.
-		made, err := order.Make(o)
+		made, err := p.Prove(k, 0, o)
 		usage = m.end()
 		if err != nil {
 			return usage, err
@@ -125,7 +121,7 @@ func (s *server) measure(sample string) (Usage, error) {
 	// cost which includes grinding, rather than a number of trace cells.
 	withGrinding := *k.PK.Sys
 	withGrinding.FRI.QueryPoWBits = bits
-	s.fastestSample = faster(s.fastestSample, Usage{Wall: usage.Wall, Cells: driver.Cells(&withGrinding, logHeights)})
+	s.fastestSample = faster(s.fastestSample, Usage{Wall: usage.Wall, Cells: engine.Cells(&withGrinding, logHeights)})
 	return usage, err
 }
 

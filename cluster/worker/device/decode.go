@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/internal/wire"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
@@ -115,7 +115,7 @@ func (r *reader) load(k Kind) *Load {
 func (r *reader) loadCircuit(k Kind, payloadBytes int) *LoadCircuit {
 	load := &LoadCircuit{ValuesInFile: k == KindMapped || k == KindPlannedMapped}
 	if k == KindPlannedCircuit || k == KindPlannedMapped {
-		load.KeyKind = driver.KeyKind(r.u8())
+		load.KeyKind = engine.KeyKind(r.u8())
 		r.require(load.KeyKind.Name() != "")
 	}
 	load.Fingerprint = [32]byte(r.take(32))

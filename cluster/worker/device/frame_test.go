@@ -19,8 +19,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/handover"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
 
@@ -111,10 +111,10 @@ func TestFailureCarriesItsViolation(t *testing.T) {
 	long := strings.Repeat("n", definition.MaxNameBytes)
 	for cause, want := range map[error]*rppv1.Violation{
 		&air.ConstraintError{Table: "t", Row: 3, Constraint: 2}: {Table: "t", Row: 3, Constraint: 2},
-		&proving.BusError{Bus: long, Table: long, Row: 4}:       {Table: long, Row: 4, Unbalanced: true, Bus: long},
-		proving.ErrTooFewChunks:                                 nil,
+		&engine.BusError{Bus: long, Table: long, Row: 4}:        {Table: long, Row: 4, Unbalanced: true, Bus: long},
+		engine.ErrTooFewChunks:                                  nil,
 	} {
-		m, err := Read(bytes.NewReader(frame(t, failureMessage(1, Usage{}, &proving.InvalidWitness{Err: cause}))))
+		m, err := Read(bytes.NewReader(frame(t, failureMessage(1, Usage{}, &engine.InvalidWitness{Err: cause}))))
 		if err != nil || !proto.Equal(m.(*Failed).Err().Violation, want) {
 			t.Errorf("%+v, %v, want %v", m, err, want)
 		}

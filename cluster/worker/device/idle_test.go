@@ -12,7 +12,6 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/memory"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
@@ -94,7 +93,7 @@ func TestIdleCPUKeepsOnlySmallBuffersAndWipesThem(t *testing.T) {
 // invalidProofKey is a key whose proofs the GPU gets wrong.
 type invalidProofKey struct{ staining }
 
-func (invalidProofKey) Make(*spec.Spec, registered.Witness, engine.Options) (*proving.Made, error) {
+func (invalidProofKey) Make(*spec.Spec, registered.Witness, engine.Options) (*engine.Made, error) {
 	return nil, shard.ErrWrong
 }
 
@@ -123,7 +122,7 @@ const stainedWords = 1 << 19
 
 func (k staining) Hides() bool { return k.hides }
 
-func (staining) Make(*spec.Spec, registered.Witness, engine.Options) (*proving.Made, error) {
+func (staining) Make(*spec.Spec, registered.Witness, engine.Options) (*engine.Made, error) {
 	buffer := memory.Get(stainedWords)
 	buffer[0] = 7
 	memory.Put(buffer)

@@ -11,11 +11,11 @@ import (
 
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/memory"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
 
@@ -125,7 +125,7 @@ func (s *server) loadCircuit(l *LoadCircuit) error {
 		k.buffer, l.Values, err = copyOffHeap(l.Values)
 	}
 	if err == nil {
-		k.JobKey, err = s.buildCircuitKey(l, driver.KeyValues{Bytes: l.Values})
+		k.JobKey, err = s.buildCircuitKey(l, engine.KeyValues{Bytes: l.Values})
 	}
 	if err != nil {
 		k.releaseValues()
@@ -153,7 +153,7 @@ func copyOffHeap(values []byte) (buffer []uint32, copied []byte, err error) {
 	return buffer, copied, nil
 }
 
-func (s *server) buildCircuitKey(l *LoadCircuit, values driver.KeyValues) (custom.JobKey, error) {
+func (s *server) buildCircuitKey(l *LoadCircuit, values engine.KeyValues) (custom.JobKey, error) {
 	if d := blake3.Sum256(l.Body); d != l.Fingerprint {
 		return nil, fmt.Errorf("%w: got circuit %x, but requested %x", errNoKey, d, l.Fingerprint)
 	}
@@ -172,7 +172,7 @@ func (s *server) recordKeyProgress(done, begun float64) {
 // reserveKeyMemory frees memory before the device computes a key. It returns an error if needBytes exceeds the memory
 // limit, or if the request has been cancelled.
 func (s *server) reserveKeyMemory(needBytes int64) error {
-	err := cmp.Or(s.checkCancelled(), proving.CheckMemory(needBytes, s.o.MemoryLimit))
+	err := cmp.Or(s.checkCancelled(), engine.CheckMemory(needBytes, s.o.MemoryLimit))
 	if err == nil && s.o.MemoryLimit > 0 {
 		s.freeMemory(needBytes, 0 /* inUse */)
 		debug.FreeOSMemory() // An evicted key may lie in the Go heap.
@@ -211,7 +211,7 @@ func (s *server) freeMemory(needBytes int64, inUse int) {
 //
 // If the mode is frugal (slower, but smaller) and its peak is below the limit, the other keys may keep 3/4 of the
 // difference. With a limit of 1000 MiB and a peak of 600 MiB, they keep up to 300 MiB. Otherwise they are evicted.
-func (s *server) freeMemoryForMode(m driver.Mode, peakBytes int64) {
+func (s *server) freeMemoryForMode(m engine.Mode, peakBytes int64) {
 	needBytes := s.o.MemoryLimit
 	if headroom := needBytes - peakBytes; m.Frugal && headroom > 0 {
 		// A quarter stays free, because the keys that remain let the Go heap accumulate more garbage.
@@ -347,7 +347,7 @@ func (s *server) decodeKey(l *Load) (loadedKey, error) {
 		fingerprint: l.Fingerprint,
 		chainID:     l.ChainID,
 		bytes:       keyProgramBytes + keyExpansionFactor*int64(len(l.Blob)),
-		prover:      familyKeys{&proving.Keys{VK: vk, PK: pk}},
+		prover:      familyKeys{&family.Keys{VK: vk, PK: pk}},
 	}
 	if s.o.MemoryLimit > 0 {
 		cost, err := s.predictor.Cost(&spec.Spec{Family: vk.Family, Variant: vk.Variant, Profile: vk.Profile.Name, Hash: vk.Hash.String()}, s.cpu.Workers())

@@ -6,7 +6,7 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
@@ -35,7 +35,7 @@ const (
 	// maxRecoveredBytes bounds the data of a Recovered, in which a device gives a part of a witness back. It is large
 	// to keep such answers few, because each must wait for CPU time beside the running proof.
 	maxRecoveredBytes = 4 << 20
-	// maxJournalBytes is enough for a journal (a record of a proof's steps) with proving.MaxEntries entries.
+	// maxJournalBytes is enough for a journal (a record of a proof's steps) with split.MaxEntries entries.
 	maxJournalBytes = 1 << 20
 )
 
@@ -43,7 +43,7 @@ const (
 // stream must be able to hold the proof's quotient, whose size is at most quotientBytes. The result is at least 1 GiB,
 // because an older leader does not state the size, but splits no proof with a larger quotient.
 func MaxUnreadBytes(quotientBytes int64) int64 {
-	bytes := min(max(quotientBytes, 1<<30), driver.MaxWireBytes)
+	bytes := min(max(quotientBytes, 1<<30), engine.MaxWireBytes)
 	return bytes + bytes/16 // The sixteenth is a margin.
 }
 

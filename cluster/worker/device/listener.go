@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/prover/driver"
+	"rpp-node/prover/split"
 )
 
 // A device's process handles one request of its worker at a time, and a proof can keep it busy for minutes. Two things
@@ -18,17 +18,17 @@ import (
 // openListener returns the listener through which a coordinator's prover learns of new helpers. Each helper takes this
 // path, whose middle step is the forwarder goroutine:
 //
-//	Join message from the worker -> l.joins -> driver.Joiner with a stream to the helper -> listener.Joins
+//	Join message from the worker -> l.joins -> split.Joiner with a stream to the helper -> listener.Joins
 //
 // If the proof admits no more helpers, the forwarder closes the helper's stream instead. In the other direction, the
 // prover's callbacks count the results and record for which helper it waits, and the heartbeat reports both.
 //
 // proveInGroup calls openListener for a task that accepts helpers, and must call closeListener when the task has ended.
-func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeListener func()) {
-	joiners := make(chan driver.Joiner)
+func (s *server) openListener(l *taskLinks) (listener *split.Listener, closeListener func()) {
+	joiners := make(chan split.Joiner)
 	joinsClosed := make(chan struct{}) // closed when the proof admits no more helpers
 	taskEnded := make(chan struct{})
-	listener = &driver.Listener{
+	listener = &split.Listener{
 		Joins:    joiners,
 		OnResult: func() { s.stepCount.Add(1) },
 		OnClose:  sync.OnceFunc(func() { close(joinsClosed) }),
@@ -41,7 +41,7 @@ func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeLis
 			case <-taskEnded:
 				return
 			case j := <-l.joins:
-				joiner := driver.Joiner{Rank: int(j.Rank), Stream: &linkStream{server: s, taskID: j.ID, link: j.Rank, in: j.in}}
+				joiner := split.Joiner{Rank: int(j.Rank), Stream: &linkStream{server: s, taskID: j.ID, link: j.Rank, in: j.in}}
 				for _, shards := range j.Shares { // the number of shards that each rank should own after the join
 					joiner.Shares = append(joiner.Shares, int(shards))
 				}

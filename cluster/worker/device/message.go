@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 )
 
 // Each device proves in a process of its own. This file defines the messages that the worker exchanges with that process
@@ -100,10 +100,10 @@ type LoadCircuit struct {
 	Fingerprint  [32]byte
 	Body, Values []byte
 	// ValuesInFile says that a file, which SendFile has passed before, replaces Values. It is a pipe if the device reads
-	// the values straight into the key (driver.KeyTraits.Streamed), and otherwise a memory file.
+	// the values straight into the key (engine.KeyTraits.Streamed), and otherwise a memory file.
 	ValuesInFile bool
 	// KeyKind says how the key stores its data (ordinary, compact and so on), or is 0 for the circuit's default.
-	KeyKind driver.KeyKind
+	KeyKind engine.KeyKind
 }
 
 // Task asks for a proof. The device reports its stages with Stage messages, and answers with Proved or Failed. A task

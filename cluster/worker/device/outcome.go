@@ -9,8 +9,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/air"
-	"rpp-node/prover/driver"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
 )
@@ -60,8 +59,8 @@ var errNoKey = errors.New("device: no such key")
 // an unknown error counts as Crashed. id is the task's ID, or 0 for another request.
 func failureMessage(id uint64, u Usage, err error) *Failed {
 	f := &Failed{ID: id, Outcome: Crashed, Usage: u, Code: string(fault.CodeInternal), Reason: err.Error()}
-	var witness *proving.InvalidWitness
-	var memory *proving.MemoryError
+	var witness *engine.InvalidWitness
+	var memory *engine.MemoryError
 	switch {
 	case errors.Is(err, shard.ErrWrong): // A check on the CPU contradicts a result of the GPU.
 		f.Outcome, f.Code = Unavailable, string(fault.CodeWrongResult)
@@ -72,13 +71,13 @@ func failureMessage(id uint64, u Usage, err error) *Failed {
 	case errors.As(err, &witness):
 		f.Outcome, f.Code = InvalidWitness, string(fault.CodeInvalidWitness)
 		f.Violation, _ = proto.Marshal(violationOf(err)) // This cannot fail: a circuit's names are valid UTF-8.
-	case errors.As(err, &memory), errors.Is(err, driver.ErrTooFew): // The device, or its group, lacks memory.
+	case errors.As(err, &memory), errors.Is(err, engine.ErrTooFew): // The device, or its group, lacks memory.
 		f.Outcome, f.Code = Declined, string(fault.CodeNoDevice)
-	case errors.Is(err, proving.ErrSpec), errors.Is(err, spec.ErrSpec):
+	case errors.Is(err, engine.ErrSpec), errors.Is(err, spec.ErrSpec):
 		f.Outcome, f.Code = Declined, string(fault.CodeField)
-	case errors.Is(err, proving.ErrDigest):
+	case errors.Is(err, engine.ErrDigest):
 		f.Outcome, f.Code = Unavailable, string(fault.CodeCorrupt)
-	case errors.Is(err, proving.ErrKey), errors.Is(err, errNoKey):
+	case errors.Is(err, engine.ErrKey), errors.Is(err, errNoKey):
 		f.Outcome, f.Code = Unavailable, string(fault.CodeKeyMissing)
 	}
 	return f
@@ -90,7 +89,7 @@ func violationOf(err error) *rppv1.Violation {
 	if e, ok := errors.AsType[*air.ConstraintError](err); ok {
 		return &rppv1.Violation{Table: e.Table, Row: uint32(e.Row), Constraint: uint32(e.Constraint)}
 	}
-	if e, ok := errors.AsType[*proving.BusError](err); ok {
+	if e, ok := errors.AsType[*engine.BusError](err); ok {
 		return &rppv1.Violation{Table: e.Table, Row: uint32(e.Row), Unbalanced: true, Bus: e.Bus}
 	}
 	return nil

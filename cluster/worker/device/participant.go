@@ -12,9 +12,9 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/memory"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
+	"rpp-node/prover/split"
 )
 
 // This file runs a group task: the device's work as the coordinator or as a helper of a proof that is split among
@@ -91,7 +91,7 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 	//	on a helper       coordinator, relay
 	queues := links.initial
 	s.stateSpecID = sp.ID()
-	g := &engine.Group{State: &s.state, Clock: &proving.Clock{Now: s.o.Now, After: time.After}}
+	g := &engine.Group{State: &s.state, Clock: &split.Clock{Now: s.o.Now, After: time.After}}
 	o.Group = g
 	// t.Cut says into how many shards the rows are divided, and how many of them each participant gets.
 	o.Plan.LogShards = int(t.Cut.LogShards)
@@ -105,7 +105,7 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 	}
 	if t.Cut.Relayed {
 		last := len(queues) - 1
-		g.Relay = &linkStream{server: s, taskID: t.ID, link: uint8(last), in: queues[last]}
+		g.Relay = &split.Peer{Stream: &linkStream{server: s, taskID: t.ID, link: uint8(last), in: queues[last]}}
 		queues = queues[:last]
 	}
 	// A resumed proof already has work in its state, which the journal reports separately.
@@ -121,7 +121,7 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 		}
 	} else {
 		for i, q := range queues {
-			g.Helpers = append(g.Helpers, &linkStream{server: s, taskID: t.ID, link: uint8(i), in: q})
+			g.Helpers = append(g.Helpers, &split.Peer{Stream: &linkStream{server: s, taskID: t.ID, link: uint8(i), in: q}})
 		}
 		if t.Role&AcceptsHelpers != 0 {
 			var closeListener func()
@@ -133,7 +133,7 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 		}
 		result, err = k.Make(sp, t.Witness, o)
 	}
-	journal := s.buildJournal(priorWork, errors.Is(err, proving.ErrFault))
+	journal := s.buildJournal(priorWork, errors.Is(err, engine.ErrFault))
 	// The journal of a coordinator that began alone and used no helper would say no more than the task's stages.
 	beganAlone := t.Role == Coordinates|AcceptsHelpers && len(queues) == 0
 	if !beganAlone || usedHelperResult(journal) {

@@ -76,29 +76,11 @@ func (k circuitKey) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byt
 type familyKeys struct{ *family.Keys }
 
 func (k familyKeys) Make(sp *spec.Spec, witness []byte, o engine.Options) (proof, error) {
-	order, err := k.order(sp, witness, o)
-	if err != nil {
-		return proof{}, err
-	}
-	return encodeProof(order.Make(o))
+	return encodeProof(family.Make(k.Keys, sp, witness, o))
 }
 
 func (k familyKeys) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o engine.Options) error {
-	order, err := k.order(sp, witness, o)
-	if err != nil {
-		return err
-	}
-	return order.Help(stream, o)
-}
-
-// order combines the keys, the spec and the witness into a family.Order, which is a job that is ready to be proved.
-func (k familyKeys) order(sp *spec.Spec, witness []byte, o engine.Options) (*family.Order, error) {
-	order, err := family.OrderOf(k.Keys, sp, witness, o.Device)
-	if err != nil {
-		return nil, err
-	}
-	order.Group = engine.DriverGroup(o.Group, sp)
-	return order, nil
+	return family.Help(stream, k.Keys, sp, witness, o)
 }
 
 // PeakBytes returns 0, because addKey already leaves enough memory for the variant's largest proof whenever a key is

@@ -15,9 +15,8 @@ import (
 
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/family"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/stark"
@@ -148,10 +147,10 @@ type server struct {
 	cpu            *device.CPU
 	gpu            *timedGPU   // nil for none
 	keys           []loadedKey // most recently used last
-	predictor      proving.Predictor
+	predictor      family.Predictor
 	warmedUp       bool  // the process has proved a calibration sample
 	calibrationErr error // the GPU computed a sample wrongly; every task fails with this error, to inform the leader
-	// fastestSample is the time of the fastest sample, and its work as driver.Cells counts it.
+	// fastestSample is the time of the fastest sample, and its work as engine.Cells counts it.
 	fastestSample Usage
 
 	state       engine.StateHolder // the participant state
@@ -351,7 +350,7 @@ func (s *server) planMemory(t *Task, key prover, o *engine.Options) (workerKeeps
 }
 
 // CircuitThreads is the number of threads for which registered.Prepare predicts the memory of a job.
-const CircuitThreads = driver.PlannedWorkers
+const CircuitThreads = engine.PlannedWorkers
 
 // circuitCPU returns the CPU device for registered (user-defined) circuits, which has at most CircuitThreads threads.
 // With more threads, a job could need more memory than the leader planned.

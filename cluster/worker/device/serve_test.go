@@ -13,9 +13,10 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/circuit/pruning"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
@@ -26,7 +27,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // job is a small job for which a device and this process make the same file.
 type job struct {
-	keys    *proving.Keys
+	keys    *family.Keys
 	blob    []byte
 	spec    *spec.Spec
 	witness []byte
@@ -42,7 +43,7 @@ var smallJob = sync.OnceValues(func() (*job, error) {
 	if err != nil {
 		return nil, err
 	}
-	in, err := proving.Prepare(pruning.Family, w.AppendBinary(nil))
+	in, err := family.Prepare(pruning.Family, w.AppendBinary(nil))
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +52,7 @@ var smallJob = sync.OnceValues(func() (*job, error) {
 		return nil, err
 	}
 	cpu := device.NewCPU(1)
-	j := &job{keys: &proving.Keys{}}
+	j := &job{keys: &family.Keys{}}
 	if j.keys.VK, err = derive.Verifying(in.Variant, p, merkle.Poseidon2, cpu); err != nil {
 		return nil, err
 	}
@@ -62,7 +63,7 @@ var smallJob = sync.OnceValues(func() (*job, error) {
 	if j.spec, j.witness, err = in.Spec(j.keys.VK, 3); err != nil {
 		return nil, err
 	}
-	result, err := proving.Make(j.keys, j.spec, j.witness, proving.Options{Device: cpu, Plan: shard.DefaultPlan()})
+	result, err := family.Make(j.keys, j.spec, j.witness, engine.Options{Device: cpu, Plan: shard.DefaultPlan()})
 	if err != nil {
 		return nil, err
 	}
@@ -214,7 +215,7 @@ func TestServeFailures(t *testing.T) {
 func TestServeKeepsKeys(t *testing.T) {
 	j := small(t)
 	size := keyProgramBytes + keyExpansionFactor*int64(len(j.blob))
-	costs := proving.Predictor{}
+	costs := family.Predictor{}
 	cost, err := costs.Cost(j.spec, 1)
 	if err != nil {
 		t.Fatal(err)

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
@@ -28,7 +27,7 @@ func TestManyThreadsNeedNoMoreMemoryThanPredicted(t *testing.T) {
 	if _, err := s.runProver(task, nil, nil, s.engineOptions(nil)); err != nil {
 		t.Fatal(err)
 	}
-	k, err := registered.Load(load.Body, driver.KeyValues{Bytes: load.Values}, 0, device.NewCPU(1), func(int64) error { return nil }, nil)
+	k, err := registered.Load(load.Body, engine.KeyValues{Bytes: load.Values}, 0, device.NewCPU(1), func(int64) error { return nil }, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"io"
 
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 )
 
 // loadStreamed computes the key of a registered (user-defined) circuit whose preprocessed values come through a pipe,
@@ -21,7 +21,7 @@ func (s *server) loadStreamed(l *LoadCircuit) error {
 	defer pipe.Close()
 	s.dropKey(KeyID{Fingerprint: l.Fingerprint}) // The new key replaces any earlier key of the circuit.
 	stream := &valuesStream{server: s, pipe: pipe}
-	jobKey, err := s.buildCircuitKey(l, driver.KeyValues{Stream: stream})
+	jobKey, err := s.buildCircuitKey(l, engine.KeyValues{Stream: stream})
 	if stream.err != nil { // An interrupted download is not the fault of the circuit.
 		err = fmt.Errorf("%w: the preprocessed values have not arrived: %w", errNoKey, stream.err)
 	}

@@ -12,7 +12,7 @@ import (
 
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/shapetest"
@@ -91,7 +91,7 @@ func (r *roll) must(err error) {
 func (r *roll) writeWideKey(name string, width int) (memoryBytes int64) {
 	shape := shapetest.Copy{LogRows: 15, Width: width, PrepWidth: 128, LogBlowup: 4}
 	s, statement := shape.System(r.t), definition.EncodeStatement(shape.Statement())
-	driver.NewDividedKey(s, nil).Release() // for the commitment
+	s.PrepCap = engine.CommitSystem(s, nil, func() {})
 	var traces bytes.Buffer
 	stem := filepath.Join(r.dir, name)
 	job, err := registered.Estimate(s, statement)

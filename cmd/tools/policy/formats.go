@@ -7,14 +7,14 @@ import (
 )
 
 // checkProofFormats requires that code reads the properties of a proof format instead of comparing the format. Code may
-// select a format by its constant. It may assign the promised field V08, or pass that field to the table.
+// select a format by its constant.
 func (t *tree) checkProofFormats() (found []violation) {
 	for _, s := range t.source {
 		if s.test || s.dir == formatTable {
 			continue
 		}
 		ast.PreorderStack(s.syntax, nil, func(n ast.Node, stack []ast.Node) bool {
-			if comparesFormat(n, stack) || readsV08(n, stack) {
+			if comparesFormat(n, stack) {
 				found = append(found, violation{s.path, s.fset.Position(n.Pos()).Line, "proof formats",
 					"this code tells proof formats apart: read a property from " + formatTable + " instead"})
 			}
@@ -45,20 +45,6 @@ func comparesFormat(n ast.Node, stack []ast.Node) bool {
 		}
 	}
 	return false
-}
-
-// readsV08 reports whether a node reads the field V08 for anything but formats.Chosen.
-func readsV08(n ast.Node, stack []ast.Node) bool {
-	if !selects(n, "V08") {
-		return false
-	}
-	switch parent := stack[len(stack)-1].(type) {
-	case *ast.AssignStmt:
-		return n.Pos() > parent.TokPos
-	case *ast.CallExpr:
-		return !selects(parent.Fun, "Chosen")
-	}
-	return true
 }
 
 func selects(n ast.Node, name string) bool {

@@ -92,7 +92,6 @@ func TestPlanted(t *testing.T) {
 		{"a format is compared with a number", "proof formats", "prover/fri/x.go", "package fri\n\nvar b = p.Format == 0\n", ""},
 		{"a format is a case", "proof formats", "prover/fri/x.go", "package fri\n\nfunc g() {\n\tswitch f {\n\tcase Format07:\n\t}\n}\n", ""},
 		{"a format is a key", "proof formats", "prover/fri/x.go", "package fri\n\nvar m = M{Format07: Format08}\n", ""},
-		{"V08 is read", "proof formats", "prover/fri/x.go", "package fri\n\nfunc g() { a.V08 = b.V08 }\n", ""},
 		{"a function has a replaced word", "names", "prover/fri/x.go", "package fri\n\nfunc makeRoomFor() {}\n", ""},
 		{"a field has a replaced word", "names", "prover/fri/x.go", "package fri\n\ntype g struct{ GPUCards int }\n", ""},
 		{"a variable has a replaced word", "names", "prover/fri/x.go", "package fri\n\nfunc g() { crew := m.Crew }\n", ""},

@@ -36,8 +36,8 @@ var proverLayers = []struct{ name, folders string }{
 	{"arithmetic and hashes", "field matrix ntt keccak bytehash poseidon2 merkle device mask"},
 	{"protocol", "air lookup challenger codec fri system verifier capability"},
 	{"files", "definition format06 spec container interop"},
-	{"making a proof", "shard stark split driver gpusize gpuremedy engine"},
-	{"built-in circuits", "testenv chain circuit key bundle family proving aggregate"},
+	{"making a proof", "shard stark split engine gpusize gpuremedy"},
+	{"built-in circuits", "testenv chain circuit key bundle family aggregate"},
 	{"users' circuits", "lint registered custom goldilocks decode"},
 	{"entry points", "p3 proof gpu shapetest"},
 }
@@ -46,7 +46,7 @@ var proverLayers = []struct{ name, folders string }{
 // program that proves its own circuit does not link the built-in families.
 var (
 	userRoots      = []string{"prover/engine", "prover/decode", "prover/p3"}
-	builtInFolders = []string{"prover/chain", "prover/circuit", "prover/family", "prover/proving"}
+	builtInFolders = []string{"prover/chain", "prover/circuit", "prover/family"}
 )
 
 // formatTable is the only package that may tell the proof formats apart. formatConstant matches their names.
@@ -274,10 +274,7 @@ var frozenNames = map[string][]string{
 	"cluster/identity":              {"ShardConduct"},
 	"cluster/node/internal/devices": {"Conduct"},
 	"prover/definition":             {"NoRoom"},
-	"prover/driver":                 {"SeatBytes"},
-	"prover/proving":                {"Seat", "SeatBytes"},
-	"prover/proving/options":        {"Seat", "seat.go"},
-	"prover/shard":                  {"Conductor"},
+	"prover/engine":                 {"SeatBytes"},
 	"prover/split":                  {"Conducted"},
 	"prover/stark":                  {"ConductOf"},
 	"prover/system":                 {"LogRoom"},

@@ -20,7 +20,7 @@ var promises = map[string][]string{
 		"cluster/test/bubble/planted_test.go",
 	},
 	"A client gets the proof of its own witness":              {"cluster/caller.TestClientAcceptsOnlyTheJobOfItsRequest"},
-	"A superseded circuit version is never accepted silently": {"prover/proof.TestMinVersion", "prover/proving.TestFormerVersionsAreNotProved", "cmd/rpp-node.TestCompatSupersededProofs", "cmd/rpp-node.TestScripts"},
+	"A superseded circuit version is never accepted silently": {"prover/proof.TestMinVersion", "prover/family.TestFormerVersionsAreNotProved", "cmd/rpp-node.TestCompatSupersededProofs", "cmd/rpp-node.TestScripts"},
 	"Proofs are deterministic": {
 		"make demo",
 		"cluster/local",
@@ -206,14 +206,14 @@ var promises = map[string][]string{
 		"cluster/internal/workerstate.TestOnlyItsCoordinatorFindsAHelperPart",
 	},
 	"A faulty participant in a hiding proof": {
-		"prover/driver.TestHelperConfirmsEveryStreamOfTheCrown",
-		"prover/driver.TestCrownIsConfirmedInEveryKindOfGroup",
+		"prover/engine.TestHelperConfirmsEveryStreamOfTheCrown",
+		"prover/engine.TestCrownIsConfirmedInEveryKindOfGroup",
 		"scheduler.TestJobFailsIfOnlySuspectsCouldProveIt",
 		"cluster/internal/leaderstate.TestSuspectsOutlastAnElectionAndARevival",
 	},
 	"A participant that leaves a hiding proof": {
-		"prover/driver.TestHidingProofChecksAParticipantThatHasLeft",
-		"prover/driver.TestOnlyTheSubtreeOfALostGPUIsBuiltAgain",
+		"prover/engine.TestHidingProofChecksAParticipantThatHasLeft",
+		"prover/engine.TestOnlyTheSubtreeOfALostGPUIsBuiltAgain",
 	},
 	"The holder of a pool token": {"cluster/node.TestPoolOfWorkers", "cluster/fsm.TestPool"},
 	"The holder of a gossip key": {"cluster/gossip.TestEvilMember"},

@@ -6,11 +6,6 @@ import (
 	"rpp-node/prover/matrix"
 )
 
-// ForRanges cuts [0, n) into at most workers ranges of nearly equal length and runs body
-// on each, one goroutine a range; it returns when all have. Below two workers it runs on
-// the caller's goroutine.
-func ForRanges(n, workers int, body func(from, to int)) { parallel.On(workers)(n, body) }
-
 // Loop calls body over disjoint ranges that cover [0, n), possibly at the same time. The method For of a
 // device is a Loop.
 type Loop = func(n int, body func(from, to int))

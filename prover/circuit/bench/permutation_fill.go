@@ -22,12 +22,6 @@ func (p *Permutation) Fill(m matrix.Matrix, at int) {
 	}
 }
 
-// FillFrom is Fill for permutations of inputs that lie elsewhere, at a stride. They stand at
-// the beginning of the rows.
-func (p *Permutation) FillFrom(m matrix.Matrix, inputs []field.Elem, stride int) {
-	p.fillAt(m, 0, inputs, stride)
-}
-
 // fillAt is FillFrom for permutations that begin at the given column.
 func (p *Permutation) fillAt(m matrix.Matrix, at int, inputs []field.Elem, stride int) {
 	f := p.newFiller()

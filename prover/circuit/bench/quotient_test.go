@@ -104,14 +104,14 @@ func TestConstraintsMeetUpstreamsQuotients(t *testing.T) {
 		}
 		vanishing := x.SubBase(x.Exp2(zeta, v.LogN), x.Base.One())
 		shift := x.SubBase(zeta, x.Base.RootInv(v.LogN))
-		p := &air.Point{
+		p := &air.PointOf[field.E]{
 			Main: extElems(t, x, opened.Local), MainNext: extElems(t, x, opened.Next),
 			Publics: elems(t, x.Base, v.PublicValues),
 			First:   x.Mul(vanishing, x.Inv(x.SubBase(zeta, x.Base.One()))),
 			Last:    x.Mul(vanishing, x.Inv(shift)),
 			Trans:   shift,
 		}
-		values := table.EvalPoint(x, p)
+		values := air.EvalPointOf(&table, field.Over[field.E](x), p)
 		var folded field.E
 		for _, id := range table.Constraints {
 			folded = x.Add(x.Mul(folded, alpha), values[id])

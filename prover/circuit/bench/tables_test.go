@@ -43,7 +43,7 @@ func TestTablesAreUpstreams(t *testing.T) {
 			rng := rand.New(rand.NewPCG(1, uint64(want.Width)))
 			for range 3 {
 				p := randomPoint(field.KoalaBear4, rng, &want)
-				gv, wv := got.EvalPoint(field.KoalaBear4, p), want.EvalPoint(field.KoalaBear4, p)
+				gv, wv := air.EvalPointOf(&got, field.Over[field.E](field.KoalaBear4), p), air.EvalPointOf(&want, field.Over[field.E](field.KoalaBear4), p)
 				for k := range want.Constraints {
 					if gv[got.Constraints[k]] != wv[want.Constraints[k]] {
 						t.Fatalf("constraint %d has another value than upstream's", k)
@@ -60,7 +60,7 @@ func TestTablesAreUpstreams(t *testing.T) {
 	}
 }
 
-func randomPoint(x *field.Ext, rng *rand.Rand, t *air.Table) *air.Point {
+func randomPoint(x *field.Ext, rng *rand.Rand, t *air.Table) *air.PointOf[field.E] {
 	elem := func() field.Elem { return x.Base.FromUint(rng.Uint64()) }
 	ext := func() (e field.E) {
 		for i := range x.D {
@@ -68,7 +68,7 @@ func randomPoint(x *field.Ext, rng *rand.Rand, t *air.Table) *air.Point {
 		}
 		return e
 	}
-	p := &air.Point{First: ext(), Last: ext(), Trans: ext()}
+	p := &air.PointOf[field.E]{First: ext(), Last: ext(), Trans: ext()}
 	for range t.Width {
 		p.Main, p.MainNext = append(p.Main, ext()), append(p.MainNext, ext())
 	}

@@ -15,11 +15,12 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/container"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
@@ -52,7 +53,7 @@ func finish(tb testing.TB, f *trial) *finished {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	in, err := proving.Prepare(f.Name, w)
+	in, err := family.Prepare(f.Name, w)
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -60,7 +61,7 @@ func finish(tb testing.TB, f *trial) *finished {
 	if p.vk, err = derive.Verifying(in.Variant, withoutWork, merkle.Poseidon2, cpu); err != nil {
 		tb.Fatal(err)
 	}
-	keys := proving.Keys{VK: p.vk}
+	keys := family.Keys{VK: p.vk}
 	if keys.PK, err = derive.Proving(p.vk, in.Variant.Circuit(), chain, cpu); err != nil {
 		tb.Fatal(err)
 	}
@@ -69,7 +70,7 @@ func finish(tb testing.TB, f *trial) *finished {
 	if p.spec, w, err = in.Spec(p.vk, chain); err != nil {
 		tb.Fatal(err)
 	}
-	m, err := proving.Make(&keys, p.spec, w, proving.Options{Device: cpu, Plan: shard.DefaultPlan()})
+	m, err := family.Make(&keys, p.spec, w, engine.Options{Device: cpu, Plan: shard.DefaultPlan()})
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -258,11 +259,11 @@ func (p *finished) shapes(tb testing.TB) []attack {
 }
 
 // judge counts what becomes of an attack, and shows it if show is set.
-func (y *tally) judge(t *testing.T, v *proving.Verifier, family string, a attack, show bool) {
+func (y *tally) judge(t *testing.T, v *family.Verifier, family string, a attack, show bool) {
 	t.Helper()
 	y.tried++
 	err := v.Judge(a.vk, a.spec, a.file)
-	var r *proving.Rejection
+	var r *engine.Rejection
 	switch {
 	case err == nil:
 		y.accepted++
@@ -283,7 +284,7 @@ const flips = 20_000
 // manipulate tries every attack on the finished proofs of all families.
 func manipulate(t *testing.T, scale int, show bool) *tally {
 	y := &tally{}
-	v := proving.NewVerifierOf(0, withoutWork, fewer)
+	v := family.NewVerifier(0, withoutWork, fewer)
 	families := circuit.Families()
 	var all []*finished
 	eachFamily(t, func(t *testing.T, f *trial) { all = append(all, finish(t, f)) })
@@ -312,7 +313,7 @@ func manipulate(t *testing.T, scale int, show bool) *tally {
 }
 
 // mutants changes single bytes of the proof, and as many times its lists and numbers.
-func (y *tally) mutants(t *testing.T, v *proving.Verifier, p *finished, rng *rand.Rand, n int) {
+func (y *tally) mutants(t *testing.T, v *family.Verifier, p *finished, rng *rand.Rand, n int) {
 	for range n {
 		y.judge(t, v, p.family.Name, p.reproof("a changed byte", func(b []byte) []byte {
 			b[rng.IntN(len(b))] ^= byte(1 + rng.IntN(255))

@@ -4,9 +4,10 @@ import (
 	"testing"
 
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/testenv"
@@ -35,13 +36,13 @@ func (j job) sample(tb testing.TB) circuit.Witness {
 	return must(f.SampleOf(circuit.SampleOptions{Variant: j.variant, Size: j.size, Seed: 1, Chain: &id}))(tb)
 }
 
-func (j job) prepare(tb testing.TB) (*proving.Prepared, *proving.Keys) {
-	p := must(proving.Prepare(j.family, j.sample(tb).Binary()))(tb)
+func (j job) prepare(tb testing.TB) (*family.Prepared, *family.Keys) {
+	p := must(family.Prepare(j.family, j.sample(tb).Binary()))(tb)
 	vk := must(derive.Verifying(p.Variant, must(soundness.ProfileByName(j.profile))(tb), merkle.Poseidon2, cpu))(tb)
-	return p, &proving.Keys{VK: vk, PK: must(derive.Proving(vk, p.Variant.Circuit(), chain, cpu))(tb)}
+	return p, &family.Keys{VK: vk, PK: must(derive.Proving(vk, p.Variant.Circuit(), chain, cpu))(tb)}
 }
 
-var onCPU = proving.Options{Device: cpu, Plan: shard.DefaultPlan()}
+var onCPU = engine.Options{Device: cpu, Plan: shard.DefaultPlan()}
 
 // A proof stays within its size, and is accepted for the statement of its witness and for no other statement.
 func TestProve(t *testing.T) {
@@ -68,14 +69,14 @@ func TestProve(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			file := must(proving.Make(keys, s, w, onCPU))(t).File
+			file := must(family.Make(keys, s, w, onCPU))(t).File
 			if n := len(file.Encode()); n > c.maxKiB<<10 {
 				t.Errorf("%d bytes, want at most %d KiB", n, c.maxKiB)
 			}
-			if err := proving.NewVerifier(0).Judge(keys.VK, s, file.Encode()); err != nil {
+			if err := family.NewVerifier(0).Judge(keys.VK, s, file.Encode()); err != nil {
 				t.Error(err)
 			}
-			v := must(proving.Begin(keys.VK, chain, file.LogHeights, 0))(t)
+			v := must(family.Begin(keys.VK, chain, file.LogHeights, 0))(t)
 			if err := v.Verify(file.Publics, file.Proof); err != nil {
 				t.Error(err)
 			}
@@ -128,7 +129,7 @@ func (j job) benchmark(b *testing.B) {
 		b.ReportMetric(float64(len(file.Proof)), "proof-B")
 	})
 	b.Run("verify", func(b *testing.B) {
-		v := must(proving.Begin(keys.VK, chain, file.LogHeights, 0))(b)
+		v := must(family.Begin(keys.VK, chain, file.LogHeights, 0))(b)
 		for b.Loop() {
 			if err := v.Verify(file.Publics, file.Proof); err != nil {
 				b.Fatal(err)

@@ -9,7 +9,6 @@ import (
 	"rpp-node/prover/chain/validator"
 	"rpp-node/prover/chain/vrf"
 	"rpp-node/prover/circuit/gadget"
-	"rpp-node/prover/internal/required"
 )
 
 // Witness is what a prover must know: the set, what was voted for, and who did.
@@ -40,9 +39,6 @@ func bad(format string, a ...any) error {
 
 // Check reports why w is no witness of v, or nil. A witness that passes can be proven.
 func (w *Witness) Check(v Variant) error {
-	if err := required.NonNil("witness", w); err != nil {
-		return err
-	}
 	if w.Variant != v.Name {
 		return bad("variant: the witness is for %q, but the circuit is %q; choose the circuit that the witness names", w.Variant, v.Name)
 	}

@@ -23,9 +23,6 @@ const DigestBytes = native.DigestBytes
 // Digest is an output of Hash or Node, or an identifier that is one.
 type Digest = native.Digest
 
-// ErrDigest is wrapped by every error about an encoded digest.
-var ErrDigest = native.ErrDigest
-
 // DecodeDigest reads the encoding of a digest from exactly DigestBytes bytes.
 func DecodeDigest(b []byte) (Digest, error) { return native.DecodeDigest(b) }
 
@@ -83,20 +80,17 @@ var (
 	EmptyLeaf       = native.EmptyLeaf       // nothing
 	Header          = native.Header          // height 4, parent's header digest 8, transaction root 8
 
-	Address         = native.Address         // the first key 8
-	AccountLeaf     = native.AccountLeaf     // address 8, next address 8, balance 8, nonce 4, next leaf 1, tier 1, key 8
-	TransactionID   = native.TransactionID   // what the sender signs; prover/chain/account has the order
-	ValidatorSet    = native.ValidatorSet    // records of 32: address 8, key 8, VRF root 8, power 4, zeros
-	Vote            = native.Vote            // what a validator signs; prover/chain/validator has the order
-	Anchor          = native.Anchor          // header digest 8, chain 4, time 3; prover/chain/header has the order
-	TimetokeLeaf    = native.TimetokeLeaf    // address 8, time 3, balance 1
-	SignatureStep   = native.SignatureStep   // a step of a chain; prover/chain/signature has the form
-	SignatureLeaf   = native.SignatureLeaf   // the ends of a leaf's chains, 8 each
-	SignatureSecret = native.SignatureSecret // what a signer derives from its seed; in no circuit
-	VRFCommitment   = native.VRFCommitment   // secret 8
-	VRFInput        = native.VRFInput        // epoch randomness 8, slot 1, round 1
-	VRFOutput       = native.VRFOutput       // secret 8, input 8
-	VRFSecret       = native.VRFSecret       // what a validator derives from its seed; in no circuit
+	Address       = native.Address       // the first key 8
+	AccountLeaf   = native.AccountLeaf   // address 8, next address 8, balance 8, nonce 4, next leaf 1, tier 1, key 8
+	TransactionID = native.TransactionID // what the sender signs; prover/chain/account has the order
+	ValidatorSet  = native.ValidatorSet  // records of 32: address 8, key 8, VRF root 8, power 4, zeros
+	Vote          = native.Vote          // what a validator signs; prover/chain/validator has the order
+	Anchor        = native.Anchor        // header digest 8, chain 4, time 3; prover/chain/header has the order
+	TimetokeLeaf  = native.TimetokeLeaf  // address 8, time 3, balance 1
+	SignatureLeaf = native.SignatureLeaf // the ends of a leaf's chains, 8 each
+	VRFCommitment = native.VRFCommitment // secret 8
+	VRFInput      = native.VRFInput      // epoch randomness 8, slot 1, round 1
+	VRFOutput     = native.VRFOutput     // secret 8, input 8
 )
 
 // HeaderLen is the number of elements of a header.

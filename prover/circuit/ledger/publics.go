@@ -61,10 +61,6 @@ func encode(fields []PublicField, p *Publics) []field.Elem {
 	return out
 }
 
-// Lists gives p in the form in which prover and verifier take public values: one list
-// for each table.
-func (f *Family) Lists(p *Publics) [][]field.Elem { return f.Variants[0].Lists(p) }
-
 // Lists is the family's Lists for the version of v.
 func (v Variant) Lists(p *Publics) [][]field.Elem {
 	lists := make([][]field.Elem, v.size().Tables())

@@ -12,11 +12,6 @@ import (
 // The functions of this file compute natively what the circuit proves. They share the
 // hash functions with it and nothing else: no table, no trace.
 
-// TransactionLeaf is the leaf of a transaction.
-func TransactionLeaf(id gadget.Digest) gadget.Digest {
-	return gadget.Hash(gadget.TransactionLeaf, id[:])
-}
-
 // TransactionRoot is the root of a tree of the given depth whose first leaves are those
 // of ids, in order, and whose others are empty. There must be at most 2^depth ids.
 func TransactionRoot(ids []gadget.Digest, depth int) gadget.Digest {

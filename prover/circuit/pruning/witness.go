@@ -1,13 +1,11 @@
 package pruning
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math"
 
 	"rpp-node/prover/circuit/gadget"
-	"rpp-node/prover/internal/required"
 )
 
 // Witness is what a prover must know: the blocks before pruning, and what was removed.
@@ -40,9 +38,6 @@ func bad(format string, a ...any) error {
 // every choice of transactions and of what to remove is a true statement about some
 // header.
 func (w *Witness) Check(v Variant) error {
-	if err := cmp.Or(required.NonZero("variant", &v), required.NonNil("witness", w)); err != nil {
-		return err
-	}
 	if w.Variant != v.Name {
 		return bad("variant: the witness is for %q, but the circuit is %q; choose the circuit that the witness names", w.Variant, v.Name)
 	}

@@ -11,7 +11,6 @@ import (
 	"rpp-node/prover/chain/validator"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/uptime/internal/tables"
-	"rpp-node/prover/internal/required"
 )
 
 // Witness is what a prover must know: the chain at one time, and windows of heartbeats.
@@ -65,9 +64,6 @@ type verdict struct {
 
 // judge applies the chain's rules to w, one window after another.
 func (w *Witness) judge(v Variant) (*verdict, error) {
-	if err := required.NonNil("witness", w); err != nil {
-		return nil, err
-	}
 	switch n := len(w.Windows); {
 	case w.Variant != v.Name:
 		return nil, bad("variant: the witness is for %q, but the circuit is %q; choose the circuit that the witness names", w.Variant, v.Name)

@@ -8,7 +8,6 @@ import (
 
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/internal/authoring"
-	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/internal/intern"
 )
 
@@ -17,7 +16,6 @@ import (
 // the circuit's author (a column out of range, arithmetic on expressions of two builders)
 // panics: circuits are built at start-up, from code. p3.Compile finds further mistakes.
 type Builder struct {
-	withNotes //lint:ignore U1000 Package hidden calls its method.
 	f         *field.Field
 	table     Table
 	index     intern.Index[Node] // of table.Nodes
@@ -31,8 +29,8 @@ type Builder struct {
 	recording bool // whether the notes get every call, which the built-in circuits do not pay for
 }
 
-// withNotes gives package p3 the builder's *authoring.Notes.
-type withNotes = hidden.Value
+// NotesOf returns what a builder has recorded about its author's calls. Package p3 puts that into its errors.
+func NotesOf(b *Builder) *authoring.Notes { return &b.notes }
 
 // Expr is a node of a builder's graph.
 type Expr struct {
@@ -53,7 +51,6 @@ func newBuilder(f *field.Field, name string, width, publics int, recording bool)
 		recording: recording,
 	}
 	b.notes = authoring.Notes{Created: b.site(), Periodic: map[int]authoring.Periodic{}, AllowedLeaves: map[authoring.AllowedLeaf]bool{}}
-	hidden.Set(b, &b.notes)
 	return b
 }
 

@@ -17,19 +17,14 @@ type Format struct {
 	Hash merkle.Kind
 	// Uni selects the layout of uni-stark, which has one table and no lookups.
 	Uni bool
-	// V08 selects the layout of Plonky3 0.8, which has three more proof-of-work witnesses and
-	// does not send the arities of the folds.
-	V08 bool
+	// Row has the properties of the proof format. Nil stands for the first format.
+	Row *formats.Row
 	// Hiding selects the layout of hiding FRI. Salted and FoldSalted say whether the openings of
 	// the trees over the traces, and of FRI's own trees, have salts.
 	Hiding, Salted, FoldSalted bool
-
-	formatChoice
 }
 
-type formatChoice = formats.Choice
-
-func (c Format) properties() *formats.Row { return formats.Chosen(c.formatChoice, c.V08) }
+func (c Format) properties() *formats.Row { return formats.OrFirst(c.Row) }
 
 // EncodeOf appends the proof's encoding to b.
 func EncodeOf[T field.Element](c Format, b []byte, p *ProofOf[T]) []byte {

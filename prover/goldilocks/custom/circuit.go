@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/goldilocks/air"
 	"rpp-node/prover/goldilocks/capability"
 	"rpp-node/prover/goldilocks/definition"
-	"rpp-node/prover/goldilocks/driver"
+	"rpp-node/prover/goldilocks/engine"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/key"
 	"rpp-node/prover/goldilocks/registered"
@@ -80,7 +80,7 @@ func (c circuit) CommitValues(cpu *CPU, memoryLimit int64) error {
 	return registered.CommitValues(c.s, ownCPU(cpu), memoryLimit)
 }
 
-func (c circuit) ClusterPlans(logHeights []int, r registered.Record) []driver.ClusterPlan {
+func (c circuit) ClusterPlans(logHeights []int, r registered.Record) []engine.ClusterPlan {
 	return registered.Plans(c.s, logHeights, r)
 }
 

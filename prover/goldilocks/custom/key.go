@@ -3,7 +3,6 @@
 package custom
 
 import (
-	"rpp-node/prover/goldilocks/driver"
 	"rpp-node/prover/goldilocks/engine"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/merkle"
@@ -12,11 +11,11 @@ import (
 // localKey implements Key.
 type localKey struct{ *engine.Key }
 
-func (c circuit) KeyMemory(kind driver.KeyKind, workers int) driver.KeyMemory {
-	return driver.PlanKey(c.s, kind).Memory(workers)
+func (c circuit) KeyMemory(kind engine.KeyKind, workers int) engine.KeyMemory {
+	return engine.PlanKey(c.s, kind).Memory(workers)
 }
 
-func (c circuit) NewKey(kind driver.KeyKind, cpu *CPU) (Key, error) {
+func (c circuit) NewKey(kind engine.KeyKind, cpu *CPU) (Key, error) {
 	k, err := engine.BuildKey(c.s, kind, ownCPU(cpu))
 	if err != nil {
 		return nil, err
@@ -24,26 +23,26 @@ func (c circuit) NewKey(kind driver.KeyKind, cpu *CPU) (Key, error) {
 	return localKey{k}, nil
 }
 
-func (c circuit) ExportKey(kind driver.KeyKind, cpu *CPU, write func(part int, offset int64, data []byte)) (Key, []byte, error) {
-	k, err := engine.ExchangeKey(c.s, kind, ownCPU(cpu), driver.KeyExchange{Write: write})
+func (c circuit) ExportKey(kind engine.KeyKind, cpu *CPU, write func(part int, offset int64, data []byte)) (Key, []byte, error) {
+	k, err := engine.ExchangeKey(c.s, kind, ownCPU(cpu), engine.KeyExchange{Write: write})
 	if err != nil {
 		return nil, nil, err
 	}
 	return localKey{k}, c.s.Codec().EncodeCap(nil, c.s.PrepCap), nil
 }
 
-func (c circuit) ExportCommitment(cpu *CPU, auditor driver.Auditor) error {
-	return driver.KeyPlan{Sys: c.s}.ExportCommitment(ownCPU(cpu), auditor)
+func (c circuit) ExportCommitment(cpu *CPU, auditor engine.Auditor) error {
+	return engine.KeyPlan{Sys: c.s}.ExportCommitment(ownCPU(cpu), auditor)
 }
 
-func (c circuit) ExportMemory(workers int) driver.KeyMemory {
-	return driver.KeyPlan{Sys: c.s}.ExportMemory(workers)
+func (c circuit) ExportMemory(workers int) engine.KeyMemory {
+	return engine.KeyPlan{Sys: c.s}.ExportMemory(workers)
 }
 
-func (c circuit) ImportedNodes() int { return driver.KeyPlan{Sys: c.s}.ImportedNodes() }
+func (c circuit) ImportedNodes() int { return engine.KeyPlan{Sys: c.s}.ImportedNodes() }
 
-func (c circuit) ImportKey(kind driver.KeyKind, cpu *CPU, nodes []merkle.Digest) (Key, error) {
-	k, err := engine.ExchangeKey(c.s, kind, ownCPU(cpu), driver.KeyExchange{Nodes: nodes})
+func (c circuit) ImportKey(kind engine.KeyKind, cpu *CPU, nodes []merkle.Digest) (Key, error) {
+	k, err := engine.ExchangeKey(c.s, kind, ownCPU(cpu), engine.KeyExchange{Nodes: nodes})
 	if err != nil {
 		return nil, err
 	}
@@ -54,11 +53,11 @@ func (k localKey) Circuit() Circuit { return circuit{k.Sys} }
 
 func (k localKey) CheckValues(cpu *CPU) error { return k.Key.CheckValues(ownCPU(cpu)) }
 
-func (k localKey) Prove(p driver.ProvingPlan, t Traces, seed *Seed, o engine.Options) ([]byte, error) {
+func (k localKey) Prove(p engine.ProvingPlan, t Traces, seed *Seed, o engine.Options) ([]byte, error) {
 	own := t.(traces)
 	defer own.Release()
-	order := engine.Order{Key: k.Key, Statement: own.st, Traces: own.Traces, Seed: seed, Plan: &p}
-	return order.Make(o)
+	job := engine.Job{Key: k.Key, Policy: engine.Local, Statement: own.st, Traces: own.Traces, Seed: seed, Plan: &p}
+	return job.Prove(o)
 }
 
 func (k localKey) Diagnose(t Traces, cpu *CPU, stop func() error) error {

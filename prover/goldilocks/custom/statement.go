@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/goldilocks/custom/internal/estimate"
 	"rpp-node/prover/goldilocks/definition"
 	"rpp-node/prover/goldilocks/device"
-	"rpp-node/prover/goldilocks/driver"
+	"rpp-node/prover/goldilocks/engine"
 	"rpp-node/prover/goldilocks/format06"
 	"rpp-node/prover/goldilocks/key"
 	"rpp-node/prover/goldilocks/registered"
@@ -50,8 +50,8 @@ func (t *statement) Convert06(proof []byte) ([]byte, error) {
 	return format06.Convert(t.s, t.st, proof)
 }
 
-func (t *statement) Plans(workers int, keys driver.KeyKind, want driver.Mode) driver.ProvingPlans {
-	return driver.Dimensions{Sys: t.s, Statement: t.st, Workers: workers, Keys: keys}.Plans(want)
+func (t *statement) Plans(workers int, keys engine.KeyKind, want engine.Mode) engine.ProvingPlans {
+	return engine.Dimensions{Sys: t.s, Statement: t.st, Workers: workers, Keys: keys}.Plans(want)
 }
 
 func (t *statement) ProofBytes() int64 { return estimate.ProofBytes(t.s, t.st.LogHeights) }
@@ -81,11 +81,11 @@ func (t *statement) ReadTraces(file TraceFile, cpu *CPU) (Traces, error) {
 	if err != nil {
 		return nil, err
 	}
-	return traces{driver.NewOwnedTraces(tables), t.st}, nil
+	return traces{engine.NewOwnedTraces(tables), t.st}, nil
 }
 
 func (t *statement) OpenTraces(file TraceFile, cpu *CPU) Traces {
-	return traces{driver.FileTraces{Source: definition.TraceFile(file), Sys: t.s, LogHeights: t.st.LogHeights, Each: cpu.For}, t.st}
+	return traces{engine.FileTraces{Source: definition.TraceFile(file), Sys: t.s, LogHeights: t.st.LogHeights, Each: cpu.For}, t.st}
 }
 
 func (t *statement) CommitEarly(file TraceFile, hasLookups bool, cpu *CPU) (Early, error) {
@@ -94,11 +94,11 @@ func (t *statement) CommitEarly(file TraceFile, hasLookups bool, cpu *CPU) (Earl
 	if err != nil {
 		return nil, err
 	}
-	return driver.CommitEarly(t.s, hasLookups, tables, ownCPU(cpu)), nil
+	return engine.CommitEarly(t.s, hasLookups, tables, ownCPU(cpu)), nil
 }
 
 func (t *statement) TracesOf(e Early) (_ Traces, fits bool) {
-	early, sameField := e.(*driver.EarlyCommitment)
+	early, sameField := e.(*engine.EarlyCommitment)
 	if !sameField || !early.Matches(t.s, t.st.LogHeights) {
 		return nil, false
 	}
@@ -107,7 +107,7 @@ func (t *statement) TracesOf(e Early) (_ Traces, fits bool) {
 
 // traces is the type of Traces.
 type traces struct {
-	driver.Traces
+	engine.Traces
 	st *verifier.Statement
 }
 

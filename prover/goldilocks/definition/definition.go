@@ -58,7 +58,7 @@ func Decode(file []byte) (*system.System, error) {
 }
 
 // Read reads a definition file of the given size. If the file has both a preprocessed commitment
-// and the values, Read does not compare them: proving.NewCustom does.
+// and the values, Read does not compare them: engine.NewKey does.
 func Read(file io.ReaderAt, size int64) (*system.System, error) {
 	if size > MaxBytes {
 		return nil, fmt.Errorf("%w: the definition has %d bytes, but the limit is %d", ErrTooLarge, size, int64(MaxBytes))

@@ -11,7 +11,6 @@ import (
 	"rpp-node/prover/goldilocks/merkle"
 	"rpp-node/prover/goldilocks/merkle/tree"
 	"rpp-node/prover/goldilocks/ntt"
-	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/kernels"
 	"rpp-node/prover/memory"
 )
@@ -21,13 +20,7 @@ type CPU struct {
 	workers  int
 	team     *team    // nil for one or two workers
 	recorder Recorder // nil unless NewRecorded made the CPU
-
-	// The prover's instance for another field finds the recorder here.
-	//lint:ignore U1000 The package hidden reaches it through a promoted method.
-	hiddenValue
 }
-
-type hiddenValue = hidden.Value
 
 // NewCPU returns a CPU with that many workers, at least one.
 func NewCPU(workers int) *CPU {
@@ -56,10 +49,11 @@ type Recorder interface {
 
 // NewRecorded returns a CPU that divides its work as NewCPU(workers) does, but has r run the tasks.
 func NewRecorded(workers int, r Recorder) *CPU {
-	c := &CPU{workers: max(1, workers), recorder: r}
-	hidden.Set(c, r)
-	return c
+	return &CPU{workers: max(1, workers), recorder: r}
 }
+
+// Recorder implements Device.
+func (c *CPU) Recorder() Recorder { return c.orAllCores().recorder }
 
 // Name implements Device.
 func (c *CPU) Name() string { return CPUName(kernels.Active()) }

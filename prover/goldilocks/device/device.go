@@ -26,6 +26,8 @@ type Device interface {
 	Name() string
 	// Workers is the number of kernels that run at once.
 	Workers() int
+	// Recorder returns what runs the loops in place of the workers, or nil.
+	Recorder() Recorder
 	// For calls body over disjoint ranges that cover [0, n), perhaps concurrently.
 	For(n int, body func(from, to int))
 	// Extend extends matrices, side by side where one would not keep all workers busy.

@@ -4,14 +4,20 @@ package engine
 
 import shared "rpp-node/prover/engine"
 
+type Auditor = shared.Auditor
+
+const PlannedWorkers = shared.PlannedWorkers
+const BuiltInWorkers = shared.BuiltInWorkers
+
+type ClusterPlan = shared.ClusterPlan
+
+var LeastBytes = shared.LeastBytes
 var ErrTooFewChunks = shared.ErrTooFewChunks
 
 type BusError = shared.BusError
 
-var ErrKey = shared.ErrKey
 var ErrSpec = shared.ErrSpec
 var ErrDigest = shared.ErrDigest
-var ErrFault = shared.ErrFault
 
 type InvalidWitness = shared.InvalidWitness
 type MemoryError = shared.MemoryError
@@ -22,12 +28,45 @@ var CheckMemory = shared.CheckMemory
 var SystemLimit = shared.SystemLimit
 var Admit = shared.Admit
 
+type Mode = shared.Mode
+type ModeBits = shared.ModeBits
+
+const AnyMode = shared.AnyMode
+
+var CPUModes = shared.CPUModes
+var CPUFallbackNotice = shared.CPUFallbackNotice
+var Mebibytes = shared.Mebibytes
+var Fits = shared.Fits
+var ParticipantBytes = shared.ParticipantBytes
+
 type Options = shared.Options
 
 const StageCheck = shared.StageCheck
 
 type Group = shared.Group
 type StateHolder = shared.StateHolder
+type KeyKind = shared.KeyKind
+
+const KeyOrdinary = shared.KeyOrdinary
+const KeyCompact = shared.KeyCompact
+const KeyDivided = shared.KeyDivided
+const AnyKey = shared.AnyKey
+
+type KeyTraits = shared.KeyTraits
+type KeyValues = shared.KeyValues
+type ProvingPlan = shared.ProvingPlan
+type ProvingPlans = shared.ProvingPlans
+type Policy = shared.Policy
+
+const BuiltIn = shared.BuiltIn
+const Local = shared.Local
+const Tenant = shared.Tenant
+
+var ErrFault = shared.ErrFault
+var ErrUnprovable = shared.ErrUnprovable
+var ErrKey = shared.ErrKey
+var ErrTooFew = shared.ErrTooFew
+
 type Code = shared.Code
 
 const CodeFile = shared.CodeFile
@@ -40,3 +79,17 @@ const CodePublics = shared.CodePublics
 type Rejection = shared.Rejection
 type Cost = shared.Cost
 type Made = shared.Made
+
+const MaxLogShards = shared.MaxLogShards
+
+type ParticipantMemory = shared.ParticipantMemory
+type KeyMemory = shared.KeyMemory
+type Split = shared.Split
+
+const MaxWireBytes = shared.MaxWireBytes
+
+type TraceMemory = shared.TraceMemory
+
+var ErrTracesConsumed = shared.ErrTracesConsumed
+
+type TracesError = shared.TracesError

@@ -7,7 +7,6 @@ import (
 	"fmt"
 
 	"rpp-node/prover/goldilocks/air"
-	"rpp-node/prover/goldilocks/driver"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/goldilocks/verifier"
@@ -24,7 +23,7 @@ func Diagnose(s *system.System, st *verifier.Statement, traces []matrix.Matrix, 
 	if err != nil {
 		return err
 	}
-	heights := driver.LogHeights(traces)
+	heights := LogHeights(traces)
 	for i := range s.Circuit.Tables {
 		t, layout := &s.Circuit.Tables[i], &s.Layout.Tables[i]
 		var periods []int

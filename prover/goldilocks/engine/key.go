@@ -7,7 +7,6 @@ import (
 
 	"rpp-node/prover/goldilocks/definition"
 	"rpp-node/prover/goldilocks/device"
-	"rpp-node/prover/goldilocks/driver"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/stark"
 	"rpp-node/prover/goldilocks/system"
@@ -16,21 +15,21 @@ import (
 // Key proves statements about one circuit. It is safe for concurrent use.
 type Key struct {
 	*stark.Key
-	compact *driver.CompactKey // nil for an ordinary key
+	compact *CompactKey // nil for an ordinary key
 }
 
 // NewKey commits to the preprocessed values of a system. A system without a commitment receives the result, and a system
 // with another commitment is refused. The caller calls Release after the last proof.
 func NewKey(s *system.System, dev device.Device) (*Key, error) {
-	return newOrdinaryKey(s, dev, driver.KeyExchange{})
+	return newOrdinaryKey(s, dev, KeyExchange{})
 }
 
-func newOrdinaryKey(s *system.System, dev device.Device, x driver.KeyExchange) (*Key, error) {
+func newOrdinaryKey(s *system.System, dev device.Device, x KeyExchange) (*Key, error) {
 	if s.HasPreprocessed() && !definition.HasValues(s) {
 		return nil, ErrNoValues
 	}
 	stated := s.PrepCap
-	k := driver.NewOrdinaryKey(s, dev, x)
+	k := storeWholeKey(s, dev, x)
 	if stated != nil && !slices.Equal(stated, s.PrepCap) {
 		k.Release()
 		s.PrepCap = stated
@@ -40,23 +39,23 @@ func newOrdinaryKey(s *system.System, dev device.Device, x driver.KeyExchange) (
 }
 
 // BuildKey is NewKey for a key of the kind that a plan names.
-func BuildKey(s *system.System, kind driver.KeyKind, dev device.Device) (*Key, error) {
-	return ExchangeKey(s, kind, dev, driver.KeyExchange{})
+func BuildKey(s *system.System, kind KeyKind, dev device.Device) (*Key, error) {
+	return ExchangeKey(s, kind, dev, KeyExchange{})
 }
 
 // ExchangeKey is BuildKey for a key that is exported or imported. A divided key does not use the exchange.
-func ExchangeKey(s *system.System, kind driver.KeyKind, dev device.Device, x driver.KeyExchange) (*Key, error) {
-	plan := driver.PlanKey(s, kind)
+func ExchangeKey(s *system.System, kind KeyKind, dev device.Device, x KeyExchange) (*Key, error) {
+	plan := PlanKey(s, kind)
 	switch plan.Kind() {
-	case driver.KeyOrdinary:
+	case KeyOrdinary:
 		return newOrdinaryKey(s, dev, x)
-	case driver.KeyDivided:
+	case KeyDivided:
 		return NewDividedKey(s, dev)
 	}
 	if !definition.HasValues(s) {
 		return nil, ErrNoValues
 	}
-	compact := driver.NewCompactKey(plan, dev, x)
+	compact := NewCompactKey(plan, dev, x)
 	if s.PrepCap == nil {
 		s.PrepCap = slices.Clone(compact.Prep.Tree.Top())
 	}
@@ -67,13 +66,13 @@ func ExchangeKey(s *system.System, kind driver.KeyKind, dev device.Device, x dri
 	return &Key{compact.Key, compact}, nil
 }
 
-// NewDividedKey is NewKey for a key that holds only the cosets which its proofs need (see driver.NewDividedKey). If the
+// NewDividedKey is NewKey for a key that holds only the cosets which its proofs need (see divided_key.go). If the
 // system has a commitment, its first proof may return ErrCommitment.
 func NewDividedKey(s *system.System, dev device.Device) (*Key, error) {
 	if s.HasPreprocessed() && !definition.HasValues(s) {
 		return nil, ErrNoValues
 	}
-	return &Key{Key: driver.NewDividedKey(s, dev)}, nil
+	return &Key{Key: keyOfValues(s, dev)}, nil
 }
 
 // KeyBytes is the memory that NewKey takes for the extension of the preprocessed columns.
@@ -86,24 +85,24 @@ func KeyBytes(s *system.System) (n int64) {
 }
 
 // Kind is the kind of the key.
-func (k *Key) Kind() driver.KeyKind {
+func (k *Key) Kind() KeyKind {
 	switch {
 	case k.compact != nil:
-		return driver.KeyCompact
-	case driver.KeyCache(k.Key) != nil:
-		return driver.KeyDivided
+		return KeyCompact
+	case KeyCache(k.Key) != nil:
+		return KeyDivided
 	}
-	return driver.KeyOrdinary
+	return KeyOrdinary
 }
 
 // CheckValues compares the values of a divided key with its commitment, which its first proof would otherwise do. It must
 // not run beside a proof. The other kinds of key have been checked when they were made.
 func (k *Key) CheckValues(dev device.Device) error {
-	if k.Kind() != driver.KeyDivided {
+	if k.Kind() != KeyDivided {
 		return nil
 	}
 	defer k.Shrink()
-	if !slices.Equal(driver.CommitKey(k.Key, dev), k.Sys.PrepCap) {
+	if !slices.Equal(CommitKey(k.Key, dev), k.Sys.PrepCap) {
 		return ErrCommitment
 	}
 	return nil
@@ -111,7 +110,7 @@ func (k *Key) CheckValues(dev device.Device) error {
 
 // Shrink frees the cosets that a divided key has kept from its latest use.
 func (k *Key) Shrink() {
-	if cache := driver.KeyCache(k.Key); cache != nil {
+	if cache := KeyCache(k.Key); cache != nil {
 		cache.Shrink()
 	}
 }

@@ -2,21 +2,32 @@ package engine
 
 import (
 	"rpp-node/prover/goldilocks/device"
+	"rpp-node/prover/goldilocks/field"
+	"rpp-node/prover/goldilocks/ntt"
 	"rpp-node/prover/goldilocks/stark"
-	"rpp-node/prover/internal/hidden"
 )
 
-// ProverOptions returns the options of the prove function. No GPU runs Goldilocks.
-func ProverOptions(o Options) stark.Options {
+// proverOptions returns the options of the prove function. No GPU runs Goldilocks.
+func proverOptions(o Options) stark.Options {
 	return stark.Options{Device: ownCPU(o), Plan: o.Plan, Frugal: o.Frugal, Begin: o.Begin, Stop: o.Stop}
 }
 
 // ownCPU returns this instance's counterpart of the options' CPU.
 func ownCPU(o Options) *device.CPU {
-	if o.Device != nil {
-		if recorder, ok := hidden.Of(o.Device).(device.Recorder); ok {
-			return device.NewRecorded(o.Device.Workers(), recorder)
-		}
+	cpu := o.CPU()
+	if recorder := cpu.Recorder(); recorder != nil {
+		return device.NewRecorded(cpu.Workers(), recorder)
 	}
-	return device.NewCPU(o.Device.Workers())
+	return device.NewCPU(cpu.Workers())
+}
+
+// The costs of moving a cell and of multiplying two elements, relative to those of the 31-bit fields.
+const cellFactor, productFactor = 2, 3
+
+// poseidon2Cost is for each element of the state of a permutation with the default rounds.
+func poseidon2Cost(*field.Field) float64 { return 32 }
+
+// rowsScratchBytes is the scratch memory of ntt.ExtendRows.
+func rowsScratchBytes(width, log, _, workers int) int {
+	return ntt.RowsScratchBytes(width, log, workers)
 }

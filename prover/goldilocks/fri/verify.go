@@ -47,8 +47,8 @@ type VerifierOf[T field.Element] struct {
 	Ext    *field.Ext
 	Suite  merkle.Suite
 	Params Params
-	// V08 selects the transcript of format 0.8, which grinds BatchPoWBits before the batching challenge.
-	V08          bool
+	// Row has the properties of the proof format. Nil stands for the first format.
+	Row          *formats.Row
 	BatchPoWBits int
 	// Folds are the trees over the codewords. If it is nil, they are like the trees over the inputs.
 	Folds *Trees
@@ -61,8 +61,6 @@ type VerifierOf[T field.Element] struct {
 	// result does not depend on it.
 	Loop func(n int, body func(from, to int))
 
-	formatChoice
-
 	ints     slab.Slab[int]
 	elems    slab.Slab[field.Elem]
 	exts     slab.Slab[T]
@@ -72,7 +70,7 @@ type VerifierOf[T field.Element] struct {
 	checkers []merkle.Checker
 }
 
-func (v *VerifierOf[T]) properties() *formats.Row { return formats.Chosen(v.formatChoice, v.V08) }
+func (v *VerifierOf[T]) properties() *formats.Row { return formats.OrFirst(v.Row) }
 
 // Verify checks that the claims of all rounds hold, given that the transcript has
 // absorbed the commitments. It absorbs the claimed values first.
@@ -225,7 +223,7 @@ func (s *session[T]) checkRowCounts() error {
 // replay absorbs the proof in the prover's order and draws every challenge.
 func (s *session[T]) replay() error {
 	messages := MessagesOf[T]{Ext: s.Ext, Params: s.Params, BatchPoWBits: s.BatchPoWBits}
-	messages.V08 = formats.Choose(&messages, s.properties())
+	messages.Row = s.Row
 	messages.Claims(s.t, s.claimed())
 	if s.properties().GrindsBatching && !s.t.CheckWitness("batch-pow", s.BatchPoWBits, s.p.BatchPoW) {
 		return fmt.Errorf("%w: batching", ErrPoW)

@@ -8,7 +8,6 @@ import (
 
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/goldilocks/verifier"
-	"rpp-node/prover/internal/required"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/weakness"
 )
@@ -21,9 +20,6 @@ func Analyse(s *system.System, logHeights []int) (soundness.Report, error) {
 
 // CheckFloor is soundness.CheckFloor for the bits that a system would have without the weaknesses in its field Accepted.
 func CheckFloor(s *system.System, logHeights []int, floor float64) error {
-	if err := required.NonZero("system", s); err != nil {
-		return err
-	}
 	r, err := analyse(s, logHeights, s.Accepted)
 	if err != nil {
 		return err
@@ -42,9 +38,6 @@ var brokenTerms = map[weakness.Name]soundness.Source{
 }
 
 func analyse(s *system.System, logHeights []int, ignored weakness.Set) (soundness.Report, error) {
-	if err := required.NonZero("system", s); err != nil {
-		return soundness.Report{}, err
-	}
 	r, err := bounds(s, logHeights)
 	if err != nil {
 		return r, err

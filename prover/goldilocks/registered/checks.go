@@ -8,7 +8,7 @@ import (
 
 	"rpp-node/prover/goldilocks/air"
 	"rpp-node/prover/goldilocks/definition"
-	"rpp-node/prover/goldilocks/driver"
+	"rpp-node/prover/goldilocks/engine"
 	"rpp-node/prover/goldilocks/system"
 )
 
@@ -43,7 +43,7 @@ func Check(s *system.System) error {
 func checkLimits(s *system.System) error {
 	return cmp.Or(
 		checkTables(s.Circuit), checkScheme(s), ForCluster(s.FewCodewords().Refusal()),
-		atMost("operations of the constraints and lookups", driver.Operations(s), MaxOperations),
+		atMost("operations of the constraints and lookups", engine.Operations(s), MaxOperations),
 		atMost("bytes of preprocessed values", definition.ValuesBytes(s), MaxValuesBytes),
 	)
 }

@@ -10,7 +10,6 @@ import (
 
 	"rpp-node/prover/goldilocks/definition"
 	"rpp-node/prover/goldilocks/device"
-	"rpp-node/prover/goldilocks/driver"
 	"rpp-node/prover/goldilocks/engine"
 	"rpp-node/prover/goldilocks/ntt"
 	"rpp-node/prover/goldilocks/system"
@@ -31,7 +30,7 @@ func CommitValues(s *system.System, dev device.Device, memoryLimit int64) (err e
 		dev = new(device.CPU)
 	}
 	need := CommitBytes(s, dev.Workers())
-	if !driver.Fits(need, memoryLimit) {
+	if !engine.Fits(need, memoryLimit) {
 		return commitMemoryError{&engine.MemoryError{Need: need, Limit: memoryLimit}}
 	}
 	defer memory.Catch(&err)
@@ -44,7 +43,7 @@ func CommitValues(s *system.System, dev device.Device, memoryLimit int64) (err e
 	}
 	afterCoset := func() {}
 	most := need + arenaBytes + garbageBytes()
-	if !driver.Fits(most, memoryLimit) || memory.Probe(most) != nil {
+	if !engine.Fits(most, memoryLimit) || memory.Probe(most) != nil {
 		afterCoset = runtime.GC
 	}
 	defer memory.Shed()
@@ -56,7 +55,7 @@ func CommitBytes(s *system.System, workers int) int64 {
 	if whole := engine.KeyBytes(s); whole <= mostWholeBytes {
 		return whole
 	}
-	return driver.CommitKeyBytes(s, workers)
+	return engine.CommitKeyBytes(s, workers)
 }
 
 // garbageBytes is about the garbage that the Go heap may gather before the collector runs by itself. That depends on the
@@ -80,7 +79,7 @@ func commitByCosets(s *system.System, dev device.Device, afterCoset func()) erro
 	if !definition.HasValues(s) {
 		return engine.ErrNoValues
 	}
-	computed := driver.CommitSystem(s, dev, afterCoset)
+	computed := engine.CommitSystem(s, dev, afterCoset)
 	if s.PrepCap == nil {
 		s.PrepCap = computed
 	}
@@ -95,7 +94,7 @@ type commitMemoryError struct{ cause *engine.MemoryError }
 
 func (e commitMemoryError) Error() string {
 	return fmt.Sprintf("the commitment to the preprocessed columns needs %d MiB, but the limit is %d MiB; "+
-		"give the process more memory, or use fewer threads or shorter tables", driver.Mebibytes(e.cause.Need), e.cause.Limit>>20)
+		"give the process more memory, or use fewer threads or shorter tables", engine.Mebibytes(e.cause.Need), e.cause.Limit>>20)
 }
 
 func (e commitMemoryError) Unwrap() error { return e.cause }

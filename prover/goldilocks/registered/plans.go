@@ -3,23 +3,23 @@
 package registered
 
 import (
-	"rpp-node/prover/driver/admission"
+	"rpp-node/prover/engine/admission"
 	"rpp-node/prover/goldilocks/definition"
-	"rpp-node/prover/goldilocks/driver"
+	"rpp-node/prover/goldilocks/engine"
 	"rpp-node/prover/goldilocks/stark"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/goldilocks/verifier"
 )
 
 // Plans lists the plans of a job from what the log records of it. The heights must be those of a prepared job.
-func Plans(s *system.System, logHeights []int, r Record) []driver.ClusterPlan {
+func Plans(s *system.System, logHeights []int, r Record) []engine.ClusterPlan {
 	in := &outline{statement: &verifier.Statement{LogHeights: logHeights}, witnessBytes: r.WitnessBytes}
 	other := overheadOf(s, in)
 	whole, member := statementBytes(s, in, other, r)
 	other.fixed += whole
 	loading := loadingOf(s, len(definition.EncodeBody(s)))
-	return driver.Workload{
-		Dimensions: func(workers int, key driver.KeyKind) driver.Dimensions {
+	return engine.Workload{
+		Dimensions: func(workers int, key engine.KeyKind) engine.Dimensions {
 			dims := dimensionsOf(s, in, workers, key)
 			dims.OtherBytes += other.bytes(workers)
 			return dims

@@ -12,7 +12,6 @@ import (
 
 	"rpp-node/prover/container"
 	"rpp-node/prover/goldilocks/definition"
-	"rpp-node/prover/goldilocks/driver"
 	"rpp-node/prover/goldilocks/engine"
 	"rpp-node/prover/goldilocks/key"
 	"rpp-node/prover/goldilocks/mask"
@@ -87,11 +86,11 @@ func prepare(s *system.System, in *outline, sp *spec.Spec) (*spec.Spec, Job, err
 	}
 	other := overheadOf(s, in)
 	normal, frugal := plannedBytes(s, in, other)
-	cost := engine.Cost{Cells: driver.Cells(s, st.LogHeights), PeakBytes: normal, Bits: report.Proven().Bits()}
+	cost := engine.Cost{Cells: engine.Cells(s, st.LogHeights), PeakBytes: normal, Bits: report.Proven().Bits()}
 	const labelBytes = container.MaxRegisteredBytes - MaxStatementBytes - MaxProofBytes
 	return sp, Job{
 		Statement: jobStatement(st), Cost: cost, ConjecturedBits: report.Conjectured.Bits(), Soundness: report, FrugalBytes: frugal, WitnessBytes: in.witnessBytes,
-		Split: splitOf(s, in, other), KeyCells: uint64(driver.KeyCost(s) / driver.CellCost),
+		Split: splitOf(s, in, other), KeyCells: uint64(engine.KeyCost(s) / engine.CellCost),
 		ProofBytesMax: labelBytes + int64(len(in.statementFile)) + mostProofBytes(s, st.LogHeights),
 	}, nil
 }
@@ -155,7 +154,7 @@ func readStatement(s *system.System, file []byte) (*verifier.Statement, error) {
 	return st, cmp.Or(
 		ForCluster(s.CheckHeights(st.LogHeights)),
 		atMost("bytes that the proof can have", mostProofBytes(s, st.LogHeights), MaxProofBytes),
-		atMost("cells of work", int64(driver.Cells(s, st.LogHeights)), MaxCells),
+		atMost("cells of work", int64(engine.Cells(s, st.LogHeights)), MaxCells),
 		atMost("bytes of the statement and the traces", witnessBytes(s, file, st.LogHeights), MaxAttachedBytes),
 	)
 }

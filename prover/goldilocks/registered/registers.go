@@ -6,7 +6,7 @@ import (
 	"math"
 
 	"rpp-node/prover/goldilocks/air"
-	"rpp-node/prover/goldilocks/driver"
+	"rpp-node/prover/goldilocks/engine"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/stark/footprint"
 	"rpp-node/prover/goldilocks/system"
@@ -31,7 +31,7 @@ type registers struct {
 func registersOf(s *system.System) (r registers) {
 	for i := range s.Circuit.Tables {
 		t := &s.Circuit.Tables[i]
-		vectors := driver.LiveVectors(s, t)
+		vectors := engine.LiveVectors(s, t)
 		r.checkedRow = max(r.checkedRow, field.WordBytes*int64(vectors))
 		if columns := t.Width + t.PrepWidth; columns > wideColumns {
 			vectors -= max(0, 2*columns-liveColumns(t))

@@ -9,7 +9,6 @@ import (
 
 	"rpp-node/prover/goldilocks/definition"
 	"rpp-node/prover/goldilocks/device"
-	"rpp-node/prover/goldilocks/driver"
 	"rpp-node/prover/goldilocks/engine"
 )
 
@@ -17,7 +16,7 @@ import (
 const (
 	// maxCommitBytes bounds the memory that Split spends on a commitment.
 	maxCommitBytes = 64 << 20
-	// maxCommitCost bounds driver.KeyCost together with bodyByteCost for each byte of the body, in nanoseconds.
+	// maxCommitCost bounds engine.KeyCost together with bodyByteCost for each byte of the body, in nanoseconds.
 	maxCommitCost, bodyByteCost = 250e6, 12
 )
 
@@ -58,7 +57,7 @@ func withCommitment(body, values []byte) ([]byte, error) {
 	if err := checkLimits(s); err != nil {
 		return nil, err
 	}
-	if driver.KeyCost(s)+bodyByteCost*float64(len(body)) > maxCommitCost {
+	if engine.KeyCost(s)+bodyByteCost*float64(len(body)) > maxCommitCost {
 		return nil, tooLargeToCommit()
 	}
 	if err = definition.ReadValues(bytes.NewReader(values), int64(len(values)), s); err == nil {

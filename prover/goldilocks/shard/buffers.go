@@ -32,7 +32,7 @@ import (
 //	1           3       1, computed from block 3
 //	0           3       0, computed again
 //
-// A block never changes its slot, because its Merkle subtree refers to the buffer. Frugal mode (Part.Frugal) saves the
+// A block never changes its slot, because its Merkle subtree refers to the buffer. The mode Frugal saves the
 // most memory, by having only one slot.
 type buffers struct {
 	// These are the values from which rows are extended, by matrix: the traces, the lookup columns, the quotient's

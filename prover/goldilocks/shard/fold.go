@@ -81,7 +81,7 @@ type codewordKey struct{ logHeight, shard int }
 // codeword returns a shard's part of the codeword after the given number of rounds. If that part is missing, it is
 // computed and cached in p.codewords. seen has the transcript's values so far, such as each round's challenge β.
 func (p *participant[T]) codeword(seen *SeenOf[T], rounds, shard int) []T {
-	key := codewordKey{p.job.logFolded(p.arities[:rounds]), shard}
+	key := codewordKey{p.job.logFolded(p.job.Arities[:rounds]), shard}
 	switch {
 	case p.codewords[key] != nil: // already computed
 	case rounds == 0:
@@ -97,8 +97,8 @@ func (p *participant[T]) codeword(seen *SeenOf[T], rounds, shard int) []T {
 // It folds the missing parts in parallel. It rolls in the input of the new height if that input is sharded, which is so
 // for the heights in Job.CutHeights.
 func (p *participant[T]) fold(seen *SeenOf[T], rounds int, shards []int) {
-	logHeight := p.job.logFolded(p.arities[:rounds]) // of the whole codeword after the last round
-	logArity, beta := p.arities[rounds-1], seen.Betas[rounds-1]
+	logHeight := p.job.logFolded(p.job.Arities[:rounds]) // of the whole codeword after the last round
+	logArity, beta := p.job.Arities[rounds-1], seen.Betas[rounds-1]
 	missing := slices.DeleteFunc(slices.Clone(shards), func(shard int) bool { return p.codewords[codewordKey{logHeight, shard}] != nil })
 
 	// Each codeword is replaced by its folded form below. An input stays empty if there is nothing to roll in.
@@ -129,7 +129,7 @@ func (p *participant[T]) fold(seen *SeenOf[T], rounds int, shards []int) {
 // coordinator continues to fold from these.
 func (p *participant[T]) gather(seen *SeenOf[T], shard int) ResultOf[T] {
 	rounds := len(seen.Betas)
-	top := p.job.logFolded(p.arities[:rounds])
+	top := p.job.logFolded(p.job.Arities[:rounds])
 	out := ResultOf[T]{Values: map[int][]T{top: p.codeword(seen, rounds, shard)}}
 	for _, h := range p.job.CutHeights() {
 		if h < top {

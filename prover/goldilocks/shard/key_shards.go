@@ -31,7 +31,7 @@ func (j *Job) keyCache() *divided.Cache {
 	if j.Prep == nil {
 		return nil
 	}
-	return divided.CacheOf(j.Prep)
+	return j.Prep.Cache
 }
 
 // keyHoldsRows reports whether a commitment's rows are read from the key, and not from the participant's slots. That is

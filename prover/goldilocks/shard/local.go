@@ -6,19 +6,16 @@ import "rpp-node/prover/goldilocks/field"
 
 // InProcess is a Runner whose participants share one process and one device. With n participants, shard i (a range of
 // the committed rows) goes to participant i mod n. They run one after the other, each on all of the device's threads.
-type InProcess[T field.Element] struct{ participants []*ParticipantOf[T] }
+type InProcess[T field.Element] struct{ participants []ParticipantOf[T] }
 
 // NewInProcess returns a runner over one or more participants of the same job.
-func NewInProcess[T field.Element](participants ...*ParticipantOf[T]) *InProcess[T] {
+func NewInProcess[T field.Element](participants ...ParticipantOf[T]) *InProcess[T] {
 	return &InProcess[T]{participants}
 }
 
-// Conductor returns the coordinator's participant, which also computes everything that is too small to be sharded.
-func (l *InProcess[T]) Conductor() *ParticipantOf[T] { return l.participants[0] }
-
 // RunStep implements Runner.
 func (l *InProcess[T]) RunStep(s *StepOf[T]) ([]ResultOf[T], error) {
-	out := make([]ResultOf[T], l.Conductor().job.Shards())
+	out := make([]ResultOf[T], l.participants[0].Job().Shards())
 	for i, p := range l.participants[:min(len(l.participants), len(out))] {
 		var shards []int
 		for shard := i; shard < len(out); shard += len(l.participants) {

@@ -197,7 +197,7 @@ func (p *participant[T]) maskedMatrices(kind system.RoundKind) []matrix.Matrix {
 			continue
 		}
 		rowCapacity := 1 << mats[i].LogHeight
-		if p.alone { // Leave space for the LDE in the same buffer.
+		if p.mode == Alone { // Leave space for the LDE in the same buffer.
 			rowCapacity = 1 << p.job.LDELog(&mats[i])
 		}
 		out[i] = matrix.GetWithin(1<<mats[i].LogHeight, rowCapacity, mats[i].Width)

@@ -28,22 +28,15 @@ import (
 // on demand, and caches them. A step's result never depends on the contents of these caches. One goroutine at a time
 // uses a participant; only forms has a lock.
 //
-// The extended rows are large, so a participant has three modes, which trade memory for recomputation. Rows are extended
-// in blocks of one or more shards, and each block lies in a buffer called a slot (see buffers).
-//
-//	mode     shards           rows in memory
-//	alone    all              all; each matrix is extended once, into one buffer
-//	frugal   all              one coset of each matrix, which is converted in place into the next
-//	neither  those requested  their blocks; if Part.Blocks allows too few slots, some blocks take turns in a shared one
-//
-// Only in the last mode can the participant pass the steps to an accelerator (a GPU).
+// Rows are extended in blocks of one or more shards, and each block lies in a buffer called a slot (see buffers). The
+// mode says how many slots there are.
 type participant[T field.Element] struct {
 	job        *Job
 	x          field.Arithmetic[T]
 	dev        device.Device
 	challenges system.Challenges[T]
 
-	alone, frugal bool // the mode; at most one is set
+	mode PartMode
 
 	accel             AcceleratedOf[T]            // nil without an accelerator, or after its failure
 	accelShards       []int                       // the shards for which the accelerator has done a Commit step
@@ -65,74 +58,31 @@ type participant[T field.Element] struct {
 	reduceShardCount     int                 // the number of shards requested in the latest Reduce step
 	prunedByShard        map[int]prunedRows  // by shard, during a Query step
 
-	// The deprecated interface, which passes work as tasks (TaskOf) instead of steps, changes these.
-	arities         []int              // Job.Arities, unless tasks override them
-	taskSeenByShard map[int]*SeenOf[T] // the claims and challenges that tasks have supplied
-	taskTreeIDs     map[TreeID]TreeID  // maps a task's ID of a folding tree to the internal ID
-
 	// Statistics, for Ran and Made. cacheKeyBlocks also depends on runCounts.
 	runCounts map[Kind]int // the number of shards run, by kind of step
 	work      Work
 }
 
-// Part says how much of a job a participant does.
-type Part struct {
-	// Alone means that the participant does every shard. It then normally extends each matrix once, as a whole.
-	Alone bool
-	// Consume lets the participant extend a trace in place if its buffer has the capacity, and free the buffers of the
-	// traces (matrix.Put) after their last use. A frugal participant then serves only one proof, because it also frees
-	// the later commitments when their queries are answered.
-	Consume bool
-	// Frugal has two meanings:
-	//   - With Alone, it selects the frugal mode (see participant). Each shard must be one coset, so this has no effect
-	//     unless the number of shards equals the blow-up.
-	//   - Without Alone, and with a limit in Blocks, it allows the queries some memory to compute just the rows that
-	//     they read, instead of whole blocks (reserveForQueries).
-	Frugal bool
-	// Blocks, unless it is 0, limits the rows that a participant holds if it is not alone. The unit is a shard, or a
-	// coset of the traces' height if that is larger. The participant computes the rows of further shards again as needed.
-	Blocks int
-	// Accelerator, if set, does most steps, and Alone is then ignored. It is not used for an extension field that needs
-	// field.EWide, or if Plan.Even is set and it does not support that.
-	Accelerator Accelerator
-}
-
-// newParticipant chooses the mode. An accelerator overrides part.Alone, and so does Plan.Even, which divides more of
-// the work equally among the shards. The mode overrides part.Blocks. newParticipant may write to the traces, and hands
-// them to the accelerator if there is one.
+// newParticipant may write to the traces, and hands them to the accelerator if there is one.
 func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.Device, part Part) *participant[T] {
-	if j.Plan.Even {
-		part.Accelerator = acceleratorFor(j.Plan, part.Accelerator)
-		part.Alone = false
-	}
+	accelerator := acceleratorFor(j.Plan, part.Accelerator)
 	// Some cells of the traces may not be computed yet (Job.Deferred). Only a proof that is not hiding (zero-knowledge)
 	// can leave them to the accelerator.
-	acceleratorCompletesTraces := !j.Sys.Hides() && FillsPermutations(part.Accelerator, j.Sys.Ext.Base)
+	acceleratorCompletesTraces := !j.Sys.Hides() && FillsPermutations(accelerator, j.Sys.Ext.Base)
 	if !acceleratorCompletesTraces {
 		j.completeTraces(traces, dev)
 	}
 	var accel AcceleratedOf[T]
-	if part.Accelerator != nil && !j.Sys.Ext.Wide() { // an accelerator computes with field.E
-		accel, _ = part.Accelerator.Take(j, traces).(AcceleratedOf[T])
-		part.Alone = false
-	}
-	shardsAreCosets := j.Plan.LogShards == j.Sys.FRI.LogBlowup
-	frugal := part.Frugal && part.Alone && shardsAreCosets
-	switch {
-	case frugal:
-		part.Blocks = 1
-	case part.Alone:
-		part.Blocks = 0 // no limit
+	if accelerator != nil && !j.Sys.Ext.Wide() { // an accelerator computes with field.E
+		accel, _ = accelerator.Take(j, traces).(AcceleratedOf[T])
 	}
 	p := &participant[T]{
 		job:                  j,
 		x:                    field.Over[T](j.Sys.Ext),
 		dev:                  dev,
 		accel:                accel,
-		alone:                part.Alone && !frugal,
-		frugal:               frugal,
-		buffers:              newBuffers(traces, part.Consume, part.Blocks),
-		arities:              slices.Clone(j.Arities),
+		mode:                 part.Mode,
+		buffers:              newBuffers(traces, part.Consume, part.slots()),
 		accelCrownNodes:      map[treeKey][]merkle.Digest{},
 		keyCrownNodesByShard: map[int][]merkle.Digest{},
 		checksums:            map[treeKey][32]byte{},
@@ -140,11 +90,9 @@ func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.
 		reducedOpenings:      map[codewordKey][]T{},
 		codewords:            map[codewordKey][]T{},
 		directlyReducedShard: map[int]int{},
-		taskSeenByShard:      map[int]*SeenOf[T]{},
-		taskTreeIDs:          map[TreeID]TreeID{},
 		runCounts:            map[Kind]int{},
 	}
-	if part.Frugal && part.Blocks > 0 && !part.Alone {
+	if part.Mode == SharedFrugal {
 		p.reserveForQueries()
 	}
 	for _, trace := range traces {
@@ -153,27 +101,16 @@ func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.
 	return p
 }
 
-// Adopt replaces the job of a participant that is alone, and has done no step but the commitment to the traces. That
-// commitment must be the same in both jobs. From then on, the participant consumes its traces.
 func (p *participant[T]) Adopt(j *Job) {
 	p.job = j
-	p.arities = slices.Clone(j.Arities)
 	p.ownsTraces = true
 }
+
+func (p *participant[T]) Job() *Job { return p.job }
 
 func (p *participant[T]) Ran() map[Kind]int { return p.runCounts }
 
 func (p *participant[T]) Made() Work { return p.work }
-
-// Holds lists the shards that have a subtree of the traces' commitment here, or a Commit step on the accelerator.
-func (p *participant[T]) Holds() (shards []int) {
-	for i := range p.job.Shards() {
-		if p.trees[treeKey{TreeID{Round: system.Main}, i}] != nil || slices.Contains(p.accelShards, i) {
-			shards = append(shards, i)
-		}
-	}
-	return shards
-}
 
 // Expect extends the shards' rows ahead of the steps that will need them.
 func (p *participant[T]) Expect(shards []int) {
@@ -221,7 +158,7 @@ func (p *participant[T]) SetChallenges(c *system.Challenges[T]) error {
 		return err
 	}
 	// The lookup columns have now been made from the traces, so traces that have been extended can be freed.
-	if p.alone {
+	if p.mode == Alone {
 		p.extendAll(system.Main) // This does nothing unless the steps have come out of order.
 		p.dropExtendedTraces()
 	} else if p.ownsTraces && p.accel == nil {
@@ -368,7 +305,7 @@ func (p *participant[T]) doShard(s *StepOf[T], shard int) (r ResultOf[T], err er
 	case Confirm:
 		r.Checksum = p.maskChecksum(s.Tree)
 	default:
-		err = fmt.Errorf("shard: unknown task %d", s.Kind)
+		err = fmt.Errorf("shard: unknown step %d", s.Kind)
 	}
 	return r, err
 }

@@ -30,12 +30,10 @@ type Preprocessed struct {
 	// recomputes what the queries need. It returns the rows at the given leaves, by leaf and matrix, and the digests of
 	// the given nodes, which lie on the leaves' authentication paths.
 	//
-	// A participant with a compact key must prove alone (Part.Alone), with one shard or with Part.Frugal.
+	// A participant with a compact key must have the mode Frugal, or the mode Alone and one shard.
 	Open func(dev device.Device, leaves []int, nodes []tree.Node) (map[int][][]field.Elem, []merkle.Digest)
-
-	// hiddenValue holds the cache of a divided key without adding to the public API. divided.CacheOf returns the cache.
-	//lint:ignore U1000 The package hidden reaches it through a promoted method.
-	hiddenValue
+	// Cache is nil unless the key is divided.
+	Cache *divided.Cache
 }
 
 // Preprocess extends the preprocessed columns of s and builds the tree over them. It returns nil if there are no such

@@ -56,7 +56,7 @@ type prunedMatrix struct {
 // which belong to the proving key.
 func (p *participant[T]) Discard(k system.RoundKind) {
 	discardable := k != system.Main && k != system.Preprocessed
-	if p.frugal && p.ownsTraces && discardable {
+	if p.mode == Frugal && p.ownsTraces && discardable {
 		p.discard(k)
 		memory.Shed()
 	}

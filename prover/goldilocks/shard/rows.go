@@ -33,14 +33,14 @@ func (p *participant[T]) Whole(k system.RoundKind, mat int) matrix.Matrix {
 
 // extendsWhole reports whether each matrix of a commitment is extended into one buffer.
 func (p *participant[T]) extendsWhole(k system.RoundKind) bool {
-	return p.alone && k != system.Preprocessed
+	return p.mode == Alone && k != system.Preprocessed
 }
 
 // rowCapacity returns how many rows to allocate for 2^log source values. A participant that is alone extends them in
 // place, so at blow-up 4 it allocates 4096 rows for 1024 values. A hiding (zero-knowledge) proof gets no extra rows,
 // because it extends a masked copy instead.
 func (p *participant[T]) rowCapacity(log int) int {
-	if p.alone {
+	if p.mode == Alone {
 		log += p.job.Sys.LogRoom()
 	}
 	return 1 << log

@@ -163,15 +163,8 @@ func (j *Job) logBatch(bits int) int {
 // nonceEnd is the exclusive upper bound of the nonces. It admits every element of a 31-bit field.
 func (j *Job) nonceEnd() uint32 { return uint32(min(j.Sys.Ext.Base.Modulus(), 1<<31)) }
 
-// Batches returns the number of Grind steps before the queries that are needed to try every field element below 2^31.
-func (j *Job) Batches() int { return j.BatchesOf(0) }
-
 // BatchesOf is Batches for any Step.Bits.
 func (j *Job) BatchesOf(bits int) int { return int(j.nonceEnd()-1)>>j.logBatch(bits) + 1 }
-
-// Nonces returns the range of nonces that a shard tries in a batch of the proof of work before the queries. The ranges
-// are consecutive, ordered by batch and then by shard.
-func (j *Job) Nonces(batch, shard int) (from, to uint32) { return j.NoncesOf(0, batch, shard) }
 
 // NoncesOf is Nonces for any Step.Bits.
 func (j *Job) NoncesOf(bits, batch, shard int) (from, to uint32) {

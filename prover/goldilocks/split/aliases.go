@@ -23,3 +23,4 @@ const MaxEntries = shared.MaxEntries
 
 type Listener = shared.Listener
 type Joiner = shared.Joiner
+type Peer = shared.Peer

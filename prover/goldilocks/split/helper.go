@@ -45,7 +45,6 @@ func (s *ParticipantState) Accept(l *Link, maxWitnessBytes int, capacity func(sh
 	} else if capacity != nil {
 		m.capacity = capacity(in.Plan)
 	}
-	m.supportsConfirm = true // This release can run the step shard.Confirm.
 	return in, l.send(encodeFrame(m.visitor(in.Plan)))
 }
 

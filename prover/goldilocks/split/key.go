@@ -8,7 +8,6 @@ import (
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/shard"
-	"rpp-node/prover/goldilocks/shard/divided"
 	"rpp-node/prover/goldilocks/system"
 )
 
@@ -47,7 +46,7 @@ func (r runner[T]) recordCachedKeyCrown() {
 	if !j.Cut(keyTree) {
 		return
 	}
-	cache, width := divided.CacheOf(j.Prep), 1<<j.CrownLog()
+	cache, width := j.Prep.Cache, 1<<j.CrownLog()
 	// If a proof without helpers has filled the cache, the crown has not been sent yet. This process's first split with
 	// the key therefore sends it, however small the key is.
 	isFirstSplit := cache.MarkCoordinated()
@@ -66,7 +65,7 @@ func (p *participant[T]) cacheKeyCrown(j *shard.Job, received crowns) {
 	if len(received) == 0 || !j.Cut(keyTree) {
 		return
 	}
-	cache, width := divided.CacheOf(j.Prep), 1<<j.CrownLog()
+	cache, width := j.Prep.Cache, 1<<j.CrownLog()
 	k := received.find(keyStepDigest[T](j))
 	wellFormed := k != nil && len(k.nodes) == width && validDigests(j, k.nodes)
 	if !wellFormed || cache.Digests(width, 0, width) != nil { // unusable, or already cached

@@ -16,11 +16,7 @@ const headerBytes, digestBytes = 8, 32
 // A frame has three parts: an 8-byte header with the length of the payload, the payload, and its 32-byte digest. The
 // first error closes the stream and stays in Err, and all later operations return it. A Link is not safe for concurrent
 // use, but Stream may be closed to interrupt an operation.
-type Link struct {
-	Stream         io.ReadWriteCloser
-	Err            error
-	Sent, Received int64 // bytes
-}
+type Link Peer
 
 // fail records err and closes the stream, if err is the link's first error. It returns the first error, or nil.
 func (l *Link) fail(err error) error {

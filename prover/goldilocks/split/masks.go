@@ -84,7 +84,7 @@ func (c *Coordinator) dueCheck(m *member) *maskCheck {
 
 // nextCheck returns the first of the selected checks that a member can do, and has not been asked for.
 func (c *Coordinator) nextCheck(m *member, selected func(*maskCheck) bool) *maskCheck {
-	if m.link == nil || !m.supportsConfirm {
+	if m.link == nil {
 		return nil
 	}
 	for _, k := range c.maskChecks {
@@ -167,16 +167,11 @@ func (c *Coordinator) finishMaskChecks() error {
 }
 
 // shouldAwaitCheck reports whether a finished proof waits for a helper to do a check. It does not wait for a helper
-// that is known not to support Confirm steps. Nor does it wait for one that joined late and has not worked on rows yet,
-// because that helper may still be downloading the traces.
+// that joined late and has not worked on rows yet, because that helper may still be downloading the traces.
 func (c *Coordinator) shouldAwaitCheck(m *member) bool {
-	// supportsConfirm is unknown while the helper's invitation to the proof is in flight. The invitation is the only
-	// call that is neither a step (which has a barrier) nor a notice (which gets no answer).
-	hasAnsweredInvitation := m.inFlight == nil || m.inFlight.barrier != nil || m.inFlight.isNotice
-	maySupportConfirm := m.supportsConfirm || !hasAnsweredInvitation
 	isInitialMember := m.rank < c.initialMemberCount
 	hasHadRows := m.hasLoadedTraces && len(m.requestedShards) > 0
-	return maySupportConfirm && (isInitialMember || hasHadRows)
+	return isInitialMember || hasHadRows
 }
 
 // repeatDisputedCheck asks the other helpers to repeat a disputed check, and reports whether there is such a check. Two

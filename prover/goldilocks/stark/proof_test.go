@@ -21,6 +21,7 @@ import (
 	"rpp-node/prover/goldilocks/merkle"
 	"rpp-node/prover/goldilocks/shard"
 	"rpp-node/prover/goldilocks/stark"
+	"rpp-node/prover/goldilocks/stark/footprint"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/memory"
 	narrowstark "rpp-node/prover/stark"
@@ -96,7 +97,8 @@ func TestFootprint(t *testing.T) {
 			t.Errorf("degree %d: %v", degree, err)
 		}
 		// The prediction also counts the small buffers, which lie in the heap.
-		if want := in.key.Footprint(in.statement.LogHeights, 1, false, false).Mapped[stark.StageOpen]; got > want || got < want*3/4 {
+		shape := footprint.Proof{Sys: in.key.Sys, LogHeights: in.statement.LogHeights, Workers: 1}
+		if want := shape.Whole(false, false).Mapped[stark.StageOpen]; got > want || got < want*3/4 {
 			t.Errorf("degree %d: %d bytes are mapped, but %d were predicted", degree, got, want)
 		}
 		if left := mapped() - before; left != 0 {
@@ -115,7 +117,7 @@ func TestShardsFindTheSameProofOfWork(t *testing.T) {
 	for _, hash := range []merkle.Kind{merkle.Keccak, merkle.Poseidon2W12} {
 		in, o, ground := small(2, hash).instance(t), whole(), false
 		o.Plan.LogShards = 1
-		o.Runner = func(_ *shard.Job, own *shard.ParticipantOf[field.E]) shard.RunnerOf[field.E] {
+		o.Runner = func(_ *shard.Job, own shard.ParticipantOf[field.E]) shard.RunnerOf[field.E] {
 			return runnerFunc(func(s *shard.StepOf[field.E]) ([]shard.ResultOf[field.E], error) {
 				ground = ground || s.Kind == shard.Grind
 				return own.Do(s, 0, 1)

@@ -111,12 +111,10 @@ func (s *System) Protocol() Protocol {
 // Codec returns the encoding of the system's proofs.
 func (s *System) Codec() codec.Format {
 	p := s.Protocol()
-	c := codec.Format{
-		Ext: s.Ext, Hash: s.Hash, Uni: p.Kind == Uni,
+	return codec.Format{
+		Ext: s.Ext, Hash: s.Hash, Row: formats.Of(p.Format), Uni: p.Kind == Uni,
 		Hiding: s.Hides(), Salted: p.Hiding.Salt > 0, FoldSalted: p.Hiding.FoldSalt > 0,
 	}
-	c.V08 = formats.Choose(&c, formats.Of(p.Format))
-	return c
 }
 
 // Suite returns the hash suite of the trees over traces.
@@ -150,9 +148,7 @@ func (s *System) Challenger() challenger.Config {
 // Opening returns the messages of the transcript from the opened values on.
 func (s Typed[T]) Opening() *fri.MessagesOf[T] {
 	p := s.Protocol()
-	m := &fri.MessagesOf[T]{Ext: s.Ext, Params: s.FRI, BatchPoWBits: p.BatchPoWBits}
-	m.V08 = formats.Choose(m, formats.Of(p.Format))
-	return m
+	return &fri.MessagesOf[T]{Ext: s.Ext, Params: s.FRI, Row: formats.Of(p.Format), BatchPoWBits: p.BatchPoWBits}
 }
 
 // integer embeds a size in the base field.

@@ -76,6 +76,14 @@ func Of[F ~uint8](f F) *Row {
 	return &table[f]
 }
 
+// OrFirst returns the row, or that of the first format if it is nil.
+func OrFirst(r *Row) *Row {
+	if r == nil {
+		return &table[0]
+	}
+	return r
+}
+
 // ByNumber returns the system.Format that a definition file names.
 func ByNumber[F ~uint8](number uint32) (F, error) {
 	var known []string

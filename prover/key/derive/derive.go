@@ -9,7 +9,6 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/required"
 	"rpp-node/prover/key"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
@@ -21,9 +20,6 @@ import (
 // system.ErrHeights if the profile rules the variant's heights out: such a variant has no
 // key under that profile.
 func Check(v *circuit.Variant, p soundness.Profile, hash merkle.Kind) (*system.System, error) {
-	if err := required.NonZero("variant", v); err != nil {
-		return nil, err
-	}
 	c := v.Circuit()
 	s, err := system.New(c, field.ExtOf(c.Field, p.Degree), hash, key.Params(p), nil)
 	if err != nil {
@@ -53,9 +49,6 @@ func Verifying(v *circuit.Variant, p soundness.Profile, hash merkle.Kind, dev de
 // program derives itself, so it does not matter where the key came from. Whoever judges
 // proofs, or keeps keys that others made, asks here.
 func System(k *key.Verifying, chainID uint64, own ...soundness.Profile) (*system.System, *circuit.Variant, error) {
-	if err := required.NonNil("verifying key", k); err != nil {
-		return nil, nil, err
-	}
 	v, err := circuit.Find(k.Family, k.Variant, k.Version)
 	if errors.Is(err, circuit.ErrVersion) {
 		return nil, nil, fmt.Errorf("%w: %w", key.ErrMismatch, err)

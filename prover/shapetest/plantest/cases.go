@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/system"
 )
@@ -29,7 +29,7 @@ func Cases(tb testing.TB) (cases []Case) {
 		c.Width = 1 + random.IntN(widest)
 		c.PrepWidth = min(random.IntN(5), 1) * (1 + random.IntN(widest))
 		c.Sys = c.Body(tb)
-		plans := c.Plans(driver.AnyKey)
+		plans := c.Plans(engine.AnyKey)
 		c.Limit = plans[random.IntN(len(plans))].Footprint.Peak * int64(95+random.IntN(20)) / 100
 		if c.Limit <= mostBytes {
 			cases = append(cases, c)
@@ -39,22 +39,22 @@ func Cases(tb testing.TB) (cases []Case) {
 }
 
 // Plans lists the plans of the case that have one of these kinds of key.
-func (c Case) Plans(keys driver.KeyKind) driver.ProvingPlans {
-	return driver.Dimensions{Sys: c.Sys, Statement: c.Statement(), Workers: c.Workers, Keys: keys}.Plans(driver.Mode{})
+func (c Case) Plans(keys engine.KeyKind) engine.ProvingPlans {
+	return engine.Dimensions{Sys: c.Sys, Statement: c.Statement(), Workers: c.Workers, Keys: keys}.Plans(engine.Mode{})
 }
 
 // Want returns the first of those plans that fits the limit, or false.
-func (c Case) Want(keys driver.KeyKind) (driver.ProvingPlan, bool) {
+func (c Case) Want(keys engine.KeyKind) (engine.ProvingPlan, bool) {
 	for _, p := range c.Plans(keys) {
-		if driver.Fits(p.Footprint.Peak, c.Limit) {
+		if engine.Fits(p.Footprint.Peak, c.Limit) {
 			return p, true
 		}
 	}
-	return driver.ProvingPlan{}, false
+	return engine.ProvingPlan{}, false
 }
 
 // Check compares the choice of an entry point, or its refusal, with Want.
-func (c Case) Check(t *testing.T, keys driver.KeyKind, got driver.ProvingPlan, refusal error) {
+func (c Case) Check(t *testing.T, keys engine.KeyKind, got engine.ProvingPlan, refusal error) {
 	t.Helper()
 	want, fits := c.Want(keys)
 	if fits != (refusal == nil) || fits && (got.Mode != want.Mode || got.Key != want.Key) {

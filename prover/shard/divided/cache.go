@@ -6,7 +6,6 @@ import (
 	"sync"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/hidden"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 )
@@ -39,12 +38,6 @@ type Cache struct {
 
 // Block names Height extended rows, beginning at row First, of the preprocessed matrix with index Mat.
 type Block struct{ Mat, First, Height int }
-
-// CacheOf returns the cache of a *shard.Preprocessed, or nil if the key is not divided (see the package comment).
-func CacheOf(prep hidden.Carrier) *Cache {
-	c, _ := hidden.Of(prep).(*Cache)
-	return c
-}
 
 // Take removes a block from the cache, and reports whether the block was there.
 func (c *Cache) Take(b Block) (matrix.Matrix, bool) {

@@ -14,7 +14,7 @@ import (
 	"rpp-node/cluster/node/internal/verify"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/spec"
 )
 
@@ -128,7 +128,7 @@ func (ref *Reference) Prove(ctx context.Context, j *fsm.Job) (fsm.Digest, error)
 //
 // A registered circuit gets a divided key. The journal then has the steps of the key too, whichever keys the members had.
 func (ref *Reference) Audit(ctx context.Context, j *fsm.Job, group *internalv1.Crew) (*internalv1.Journal, error) {
-	made, err := ref.run(ctx, j, &worker.Task{Role: device.Coordinates, Cut: worker.CutOf(group), KeyKind: driver.KeyDivided})
+	made, err := ref.run(ctx, j, &worker.Task{Role: device.Coordinates, Cut: worker.CutOf(group), KeyKind: engine.KeyDivided})
 	if err != nil {
 		return nil, err
 	}

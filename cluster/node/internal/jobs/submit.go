@@ -20,7 +20,8 @@ import (
 	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/cluster/node/internal/verify"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
@@ -131,7 +132,7 @@ type order struct {
 	frugalBytes   int64  // for a registered circuit, see leader.Submission
 	plans         scheduler.Plans
 	proofBytesMax uint64 // for a registered circuit, the largest proof file that the job can have
-	cost          proving.Cost
+	cost          engine.Cost
 	splitProfile  fsm.StoredSplitProfile
 	class         scheduler.Class
 	security      verify.Security // recorded only for a registered circuit
@@ -143,19 +144,19 @@ type order struct {
 
 // prepare determines which circuit a witness is for and what it proves. This is a large fraction of the work of a
 // proof.
-func (js *Service) prepare(ctx context.Context, req *rppv1.SubmitRequest) (*proving.Prepared, error) {
+func (js *Service) prepare(ctx context.Context, req *rppv1.SubmitRequest) (*family.Prepared, error) {
 	done, err := js.Slots.Acquire(ctx, verify.QueueKey(req.Tenant, ""))
 	if err != nil {
 		return nil, err
 	}
 	defer done()
-	return proving.PrepareWithin(req.Family, req.Witness, jobspec.Allowed(js.View.LogVersion()))
+	return family.PrepareWithin(req.Family, req.Witness, jobspec.Allowed(js.View.LogVersion()))
 }
 
 // resolve parses the witness and determines the variant, the key, the public values and the cost.
 func (js *Service) resolve(ctx context.Context, req *rppv1.SubmitRequest) (*order, error) {
 	p, err := js.prepare(ctx, req)
-	var invalid *proving.InvalidWitness
+	var invalid *engine.InvalidWitness
 	switch {
 	case errors.As(err, &invalid) && errors.Is(err, circuit.ErrUnknown): // the decoders know every variant, even those that are not allowed yet
 		return nil, fault.New(fault.CodeNotFinalised, "%w", err)

@@ -13,7 +13,7 @@ import (
 	"rpp-node/cluster/internal/settings"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/family"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
 )
@@ -74,7 +74,7 @@ func floorShortfall(floor float64) string {
 
 // leastBits has the proven bits of the weakest variant of each built-in family in the default profile.
 var leastBits = sync.OnceValue(func() map[string]float64 {
-	var predictor proving.Predictor
+	var predictor family.Predictor
 	least := map[string]float64{}
 	for _, f := range circuit.Families() {
 		least[f.Name] = math.Inf(1)

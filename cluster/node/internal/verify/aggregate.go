@@ -8,7 +8,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/family"
 	"rpp-node/prover/spec"
 )
 
@@ -44,7 +44,7 @@ func (ver *Verifier) verifyAggregate(ctx context.Context, caller api.Caller, req
 		}
 	}
 	if err := leaves.CheckMinVersion(asked); err != nil {
-		resp.Code, resp.Reason = string(proving.CodeMinVersion), err.Error()
+		resp.Code, resp.Reason = string(family.CodeMinVersion), err.Error()
 	}
 	resp.Accepted = resp.Code == ""
 	return resp, nil

@@ -6,7 +6,8 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 )
 
 func TestJudgeAggregate(t *testing.T) {
@@ -36,14 +37,14 @@ func TestJudgeAggregate(t *testing.T) {
 			t.Errorf("%s: the code is %q: %s", name, verdict.Code, verdict.Reason)
 		}
 	}
-	for code, c := range map[proving.Code]struct {
+	for code, c := range map[engine.Code]struct {
 		file    []byte
 		chainID uint64
 		floor   float64
 	}{
-		proving.CodeFile:        {file[:100], 7, 100},
-		proving.CodeFingerprint: {file, 8, 100},
-		proving.CodeFloor:       {file, 7, 110},
+		engine.CodeFile:        {file[:100], 7, 100},
+		engine.CodeFingerprint: {file, 8, 100},
+		family.CodeFloor:       {file, 7, 110},
 	} {
 		if resp, v := judgeAggregate(c.file, c.chainID, c.floor); v != nil || resp.Code != string(code) {
 			t.Errorf("%s: %s, want %s", resp.Code, resp.Reason, code)

@@ -9,8 +9,8 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/worker"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
 )
 
@@ -36,15 +36,15 @@ type Catalog struct {
 
 // floorVerifier is kept until the floor changes, because it caches the analysis of each key.
 type floorVerifier struct {
-	*proving.Verifier
+	*family.Verifier
 	floor float64
 }
 
 // proofs returns the verifier of the built-in families.
-func (c *Catalog) proofs() *proving.Verifier {
+func (c *Catalog) proofs() *family.Verifier {
 	floor, v := c.Floor(), c.verifier.Load()
 	if v == nil || v.floor != floor {
-		v = &floorVerifier{proving.NewVerifier(floor), floor}
+		v = &floorVerifier{family.NewVerifier(floor), floor}
 		c.verifier.Store(v)
 	}
 	return v.Verifier
@@ -63,7 +63,7 @@ type Circuit interface {
 	// Security returns the security of the job's proof.
 	Security(ctx context.Context) Security
 	// Verifier waits for a slot, and returns the function that verifies a proof file against the job's spec. That
-	// function returns a *proving.Rejection for a false proof. The caller frees the slot with done.
+	// function returns a *engine.Rejection for a false proof. The caller frees the slot with done.
 	Verifier(ctx context.Context, s *spec.Spec) (verify func(file []byte) error, done func(), err error)
 	// Load gives a task of the job what a device needs to prove the circuit.
 	Load(ctx context.Context, t *worker.Task) error

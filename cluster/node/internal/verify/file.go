@@ -13,8 +13,9 @@ import (
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/container"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/verifier"
 )
@@ -31,14 +32,14 @@ func (ver *Verifier) Verify(ctx context.Context, caller api.Caller, req *rppv1.V
 	f, err := container.Decode(req.ProofFile)
 	if err != nil {
 		ver.Telemetry.Refused("proof", "", err.Error())
-		return &rppv1.VerifyResponse{Code: string(proving.CodeFile), Reason: err.Error()}, nil
+		return &rppv1.VerifyResponse{Code: string(engine.CodeFile), Reason: err.Error()}, nil
 	}
 	if f.IsRegistered() {
 		return nil, errRegistered()
 	}
 	if err := bundle.Alone(bundle.Of(f)); err != nil && !req.BundleChild {
 		ver.Telemetry.Refused("proof", f.Family, err.Error())
-		return &rppv1.VerifyResponse{Spec: jobspec.OfFile(f), Code: string(proving.CodeStatement), Reason: err.Error()}, nil
+		return &rppv1.VerifyResponse{Spec: jobspec.OfFile(f), Code: string(family.CodeStatement), Reason: err.Error()}, nil
 	}
 	return ver.verifyFile(ctx, caller, f, req.MinVersion)
 }
@@ -78,7 +79,7 @@ func (ver *Verifier) verifyFile(ctx context.Context, caller api.Caller, f *conta
 	if err != nil {
 		done()
 		ver.Telemetry.Refused("key", f.Family, err.Error())
-		resp.Code, resp.Reason = string(proving.CodeFingerprint), err.Error()
+		resp.Code, resp.Reason = string(engine.CodeFingerprint), err.Error()
 		return resp, nil
 	}
 	began := ver.Self.Now()
@@ -101,7 +102,7 @@ func (ver *Verifier) verifyFile(ctx context.Context, caller api.Caller, f *conta
 			return nil, err
 		}
 	}
-	if err := proving.CheckMinVersion(vk, asked); err != nil {
+	if err := family.CheckMinVersion(vk, asked); err != nil {
 		resp.Code, resp.Reason = verdictCode(err), err.Error()
 	}
 	resp.Accepted = resp.Code == ""
@@ -129,13 +130,13 @@ func (ver *Verifier) minVersion(ctx context.Context, asked uint32) (uint32, erro
 func checkFile(vk *key.Verifying, f *container.File, chainID uint64, floor float64) (bits float64, err error) {
 	switch {
 	case vk.Family != f.Family || vk.Variant != f.Variant:
-		return 0, &proving.Rejection{Code: proving.CodeFamily, Err: fmt.Errorf("the file names circuit %s/%s, but its verifying key is for %s/%s", f.Family, f.Variant, vk.Family, vk.Variant)}
+		return 0, &engine.Rejection{Code: engine.CodeFamily, Err: fmt.Errorf("the file names circuit %s/%s, but its verifying key is for %s/%s", f.Family, f.Variant, vk.Family, vk.Variant)}
 	case f.Field != vk.Field || f.Profile != vk.Profile.Name || f.Hash != vk.Hash.String():
-		return 0, &proving.Rejection{Code: proving.CodeProfile, Err: fmt.Errorf("the file has field %s, profile %s and hash %s, but its verifying key has %s, %s and %s", f.Field, f.Profile, f.Hash, vk.Field, vk.Profile.Name, vk.Hash)}
+		return 0, &engine.Rejection{Code: family.CodeProfile, Err: fmt.Errorf("the file has field %s, profile %s and hash %s, but its verifying key has %s, %s and %s", f.Field, f.Profile, f.Hash, vk.Field, vk.Profile.Name, vk.Hash)}
 	case f.ChainID != chainID:
-		return 0, &proving.Rejection{Code: proving.CodeChain, Err: fmt.Errorf("the file is bound to chain %d, but this cluster proves for chain %d", f.ChainID, chainID)}
+		return 0, &engine.Rejection{Code: family.CodeChain, Err: fmt.Errorf("the file is bound to chain %d, but this cluster proves for chain %d", f.ChainID, chainID)}
 	}
-	judgement, err := proving.Begin(vk, chainID, f.LogHeights, floor)
+	judgement, err := family.Begin(vk, chainID, f.LogHeights, floor)
 	if err != nil {
 		return 0, err
 	}
@@ -152,10 +153,10 @@ func verdictCode(err error) string {
 	}
 	var below *soundness.BelowFloorError
 	if errors.As(err, &below) {
-		return string(proving.CodeFloor)
+		return string(family.CodeFloor)
 	}
 	if errors.Is(err, key.ErrHeights) {
-		return string(proving.CodeHeights)
+		return string(family.CodeHeights)
 	}
 	return string(fault.CodeProofRejected)
 }

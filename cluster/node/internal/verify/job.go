@@ -12,7 +12,7 @@ import (
 	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/cluster/node/internal/view"
 	"rpp-node/cluster/release"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/verifier"
 )
@@ -92,7 +92,7 @@ func (ver *Verifier) verifyJob(ctx context.Context, j *fsm.Job, file []byte) err
 
 // rejectionCode returns the stable code of a proof rejection, or "" if err is not a rejection.
 func rejectionCode(err error) string {
-	var r *proving.Rejection
+	var r *engine.Rejection
 	if !errors.As(err, &r) {
 		return ""
 	}

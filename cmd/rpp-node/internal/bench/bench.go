@@ -17,13 +17,12 @@ import (
 	"rpp-node/prover/circuit/bench"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/key"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/memory"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
@@ -169,15 +168,15 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	k.Programs.Compile()
 	keyMS := output.MillisSince(start)
 	heights := b.LogHeights(c.LogRows)
-	dims := driver.Dimensions{Sys: s, Statement: &verifier.Statement{LogHeights: heights}, Workers: dev.Workers(), KeySetupInOtherBytes: true}
-	mode, err := memorylimit.ChoosePlan(dims.Plans(driver.Mode{Frugal: c.Frugal, GPU: e.GPU != nil}), c.Memory, 0, e.Err)
+	dims := engine.Dimensions{Sys: s, Statement: &verifier.Statement{LogHeights: heights}, Workers: dev.Workers(), KeySetupInOtherBytes: true}
+	mode, err := memorylimit.ChoosePlan(dims.Plans(engine.Mode{Frugal: c.Frugal, GPU: e.GPU != nil}), c.Memory, 0, e.Err)
 	if err != nil {
 		return err
 	}
 	if !mode.GPU {
 		accelerator, on = nil, dev.Name()
 	}
-	keep, err := proving.Admit(mode.Footprint, int64(c.Memory))
+	keep, err := engine.Admit(mode.Footprint, int64(c.Memory), false /* keep */)
 	if err != nil {
 		return err
 	}
@@ -239,7 +238,7 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	}
 	r.VerifyMS = output.MillisSince(start)
 	if c.Span {
-		o := proving.Options{Plan: plan, Frugal: mode.Frugal, MemoryLimit: int64(c.Memory)}
+		o := engine.Options{Plan: plan, Frugal: mode.Frugal, MemoryLimit: int64(c.Memory)}
 		if r.Span, err = benchmarkProof(b, k, heights, o).measure(dev); err != nil {
 			return memorylimit.Explain(err)
 		}
@@ -257,21 +256,20 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 }
 
 // benchmarkProof returns the proof of a benchmark circuit in a process that keeps its memory, as a worker does.
-func benchmarkProof(b bench.Benchmark, k *stark.Key, heights []int, o proving.Options) wholeProof {
+func benchmarkProof(b bench.Benchmark, k *stark.Key, heights []int, o engine.Options) wholeProof {
 	return func(dev *device.CPU, begin func(string)) error {
 		s := k.Sys
 		begin(stageTraces)
 		o.Device, o.KeepMemory, o.Begin = dev, true, proverStages(begin)
-		how, err := o.AdmitTraces(k, heights, 0)
-		if err != nil {
-			return err
+		fill := func(m engine.Mode) (*stark.Witness, error) {
+			traces := emptyTraces(s.Circuit, heights, s.FRI.LogBlowup, !s.Circuit.HasLookups() && !m.Frugal)
+			return &stark.Witness{Traces: traces, Publics: b.FillOn(s.Ext.Base, traces, dev.For)}, nil
 		}
-		traces := emptyTraces(s.Circuit, heights, s.FRI.LogBlowup, !s.Circuit.HasLookups() && !how.Frugal)
-		how.Consume = true
-		p, err := stark.Prove(k, &stark.Witness{Traces: traces, Publics: b.FillOn(s.Ext.Base, traces, dev.For)}, how)
-		if err == nil {
-			s.Codec().Encode(nil, p)
+		job := engine.Job{
+			Key: &engine.Key{Key: k}, Policy: engine.BuiltIn,
+			Statement: &verifier.Statement{LogHeights: heights}, Traces: engine.GeneratedTraces(fill),
 		}
+		_, err := job.Prove(o)
 		return err
 	}
 }

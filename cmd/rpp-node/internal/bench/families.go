@@ -18,11 +18,12 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 )
@@ -144,8 +145,8 @@ func (c *benchFamiliesCmd) measure(e *cli.Env, f *circuit.Family, profile soundn
 	}
 	floor := offline.SecurityFloor(nil, c.Profile)
 	accelerator, _ := e.Prover(dev)
-	judge := proving.NewVerifier(floor)
-	var keys *proving.Keys
+	judge := family.NewVerifier(floor)
+	var keys *family.Keys
 	var others offline.Participants
 	defer others.Stop()
 	var prove, verify, bytes []float64
@@ -160,7 +161,7 @@ func (c *benchFamiliesCmd) measure(e *cli.Env, f *circuit.Family, profile soundn
 		}
 		witness = w.Binary()
 		start := time.Now()
-		in, err := proving.PrepareOn(dev, f.Name, witness)
+		in, err := family.PrepareOn(dev.For, f.Name, witness)
 		if err != nil {
 			return nil, err
 		}
@@ -173,7 +174,7 @@ func (c *benchFamiliesCmd) measure(e *cli.Env, f *circuit.Family, profile soundn
 			if err != nil {
 				return nil, err
 			}
-			keys = &proving.Keys{VK: vk, PK: pk}
+			keys = &family.Keys{VK: vk, PK: pk, Floor: floor}
 			defer keys.Release()
 		}
 		spec, _, err := in.Spec(keys.VK, 0)
@@ -181,7 +182,7 @@ func (c *benchFamiliesCmd) measure(e *cli.Env, f *circuit.Family, profile soundn
 			return nil, err
 		}
 		start = time.Now()
-		made, err := in.Prove(keys, 0, proving.Options{Device: dev, Plan: shard.DefaultPlan(), Floor: floor, KeepMemory: true, Helpers: others.All, Accelerator: accelerator})
+		made, err := in.Prove(keys, 0, engine.Options{Device: dev, Plan: shard.DefaultPlan(), KeepMemory: true, Accelerator: accelerator}, others.All...)
 		if err != nil {
 			return nil, err
 		}
@@ -201,21 +202,21 @@ func (c *benchFamiliesCmd) measure(e *cli.Env, f *circuit.Family, profile soundn
 	r.Pages, r.Helpers, r.GPU = memory.Pages(), others.Report(e.Err), e.GPUUsage()
 	if c.Span {
 		say(f.Name + ", work and span")
-		r.Span, err = familyProof(f.Name, witness, keys, floor).measure(dev)
+		r.Span, err = familyProof(f.Name, witness, keys).measure(dev)
 	}
 	return r, err
 }
 
 // familyProof returns the proof of a family's witness in a process that keeps its memory, as a worker does.
-func familyProof(family string, witness []byte, keys *proving.Keys, floor float64) wholeProof {
+func familyProof(name string, witness []byte, keys *family.Keys) wholeProof {
 	return func(dev *device.CPU, begin func(string)) error {
 		begin(stageWitness)
-		in, err := proving.PrepareOn(dev, family, witness)
+		in, err := family.PrepareOn(dev.For, name, witness)
 		if err != nil {
 			return err
 		}
 		begin(stageTraces)
-		made, err := in.Prove(keys, 0, proving.Options{Device: dev, Plan: shard.DefaultPlan(), Floor: floor, KeepMemory: true, Begin: proverStages(begin)})
+		made, err := in.Prove(keys, 0, engine.Options{Device: dev, Plan: shard.DefaultPlan(), KeepMemory: true, Begin: proverStages(begin)})
 		if err == nil {
 			made.File.Encode()
 		}

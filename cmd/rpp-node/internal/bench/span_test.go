@@ -9,10 +9,11 @@ import (
 	"rpp-node/cmd/rpp-node/internal/keycmd"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
 	"rpp-node/prover/memory"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
@@ -98,7 +99,7 @@ func blockProof(t *testing.T, dev *device.CPU) wholeProof {
 	vk, pk, err := keycmd.ProvingKey(v, profile, hash, 0, "", dev)
 	check(t, err)
 	t.Cleanup(pk.Release)
-	return familyProof(f.Name, w.Binary(), &proving.Keys{VK: vk, PK: pk}, 0)
+	return familyProof(f.Name, w.Binary(), &family.Keys{VK: vk, PK: pk})
 }
 
 // airProof is the proof of 'rpp-node bench --circuit NAME --log-rows N --hash TREE'.
@@ -110,6 +111,6 @@ func airProof(name string, logRows int, tree string) func(*testing.T, *device.CP
 		check(t, err)
 		s, err := system.New(new(b.Build(field.KoalaBear)), field.ExtOf(field.KoalaBear, profile.Degree), hash, key.Params(profile), nil)
 		check(t, err)
-		return benchmarkProof(b, stark.NewKey(s, dev), b.LogHeights(logRows), proving.Options{Plan: shard.DefaultPlan()})
+		return benchmarkProof(b, stark.NewKey(s, dev), b.LogHeights(logRows), engine.Options{Plan: shard.DefaultPlan()})
 	}
 }

@@ -24,8 +24,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 )
 
@@ -128,7 +128,7 @@ func (c *benchThroughputCmd) samples(cpu *device.CPU) ([]*sample, error) {
 	if err != nil {
 		return nil, err
 	}
-	var keys *proving.Keys
+	var keys *family.Keys
 	var encoded []byte
 	list := make([]*sample, min(c.Runs, throughputSamples))
 	for i := range list {
@@ -136,7 +136,7 @@ func (c *benchThroughputCmd) samples(cpu *device.CPU) ([]*sample, error) {
 		if err != nil {
 			return nil, err
 		}
-		in, err := proving.Prepare(f.Name, w.Binary())
+		in, err := family.Prepare(f.Name, w.Binary())
 		if err != nil {
 			return nil, err
 		}
@@ -145,7 +145,7 @@ func (c *benchThroughputCmd) samples(cpu *device.CPU) ([]*sample, error) {
 			if err != nil {
 				return nil, err
 			}
-			keys, encoded = &proving.Keys{VK: vk, PK: pk}, derive.Encode(vk, pk)
+			keys, encoded = &family.Keys{VK: vk, PK: pk}, derive.Encode(vk, pk)
 			defer keys.Release()
 		}
 		list[i] = &sample{Task: worker.Task{Key: encoded}}

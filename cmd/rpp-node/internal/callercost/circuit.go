@@ -2,7 +2,7 @@ package callercost
 
 import (
 	"rpp-node/prover/custom"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/registered"
 )
 
@@ -50,7 +50,7 @@ func Of(s custom.Circuit, st custom.Statement, job registered.Job) Circuit {
 	return c
 }
 
-func cellsMS(cells uint64) float64 { return float64(cells) * driver.CellCost / 1e6 }
+func cellsMS(cells uint64) float64 { return float64(cells) * engine.CellCost / 1e6 }
 
 // sentBytes is the size of what a prover needs for its key.
 func (c Circuit) sentBytes() int64 { return c.valueBytes + c.saltBytes }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/scheduler"
 	"rpp-node/scheduler/splitmodel"
 )
@@ -89,7 +89,7 @@ func (d *device) granted(g scheduler.Grant) {
 	if r.randomness.service {
 		p.whole = duration(t.draw(p.job.quantile, r.off))
 	}
-	if len(g.Participants) <= 1 && driver.ModeBits(g.Plan.Mode).Frugal() {
+	if len(g.Participants) <= 1 && engine.ModeBits(g.Plan.Mode).Frugal() {
 		p.whole = splitmodel.FrugalTime(p.whole)
 	}
 	p.host = d.host(p.job.job.Cells, t.mean)

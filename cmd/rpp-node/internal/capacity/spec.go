@@ -15,7 +15,7 @@ import (
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/load"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/plaintext"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
@@ -128,6 +128,6 @@ func familySplitProfile(s jobKind) load.RecordedSplitProfile {
 }
 
 // SplitProfileOf is the shape that a leader would give to the scheduler.
-func SplitProfileOf(split driver.Split) load.RecordedSplitProfile {
+func SplitProfileOf(split engine.Split) load.RecordedSplitProfile {
 	return load.SplitProfileOf(jobspec.SchedulerSplitProfile(jobspec.SplitProfileOf(split)))
 }

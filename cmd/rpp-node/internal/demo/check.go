@@ -15,8 +15,9 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/cmd/rpp-node/internal/validator"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 )
@@ -69,8 +70,8 @@ func (d *demo) check(ctx context.Context, r *demoResult, threadsWanted int) erro
 	if err != nil {
 		return err
 	}
-	keys := map[string]*proving.Keys{}
-	judge := proving.NewVerifier(soundness.DefaultFloor)
+	keys := map[string]*family.Keys{}
+	judge := family.NewVerifier(soundness.DefaultFloor)
 	for i, j := range d.jobs {
 		d.count(i, len(d.jobs), "proofs are verified and made again in this process")
 		fetched, err := d.as.FetchProof(ctx, j.job, 0)
@@ -119,7 +120,7 @@ func (r *demoResult) verify() {
 }
 
 // compare judges a job's proof by the job, and makes the proof again.
-func (d *demo) compare(j *demoJob, fetched []byte, keys map[string]*proving.Keys, judge *proving.Verifier, dev *device.CPU) (*demoOutcome, error) {
+func (d *demo) compare(j *demoJob, fetched []byte, keys map[string]*family.Keys, judge *family.Verifier, dev *device.CPU) (*demoOutcome, error) {
 	o := &demoOutcome{
 		Job: fmt.Sprintf("%x", j.id), Family: j.family, Seed: j.seed, State: validator.StateName(j.job.State), Device: j.device,
 		ReleasedMS: j.job.FinishedMs - j.job.AcceptedMs, Receipts: len(j.job.Receipts), ProofBytes: len(fetched),
@@ -128,7 +129,7 @@ func (d *demo) compare(j *demoJob, fetched []byte, keys map[string]*proving.Keys
 		o.Bits = j.job.ProvenBits
 		return o, j.own.compare(o, fetched, dev)
 	}
-	in, err := proving.Prepare(j.family, j.witness)
+	in, err := family.Prepare(j.family, j.witness)
 	if err != nil {
 		return nil, err
 	}
@@ -144,7 +145,7 @@ func (d *demo) compare(j *demoJob, fetched []byte, keys map[string]*proving.Keys
 		if err != nil {
 			return nil, err
 		}
-		k = &proving.Keys{VK: vk, PK: pk}
+		k = &family.Keys{VK: vk, PK: pk, Floor: soundness.DefaultFloor}
 		keys[name] = k
 	}
 	spec, _, err := in.Spec(k.VK, chain)
@@ -158,7 +159,7 @@ func (d *demo) compare(j *demoJob, fetched []byte, keys map[string]*proving.Keys
 	}
 	o.VerifyMS = output.MillisSince(began)
 	began = time.Now()
-	made, err := in.Prove(k, chain, proving.Options{Device: dev, Plan: shard.DefaultPlan(), Floor: soundness.DefaultFloor})
+	made, err := in.Prove(k, chain, engine.Options{Device: dev, Plan: shard.DefaultPlan()})
 	if err != nil {
 		return nil, err
 	}

@@ -18,7 +18,6 @@ import (
 	"rpp-node/prover/container"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/spec"
@@ -109,7 +108,7 @@ func (j *ownJob) compare(o *demoOutcome, fetched []byte, dev *device.CPU) error 
 
 // prove makes the job's proof in this process.
 func (j *ownJob) prove(dev *device.CPU) ([]byte, error) {
-	key, err := j.circuit.NewKey(driver.KeyOrdinary, dev)
+	key, err := j.circuit.NewKey(engine.KeyOrdinary, dev)
 	if err != nil {
 		return nil, err
 	}
@@ -120,5 +119,5 @@ func (j *ownJob) prove(dev *device.CPU) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return key.Prove(driver.ProvingPlan{}, traces, nil, engine.Options{Device: dev, Plan: shard.DefaultPlan()})
+	return key.Prove(engine.ProvingPlan{}, traces, nil, engine.Options{Device: dev, Plan: shard.DefaultPlan()})
 }

@@ -7,8 +7,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/family"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
 )
@@ -44,7 +44,7 @@ func (c *Cmd) runLocal(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		in := &proving.Prepared{Variant: v, Witness: w}
+		in := &family.Prepared{Variant: v, Witness: w}
 		fmt.Fprintf(e.Err, "%s: sampled %s from seed %d\n", f.Name, w.Summary(), c.Seed)
 		job := offline.ProofJob{Input: in, Profile: profile, Hash: merkle.Poseidon2, Floor: soundness.DefaultFloor, Dev: dev, Show: e.Err, Log: e.Log}
 		p, err := job.Run()

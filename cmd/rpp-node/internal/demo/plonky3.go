@@ -10,7 +10,7 @@ import (
 	"rpp-node/prover/device"
 )
 
-// recorded is a copy of one case of prover/proving/testdata/upstream. Released Plonky3 made its proof.
+// recorded is a copy of one case of prover/engine/testdata/upstream. Released Plonky3 made its proof.
 //
 //go:embed recorded
 var recorded embed.FS

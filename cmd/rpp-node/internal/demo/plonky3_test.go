@@ -13,7 +13,7 @@ import (
 // The conformance program writes the originals with released Plonky3.
 func TestRecordedCaseIsPlonky3s(t *testing.T) {
 	for _, extension := range []string{".circuit", ".statement", ".traces", ".proof"} {
-		original := "../../../../prover/proving/testdata/upstream/" + path.Base(recordedStem) + extension
+		original := "../../../../prover/engine/testdata/upstream/" + path.Base(recordedStem) + extension
 		want, err := os.ReadFile(original)
 		if err != nil {
 			t.Fatal(err)

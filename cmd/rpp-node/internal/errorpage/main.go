@@ -24,7 +24,7 @@ import (
 	"rpp-node/cluster/health"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/family"
 	"rpp-node/prover/verifier"
 )
 
@@ -169,8 +169,8 @@ func clusterMeanings(source string) (map[string]string, error) {
 }
 
 func writeRejections(b *strings.Builder) error {
-	codes := []string{string(proving.CodeMinVersion), string(aggregate.CodeLeaves)} // proving.Codes does not list them.
-	for _, c := range proving.Codes() {
+	codes := []string{string(family.CodeMinVersion), string(aggregate.CodeLeaves)} // family.Codes does not list them.
+	for _, c := range family.Codes() {
 		codes = append(codes, string(c))
 	}
 	for _, c := range verifier.Codes() {

@@ -20,6 +20,7 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/interop"
@@ -27,7 +28,6 @@ import (
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/memory"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/stark"
@@ -66,7 +66,7 @@ var kinds = []struct {
 }{
 	{"E122-weakness", Rejected, as[*weakness.Error]}, // first, because it may wrap the error of the heights
 	{"E101-constraint", Rejected, as[*air.ConstraintError]},
-	{"E102-balance", Rejected, func(err error) bool { return as[*air.BalanceError](err) || as[*proving.BusError](err) }},
+	{"E102-balance", Rejected, func(err error) bool { return as[*air.BalanceError](err) || as[*engine.BusError](err) }},
 	{"E103-witness", Rejected, is(air.ErrWitness)},
 	{"E104-key-mismatch", Rejected, is(key.ErrMismatch)},
 	{"E105-key-heights", Rejected, is(key.ErrHeights)},
@@ -82,9 +82,9 @@ var kinds = []struct {
 	{"E113-bundle-link", Rejected, is(bundle.ErrLink)},
 	{"E114-wrong-result", Rejected, is(shard.ErrWrong)},
 	{"E115-contradiction", Rejected, func(err error) bool {
-		return errors.Is(err, stark.ErrContradiction) && !errors.Is(err, proving.ErrFault)
+		return errors.Is(err, stark.ErrContradiction) && !errors.Is(err, engine.ErrFault)
 	}},
-	{"E116-degree-hint", Rejected, is(proving.ErrTooFewChunks)},
+	{"E116-degree-hint", Rejected, is(engine.ErrTooFewChunks)},
 	{"E120-target-missed", Rejected, is(ErrTargetMissed)},
 	{"E121-findings", Rejected, is(ErrFindings)},
 	{"E130-aggregate-file", Rejected, is(aggregate.ErrFile)},
@@ -117,7 +117,7 @@ var kinds = []struct {
 	{"E212-heights", Usage, is(system.ErrHeights)},
 	{"E213-public-values", Usage, is(system.ErrPublics)},
 	{"E214-memory-limit", Usage, func(err error) bool {
-		return as[*proving.MemoryError](err) || as[*memory.ExhaustedError](err)
+		return as[*engine.MemoryError](err) || as[*memory.ExhaustedError](err)
 	}},
 	{"E217-no-gpu", Usage, is(gpu.ErrAbsent)},
 	{"E230-definition-file", Usage, is(definition.ErrFile)},
@@ -127,7 +127,7 @@ var kinds = []struct {
 	{"E234-periodic-columns", Usage, is(air.ErrPeriodic)},
 	{"E235-transcript-start", Usage, is(challenger.ErrState)},
 	{"E236-preprocessed-values", Usage, func(err error) bool {
-		return errors.Is(err, proving.ErrNoValues) || errors.Is(err, proving.ErrCommitment)
+		return errors.Is(err, engine.ErrNoValues) || errors.Is(err, engine.ErrCommitment)
 	}},
 	{"E200-usage", Usage, as[usageError]},
 	{"E410-aggregate-program", Runtime, is(aggregate.ErrProgram)},
@@ -161,7 +161,7 @@ func Classify(err error) (code string, exit int) {
 	if errors.As(err, &rejection) {
 		return string(rejection.Code), Rejected
 	}
-	var judged *proving.Rejection
+	var judged *engine.Rejection
 	if errors.As(err, &judged) {
 		return string(judged.Code), Rejected
 	}

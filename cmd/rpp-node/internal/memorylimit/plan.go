@@ -8,14 +8,13 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/host"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/stark/footprint"
 )
 
 // ChoosePlan returns the first plan that fits --memory-limit and this machine. If memory has ruled a faster plan out, it
 // writes a note, unless notes is nil. The process already holds heldBytes of the proof's inputs.
-func ChoosePlan(plans driver.ProvingPlans, limit cli.ByteSize, heldBytes int64, notes io.Writer) (driver.ProvingPlan, error) {
+func ChoosePlan(plans engine.ProvingPlans, limit cli.ByteSize, heldBytes int64, notes io.Writer) (engine.ProvingPlan, error) {
 	granted, refusal := engine.SystemLimit(plans, footprint.ProcessBytes+heldBytes)
 	plan := plans.Choose(int64(limit), host.TotalMemory(), host.AvailableMemory(), granted)
 	need := plan.Footprint.Peak

@@ -8,11 +8,10 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/memorylimit"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/aggregate/aggregatejob"
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/container"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
@@ -127,22 +126,22 @@ func (j *aggregateJob) limitMemory(p *aggregate.Prover, nodes []aggregate.Node) 
 	}
 	p.MemoryLimit = int64(j.Memory)
 	if machineIsShort := chosen.Mode != plans.Choose(p.MemoryLimit).Mode; machineIsShort {
-		p.MemoryLimit = driver.Mebibytes(chosen.Footprint.Peak) << 20
+		p.MemoryLimit = engine.Mebibytes(chosen.Footprint.Peak) << 20
 	}
 	return nil
 }
 
 // largestPlans returns the plans of the node whose leanest plan needs the most memory.
-func (j *aggregateJob) largestPlans(nodes []aggregate.Node, otherBytes int64) (largest driver.ProvingPlans) {
+func (j *aggregateJob) largestPlans(nodes []aggregate.Node, otherBytes int64) (largest engine.ProvingPlans) {
 	planned := map[string]bool{}
 	for _, n := range nodes {
 		if planned[n.Program] {
 			continue
 		}
 		planned[n.Program] = true
-		dims := aggregatejob.ProgramDimensions(j.Set, n.Program, j.Device.Workers())
+		dims := j.Set.ProgramDimensions(n.Program, j.Device.Workers())
 		dims.OtherBytes += otherBytes
-		plans := dims.Plans(driver.Mode{})
+		plans := dims.Plans(engine.Mode{})
 		if largest == nil || plans.Smallest().Footprint.Peak > largest.Smallest().Footprint.Peak {
 			largest = plans
 		}

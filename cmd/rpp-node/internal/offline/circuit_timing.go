@@ -8,7 +8,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/secrecy"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/shard"
@@ -32,11 +31,11 @@ func (f CircuitFiles) ProofTimer(e *cli.Env, cpu *device.CPU) (func() (time.Dura
 	}
 	c := &ProveCmd{Circuit: f.Circuit, Statement: f.Statement, Traces: f.Traces}
 	// Each proof makes its key again, so no key may be compact: that would take the values out of the definition.
-	plan, err := c.choosePlan(e, s, st, cpu.Workers(), driver.KeyOrdinary|driver.KeyDivided)
+	plan, err := c.choosePlan(e, s, st, cpu.Workers(), engine.KeyOrdinary|engine.KeyDivided)
 	if err != nil {
 		return nil, err
 	}
-	o := engine.Options{Device: cpu, Plan: shard.DefaultPlan()}
+	o := engine.Options{Plan: shard.DefaultPlan()}
 	if plan.GPU {
 		if err := gpus.CheckEarly(e.GPU, field.ByName(s.Scheme().Field)); err != nil {
 			return nil, err
@@ -45,7 +44,7 @@ func (f CircuitFiles) ProofTimer(e *cli.Env, cpu *device.CPU) (func() (time.Dura
 	}
 	return func() (time.Duration, error) {
 		watch := NewStages(nil, "circuit")
-		_, err := c.makeCircuitProof(s, st, weakness.Leaks, secrecy.NewSeed(), plan, o, watch) // A discarded proof leaks nothing.
+		_, err := c.makeCircuitProof(s, st, weakness.Leaks, secrecy.NewSeed(), plan, cpu, o, watch) // A discarded proof leaks nothing.
 		return time.Duration((watch.total() - watch.Took[stageRead]) * float64(time.Millisecond)), err
 	}, nil
 }
@@ -53,6 +52,6 @@ func (f CircuitFiles) ProofTimer(e *cli.Env, cpu *device.CPU) (func() (time.Dura
 // WarnUnlessOnGPU prints a note if the CPU has done work that was meant for the open GPU.
 func WarnUnlessOnGPU(e *cli.Env) {
 	if usage := e.GPUUsage(); usage != nil && usage.Declined != "" {
-		fmt.Fprintf(e.Err, "note: %s\n", driver.CPUFallbackNotice(usage.Declined))
+		fmt.Fprintf(e.Err, "note: %s\n", engine.CPUFallbackNotice(usage.Declined))
 	}
 }

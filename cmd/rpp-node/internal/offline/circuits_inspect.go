@@ -15,7 +15,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/lint"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/weakness"
@@ -169,7 +169,7 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 
 // expectedMemory returns what 'prove' needs without a limit, and the least limit that it accepts.
 func expectedMemory(st custom.Statement, workers int) (fastest, least int64) {
-	plans := st.Plans(workers, driver.AnyKey, driver.Mode{})
+	plans := st.Plans(workers, engine.AnyKey, engine.Mode{})
 	return plans[0].Footprint.Peak, plans.Smallest().Footprint.Peak
 }
 

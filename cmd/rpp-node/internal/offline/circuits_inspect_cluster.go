@@ -10,7 +10,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/callercost"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/custom"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/plaintext"
 	"rpp-node/prover/registered"
 	"rpp-node/scheduler"
@@ -37,7 +37,7 @@ type inspectedCluster struct {
 	job *registered.Job // nil with a refusal
 }
 
-// inspectedPlan is a driver.ClusterPlan for a number of threads.
+// inspectedPlan is a engine.ClusterPlan for a number of threads.
 type inspectedPlan struct {
 	Key         string `json:"key"`
 	Mode        string `json:"mode"`
@@ -54,12 +54,12 @@ func inspectCluster(s custom.Circuit, st custom.Statement, threads int) (inspect
 	}
 	plans := s.ClusterPlans(st.LogHeights(), job.Record())
 	return inspectedCluster{
-		Cells: job.Cost.Cells, CPUSeconds: float64(job.Cost.Cells) * driver.CellCost / 1e9,
-		MemoryBytes: plans[0].BytesWith(threads), FrugalBytes: driver.LeastBytes(plans, threads), Plans: inspectPlans(plans, threads), job: &job,
+		Cells: job.Cost.Cells, CPUSeconds: float64(job.Cost.Cells) * engine.CellCost / 1e9,
+		MemoryBytes: plans[0].BytesWith(threads), FrugalBytes: engine.LeastBytes(plans, threads), Plans: inspectPlans(plans, threads), job: &job,
 	}, inspectSplit(job, plans, threads)
 }
 
-func inspectPlans(plans []driver.ClusterPlan, threads int) (list []inspectedPlan) {
+func inspectPlans(plans []engine.ClusterPlan, threads int) (list []inspectedPlan) {
 	for i := range plans {
 		p := &plans[i]
 		list = append(list, inspectedPlan{
@@ -78,7 +78,7 @@ func (c inspectedCluster) String() string {
 }
 
 // inspectSplit returns nil if a cluster would keep the job whole.
-func inspectSplit(job registered.Job, plans []driver.ClusterPlan, threads int) *inspectedSplit {
+func inspectSplit(job registered.Job, plans []engine.ClusterPlan, threads int) *inspectedSplit {
 	h := jobspec.SchedulerSplitProfile(jobspec.SplitProfileOf(job.Split))
 	if !h.Valid() {
 		return nil
@@ -114,7 +114,7 @@ func (list inspectedCaller) print(w io.Writer) error {
 	}
 	fmt.Fprintln(w, "\nPredicted for a Rust program and its engine, from the call to the verified proof, without the network:")
 	describe := func(p callercost.Proof) string {
-		memory := fmt.Sprintf("%d MiB", driver.Mebibytes(p.MemoryBytes))
+		memory := fmt.Sprintf("%d MiB", engine.Mebibytes(p.MemoryBytes))
 		if p.MS == 0 {
 			return memory
 		}

@@ -11,7 +11,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/findings"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/custom"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
 )
 
 // Print shows the outline of s to a person.
@@ -78,7 +78,7 @@ func (r *inspection) print(e *cli.Env, s custom.Circuit) error {
 	fmt.Fprintln(e.Out, r.Cluster)
 	if h := r.Split; h != nil {
 		fmt.Fprintf(e.Out, "Computed split: %d blocks, %.0f %% repeated work; each of 4 workers needs %d MiB, and each of 16 needs %d MiB\n",
-			h.Blocks, 100*h.Repeated, proving.Mebibytes(h.BytesOf4), proving.Mebibytes(h.BytesOf16))
+			h.Blocks, 100*h.Repeated, engine.Mebibytes(h.BytesOf4), engine.Mebibytes(h.BytesOf16))
 	}
 	if err := r.Caller.print(e.Out); err != nil {
 		return err
@@ -92,7 +92,7 @@ func (r *inspection) print(e *cli.Env, s custom.Circuit) error {
 
 // describeMemory names the memory of frugal mode only if that mode saves some.
 func describeMemory(normalBytes, frugalBytes int64) string {
-	normal, frugal := proving.Mebibytes(normalBytes), proving.Mebibytes(frugalBytes)
+	normal, frugal := engine.Mebibytes(normalBytes), engine.Mebibytes(frugalBytes)
 	if frugal < normal {
 		return fmt.Sprintf("%d MiB, or %d MiB in frugal mode", normal, frugal)
 	}

@@ -13,7 +13,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/keycmd"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/family"
+	"rpp-node/prover/split"
 )
 
 // maxParticipants bounds the processes of one proof. Each expands the whole witness.
@@ -59,12 +60,12 @@ func (c *ParticipantCmd) Run(*cli.Env) error {
 	if err != nil {
 		return err
 	}
-	return proving.Help(pipes{os.Stdin, os.Stdout}, &proving.Keys{VK: vk, PK: pk}, c.ChainID, dev)
+	return family.Serve(pipes{os.Stdin, os.Stdout}, &family.Keys{VK: vk, PK: pk}, c.ChainID, dev)
 }
 
 // Participants are the other processes of this one's proofs.
 type Participants struct {
-	All       []*proving.Helper
+	All       []*split.Peer
 	processes []*exec.Cmd
 }
 
@@ -88,7 +89,7 @@ func (h *Participants) Start(count int, v *circuit.Variant, profile, hash string
 		if err := c.Start(); err != nil {
 			return fmt.Errorf("starting a participant: %w", err)
 		}
-		h.All, h.processes = append(h.All, proving.NewHelper(p)), append(h.processes, c)
+		h.All, h.processes = append(h.All, &split.Peer{Stream: p}), append(h.processes, c)
 	}
 	return nil
 }
@@ -111,9 +112,8 @@ type ParticipantStats struct {
 // Report warns of the helpers that were lost, and returns the figures of all.
 func (h *Participants) Report(warnings io.Writer) (list []ParticipantStats) {
 	for i, helper := range h.All {
-		var f ParticipantStats
-		f.Sent, f.Received = helper.Bytes()
-		if err := helper.Err(); err != nil {
+		f := ParticipantStats{Sent: helper.Sent, Received: helper.Received}
+		if err := helper.Err; err != nil {
 			f.Lost = err.Error()
 			fmt.Fprintf(warnings, "warning: participant %d was lost (%v); the other participants computed its shards\n", i+2, err)
 		}

@@ -8,8 +8,9 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/plaintext"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
 )
 
@@ -37,7 +38,7 @@ func lowerFloor(err error) error {
 // witnessError gives a witness that proves nothing its place among rejections. Broken
 // constraints have codes of their own.
 func witnessError(err error) error {
-	var w *proving.InvalidWitness
+	var w *engine.InvalidWitness
 	if errors.As(err, &w) && !w.Broken {
 		return fmt.Errorf("%w: %w", exit.ErrRejected, w.Err)
 	}
@@ -72,18 +73,18 @@ func ReadWitness(family, file string) (string, []byte, error) {
 	return f.Name, b, nil
 }
 
-// LoadWitness reads a witness file and finds the variant that it is for. family may be empty.
-func LoadWitness(family, file string) (*proving.Prepared, error) {
-	if family != "" {
-		if _, err := cli.Family(family); err != nil {
+// LoadWitness reads a witness file and finds the variant that it is for. The family's name may be empty.
+func LoadWitness(name, file string) (*family.Prepared, error) {
+	if name != "" {
+		if _, err := cli.Family(name); err != nil {
 			return nil, err
 		}
 	}
-	family, b, err := ReadWitness(family, file)
+	name, b, err := ReadWitness(name, file)
 	if err != nil {
 		return nil, err
 	}
-	in, err := proving.Prepare(family, b)
+	in, err := family.Prepare(name, b)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %s: %w", exit.ErrRejected, file, err)
 	}

@@ -20,16 +20,16 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/family"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/interop"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
+	"rpp-node/prover/split"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
 )
@@ -129,7 +129,7 @@ type proveResult struct {
 
 // ProofJob is one proof to make.
 type ProofJob struct {
-	Input   *proving.Prepared
+	Input   *family.Prepared
 	Profile soundness.Profile
 	Hash    merkle.Kind
 	chainID uint64
@@ -138,7 +138,7 @@ type ProofJob struct {
 	shards  int
 	memory  cli.ByteSize
 	frugal  bool
-	helpers []*proving.Helper
+	helpers []*split.Peer
 	Dev     *device.CPU
 	gpu     shard.Accelerator
 	on      string // the name of either
@@ -150,9 +150,9 @@ type ProofJob struct {
 
 // proved is a proof just made.
 type proved struct {
-	*proving.Made
+	*engine.Made
 	sys   *system.System
-	mode  driver.Mode
+	mode  engine.Mode
 	Took  float64
 	Watch *Stages
 }
@@ -173,15 +173,12 @@ func (j *ProofJob) Run() (*proved, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := proving.Options{
-		Device: j.Dev, Plan: shard.DefaultPlan(), Floor: j.Floor, MemoryLimit: int64(j.memory), Checked: j.warn, Begin: watch.Begin,
-		Frugal: mode.Frugal, Helpers: j.helpers,
-	}
+	o := engine.Options{Device: j.Dev, Plan: shard.DefaultPlan(), MemoryLimit: int64(j.memory), Begin: watch.Begin, Frugal: mode.Frugal}
 	o.Plan.LogShards = j.shards
 	if mode.GPU {
 		o.Accelerator = j.gpu
 	}
-	made, err := j.Input.Prove(&proving.Keys{VK: vk, PK: pk}, j.chainID, o)
+	made, err := j.Input.Prove(&family.Keys{VK: vk, PK: pk, Floor: j.Floor, Checked: j.warn}, j.chainID, o, j.helpers...)
 	if err != nil {
 		return nil, memorylimit.Explain(witnessError(lowerFloor(err)))
 	}
@@ -189,8 +186,8 @@ func (j *ProofJob) Run() (*proved, error) {
 }
 
 // chooseMode returns the mode that fits the memory. A proof with helpers has no limit, and so no choice.
-func (j *ProofJob) chooseMode(s *system.System) (driver.Mode, error) {
-	want := driver.Mode{Frugal: j.frugal, GPU: j.gpu != nil}
+func (j *ProofJob) chooseMode(s *system.System) (engine.Mode, error) {
+	want := engine.Mode{Frugal: j.frugal, GPU: j.gpu != nil}
 	if len(j.helpers) > 0 {
 		return want, nil
 	}

@@ -17,7 +17,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/secrecy"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
@@ -97,7 +96,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 		}
 		defer e.GPU.Close()
 	}
-	plan, err := c.choosePlan(e, s, st, dev.Workers(), driver.AnyKey)
+	plan, err := c.choosePlan(e, s, st, dev.Workers(), engine.AnyKey)
 	if err != nil {
 		return err
 	}
@@ -112,12 +111,12 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 	if c.JSON {
 		watch.Out = nil
 	}
-	o, on := engine.Options{Device: dev, Plan: shard.DefaultPlan()}, dev.Name()
+	o, on := engine.Options{Plan: shard.DefaultPlan()}, dev.Name()
 	o.Plan.LogShards = c.Shards
 	if plan.GPU {
 		o.Accelerator, on = e.Prover(dev)
 	}
-	proof, err := c.makeCircuitProof(s, st, accepted, seed, plan, o, watch)
+	proof, err := c.makeCircuitProof(s, st, accepted, seed, plan, dev, o, watch)
 	if err != nil {
 		return err
 	}
@@ -131,7 +130,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 	}
 	if r.GPU != nil && r.GPU.Declined != "" {
 		r.Device = dev.Name()
-		fmt.Fprintf(e.Err, "note: %s\n", driver.CPUFallbackNotice(r.GPU.Declined))
+		fmt.Fprintf(e.Err, "note: %s\n", engine.CPUFallbackNotice(r.GPU.Declined))
 	}
 	e.Log.Info("proved", "circuit", c.Circuit, "ms", r.ProveMS, "bytes", r.ProofBytes)
 	if c.JSON {
@@ -161,12 +160,12 @@ func (c *ProveCmd) seed(e *cli.Env, s custom.Circuit) (*secrecy.Seed, error) {
 
 // choosePlan chooses the mode and the kind of key. The prediction needs only the shapes, so a proof that is too large is
 // refused before any work.
-func (c *ProveCmd) choosePlan(e *cli.Env, s custom.Circuit, st custom.Statement, workers int, keys driver.KeyKind) (driver.ProvingPlan, error) {
-	plans := st.Plans(workers, keys, driver.Mode{Frugal: c.Frugal, GPU: e.GPU != nil})
+func (c *ProveCmd) choosePlan(e *cli.Env, s custom.Circuit, st custom.Statement, workers int, keys engine.KeyKind) (engine.ProvingPlan, error) {
+	plans := st.Plans(workers, keys, engine.Mode{Frugal: c.Frugal, GPU: e.GPU != nil})
 	return memorylimit.ChoosePlan(plans, c.Memory, s.ValuesBytes(), e.Err)
 }
 
-func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, accepted weakness.Set, seed *secrecy.Seed, plan driver.ProvingPlan, o engine.Options, watch *Stages) (_ []byte, err error) {
+func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, accepted weakness.Set, seed *secrecy.Seed, plan engine.ProvingPlan, cpu *custom.CPU, o engine.Options, watch *Stages) (_ []byte, err error) {
 	defer watch.run()()
 	defer func() {
 		if cause := recover(); cause != nil {
@@ -193,14 +192,15 @@ func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, accep
 			return nil, fmt.Errorf("%s: %w", c.Traces, err)
 		}
 	}
-	key, err := s.NewKey(plan.Key, o.Device)
+	key, err := s.NewKey(plan.Key, cpu)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", c.Circuit, err)
 	}
 	defer key.Release()
+	o.Device = cpu
 	o.Begin = NotifyAll(onStage, watch.Begin)
-	proof, err := key.Prove(plan, st.OpenTraces(source, o.Device), seed, o)
-	if _, unreadable := errors.AsType[*driver.TracesError](err); unreadable {
+	proof, err := key.Prove(plan, st.OpenTraces(source, cpu), seed, o)
+	if _, unreadable := errors.AsType[*engine.TracesError](err); unreadable {
 		return nil, fmt.Errorf("%s: %w", c.Traces, err)
 	}
 	if errors.Is(err, engine.ErrCommitment) {

@@ -12,7 +12,6 @@ import (
 	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/shapetest"
@@ -33,10 +32,10 @@ func TestProveAndInspectGetTheCommonPlan(t *testing.T) {
 		}
 		var cmd ProveCmd
 		cmd.Memory = cli.ByteSize(c.Limit)
-		got, refusal := cmd.choosePlan(&cli.Env{Err: io.Discard}, s, st, c.Workers, driver.AnyKey)
-		c.Check(t, driver.AnyKey, got, refusal)
+		got, refusal := cmd.choosePlan(&cli.Env{Err: io.Discard}, s, st, c.Workers, engine.AnyKey)
+		c.Check(t, engine.AnyKey, got, refusal)
 		fastest, least := expectedMemory(st, c.Workers)
-		if driver.Fits(least, c.Limit) != (refusal == nil) || driver.Fits(fastest, c.Limit) && got.Footprint.Peak != fastest {
+		if engine.Fits(least, c.Limit) != (refusal == nil) || engine.Fits(fastest, c.Limit) && got.Footprint.Peak != fastest {
 			t.Errorf("%+v: 'circuits inspect' says %d to %d bytes, but 'prove' takes %d of %d (%v)", c.Copy, least, fastest, got.Footprint.Peak, c.Limit, refusal)
 		}
 	}
@@ -52,7 +51,7 @@ func TestEveryPlanGivesTheSameProofWithAnyShards(t *testing.T) {
 		t.Fatal(err)
 	}
 	var want []byte
-	for _, kind := range []driver.KeyKind{driver.KeyOrdinary, driver.KeyCompact, driver.KeyDivided} {
+	for _, kind := range []engine.KeyKind{engine.KeyOrdinary, engine.KeyCompact, engine.KeyDivided} {
 		for _, frugal := range []bool{false, true} {
 			for _, logShards := range []int{0, 2, 5} {
 				s, err := decode.File(definitionFile)
@@ -60,13 +59,13 @@ func TestEveryPlanGivesTheSameProofWithAnyShards(t *testing.T) {
 					t.Fatal(err)
 				}
 				st, err := s.ZeroStatement(shape.Statement().LogHeights)
-				if err != nil || kind == driver.KeyCompact && s.KeyMemory(kind, 2).Omitted == 0 {
+				if err != nil || kind == engine.KeyCompact && s.KeyMemory(kind, 2).Omitted == 0 {
 					t.Fatalf("there is no statement, or no compact key (%v)", err)
 				}
-				plan := st.Plans(2, kind, driver.Mode{Frugal: frugal})[0]
-				o := engine.Options{Device: device.NewCPU(2), Plan: shard.DefaultPlan()}
+				plan := st.Plans(2, kind, engine.Mode{Frugal: frugal})[0]
+				o := engine.Options{Plan: shard.DefaultPlan()}
 				o.Plan.LogShards = logShards
-				proof, err := cmd.makeCircuitProof(s, st, 0, nil, plan, o, NewStages(nil, "circuit"))
+				proof, err := cmd.makeCircuitProof(s, st, 0, nil, plan, device.NewCPU(2), o, NewStages(nil, "circuit"))
 				if want == nil {
 					want = proof
 				}

@@ -21,11 +21,11 @@ import (
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
+	"rpp-node/prover/family"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/plaintext"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/soundness"
 	"rpp-node/store/keydir"
 )
@@ -80,7 +80,7 @@ type verifyResult struct {
 }
 
 // key finds the verifying key that the file must be judged by. Where it comes from does not
-// matter: proving.Begin compares it with what this release derives.
+// matter: family.Begin compares it with what this release derives.
 func (c *VerifyCmd) key(own *derive.Keeper, f *container.File) (*key.Verifying, error) {
 	if c.VK != "" {
 		b, err := fileio.Read(c.VK, 2*key.MaxBytes)
@@ -222,7 +222,7 @@ func (c *VerifyCmd) check(e *cli.Env, own *derive.Keeper, f *container.File) (*v
 	case f.ChainID != c.ChainID:
 		return nil, fmt.Errorf("%w: the proof is bound to chain %d, expected %d (--chain-id)", exit.ErrRejected, f.ChainID, c.ChainID)
 	}
-	j, err := proving.Begin(vk, c.ChainID, f.LogHeights, SecurityFloor(c.Floor, c.Profile))
+	j, err := family.Begin(vk, c.ChainID, f.LogHeights, SecurityFloor(c.Floor, c.Profile))
 	var below *soundness.BelowFloorError
 	if errors.As(err, &below) {
 		return nil, fmt.Errorf("%w: %w, or --profile %s", exit.ErrRejected, lowerFloor(err), f.Profile)
@@ -230,7 +230,7 @@ func (c *VerifyCmd) check(e *cli.Env, own *derive.Keeper, f *container.File) (*v
 	if err != nil {
 		return nil, err
 	}
-	if err := proving.CheckMinVersion(vk, c.MinVersion); err != nil {
+	if err := family.CheckMinVersion(vk, c.MinVersion); err != nil {
 		return nil, err
 	}
 	start := time.Now()

@@ -8,13 +8,13 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// clientAuditor is the client of a light set-up, as a driver.Auditor.
+// clientAuditor is the client of a light set-up, as a engine.Auditor.
 type clientAuditor struct {
 	pieceWriter
 	call *call
 }
 
-// Weights implements driver.Auditor.
+// Weights implements engine.Auditor.
 func (a *clientAuditor) Weights(dst []byte) error {
 	weights, err := a.ask(frameNeedWeights, nil, frameWeights, len(dst))
 	if err != nil {
@@ -26,13 +26,13 @@ func (a *clientAuditor) Weights(dst []byte) error {
 	return nil
 }
 
-// Begin implements driver.Auditor.
+// Begin implements engine.Auditor.
 func (a *clientAuditor) Begin(done, cosets int) error {
 	a.call.report(stageSetUp + stark.Stage(fmt.Sprintf(": coset %d of %d", done+1, cosets)))
 	return a.failed
 }
 
-// Sample implements driver.Auditor.
+// Sample implements engine.Auditor.
 func (a *clientAuditor) Sample(first, count int) (leaves []int, before int, err error) {
 	const numberBytes = 8
 	question := binary.LittleEndian.AppendUint64(nil, uint64(first))

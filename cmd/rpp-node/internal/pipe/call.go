@@ -19,7 +19,6 @@ import (
 	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/shard"
@@ -39,7 +38,7 @@ type call struct {
 	large bool
 
 	foundKey bool           // the cache had the key when the call last planned its memory
-	leanKey  driver.KeyKind // 0 unless the proof needs a leaner key than Server.usualKey
+	leanKey  engine.KeyKind // 0 unless the proof needs a leaner key than Server.usualKey
 
 	early      custom.Early // nil unless an outline has begun the commitment to the traces
 	foundBytes int64        // the buffers that earlier calls had left mapped when that commitment began
@@ -119,7 +118,7 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 // proveOrCheck serves a request on this machine.
 func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	c.dev = device.NewCPU(cmp.Or(q.threads, runtime.GOMAXPROCS(0)))
-	r, err := c.reserve(q, driver.Mode{GPU: q.action != actionCheck && c.usable()})
+	r, err := c.reserve(q, engine.Mode{GPU: q.action != actionCheck && c.usable()})
 	if err != nil {
 		return nil, err
 	}

@@ -14,7 +14,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/air"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
 )
 
 // The violation of a failed job gives back the error of local mode, whatever the names contain.
@@ -24,10 +24,10 @@ func TestReasonOfAFailedJob(t *testing.T) {
 	for want, v := range map[error]*rppv1.Violation{
 		&air.ConstraintError{Table: odd, TableIndex: 1, Constraint: 3, Row: 70}: {Table: odd, Constraint: 3, Row: 70},
 		&air.ConstraintError{Table: "twin", TableIndex: unknown, Row: 9}:        {Table: "twin", Row: 9},
-		&proving.BusError{Bus: `"wire"`, Table: odd, TableIndex: 1, Row: 4}:     {Table: odd, Row: 4, Unbalanced: true, Bus: `"wire"`},
+		&engine.BusError{Bus: `"wire"`, Table: odd, TableIndex: 1, Row: 4}:      {Table: odd, Row: 4, Unbalanced: true, Bus: `"wire"`},
 
 		&air.ConstraintError{Table: "twin", TableIndex: 2, Row: 9, SharedName: true}: {Table: "twin", Row: 9},
-		&proving.BusError{Bus: "wire", Table: "twin", Row: 4, SharedName: true}:      {Table: "twin", Row: 4, Unbalanced: true, Bus: "wire"},
+		&engine.BusError{Bus: "wire", Table: "twin", Row: 4, SharedName: true}:       {Table: "twin", Row: 4, Unbalanced: true, Bus: "wire"},
 	} {
 		stored := &rppv1.Job{Code: string(fault.CodeInvalidWitness), Reason: "on worker-1/0: " + want.Error()}
 		for _, job := range []*rppv1.Job{{Violation: v}, stored} {
@@ -64,7 +64,7 @@ func TestDamagedValuesHaveTheRemedyThatTheCrateExpects(t *testing.T) {
 		t.Errorf("the crate does not look for %q", words)
 	}
 	for reason, damaged := range map[string]bool{
-		proving.ErrCommitment.Error():                  true,
+		engine.ErrCommitment.Error():                   true,
 		"a preprocessed word is not below the modulus": true,
 		"a constraint fails":                           false,
 	} {

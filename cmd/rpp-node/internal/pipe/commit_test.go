@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"rpp-node/prover/definition"
+	proverengine "rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 	"rpp-node/prover/testenv"
@@ -92,7 +92,7 @@ func TestSetUpSendsTheCommitmentAndKeepsTheKey(t *testing.T) {
 			engine.server.budget.mu.Lock()
 			defer engine.server.budget.mu.Unlock()
 			key := engine.server.budget.ledger.keys[0]
-			if compact := key.bytes < proving.KeyBytes(j.sys); compact != c.compact {
+			if compact := key.bytes < proverengine.KeyBytes(j.sys); compact != c.compact {
 				t.Errorf("the key is compact: %v", compact)
 			}
 		})

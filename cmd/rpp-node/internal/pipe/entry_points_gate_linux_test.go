@@ -12,7 +12,7 @@ import (
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/p3"
@@ -44,7 +44,7 @@ func TestEntryPointsMemoryGate(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	j := &job{sys: shapetest.WideKey.System(t), st: shapetest.WideKey.Statement(), trace: shapetest.WideKey.Trace()}
-	driver.NewDividedKey(j.sys, device.NewCPU(2)).Release() // for the commitment
+	j.sys.PrepCap = engine.CommitSystem(j.sys, device.NewCPU(2), func() {})
 	j.values = definition.EncodeValues(j.sys)
 	check("command", peakOfCommand(t, bin, dir, j))
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/crash"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/shard"
 )
@@ -140,7 +140,7 @@ func (c *call) usable() bool {
 	}
 	reason := c.GPU.unusable.Load()
 	if reason != nil {
-		c.notify(driver.CPUFallbackNotice((*reason).Error()))
+		c.notify(engine.CPUFallbackNotice((*reason).Error()))
 	}
 	return reason == nil
 }
@@ -224,7 +224,7 @@ func (c *call) onGPU(client context.Context, proofBytes int64, prove func(dev sh
 		c.GPU.unusable.Store(&err)
 	}
 	if u := dev.Usage(); u.Failure != "" || u.Declined != "" {
-		c.notify(driver.CPUFallbackNotice(cmp.Or(u.Failure, u.Declined)))
+		c.notify(engine.CPUFallbackNotice(cmp.Or(u.Failure, u.Declined)))
 	} else if err == nil {
 		c.GPU.hasProved.Store(true)
 	}

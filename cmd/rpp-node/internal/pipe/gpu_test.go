@@ -24,7 +24,7 @@ type fakeGPU struct {
 	lies        bool
 	busy, dirty atomic.Bool
 	opens, jobs atomic.Int32
-	part        *shard.Participant
+	part        shard.Participant
 }
 
 func (c *fakeGPU) open() (GPUDevice, error) {

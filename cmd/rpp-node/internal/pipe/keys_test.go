@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"rpp-node/cluster/test/poll"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/system"
 	"rpp-node/prover/testenv"
 )
@@ -100,7 +100,7 @@ func TestCompactKey(t *testing.T) {
 	testenv.Long(t)
 	j := newJobWithKey(15, 2, 70, 0, 2, system.Hiding{})
 	ample, tight := start(t), startWith(t, 100*mib, 0)
-	if ample.server.usualKey(j.circuit()) != driver.KeyOrdinary || tight.server.usualKey(j.circuit()) != driver.KeyCompact {
+	if ample.server.usualKey(j.circuit()) != engine.KeyOrdinary || tight.server.usualKey(j.circuit()) != engine.KeyCompact {
 		t.Fatal("only the key under the tight limit should be compact")
 	}
 	wrong := *j

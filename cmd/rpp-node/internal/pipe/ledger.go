@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 )
 
 const (
@@ -61,7 +61,7 @@ type keyID struct {
 	values     uint64   // the checksum of the preprocessed values
 	forCluster bool
 	bodyOnly   bool           // the circuit lacks its values, so it serves only while the cluster has them
-	lean       driver.KeyKind // 0 for the usual kind of key, which a call cannot know before it has the circuit
+	lean       engine.KeyKind // 0 for the usual kind of key, which a call cannot know before it has the circuit
 }
 
 // entry is a key in the cache.

@@ -17,7 +17,7 @@ import (
 
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/device"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/system"
 	"rpp-node/prover/testenv"
 )
@@ -35,7 +35,7 @@ func TestEngineMemoryGate(t *testing.T) {
 		log = 16
 	}
 	hiding := addSalts(newJobWith(log-1, 20, 0, 2, system.Hiding{RandomCodewords: 4}))
-	must(proving.NewCustom(hiding.sys, device.NewCPU(1))).Release() // This gives the system its preprocessed commitment.
+	must(engine.NewKey(hiding.sys, device.NewCPU(1))).Release() // This gives the system its preprocessed commitment.
 	for name, jobs := range map[string][]*job{
 		"wide":  {newJobWith(log, 160, 0, 2, plain)},
 		"small": {newJobWith(13, 60, 0, 2, plain), newJobWith(14, 2, 0, 1, plain)},
@@ -44,7 +44,7 @@ func TestEngineMemoryGate(t *testing.T) {
 			hiding,
 		},
 	} {
-		limit := proving.CustomFootprint(jobs[0].sys, jobs[0].st, 2, false).Peak * 9 / 4
+		limit := (engine.Dimensions{Sys: jobs[0].sys, Statement: jobs[0].st, Workers: 2}).Footprint(engine.Mode{}).Peak * 9 / 4
 		for kind, start := range map[string]func(*testing.T, string, int64) *engineProcess{"variable": startLimited, "container": startInContainer} {
 			t.Run(name+"/"+kind, func(t *testing.T) {
 				t.Parallel() // each engine must stay idle for a while

@@ -7,8 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/driver"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/system"
 	"rpp-node/prover/testenv"
 )
@@ -36,8 +35,9 @@ func TestDeferredTracesAreCopiedAfterAdmission(t *testing.T) {
 
 func TestCallWhoseFootprintFitsIsNotRefused(t *testing.T) {
 	j := newJobWithKey(14, 2, 48, 0, 1, system.Hiding{})
-	peak := min(proving.CustomFootprint(j.sys, j.st, 2, false).Peak, proving.CustomFootprint(j.sys, j.st, 2, true).Peak)
-	startWith(t, driver.Mebibytes(peak)*mib, 0).prove(j)
+	dims := engine.Dimensions{Sys: j.sys, Statement: j.st, Workers: 2}
+	peak := min(dims.Footprint(engine.Mode{}).Peak, dims.Footprint(engine.Mode{Frugal: true}).Peak)
+	startWith(t, engine.Mebibytes(peak)*mib, 0).prove(j)
 }
 
 // The check restores the values that a compact key has dropped, so it reserves more than the proof.
@@ -67,7 +67,8 @@ func TestSmallCallsRunTogetherUnderASmallLimit(t *testing.T) {
 func TestFrugalModeIsChosenAndAnnounced(t *testing.T) {
 	testenv.Long(t)
 	j := newJobWith(11, 600, 0, 4, system.Hiding{})
-	normal, frugal := proving.CustomFootprint(j.sys, j.st, 2, false).Peak, proving.CustomFootprint(j.sys, j.st, 2, true).Peak
+	dims := engine.Dimensions{Sys: j.sys, Statement: j.st, Workers: 2}
+	normal, frugal := dims.Footprint(engine.Mode{}).Peak, dims.Footprint(engine.Mode{Frugal: true}).Peak
 	var first []byte
 	for _, test := range []struct {
 		name             string

@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"rpp-node/prover/custom"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/ntt"
@@ -37,7 +37,7 @@ func (c *call) newKey(s custom.Circuit) (cachedKey, error) {
 
 // wantedNodes is the number of nodes for which newKey asks the client.
 func (c *call) wantedNodes(s custom.Circuit) int {
-	if c.leanKey == driver.KeyDivided {
+	if c.leanKey == engine.KeyDivided {
 		return 0
 	}
 	return s.ImportedNodes()

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/system"
 )
 
@@ -19,7 +19,7 @@ func withNodes(j *job) *job {
 func TestKeyFromNodesGivesTheSameProof(t *testing.T) {
 	const limit = 56 << 20
 	ordinary, compact := newJob(6, 3, 0), newJobWithKey(12, 3, 64, 0, 4, system.Hiding{})
-	if (&Server{LimitBytes: limit}).usualKey(compact.circuit()) != driver.KeyCompact {
+	if (&Server{LimitBytes: limit}).usualKey(compact.circuit()) != engine.KeyCompact {
 		t.Fatal("the second key is not compact")
 	}
 	for _, j := range []*job{ordinary, compact} {

@@ -8,7 +8,7 @@ import (
 
 	"rpp-node/prover/decode"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/stark"
 )
@@ -90,7 +90,7 @@ func (c *call) followOutline(h header) error {
 	}
 	dev := device.NewCPU(cmp.Or(o.threads, runtime.GOMAXPROCS(0)))
 	mapped, copied := traceBytes(s, st)
-	peak := st.Plans(dev.Workers(), driver.KeyOrdinary, driver.Mode{})[0].Footprint.Peak
+	peak := st.Plans(dev.Workers(), engine.KeyOrdinary, engine.Mode{})[0].Footprint.Peak
 	c.holdsEarly = c.budget.holdEarly(peak + mapped + copied)
 	if !c.holdsEarly {
 		return nil

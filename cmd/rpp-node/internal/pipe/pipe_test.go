@@ -20,12 +20,12 @@ import (
 	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/system"
 	"rpp-node/prover/testenv"
 	"rpp-node/prover/verifier"
@@ -130,7 +130,7 @@ func newJobWithKey(logRows, width, prepWidth int, constant uint64, logBlowup int
 	protocol.Format, protocol.Kind, protocol.Hiding = system.Format08, system.Uni, hiding
 	c := lookup.Pack(&air.Circuit{Field: f, Tables: []air.Table{b.Table()}}, []lookup.Rules{{Hiding: hiding != system.Hiding{}}})
 	j.sys = must(system.NewCustom(c, field.ExtOf(f, 4), merkle.Keccak, params, protocol))
-	must(proving.NewCustom(j.sys, device.NewCPU(1))).Release()
+	must(engine.NewKey(j.sys, device.NewCPU(1))).Release()
 	return j
 }
 

@@ -10,7 +10,6 @@ import (
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/stark"
@@ -27,16 +26,16 @@ const (
 
 // usualKey is the kind of key that the engine makes unless a proof fits only with a leaner kind. A key stays in the
 // cache beside its caller, so a large key is compact even if memory is plentiful.
-func (s *Server) usualKey(circuit custom.Circuit) driver.KeyKind {
+func (s *Server) usualKey(circuit custom.Circuit) engine.KeyKind {
 	least := min(compactBytes, cmp.Or(s.limit()/4, compactBytes))
-	if s.GPU == nil && circuit.KeyMemory(driver.KeyCompact, 1).Omitted >= max(1, least) { // a GPU reads the whole LDE
-		return driver.KeyCompact
+	if s.GPU == nil && circuit.KeyMemory(engine.KeyCompact, 1).Omitted >= max(1, least) { // a GPU reads the whole LDE
+		return engine.KeyCompact
 	}
-	return driver.KeyOrdinary
+	return engine.KeyOrdinary
 }
 
 // keyKind is the kind of the call's key.
-func (c *call) keyKind(s custom.Circuit) driver.KeyKind {
+func (c *call) keyKind(s custom.Circuit) engine.KeyKind {
 	if c.leanKey != 0 {
 		return c.leanKey
 	}
@@ -48,19 +47,19 @@ var errLeanKey = errors.New("the proof needs a leaner key")
 
 // reservation is what a call needs for a proof or a check on this machine.
 type reservation struct {
-	driver.ProvingPlan
+	engine.ProvingPlan
 	key       custom.Key
 	statement custom.Statement
 }
 
 // keyDemand is the memory for building and keeping a key.
-func keyDemand(body []byte, m driver.KeyMemory) demand {
+func keyDemand(body []byte, m engine.KeyMemory) demand {
 	return demand{key: decodedBytes(body) + m.Bytes(), keyMapped: m.Tree, building: m.Building}
 }
 
 // reserve waits for the key and the memory of a proof or a check.
-func (c *call) reserve(q *request, want driver.Mode) (r reservation, err error) {
-	var plans driver.ProvingPlans
+func (c *call) reserve(q *request, want engine.Mode) (r reservation, err error) {
+	var plans engine.ProvingPlans
 	plan := func(s custom.Circuit) (d demand, err error) {
 		plans, d, err = c.plan(q, s, want)
 		return d, err
@@ -82,7 +81,7 @@ func (c *call) reserve(q *request, want driver.Mode) (r reservation, err error) 
 
 // plan returns the plans among which the ledger chooses when it admits the call, and their demand. They all have the
 // call's kind of key. If another kind is better, the error is errLeanKey.
-func (c *call) plan(q *request, s custom.Circuit, want driver.Mode) (plans driver.ProvingPlans, d demand, err error) {
+func (c *call) plan(q *request, s custom.Circuit, want engine.Mode) (plans engine.ProvingPlans, d demand, err error) {
 	st, err := decode.Statement(q.statement, s)
 	if err != nil {
 		return nil, d, err
@@ -107,7 +106,7 @@ func (c *call) plan(q *request, s custom.Circuit, want driver.Mode) (plans drive
 		adequate = plans.Smallest()
 	}
 	if c.leanKey == 0 && exceeds(adequate, limit, availableBytes, granted) {
-		all := st.Plans(c.dev.Workers(), kind|driver.KeyCompact|driver.KeyDivided, want)
+		all := st.Plans(c.dev.Workers(), kind|engine.KeyCompact|engine.KeyDivided, want)
 		grantedOfAll, _ := systemLimit(all) // The next call of plan gives the refusal.
 		if lean := all.Choose(limit, availableBytes, grantedOfAll).Key; lean != kind {
 			c.leanKey = lean
@@ -141,12 +140,12 @@ func remainder(limit, bytes int64) int64 {
 }
 
 // exceeds reports whether a plan needs more than one of the limits.
-func exceeds(p driver.ProvingPlan, limits ...int64) bool {
-	return slices.ContainsFunc(limits, func(limit int64) bool { return !driver.Fits(p.Footprint.Peak, limit) })
+func exceeds(p engine.ProvingPlan, limits ...int64) bool {
+	return slices.ContainsFunc(limits, func(limit int64) bool { return !engine.Fits(p.Footprint.Peak, limit) })
 }
 
 // systemLimit is engine.SystemLimit for this process. It spares a small proof the system calls.
-func systemLimit(plans driver.ProvingPlans) (int64, error) {
+func systemLimit(plans engine.ProvingPlans) (int64, error) {
 	if plans[0].Footprint.Peak <= largeBytes {
 		return 0, nil
 	}
@@ -159,7 +158,7 @@ func systemLimit(plans driver.ProvingPlans) (int64, error) {
 }
 
 // workingBytes is the memory of a proof, without the process and the key.
-func workingBytes(p driver.ProvingPlan) int64 {
+func workingBytes(p engine.ProvingPlan) int64 {
 	f := p.Footprint
 	working := f.Peak - baseBytes - p.KeyMemory.FootprintShare
 	if f.Stage != stark.StagePrepare || p.GPU {
@@ -173,10 +172,10 @@ func workingBytes(p driver.ProvingPlan) int64 {
 }
 
 // noticeOf tells the client why its proof is not made as it was wanted.
-func noticeOf(p driver.ProvingPlan, want driver.Mode) string {
+func noticeOf(p engine.ProvingPlan, want engine.Mode) string {
 	var notices []string
 	if want.GPU && !p.GPU {
-		notices = append(notices, cmp.Or(p.Notice, driver.CPUFallbackNotice(noMemoryForGPU)))
+		notices = append(notices, cmp.Or(p.Notice, engine.CPUFallbackNotice(noMemoryForGPU)))
 	}
 	if p.Frugal {
 		notices = append(notices, frugalNotice)

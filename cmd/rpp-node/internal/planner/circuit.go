@@ -17,7 +17,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/prover/custom"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/plaintext"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
@@ -89,7 +89,7 @@ func (f *circuitFlags) describe() (*capacity.Circuit, error) {
 		Label: circuitLabel(filepath.Base(offline.ResolveName(f.Circuit).Stem), slices.Max(st.LogHeights())),
 		Cells: job.Cost.Cells, MemoryBytes: uint64(job.Cost.PeakBytes), TraceBytes: job.WitnessBytes,
 		ProvenBits: job.Cost.Bits, ConjecturedBits: job.ConjecturedBits, SecurityWarning: job.Soundness.Warning,
-		FrugalBytes: uint64(driver.LeastBytes(plans, driver.PlannedWorkers)), SplitProfile: capacity.SplitProfileOf(job.Split), Attached: attached,
+		FrugalBytes: uint64(engine.LeastBytes(plans, engine.PlannedWorkers)), SplitProfile: capacity.SplitProfileOf(job.Split), Attached: attached,
 		Plans: jobspec.SchedulerPlans(plans), Hides: scheme.Hides(), Caller: new(callercost.Of(s, st, job)),
 	}, nil
 }

@@ -22,7 +22,7 @@ import (
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/family"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
 )
@@ -125,7 +125,7 @@ func (c *proofsVerifyCmd) ask(ctx context.Context, to *caller.Caller, file []byt
 		return nil, err
 	}
 	if err := v.CheckMinVersion(c.MinVersion); err != nil {
-		r.Accepted, r.Code, r.Reason = false, string(proving.CodeMinVersion), err.Error()
+		r.Accepted, r.Code, r.Reason = false, string(family.CodeMinVersion), err.Error()
 	}
 	return r, nil
 }
@@ -174,7 +174,7 @@ func (c *proofsVerifyCmd) printAggregate(e *cli.Env, r *rppv1.VerifyResponse, fi
 		return fmt.Errorf("%s: %w", c.Proof, err)
 	}
 	if err := stated.CheckMinVersion(c.MinVersion); err != nil {
-		r.Accepted, r.Code, r.Reason = false, string(proving.CodeMinVersion), err.Error()
+		r.Accepted, r.Code, r.Reason = false, string(family.CodeMinVersion), err.Error()
 		return c.print(e, r)
 	}
 	stated.Warn(e.Err)

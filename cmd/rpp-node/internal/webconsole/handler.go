@@ -18,14 +18,14 @@ import (
 	"rpp-node/cmd/rpp-node/internal/incident"
 	"rpp-node/cmd/rpp-node/internal/planner"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/family"
 )
 
 // viewer is the person for whom a console calls.
 type viewer struct {
 	*caller.Caller
 	flags remote.Flags
-	costs proving.Predictor
+	costs family.Predictor
 	tails auditTails
 }
 

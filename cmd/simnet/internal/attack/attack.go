@@ -10,10 +10,11 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/container"
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
@@ -22,8 +23,8 @@ import (
 
 // Attacker forges proofs of one variant on one chain, and is also who holds its keys.
 type Attacker struct {
-	Keys  proving.Keys
-	Judge *proving.Verifier
+	Keys  family.Keys
+	Judge *family.Verifier
 	Bits  soundness.Report // of every proof under the keys
 	chain uint64
 	cpu   *device.CPU
@@ -43,7 +44,7 @@ func New(variant string, chain uint64, floor float64, cpu *device.CPU) (*Attacke
 	if err != nil {
 		return nil, err
 	}
-	a := &Attacker{Judge: proving.NewVerifier(floor), chain: chain, cpu: cpu}
+	a := &Attacker{Judge: family.NewVerifier(floor), chain: chain, cpu: cpu}
 	if a.Keys.VK, err = derive.Verifying(v, profile, merkle.Poseidon2, cpu); err != nil {
 		return nil, err
 	}
@@ -51,7 +52,7 @@ func New(variant string, chain uint64, floor float64, cpu *device.CPU) (*Attacke
 		return nil, err
 	}
 	a.Keys.PK.Programs.Compile()
-	j, err := proving.Begin(a.Keys.VK, chain, v.Heights[0], floor)
+	j, err := family.Begin(a.Keys.VK, chain, v.Heights[0], floor)
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +97,7 @@ func (a *Attacker) Try(lie *consensustest.Forgery, w *consensus.Witness, honest 
 		asked := *honest
 		asked.Publics, file.Publics = claim.publics, claim.publics
 		err := a.Judge.Judge(vk, &asked, file.Encode())
-		var refused *proving.Rejection
+		var refused *engine.Rejection
 		switch {
 		case err == nil:
 			o.Accepted, o.Why = true, "accepted as a proof of "+claim.what

@@ -23,7 +23,7 @@ import (
 	"rpp-node/cmd/simnet/internal/summary"
 	"rpp-node/prover/circuit/consensus"
 	"rpp-node/prover/device"
-	"rpp-node/prover/proving"
+	"rpp-node/prover/family"
 	"rpp-node/prover/spec"
 )
 
@@ -134,7 +134,7 @@ func (l *load) ask(run int) (*asked, error) {
 		return nil, err
 	}
 	a := &asked{Witness: w, run: run, file: w.AppendBinary(nil)}
-	in, err := proving.Prepare(consensus.Family, a.file)
+	in, err := family.Prepare(consensus.Family, a.file)
 	if err != nil {
 		return nil, err
 	}

@@ -37,7 +37,7 @@ func (e *evaluator) Vanishes(x field.E) bool {
 	return true
 }
 
-func (e *evaluator) Nodes(t *air.Table, at *air.Point) []field.E {
+func (e *evaluator) Nodes(t *air.Table, at *air.PointOf[field.E]) []field.E {
 	v := make([]field.E, len(t.Nodes))
 	for i, n := range t.Nodes {
 		switch n.Op {

@@ -8,7 +8,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/device"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
@@ -37,7 +37,7 @@ var errTooWide = errors.New("the circuit is too large for a trial proof, even wi
 // ProofTime estimates the time of one proof with the given heights, once the proving key exists.
 func ProofTime(s *system.System, logHeights []int, dev device.Device, now func() time.Time) (time.Duration, error) {
 	short, least := slices.Clone(logHeights), hidingLogRows*s.LogMasking()
-	for driver.CommittedCells(s, short) > trialCells {
+	for engine.CommittedCells(s, short) > trialCells {
 		if slices.Max(short) <= least {
 			return 0, errTooWide
 		}
@@ -52,7 +52,7 @@ func ProofTime(s *system.System, logHeights []int, dev device.Device, now func()
 		return 0, err
 	}
 	logs := float64(slices.Max(logHeights)+1) / float64(slices.Max(short)+1)
-	scale := driver.CommittedCells(s, logHeights) / driver.CommittedCells(s, short) * (1 - transformShare + transformShare*logs)
+	scale := engine.CommittedCells(s, logHeights) / engine.CommittedCells(s, short) * (1 - transformShare + transformShare*logs)
 	var total float64
 	for stage, took := range stages {
 		switch stage {
@@ -65,7 +65,7 @@ func ProofTime(s *system.System, logHeights []int, dev device.Device, now func()
 		}
 	}
 	try, err := grindingTry(s, dev, now)
-	return time.Duration(total + try*driver.GrindingTries(s, logHeights)), err
+	return time.Duration(total + try*engine.GrindingTries(s, logHeights)), err
 }
 
 // trial proves tables of zeros without grinding, and returns the time of each stage.
@@ -101,8 +101,8 @@ func trial(s *system.System, logHeights []int, dev device.Device, now func() tim
 	k.Programs.Compile()
 	stages, current, since := map[stark.Stage]time.Duration{}, stark.StagePrepare, now()
 	// The trial proof is discarded and its tables are not secret, so a fixed seed does no harm.
-	w := driver.NewWitnessOn(dev, short, st, traces, new([mask.SeedBytes]byte))
-	_, err = driver.ProveUnchecked(k, w, stark.Options{Device: dev, Plan: shard.DefaultPlan(), Consume: true, Force: true, Begin: func(next stark.Stage) {
+	w := engine.NewWitnessOn(dev, short, st, traces, new([mask.SeedBytes]byte))
+	_, err = engine.ProveUnchecked(k, w, stark.Options{Device: dev, Plan: shard.DefaultPlan(), Consume: true, Force: true, Begin: func(next stark.Stage) {
 		at := now()
 		stages[current] += at.Sub(since)
 		current, since = next, at

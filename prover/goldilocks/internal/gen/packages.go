@@ -12,7 +12,6 @@ var packages = []string{
 	"custom/internal/estimate",
 	"definition",
 	"device",
-	"driver",
 	"engine",
 	"field",
 	"format06",

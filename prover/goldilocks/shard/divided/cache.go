@@ -10,7 +10,6 @@ import (
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/merkle"
-	"rpp-node/prover/internal/hidden"
 )
 
 // Cache saves a process from extending and hashing a key's preprocessed columns again in every proof. Its user is the
@@ -41,12 +40,6 @@ type Cache struct {
 
 // Block names Height extended rows, beginning at row First, of the preprocessed matrix with index Mat.
 type Block struct{ Mat, First, Height int }
-
-// CacheOf returns the cache of a *shard.Preprocessed, or nil if the key is not divided (see the package comment).
-func CacheOf(prep hidden.Carrier) *Cache {
-	c, _ := hidden.Of(prep).(*Cache)
-	return c
-}
 
 // Take removes a block from the cache, and reports whether the block was there.
 func (c *Cache) Take(b Block) (matrix.Matrix, bool) {

@@ -12,11 +12,12 @@ import (
 	"strconv"
 
 	"rpp-node/prover/device"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/family"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 )
@@ -32,14 +33,14 @@ func main() {
 	var hostTime func() int64
 	must(0, driver.Bind("libcuda.so.1", map[string]any{"standInHostTime": &hostTime}))
 	card, cpu, chain := must(gpu.Open("cuda")), device.NewCPU(1), must(strconv.ParseUint(os.Args[2], 10, 64))
-	p := must(proving.Prepare("state", must(os.ReadFile(os.Args[1]))))
-	keys := &proving.Keys{VK: must(derive.Verifying(p.Variant, must(soundness.ProfileByName("production")), merkle.Poseidon2, cpu))}
+	p := must(family.Prepare("state", must(os.ReadFile(os.Args[1]))))
+	keys := &family.Keys{VK: must(derive.Verifying(p.Variant, must(soundness.ProfileByName("production")), merkle.Poseidon2, cpu))}
 	keys.PK = must(derive.Proving(keys.VK, p.Variant.Circuit(), chain, cpu))
 	spec, witness, err := p.Spec(keys.VK, chain)
 	must(0, err)
 	for in := bufio.NewScanner(os.Stdin); in.Scan(); {
 		began := hostTime()
-		must(proving.Make(keys, spec, witness, proving.Options{Device: cpu, Plan: shard.DefaultPlan(), Accelerator: card, KeepMemory: true})).File.Encode()
+		must(family.Make(keys, spec, witness, engine.Options{Device: cpu, Plan: shard.DefaultPlan(), Accelerator: card, KeepMemory: true})).File.Encode()
 		if u := card.Usage(); u.Fallbacks > 0 {
 			panic(u.Failure)
 		}

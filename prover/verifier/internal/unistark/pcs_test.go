@@ -131,7 +131,7 @@ func (s *pcs) reduce(alpha field.E, rounds []*commitment, values [][][][]field.E
 				for i := range inv {
 					inv[i] = x.SubBase(z, f.Mul(f.Generator(), f.Exp(f.Root(h), uint64(field.ReverseBits(i, h)))))
 				}
-				x.BatchInv(inv)
+				field.Over[field.E](x).BatchInv(inv)
 				for c, v := range values[r][m][k] {
 					for i := range inv {
 						term := x.Mul(x.SubBase(v, lde.Row(i)[c]), inv[i])
@@ -166,10 +166,10 @@ func (s *pcs) fold(t challenger.Transcript, p *codec.FRIProof, words map[int][]f
 		t.ObserveCap("fri-commit", r.tree.Top())
 		p.CommitPoW = append(p.CommitPoW, t.Grind("commit-pow", s.params.CommitPoWBits, s.dev.Workers()))
 		beta := t.SampleExt("beta")
-		word = shard.FoldWord(s.dev, x, word, h, a, 0, beta)
+		word = shard.FoldWordOf(s.dev, field.Over[field.E](x), word, h, a, 0, beta)
 		h -= a
 		if input, ok := words[h]; ok {
-			shard.RollIn(x, word, input, a, beta)
+			shard.RollInOf(field.Over[field.E](x), word, input, a, beta)
 		}
 	}
 	// The first values of a bit-reversed codeword are those on a subgroup.

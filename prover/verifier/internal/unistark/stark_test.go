@@ -68,10 +68,10 @@ func (s *statement) points(zeta field.E, next bool) []field.E {
 }
 
 // fold evaluates the constraints at a point and folds them.
-func (s *statement) fold(alpha field.E, p *air.Point, sel system.Selectors) (acc field.E) {
+func (s *statement) fold(alpha field.E, p *air.PointOf[field.E], sel system.SelectorsOf[field.E]) (acc field.E) {
 	x := s.c.Ext
 	p.Publics, p.First, p.Last, p.Trans = s.publics, sel.First, sel.Last, sel.Trans
-	nodes := s.table.EvalPoint(x, p)
+	nodes := air.EvalPointOf(s.table, field.Over[field.E](x), p)
 	for _, id := range s.table.Constraints {
 		acc = x.Add(x.Mul(acc, alpha), nodes[id])
 	}
@@ -100,7 +100,7 @@ func (s *statement) verify(t challenger.Transcript, p *proof) error {
 	alpha := s.begin(t, p.trace)
 	t.ObserveCap("quotient", p.quotient)
 	zeta := t.SampleExt("zeta")
-	sel, ok := system.SelectorsAt(x, s.logN, zeta)
+	sel, ok := system.SelectorsAtOf(field.Over[field.E](x), s.logN, zeta)
 	if !ok {
 		return errZeta
 	}
@@ -129,7 +129,7 @@ func (s *statement) verify(t challenger.Transcript, p *proof) error {
 	if err := pcs.Verify(t, rounds, &p.fri); err != nil {
 		return err
 	}
-	folded := s.fold(alpha, &air.Point{Main: o.MainLocal, MainNext: o.MainNext, Prep: o.PrepLocal, PrepNext: o.PrepNext}, sel)
+	folded := s.fold(alpha, &air.PointOf[field.E]{Main: o.MainLocal, MainNext: o.MainNext, Prep: o.PrepLocal, PrepNext: o.PrepNext}, sel)
 	if x.Mul(folded, sel.InvVanishing) != s.quotientAt(zeta, o.Quotient) {
 		return errConstraints
 	}
@@ -229,8 +229,8 @@ func (s *statement) quotient(p *pcs, alpha field.E, main, prep *commitment) []ma
 		for r := range 1 << s.logN {
 			i := c + r<<s.logChunks
 			next := i + 1<<s.logChunks
-			sel, _ := system.SelectorsAt(x, s.logN, x.FromBase(f.Mul(f.Generator(), f.Exp(f.Root(log), uint64(i)))))
-			at := &air.Point{Main: mainAt(i), MainNext: mainAt(next), Prep: prepAt(i), PrepNext: prepAt(next)}
+			sel, _ := system.SelectorsAtOf(field.Over[field.E](x), s.logN, x.FromBase(f.Mul(f.Generator(), f.Exp(f.Root(log), uint64(i)))))
+			at := &air.PointOf[field.E]{Main: mainAt(i), MainNext: mainAt(next), Prep: prepAt(i), PrepNext: prepAt(next)}
 			v := x.Mul(s.fold(alpha, at, sel), sel.InvVanishing)
 			copy(values.Row(r), v[:x.D])
 		}

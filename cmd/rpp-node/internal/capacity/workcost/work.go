@@ -5,13 +5,13 @@ import (
 	"sync"
 
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/soundness"
 )
 
-// Work is the computed cost of a proof, in the unit of driver.Cells.
+// Work is the computed cost of a proof, in the unit of engine.Cells.
 type Work struct {
 	fixed    float64 // start-up, grinding and the encoding of the proof
 	grinding float64 // the part of fixed whose time is random
@@ -82,9 +82,9 @@ func builtInWork(key [4]string) (Work, bool) {
 	withoutGrinding := *sys
 	withoutGrinding.FRI.QueryPoWBits = 0
 
-	all := float64(driver.Cells(sys, heights))
-	grinding := all - float64(driver.Cells(&withoutGrinding, heights))
-	growing := min(float64(driver.Cells(sys, doubled))-all, all-grinding)
+	all := float64(engine.Cells(sys, heights))
+	grinding := all - float64(engine.Cells(&withoutGrinding, heights))
+	growing := min(float64(engine.Cells(sys, doubled))-all, all-grinding)
 	w := Work{fixed: all - growing, grinding: grinding, growing: growing / float64(v.CellCount())}
 	analysed.Store(name, w)
 	return w, true

@@ -1,0 +1,55 @@
+package engine
+
+import (
+	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
+	"rpp-node/prover/mask"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/ntt"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// NewWitness returns the witness of a user's circuit. If the circuit is hiding (zero-knowledge) and seed is not nil, the
+// witness includes the random masks, which are derived from the seed, the circuit, the statement and the traces.
+func NewWitness(s *system.System, st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte) *stark.Witness {
+	return NewWitnessOn(device.NewCPU(1), s, st, traces, seed)
+}
+
+// NewWitnessOn is NewWitness, but hashes the traces for the masks on the threads of dev. A nil device stands for all cores.
+func NewWitnessOn(dev device.Device, s *system.System, st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte) *stark.Witness {
+	if dev == nil {
+		dev = new(device.CPU)
+	}
+	w := &stark.Witness{Traces: traces, Publics: st.Publics, Periodic: st.Periodic, Start: st.Start}
+	if s.Hides() && seed != nil {
+		w.Masks = mask.NewOn(dev.For, s.Ext.Base, seed, definition.EncodeBody(s), definition.EncodeStatement(st), traces)
+	}
+	return w
+}
+
+// LogHeights returns the base-2 logarithm of the height of each trace.
+func LogHeights(traces []matrix.Matrix) []int {
+	heights := make([]int, len(traces))
+	for i, t := range traces {
+		heights[i] = ntt.Log(t.Height())
+	}
+	return heights
+}
+
+// PutTraces frees the buffers of traces, which must not be used again.
+func PutTraces(traces []matrix.Matrix) {
+	for _, t := range traces {
+		t.Put()
+	}
+}
+
+// PutDeferred frees the input columns of deferred traces, whose other columns are computed on demand.
+func PutDeferred(deferred []*matrix.Deferred) {
+	for _, d := range deferred {
+		if d != nil {
+			d.Given.Put()
+		}
+	}
+}
