@@ -22,7 +22,7 @@ func (c *Circuit) sharesName(i int) bool {
 }
 
 // indexNote returns the words that precede the place of a failing row. The index cannot stand beside the name,
-// because released versions parse that part of a job's reason.
+// because jobspec.ViolationOf parses that part of a job's stored reason.
 func indexNote(sharedName bool, index int) string {
 	if !sharedName {
 		return ""

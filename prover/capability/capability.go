@@ -26,7 +26,7 @@ const (
 	Degree8
 	WideQuotient // a quotient with more chunks than the blow-up
 	Oversize     // a size that is outside the limits below
-	// Release 0.3.0 cannot read a circuit that has one of the features from here on.
+	// Original lacks the features from here on.
 	OtherSalts // salts that are shorter or longer than the usual ones
 	Hiding07   // hiding in format 0.7
 	SHA256     // in the Merkle trees or in the transcript
@@ -62,7 +62,7 @@ const (
 	GPU = CPU &^ (Degree8 | WideQuotient | Oversize | SHA256 | BLAKE3 | Goldilocks)
 )
 
-// Original has the features that release 0.3.0 knows, which is the first release with users' circuits.
+// Original has the features for which the stored record of a circuit can have more than one shard.
 const Original = Oversize<<1 - 1
 
 // The limits above which a circuit is Oversize. They keep a GPU's grids and indices in range, and

@@ -5,5 +5,5 @@
 // decode chooses the instance from the first bytes of a definition. Values that come from different definitions
 // must not be combined.
 //
-// This package is not promised. It uses no files, and no goroutine outlives a call.
+// This package uses no files, and no goroutine outlives a call.
 package custom

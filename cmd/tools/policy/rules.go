@@ -267,8 +267,8 @@ var replacedWords = []struct {
 	{[]string{"door", "doors"}, "endpoint"},
 }
 
-// frozenNames lists, by folder, the names that keep a replaced word. Each is part of the promised Go API, directly or
-// through an alias, or implements the API call Conduct.
+// frozenNames lists, by folder, the names that keep a replaced word. Most follow a field of a message, or implement the
+// API call Conduct.
 var frozenNames = map[string][]string{
 	"cluster/api":                   {"Conduct", "Patient"},
 	"cluster/identity":              {"ShardConduct"},

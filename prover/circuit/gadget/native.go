@@ -5,7 +5,7 @@ import (
 	"rpp-node/prover/field"
 )
 
-// This file has the promised names of package native.
+// This file gives the circuits the names of package native.
 
 // Field is the field of every family.
 var Field = native.Field

@@ -1,2 +1,2 @@
-// Package misuse counts the mistakes that promised packages tolerate, so that tests can require that we make none.
+// Package misuse counts the mistakes that public functions tolerate, so that tests can require that we make none.
 package misuse
