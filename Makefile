@@ -32,22 +32,26 @@ help: ## list the targets
 # The installation directory. For packaging, DESTDIR is put in front of it.
 PREFIX ?= /usr/local
 
+# The Go that builds bin/rpp-node: the installed one, or the one that .ci/go-version pins for releases.
+TOOLCHAIN = installed
+install: TOOLCHAIN = pinned
+
 .PHONY: build static install site demo demo-rust bench measure compare compare-rust
 build: ## build bin/rpp-node
-	@.ci/build
+	@.ci/build '$(TOOLCHAIN)'
 
 static: ## build a static bin/rpp-node, which needs no libraries and cannot use GPUs
 	go build -buildvcs=auto -tags nogpu -o bin/rpp-node ./cmd/rpp-node
 
-install: ## install the program, manual pages, shell completion and systemd units below PREFIX (default: /usr/local)
-	@.ci/build
+install: ## install the program, manual pages, shell completion and systemd units below PREFIX (default: /usr/local); builds with the Go of releases, unless TOOLCHAIN=installed
+	@.ci/build '$(TOOLCHAIN)'
 	@.ci/install '$(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))'
 
 site: ## build the manual as a web site with a search, which works offline, in artifacts/site (needs mdBook, or cargo to build it)
 	@mdbook=$$(.ci/mdbook) && go run ./cmd/tools/site "$$mdbook" artifacts/site
 
 demo: ## on a local cluster, have a new worker join a running proof, and kill a worker and the leader; DEMO_STAY=1 keeps the cluster running, and DEMO_FLAGS takes --verbose or --aggregate
-	@.ci/build
+	@.ci/build '$(TOOLCHAIN)'
 	@bin/rpp-node demo $(DEMO_FLAGS) $(if $(filter-out 0,$(DEMO_STAY)),--stay)
 
 demo-rust: build ## prove Plonky3's Keccak AIR with Plonky3's prover and with ours, and print both times
