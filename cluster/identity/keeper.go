@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wait"
 )
 
 // Renewer gets a new certificate for the same key: a node asks a voter, a voter may ask
@@ -140,7 +141,7 @@ func (k *Keeper) run(ctx context.Context, r Renewer) {
 		}
 		needed := func() bool { return !k.cfg.Now().Before(due) || k.Current().Premature(k.cfg.Now()) }
 		if !needed() {
-			if !sleep(ctx, min(due.Sub(k.cfg.Now()), renewLook)) {
+			if !wait.Sleep(ctx, min(due.Sub(k.cfg.Now()), renewLook)) {
 				return
 			}
 			continue
@@ -160,7 +161,7 @@ func (k *Keeper) run(ctx context.Context, r Renewer) {
 			// Half of it is drawn, so that nodes which failed together come back apart.
 			pause := backoff/2 + time.Duration(jitter.Int64N(int64(backoff/2)))
 			k.cfg.Log.Warn("could not renew the certificate", "error", err, "expires", k.NotAfter(), "again_in", pause)
-			if !sleep(ctx, pause) {
+			if !wait.Sleep(ctx, pause) {
 				return
 			}
 		}
@@ -233,16 +234,4 @@ func (k *Keeper) Answered(chain, roots []*x509.Certificate) (*Credential, error)
 		return nil, fault.New(fault.CodeIssuer, "the new certificate expires at %s, which is no later than the old certificate", c.identity.NotAfter.Format(time.RFC3339))
 	}
 	return c, nil
-}
-
-// sleep waits, or returns false because the context ended.
-func sleep(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

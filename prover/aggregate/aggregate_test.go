@@ -45,7 +45,7 @@ func TestAggregateOfTwoFamilies(t *testing.T) {
 		"one fewer":     must(EncodeItems(inputs[:4])),
 		"another order": must(EncodeItems([]Input{inputs[0], inputs[4], inputs[2], inputs[3], inputs[1]})),
 		"another leaf":  must(EncodeItems(append(inputsOf(w.segments[1]), inputs[1:]...))),
-		"no items":      must(json.Marshal(itemsFile{Format: itemsFormat})),
+		"no items":      must(json.Marshal(itemsFile{Format: ItemsFormat})),
 		"not JSON":      file,
 		"more text":     append(slices.Clone(listed), '}'),
 		"a hidden key":  bytes.Replace(listed, []byte(`"public_values"`), []byte(`"public_values":[[1]],"Public_Values"`), 1),

@@ -14,8 +14,8 @@ import (
 	"rpp-node/prover/internal/required"
 )
 
-// itemsFormat is the value of "format" in an items file.
-const itemsFormat = "rpp-items-1"
+// ItemsFormat is the value of "format" in an items file.
+const ItemsFormat = "rpp-items-1"
 
 // MaxItemsBytes bounds an items file.
 const MaxItemsBytes = 64 << 20
@@ -38,7 +38,7 @@ type item struct {
 
 // EncodeItems writes the items file of the aggregate of some inputs, which Set.Plan has accepted.
 func EncodeItems(inputs []Input) ([]byte, error) {
-	file, chains := itemsFile{Format: itemsFormat}, ChainFamilies()
+	file, chains := itemsFile{Format: ItemsFormat}, ChainFamilies()
 	for _, in := range inputs {
 		if f := in.Aggregate; f != nil {
 			file.Items = append(file.Items, item{Count: f.Count, Items: f.Items})
@@ -109,7 +109,7 @@ func (s *Set) CheckItems(v *Verified, items []byte) ([]Item, error) {
 func (s *Set) readItems(items []byte) (list []Item, err error) {
 	file, ok := decodeItems(items)
 	if !ok {
-		return nil, fmt.Errorf("%w: the file is not a list of items in the format %s; use the file as it was written", ErrItems, itemsFormat)
+		return nil, fmt.Errorf("%w: the file is not a list of items in the format %s; use the file as it was written", ErrItems, ItemsFormat)
 	}
 	list = make([]Item, len(file.Items))
 	for i := range list {
@@ -132,7 +132,7 @@ func decodeItems(b []byte) (file itemsFile, ok bool) {
 		return file, false
 	}
 	canonical, err := json.Marshal(file)
-	return file, err == nil && bytes.Equal(canonical, compact.Bytes()) && file.Format == itemsFormat && len(file.Items) > 0
+	return file, err == nil && bytes.Equal(canonical, compact.Bytes()) && file.Format == ItemsFormat && len(file.Items) > 0
 }
 
 func (s *Set) readItem(it *item) (Item, error) {

@@ -13,8 +13,10 @@ import (
 	"rpp-node/prover/internal/wire"
 )
 
+// Magic begins every proof file.
+const Magic = "RPPPROOF"
+
 const (
-	magic   = "RPPPROOF"
 	version = 1
 	maxName = 64
 
@@ -48,7 +50,7 @@ func (c *File) Encode() []byte {
 		return c.encodeRegistered()
 	}
 	f := field.ByName(c.Field)
-	b := []byte(magic)
+	b := []byte(Magic)
 	b = binary.LittleEndian.AppendUint32(b, version)
 	for _, s := range []string{c.Family, c.Variant, c.Profile, c.Hash, c.Field} {
 		b = append(b, byte(len(s)))
@@ -76,12 +78,12 @@ func appendProof(b, proof []byte) []byte {
 }
 
 // HeaderBytes is how much of a file CheckHeader needs.
-const HeaderBytes = len(magic) + 4
+const HeaderBytes = len(Magic) + 4
 
 // CheckHeader refuses a file by its first bytes, so that the rest need not be read.
 func CheckHeader(first []byte) error {
 	r := wire.NewReader(first, ErrContainer)
-	if string(r.Take(len(magic), "magic")) != magic {
+	if string(r.Take(len(Magic), "magic")) != Magic {
 		return fmt.Errorf("%w: magic: not a proof file", ErrContainer)
 	}
 	if v := r.U32("version"); r.Err() == nil && v != version && v != registeredVersion {
@@ -93,7 +95,7 @@ func CheckHeader(first []byte) error {
 // Decode reads a file. It accepts exactly what Encode writes; the proof inside, which stays
 // where it is in b, is checked by the verifier.
 func Decode(b []byte) (*File, error) {
-	if CheckHeader(b) == nil && binary.LittleEndian.Uint32(b[len(magic):]) == registeredVersion {
+	if CheckHeader(b) == nil && binary.LittleEndian.Uint32(b[len(Magic):]) == registeredVersion {
 		return decodeRegistered(b)
 	}
 	if len(b) > MaxBytes {

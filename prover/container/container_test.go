@@ -111,7 +111,7 @@ func seal(b []byte) []byte {
 // Files whose digest is right and whose content is not: the error names the field.
 func TestRefused(t *testing.T) {
 	clean := sample().Encode()
-	names := len(magic) + 4
+	names := len(Magic) + 4
 	chain := names + 5 + len("pruning"+"block-16"+"production"+"poseidon2"+"koalabear")
 	tables := chain + 8 + 32
 	u32 := binary.LittleEndian.PutUint32
@@ -120,8 +120,8 @@ func TestRefused(t *testing.T) {
 		change func(b []byte)
 	}{
 		{"magic: not a proof file", func(b []byte) { b[0] = 'r' }},
-		{"version: 3, but this software version reads versions 1 and 2", func(b []byte) { u32(b[len(magic):], 3) }},
-		{"version: 0, but this software version reads versions 1 and 2", func(b []byte) { u32(b[len(magic):], 0) }},
+		{"version: 3, but this software version reads versions 1 and 2", func(b []byte) { u32(b[len(Magic):], 3) }},
+		{"version: 0, but this software version reads versions 1 and 2", func(b []byte) { u32(b[len(Magic):], 0) }},
 		{"name: 65 bytes, but the limit is 64", func(b []byte) { b[names] = maxName + 1 }},
 		{`field: unknown "xoalabear"`, func(b []byte) { b[chain-len("koalabear")] = 'x' }},
 		{"tables: 255, but the limit is", func(b []byte) { b[tables] = 255 }},
@@ -150,7 +150,7 @@ func TestRefused(t *testing.T) {
 func FuzzDecode(f *testing.F) {
 	f.Add(sample().Encode())
 	f.Add(registeredSample().Encode())
-	f.Add([]byte(magic))
+	f.Add([]byte(Magic))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		try := [][]byte{b}
 		if len(b) >= 32 {

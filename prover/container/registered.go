@@ -24,7 +24,7 @@ const (
 func (c *File) IsRegistered() bool { return c.Family == spec.Registered }
 
 func (c *File) encodeRegistered() []byte {
-	b := append(make([]byte, 0, len(c.Statement)+len(c.Proof)+1<<8), magic...)
+	b := append(make([]byte, 0, len(c.Statement)+len(c.Proof)+1<<8), Magic...)
 	b = binary.LittleEndian.AppendUint32(b, registeredVersion)
 	for _, s := range []string{c.Hash, c.Field} {
 		b = append(append(b, byte(len(s))), s...)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/quantile"
 	"rpp-node/prover/testenv"
 )
 
@@ -92,7 +93,7 @@ func (s *sum) add(r Report) {
 func (s *sum) String() string {
 	return fmt.Sprintf("%d seeds: %+v, %d acknowledged, %d lost, %d calls, jobs %v, %d false proofs, %d fail-overs, half of them within %v, 99 of 100 within %v, all within %v",
 		s.seeds, s.Faults, s.Acked, s.Lost, s.Calls, s.Jobs, s.Garbage,
-		len(s.Failovers), Quantile(s.Failovers, 0.5), Quantile(s.Failovers, 0.99), Quantile(s.Failovers, 1))
+		len(s.Failovers), quantile.Of(s.Failovers, 0.5), quantile.Of(s.Failovers, 0.99), quantile.Of(s.Failovers, 1))
 }
 
 // bubble runs a cluster in a bubble.
@@ -153,7 +154,7 @@ func TestBubbleGate(t *testing.T) {
 	var s sum
 	s.run(t, 10_000, 400/scale, 24, 16)
 	t.Log(&s)
-	p99, most := Quantile(s.Failovers, 0.99), Quantile(s.Failovers, 1)
+	p99, most := quantile.Of(s.Failovers, 0.99), quantile.Of(s.Failovers, 1)
 	fmt.Printf("bubble seeds=%d crashes=%d acked=%d lost=%d failover_p99_ms=%d failover_max_ms=%d\n",
 		s.seeds, s.Faults.Crashes, s.Acked, s.Lost, p99.Milliseconds(), most.Milliseconds())
 	if s.Faults.Crashes < 8000/scale || s.Acked < 1_000_000/scale || s.Lost > 0 || p99 >= 1500*time.Millisecond {

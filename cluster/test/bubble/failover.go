@@ -54,13 +54,3 @@ func (f *failovers) all() []time.Duration {
 	defer f.mu.Unlock()
 	return slices.Clone(f.took)
 }
-
-// Quantile is the smallest of the durations that a share of them does not exceed.
-func Quantile(d []time.Duration, share float64) time.Duration {
-	if len(d) == 0 {
-		return 0
-	}
-	d = slices.Sorted(slices.Values(d))
-	i := int(share*float64(len(d))+0.9999999) - 1
-	return d[min(max(i, 0), len(d)-1)]
-}

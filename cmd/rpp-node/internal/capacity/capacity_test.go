@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/load"
+	"rpp-node/cluster/quantile"
 	"rpp-node/prover/testenv"
 	"rpp-node/scheduler"
 )
@@ -66,7 +67,7 @@ func TestAgainstTheory(t *testing.T) {
 		want = append(want, float64(free-j.AtMS))
 	}
 	f := must(newStudy(t.Context(), question(jobs, typedKind("x", "1s", "")))).forecast([]int{1})
-	near(t, "p95", f.All.P95.Value, quantile(want, 0.95), 0)
+	near(t, "p95", f.All.P95.Value, quantile.Of(want, 0.95), 0)
 	near(t, "busy", f.Busy.Value, 0.7, 0.02)
 	if p := f.All.P95; p.Service.Low != p.Service.High || p.Arrivals.Low >= p.Value || p.Arrivals.High <= p.Value || !f.Assumed {
 		t.Errorf("want randomness of arrivals only, and assumed times: %+v", f)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"rpp-node/cluster/load"
+	"rpp-node/cluster/quantile"
 )
 
 // feedShare is the part of a stated link speed that a feed is assumed to reach.
@@ -43,7 +44,7 @@ func medianFeedBits(r *load.Recording) float64 {
 	if len(speeds) == 0 {
 		return 0
 	}
-	return quantile(speeds, 0.5)
+	return quantile.Of(speeds, 0.5)
 }
 
 // callerBits returns the bits per second at which attached traces reach a worker. A stated link comes first, and then

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/load"
+	"rpp-node/cluster/quantile"
 	"rpp-node/scheduler"
 )
 
@@ -48,7 +49,7 @@ type Served struct {
 
 func (c counts) served(class int) Served {
 	l := c.latencies
-	return Served{className(class), c.asked, len(l), ratio(float64(c.refused), float64(c.asked)), quantile(l, 0.5), quantile(l, 0.95), quantile(l, 0.99)}
+	return Served{className(class), c.asked, len(l), ratio(float64(c.refused), float64(c.asked)), quantile.Of(l, 0.5), quantile.Of(l, 0.95), quantile.Of(l, 0.99)}
 }
 
 type outcome struct {
@@ -111,4 +112,4 @@ func (g gauge) read(runs []outcome) (values []float64) {
 	return values
 }
 
-func (g gauge) median(runs []outcome) float64 { return quantile(g.read(runs), 0.5) }
+func (g gauge) median(runs []outcome) float64 { return quantile.Of(g.read(runs), 0.5) }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"rpp-node/cluster/load"
+	"rpp-node/cluster/quantile"
 )
 
 // periodsMax is into how many a report cuts its time.
@@ -109,7 +110,7 @@ func reviewDevices(r *load.Recording, m *measured, prices *Fleet) []*Device {
 				errors, sizes = append(errors, took/expected-1), append(sizes, math.Abs(took/expected-1))
 			}
 		}
-		d.Bias, d.Error = mean(errors), quantile(sizes, 0.5)
+		d.Bias, d.Error = mean(errors), quantile.Of(sizes, 0.5)
 	}
 	return list
 }

@@ -8,6 +8,7 @@ import (
 
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/load"
+	"rpp-node/cluster/quantile"
 	"rpp-node/scheduler"
 )
 
@@ -210,7 +211,7 @@ func (s *study) addLosses(kind int, p *OneProof, targetMS float64) {
 		if share > released {
 			return 0
 		}
-		return quantile(latencies, min(share/released-1e-9, 1))
+		return quantile.Of(latencies, min(share/released-1e-9, 1))
 	}
 	p.Losses = &ProofLosses{
 		P50: among(0.5), P95: among(0.95), Failed: 1 - released,

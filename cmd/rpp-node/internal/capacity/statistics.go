@@ -23,15 +23,6 @@ func total[N int | float64](list []N) (sum N) {
 
 func mean(list []float64) float64 { return ratio(total(list), float64(len(list))) }
 
-// quantile is the smallest value that a share q does not exceed; 0 of none. It sorts the list.
-func quantile(list []float64, q float64) float64 {
-	if len(list) == 0 {
-		return 0
-	}
-	slices.Sort(list)
-	return list[int(math.Ceil(q*float64(len(list))))-1]
-}
-
 // Interval holds the outcome 8 times in 10.
 type Interval struct {
 	Low  float64 `json:"low"`

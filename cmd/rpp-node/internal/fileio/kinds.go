@@ -17,8 +17,15 @@ import (
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/bundle"
+	"rpp-node/prover/container"
 	"rpp-node/prover/interop"
 	"rpp-node/prover/plaintext"
+)
+
+// The names of two formats are here, because the packages of their commands import this package.
+const (
+	EvidenceFormat = "rpp-evidence-1"
+	ManifestFormat = "rpp-keys-manifest-1"
 )
 
 // Kinds recognises the earlier results that a command replaces without --overwrite. The keys are the values of the tag
@@ -26,14 +33,14 @@ import (
 var Kinds = map[string]overwrite.Kind{
 	"proof":             isProof,
 	"aggregate":         func(old *io.SectionReader) bool { return aggregate.Is(overwrite.Head(old)) },
-	"aggregate-circuit": overwrite.Beginning(`{"format":"rpp-circuit-1","name":"machine",`),
-	"items":             jsonOf("rpp-items-1"),
+	"aggregate-circuit": overwrite.Beginning(`{"format":"` + interop.CircuitFormat + `","name":"machine",`),
+	"items":             jsonOf(aggregate.ItemsFormat),
 	"instance":          isInstanceWithoutTraces,
-	"backup":            overwrite.Beginning("RPPRAFTB"),
+	"backup":            overwrite.Beginning("RPPRAFTB"), // Importing cluster/raft for this constant would bring in the server.
 	"evidence":          isEvidence,
 	"profile":           isProfile,
 	"recording":         jsonOf(load.Format),
-	"manifest":          jsonOf("rpp-keys-manifest-1"),
+	"manifest":          jsonOf(ManifestFormat),
 	"timeline":          overwrite.Beginning(`{"displayTimeUnit":"ms","traceEvents":`),
 	"voting-keys":       matching(`^\[(\]\n$|\s*\{\s*"validator": "\w*",\s*"serves_from":)`),
 	"plots":             matching(`^<!DOCTYPE html>\n(.*\n){2}.*"default-src 'none'; style-src 'unsafe-inline'"/>\n<style>`),
@@ -79,7 +86,7 @@ func isEvidence(old *io.SectionReader) bool {
 	}
 	head, _ := io.ReadAll(io.LimitReader(archive, HeadBytes))
 	named, _ := plaintext.FormatInHead(head)
-	return named == "rpp-evidence-1"
+	return named == EvidenceFormat
 }
 
 // isProfile recognises a compressed protocol buffer that has the sample type of a CPU profile or a heap profile.
@@ -101,7 +108,7 @@ func isProfile(old *io.SectionReader) bool {
 
 func isProof(old *io.SectionReader) bool {
 	head := overwrite.Head(old)
-	return bytes.HasPrefix(head, []byte("RPPPROOF")) || bundle.Is(head) || isBareProof(old, false) || isBareProof(old, true)
+	return bytes.HasPrefix(head, []byte(container.Magic)) || bundle.Is(head) || isBareProof(old, false) || isBareProof(old, true)
 }
 
 // isBareProof recognises Plonky3's encoding, which has no magic number, by the two Merkle caps with which it begins.

@@ -19,11 +19,9 @@ import (
 	"time"
 
 	"rpp-node/cluster/identity"
+	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/prover/plaintext"
 )
-
-// Format identifies the only version of the bundle format.
-const Format = "rpp-evidence-1"
 
 // Bounds of a bundle.
 const (
@@ -73,7 +71,7 @@ const (
 	sealName     = "manifest.sig.json"
 )
 
-func message(manifest []byte) []byte { return append([]byte(Format+"\n"), manifest...) }
+func message(manifest []byte) []byte { return append([]byte(fileio.EvidenceFormat+"\n"), manifest...) }
 
 // Add adds a file to the bundle.
 func (m *Manifest) Add(name string, content []byte) {
@@ -119,7 +117,7 @@ func (m *Manifest) checkFiles() error {
 
 // Write writes the bundle: manifest, seal, files by name. It refuses what VerifyBundle would refuse.
 func (m *Manifest) Write(out io.Writer, sign func([]byte) (signature []byte, chain [][]byte)) error {
-	m.Format = Format
+	m.Format = fileio.EvidenceFormat
 	slices.SortStableFunc(m.Files, func(a, b File) int { return strings.Compare(a.Name, b.Name) })
 	manifest, err := json.MarshalIndent(m, "", "  ")
 	if err != nil {
@@ -216,8 +214,8 @@ func (m *Manifest) decode(text []byte) error {
 	if err := json.Unmarshal(text, &head); err != nil {
 		return err
 	}
-	if head.Format != Format {
-		return fmt.Errorf("unsupported format %.40q; this version reads %s", head.Format, Format)
+	if head.Format != fileio.EvidenceFormat {
+		return fmt.Errorf("unsupported format %.40q; this version reads %s", head.Format, fileio.EvidenceFormat)
 	}
 	if err := json.Unmarshal(text, m); err != nil {
 		return err

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/identity"
+	"rpp-node/cmd/rpp-node/internal/fileio"
 )
 
 // A bundle is read as it was written; whatever is changed in it shows.
@@ -96,7 +97,7 @@ func compress(t *testing.T, parts ...[]byte) []byte {
 
 func TestNamesStayInTheFolderAndDiffer(t *testing.T) {
 	for _, name := range []string{"files/../manifest.json", "/etc/passwd", "../x", manifestName, "a", ""} {
-		m := &Manifest{Format: Format}
+		m := &Manifest{Format: fileio.EvidenceFormat}
 		m.Add("a", nil)
 		m.Add(name, nil)
 		text, err := json.Marshal(m)

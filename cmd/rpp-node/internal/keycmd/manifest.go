@@ -63,7 +63,7 @@ func manifest(e *cli.Env) (*keyManifest, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &keyManifest{Format: "rpp-keys-manifest-1", Upstream: buildinfo.UpstreamCommit}
+	m := &keyManifest{Format: fileio.ManifestFormat, Upstream: buildinfo.UpstreamCommit}
 	file := func(b []byte) manifestFile { return manifestFile{len(b), fmt.Sprintf("%x", blake3.Sum256(b))} }
 	notes := terminal.NewNotes(e.Err)
 	defer notes.Clear()

@@ -1,8 +1,9 @@
 package output
 
 import (
-	"math"
 	"slices"
+
+	"rpp-node/cluster/quantile"
 )
 
 // Quantiles are of a few runs; p95 is the smallest value that 95 % of them do not exceed.
@@ -13,7 +14,6 @@ type Quantiles struct {
 }
 
 func QuantilesOf(values []float64) Quantiles {
-	v := slices.Sorted(slices.Values(values))
-	at := func(q float64) float64 { return v[int(math.Ceil(q*float64(len(v))))-1] }
-	return Quantiles{P50: at(0.5), P95: at(0.95), Max: v[len(v)-1]}
+	v := slices.Clone(values)
+	return Quantiles{P50: quantile.Of(v, 0.5), P95: quantile.Of(v, 0.95), Max: quantile.Of(v, 1)}
 }

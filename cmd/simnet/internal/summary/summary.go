@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"rpp-node/cluster/quantile"
 )
 
 // The kinds of summaries.
@@ -31,13 +33,12 @@ func QuantilesOf(values []float64) Quantiles {
 		return Quantiles{}
 	}
 	v := slices.Sorted(slices.Values(values))
-	at := func(q float64) float64 { return v[int(math.Ceil(q*float64(len(v))))-1] }
 	sum := 0.0
 	for _, x := range v {
 		sum += x
 	}
 	return Quantiles{
-		Min: v[0], P50: at(0.5), P90: at(0.9), P95: at(0.95), P99: at(0.99), Max: v[len(v)-1],
+		Min: v[0], P50: quantile.Of(v, 0.5), P90: quantile.Of(v, 0.9), P95: quantile.Of(v, 0.95), P99: quantile.Of(v, 0.99), Max: v[len(v)-1],
 		Mean: math.Round(sum/float64(len(v))*1000) / 1000,
 	}
 }

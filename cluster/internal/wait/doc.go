@@ -1,0 +1,2 @@
+// Package wait lets a goroutine sleep in a way that its context can end.
+package wait

@@ -1,0 +1,2 @@
+// Package quantile computes the quantiles that reports, forecasts and gates show.
+package quantile
