@@ -84,11 +84,14 @@ func TestSavedJSON(t *testing.T) {
 		little, big = binary.LittleEndian.AppendUint16(little, u), binary.BigEndian.AppendUint16(big, u)
 	}
 	for form, body := range map[string]string{
-		"with a mark": "\ufeff" + text, "UTF-16LE": "\xff\xfe" + string(little), "UTF-16BE": "\xfe\xff" + string(big), "UTF-16 without a mark": string(little),
+		"with a mark": "\ufeff" + text, "UTF-16LE": "\xff\xfe" + string(little), "UTF-16BE": "\xfe\xff" + string(big),
 	} {
 		if status, code, answer := post(t, client, n, string(identity.JobList), body); status != http.StatusOK {
 			t.Errorf("%s: %d %s %s", form, status, code, answer)
 		}
+	}
+	if status, _, answer := post(t, client, n, string(identity.JobList), string(little)); status != http.StatusBadRequest || !strings.Contains(answer, "without a byte-order mark") {
+		t.Errorf("UTF-16 without a mark: %d %s", status, answer)
 	}
 	for body, want := range map[string]string{
 		"\xff\xfe\x00\x00{\x00\x00\x00": "UTF-32",

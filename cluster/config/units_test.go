@@ -62,10 +62,13 @@ func TestSavedFiles(t *testing.T) {
 	for _, u := range utf16.Encode([]rune(text)) {
 		little = binary.LittleEndian.AppendUint16(little, u)
 	}
-	for form, saved := range map[string]string{"plain": text, "with a mark": "\ufeff" + text, "UTF-16": "\xff\xfe" + string(little), "UTF-16 without a mark": string(little)} {
+	for form, saved := range map[string]string{"plain": text, "with a mark": "\ufeff" + text, "UTF-16": "\xff\xfe" + string(little)} {
 		if c, err := Read(strings.NewReader(saved)); err != nil || c.Store.Quota != 1<<30 {
 			t.Errorf("%s: %v, quota %s", form, err, c.Store.Quota)
 		}
+	}
+	if _, err := Read(strings.NewReader(string(little))); err == nil || !strings.Contains(err.Error(), "without a byte-order mark") {
+		t.Errorf("UTF-16 without a mark: %v", err)
 	}
 	for _, copied := range []string{"quota\u00a0= '1GiB'", "quota = \u201c1GiB\u201d"} {
 		if _, err := Read(strings.NewReader("[store]\n" + copied)); err == nil || !strings.Contains(err.Error(), "line 2") || !strings.Contains(err.Error(), "type plain spaces") {

@@ -71,11 +71,10 @@ func TestEncodings(t *testing.T) {
 		}
 	}
 	for name, save := range map[string]func(string) []byte{
-		"byte-order mark":         func(text string) []byte { return []byte("\ufeff" + text) },
-		"line ends of Windows":    func(text string) []byte { return []byte(strings.ReplaceAll(text, ",", ",\r\n") + "\r\n") },
-		"UTF-16, little-endian":   in16(binary.LittleEndian, "\ufeff"),
-		"UTF-16, big-endian":      in16(binary.BigEndian, "\ufeff"),
-		"UTF-16 without its mark": in16(binary.LittleEndian, ""),
+		"byte-order mark":       func(text string) []byte { return []byte("\ufeff" + text) },
+		"line ends of Windows":  func(text string) []byte { return []byte(strings.ReplaceAll(text, ",", ",\r\n") + "\r\n") },
+		"UTF-16, little-endian": in16(binary.LittleEndian, "\ufeff"),
+		"UTF-16, big-endian":    in16(binary.BigEndian, "\ufeff"),
 	} {
 		tables := func(string) ([]byte, error) {
 			_, list, _ := strings.Cut(strings.TrimSuffix(smallCircuit, "}"), `"tables":`)
@@ -90,6 +89,9 @@ func TestEncodings(t *testing.T) {
 		if i, err := DecodeInstance(save(instance), c); err != nil || i.LogHeights[0] != 3 {
 			t.Errorf("%s: an instance: %v", name, err)
 		}
+	}
+	if _, err := DecodeCircuit(in16(binary.LittleEndian, "")(smallCircuit), nil); !errors.Is(err, ErrFile) || !strings.Contains(err.Error(), "without a byte-order mark") {
+		t.Errorf("UTF-16 without its mark: %v", err)
 	}
 	if _, err := DecodeCircuit([]byte(strings.Replace(smallCircuit, "one", "\xe9", 1)), nil); !errors.Is(err, ErrFile) || !strings.Contains(err.Error(), "save it as UTF-8") {
 		t.Errorf("a code page: %v", err)

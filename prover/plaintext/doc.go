@@ -1,5 +1,5 @@
 // Package plaintext reads text files that users have saved, and quotes their content safely in
-// messages. It accepts the byte-order marks and the UTF-16 that some editors and shells write.
+// messages. It accepts UTF-8, and UTF-16 with the byte-order mark that editors and shells write.
 // Quoted text can neither control a terminal nor flood it.
 //
 // It is used wherever a user's text file is read: for witnesses, circuit files and configuration.

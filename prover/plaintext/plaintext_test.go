@@ -28,17 +28,11 @@ func saved(text string) map[string][]byte {
 }
 
 func TestUTF8(t *testing.T) {
-	for _, text := range []string{"", "{}", "{\r\n  \"a\": \"é𝄞\"\r\n}\r\n"} {
+	for _, text := range []string{"", "{}", "a\ufffd\ufeff", "{\r\n  \"a\": \"é𝄞\"\r\n}\r\n"} {
 		for form, b := range saved(text) {
 			if got, err := UTF8(b); err != nil || string(got) != text {
 				t.Errorf("%q in %s: %q, %v", text, form, got, err)
 			}
-		}
-	}
-	// PowerShell's and iconv's files without a mark.
-	for form, b := range map[string]string{"LE": "{\x00}\x00", "BE": "\x00{\x00}"} {
-		if got, err := UTF8([]byte(b)); err != nil || string(got) != "{}" {
-			t.Errorf("UTF-16%s without mark: %q, %v", form, got, err)
 		}
 	}
 }
@@ -48,6 +42,9 @@ func TestUTF8Refuses(t *testing.T) {
 		"{\n\"a\": \"\xe9\"}":           "line 2 has the invalid byte 0xe9",
 		"\xff\xfe\x00\x00{\x00\x00\x00": "UTF-32",
 		"\x00\x00\xfe\xff\x00\x00\x00{": "UTF-32",
+		"{\x00}\x00":                    "UTF-16 without a byte-order mark; save it as UTF-8, for example with 'iconv -f UTF-16LE -t UTF-8'",
+		"\x00{\x00}":                    "UTF-16 without a byte-order mark; save it as UTF-8, for example with 'iconv -f UTF-16BE -t UTF-8'",
+		"\xff\xfe\xfd\xff\x00\xdc":      "an incomplete character",
 		"\xff\xfe{\x00}":                "an incomplete character",
 		"\xff\xfe{\x00\x00\xd8":         "an incomplete character",
 		"\xff\xfe\x00\xd8{\x00":         "an incomplete character",

@@ -2,11 +2,11 @@ package plaintext
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"unicode/utf16"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
 )
 
 // ErrEncoding is wrapped by every error about how a text is encoded.
@@ -22,21 +22,19 @@ const (
 )
 
 // UTF8 returns the text of b in UTF-8 without a byte-order mark: b itself or a part of it
-// where it is in UTF-8 already. UTF-16 is known by its mark, or by a zero byte beside the
-// first character, which no text has. It takes up to one and a half times the memory of b:
-// callers bound b.
+// where it is in UTF-8 already. UTF-16 needs its mark. Decoding it takes a small multiple of
+// the memory of b, so callers bound b.
 func UTF8(b []byte) ([]byte, error) {
 	switch {
 	case bytes.HasPrefix(b, []byte(mark32LE)), bytes.HasPrefix(b, []byte(mark32BE)):
 		return nil, fmt.Errorf("%w: the file is in UTF-32; save it as UTF-8", ErrEncoding)
 	case bytes.HasPrefix(b, []byte(mark16LE)):
-		return decode16(b[2:], binary.LittleEndian)
+		return decode16(b[2:], unicode.LittleEndian)
 	case bytes.HasPrefix(b, []byte(mark16BE)):
-		return decode16(b[2:], binary.BigEndian)
-	case len(b) >= 2 && b[0] != 0 && b[1] == 0:
-		return decode16(b, binary.LittleEndian)
-	case len(b) >= 2 && b[0] == 0 && b[1] != 0:
-		return decode16(b, binary.BigEndian)
+		return decode16(b[2:], unicode.BigEndian)
+	}
+	if err := CheckMark(b); err != nil {
+		return nil, err
 	}
 	b = bytes.TrimPrefix(b, []byte(mark8))
 	if !utf8.Valid(b) {
@@ -45,6 +43,19 @@ func UTF8(b []byte) ([]byte, error) {
 		return nil, fmt.Errorf("%w: line %d has the invalid byte 0x%02x; save it as UTF-8", ErrEncoding, line, b[at])
 	}
 	return b, nil
+}
+
+// CheckMark refuses UTF-16 without a byte-order mark, which has a zero byte beside its first character. Zero bytes are
+// valid UTF-8, so a parser would not name the cause. The first two bytes are enough, and the error quotes none.
+func CheckMark(b []byte) error {
+	if len(b) < 2 || (b[0] == 0) == (b[1] == 0) {
+		return nil
+	}
+	encoding := "UTF-16LE"
+	if b[0] == 0 {
+		encoding = "UTF-16BE"
+	}
+	return fmt.Errorf("%w: it looks like UTF-16 without a byte-order mark; save it as UTF-8, for example with 'iconv -f %s -t UTF-8'", ErrEncoding, encoding)
 }
 
 // invalidAt is where the first byte stands that is no part of a character.
@@ -59,23 +70,16 @@ func invalidAt(b []byte) int {
 	return len(b)
 }
 
-func decode16(b []byte, order binary.ByteOrder) ([]byte, error) {
-	if len(b)%2 != 0 {
-		return nil, fmt.Errorf("%w: the file is in UTF-16 and ends with an incomplete character; save it as UTF-8", ErrEncoding)
+func decode16(b []byte, order unicode.Endianness) ([]byte, error) {
+	encoding := unicode.UTF16(order, unicode.IgnoreBOM)
+	text, err := encoding.NewDecoder().Bytes(b)
+	// The decoder silently turns an incomplete character into U+FFFD, which a valid text may contain too.
+	again := b
+	if err == nil && bytes.Contains(text, []byte("\ufffd")) {
+		again, err = encoding.NewEncoder().Bytes(text)
 	}
-	text := make([]byte, 0, len(b)/2)
-	for at := 0; at < len(b); at += 2 {
-		r := rune(order.Uint16(b[at:]))
-		if utf16.IsSurrogate(r) {
-			next := rune(0)
-			if at += 2; at < len(b) {
-				next = rune(order.Uint16(b[at:]))
-			}
-			if r = utf16.DecodeRune(r, next); r == utf8.RuneError {
-				return nil, fmt.Errorf("%w: the file is in UTF-16 and has an incomplete character at byte %d; save it as UTF-8", ErrEncoding, at)
-			}
-		}
-		text = utf8.AppendRune(text, r)
+	if err != nil || !bytes.Equal(again, b) {
+		return nil, fmt.Errorf("%w: the file is in UTF-16 and has an incomplete character; save it as UTF-8", ErrEncoding)
 	}
 	return text, nil
 }

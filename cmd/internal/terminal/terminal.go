@@ -5,17 +5,13 @@ import (
 	"os"
 	"strconv"
 
-	"golang.org/x/sys/unix"
+	"golang.org/x/term"
 )
 
 // Is says whether somebody sees what is written to w at once.
 func Is(w io.Writer) bool {
 	f, ok := w.(*os.File)
-	if !ok {
-		return false
-	}
-	info, err := f.Stat()
-	return err == nil && info.Mode()&os.ModeCharDevice != 0
+	return ok && term.IsTerminal(int(f.Fd()))
 }
 
 // Width is how many columns w shows: what COLUMNS says, or the terminal. It is 0 for
@@ -24,23 +20,22 @@ func Width(w io.Writer) int {
 	if n, err := strconv.Atoi(os.Getenv("COLUMNS")); err == nil && n > 0 {
 		return n
 	}
-	return int(size(w).Col)
+	columns, _ := size(w)
+	return columns
 }
 
 // Height is how many rows w shows. It is 0 for a file or a pipe.
-func Height(w io.Writer) int { return int(size(w).Row) }
+func Height(w io.Writer) int {
+	_, rows := size(w)
+	return rows
+}
 
 // size is zero unless w is a terminal.
-func size(w io.Writer) unix.Winsize {
-	f, ok := w.(*os.File)
-	if !ok {
-		return unix.Winsize{}
+func size(w io.Writer) (columns, rows int) {
+	if f, ok := w.(*os.File); ok {
+		columns, rows, _ = term.GetSize(int(f.Fd())) // Both are zero after an error.
 	}
-	size, err := unix.IoctlGetWinsize(int(f.Fd()), unix.TIOCGWINSZ)
-	if err != nil {
-		return unix.Winsize{}
-	}
-	return *size
+	return columns, rows
 }
 
 // EraseScreen empties a terminal, and moves its cursor to the top.

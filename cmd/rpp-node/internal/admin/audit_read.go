@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"encoding/csv"
@@ -23,6 +24,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/plaintext"
 	"rpp-node/store/audit"
 )
 
@@ -254,7 +256,12 @@ func (c *auditVerifyCmd) verifyExport(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	return c.report(e, c.Export, f, &review{named: named})
+	in := bufio.NewReader(f)
+	head, _ := in.Peek(2) // The verifier reports a short file or a failed read.
+	if err := plaintext.CheckMark(head); err != nil {
+		return exit.UsageError(fmt.Errorf("%s: %w", c.Export, err))
+	}
+	return c.report(e, c.Export, in, &review{named: named})
 }
 
 // report verifies a log in the form of an export.

@@ -1,22 +1,21 @@
 package admin
 
 import (
-	"bufio"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
 	"time"
 
-	"golang.org/x/sys/unix"
+	"golang.org/x/term"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
-	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/prover/plaintext"
 )
 
@@ -29,29 +28,40 @@ type PassphraseFlag struct {
 // which take twice as much space in UTF-16.
 const MaxPassphraseFile = 4 << 10
 
-// read finds the passphrase. A text may have been sealed as it stands in its file, with
-// marks that editors put there, so there can be a second reading to try.
-func (f PassphraseFlag) read(of string) (readings []string, err error) {
+// read returns the passphrase as it was saved or typed.
+func (f PassphraseFlag) read(of string) ([]byte, error) {
 	if f.Passphrase != "" {
 		b, err := fileio.Read(f.Passphrase, MaxPassphraseFile)
 		if err != nil {
 			return nil, fmt.Errorf("--passphrase-file: %w", err)
 		}
-		return PassphraseCandidates(b), nil
+		return b, nil
 	}
 	if text := os.Getenv("RPP_PASSPHRASE"); text != "" {
-		return PassphraseCandidates([]byte(text)), nil
+		return []byte(text), nil
 	}
-	text, err := promptPassword("passphrase of " + of + ": ")
+	typed, err := promptPassword("passphrase of " + of + ": ")
 	if err != nil {
 		return nil, exit.UsageError(fmt.Errorf("the passphrase of %s is needed: name a file with --passphrase-file, or set RPP_PASSPHRASE", of))
 	}
-	return []string{text}, nil
+	return typed, nil
+}
+
+// ReadNewPassphrase returns the passphrase with which a root is to be sealed, from the file that a flag names.
+func ReadNewPassphrase(flag, file string) (string, error) {
+	b, err := fileio.Read(file, MaxPassphraseFile)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", flag, err)
+	}
+	if err := plaintext.CheckMark(b); err != nil { // Other bytes that are no text are a valid passphrase.
+		return "", exit.UsageError(fmt.Errorf("%s: %w", flag, err))
+	}
+	return PassphraseCandidates(b)[0], nil
 }
 
 // PassphraseCandidates returns the distinct ways to interpret a passphrase file, in this order: the
 // text without the characters that editors add, the text with its surrounding spaces, and the raw
-// bytes.
+// bytes. A stored root may have been sealed with any of them.
 func PassphraseCandidates(file []byte) []string {
 	raw := strings.TrimRight(string(file), "\r\n")
 	text, err := plaintext.UTF8(file)
@@ -62,42 +72,35 @@ func PassphraseCandidates(file []byte) []string {
 }
 
 // promptPassword asks at the terminal, which shows nothing of the answer.
-func promptPassword(prompt string) (string, error) {
+func promptPassword(prompt string) ([]byte, error) {
 	t, err := os.OpenFile("/dev/tty", os.O_RDWR, 0)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	defer t.Close()
-	old, err := unix.IoctlGetTermios(int(t.Fd()), host.GetTermios)
+	fd := int(t.Fd())
+	before, err := term.GetState(fd)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	quiet := *old
-	quiet.Lflag &^= unix.ECHO
-	ctx, stop := cli.SignalContext() // a Ctrl-C must not leave the terminal silent
+	ctx, stop := cli.SignalContext()
 	defer stop()
-	if err := unix.IoctlSetTermios(int(t.Fd()), host.SetTermios, &quiet); err != nil {
-		return "", err
-	}
-	defer func() {
-		_ = unix.IoctlSetTermios(int(t.Fd()), host.SetTermios, old)
-		fmt.Fprintln(t)
-	}()
 	fmt.Fprint(t, prompt)
+	defer fmt.Fprintln(t)
 	type answer struct {
-		line string
+		line []byte
 		err  error
 	}
 	got := make(chan answer, 1)
 	go func() {
-		line, err := bufio.NewReader(t).ReadString('\n')
+		line, err := term.ReadPassword(fd)
 		got <- answer{line, err}
 	}()
 	select {
 	case a := <-got:
-		return strings.TrimRight(a.line, "\r\n"), a.err
-	case <-ctx.Done():
-		return "", ctx.Err()
+		return a.line, a.err
+	case <-ctx.Done(): // After a Ctrl-C, ReadPassword still waits, and would leave the terminal silent.
+		return nil, errors.Join(ctx.Err(), term.Restore(fd, before))
 	}
 }
 
@@ -119,18 +122,22 @@ func ReadSealedRoot(file string) (*identity.SealedRoot, error) {
 
 // Unseal decrypts a sealed root. It returns the root CA and the passphrase that decrypted it.
 func (f PassphraseFlag) Unseal(s *identity.SealedRoot, file string) (*identity.CA, []byte, error) {
-	readings, err := f.read(file)
+	given, err := f.read(file)
 	if err != nil {
 		return nil, nil, err
 	}
-	for _, text := range readings {
+	for _, text := range PassphraseCandidates(given) {
 		var root *identity.CA
 		if root, err = s.Open([]byte(text), time.Now, rand.Reader); err == nil {
 			return root, []byte(text), nil
 		}
 		if !fault.Is(err, fault.CodePassphrase) {
-			break
+			return nil, nil, fmt.Errorf("%s: %w", file, err)
 		}
+	}
+	// The encoding is checked last, because a root that was sealed with the raw bytes must open.
+	if err := plaintext.CheckMark(given); err != nil {
+		return nil, nil, exit.UsageError(fmt.Errorf("--passphrase-file: %w", err))
 	}
 	return nil, nil, fmt.Errorf("%s: %w", file, err)
 }

@@ -9,6 +9,7 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/prover/plaintext"
 )
 
 // logTime finds the time of a line in the text and in the JSON format of a node's log, also behind
@@ -26,6 +27,9 @@ func logExcerpt(name string, from, until int64) ([]byte, error) {
 		return nil, err
 	}
 	defer in.Close()
+	if err := plaintext.CheckMark(in.Head); err != nil {
+		return nil, exit.UsageError(fmt.Errorf("%s: %w", name, err))
+	}
 	var out bytes.Buffer
 	keep, timed := false, false
 	lines := bufio.NewScanner(in)

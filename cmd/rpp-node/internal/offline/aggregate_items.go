@@ -86,6 +86,9 @@ func (f ItemsFlags) read() (names []string, files [][]byte, err error) {
 		if total += len(file); total > allItemsBytesMax {
 			return nil, nil, exit.UsageError(fmt.Errorf("--items: the files together are larger than the limit of %d bytes", allItemsBytesMax))
 		}
+		if err := plaintext.CheckMark(file); err != nil {
+			return nil, nil, exit.UsageError(fmt.Errorf("%s: %w", name, err))
+		}
 		if text, err := plaintext.UTF8(file); err == nil { // The decoder refuses any other file.
 			file = text
 		}

@@ -58,6 +58,9 @@ func readAnySeed(name string) (*Seed, error) {
 	if len(in.Head) == mask.SeedBytes {
 		return (*Seed)(in.Head), nil
 	}
+	if err := plaintext.CheckMark(in.Head); err != nil {
+		return nil, fmt.Errorf("%s: %w, but %w", name, exit.ErrSeedFile, err)
+	}
 	found := "is much longer"
 	if len(in.Head) < fileio.HeadBytes {
 		// The decoder's error is dropped, because it quotes a byte of the file.

@@ -37,6 +37,10 @@ func TestReadSeed(t *testing.T) {
 			t.Errorf("%s: %x, %v", name, seed, err)
 		}
 	}
+	unmarked := strings.Join(strings.Split(seedDigits, ""), "\x00") + "\x00"
+	if _, err := readSeed(t, unmarked); !errors.Is(err, exit.ErrSeedFile) || !strings.Contains(err.Error(), "without a byte-order mark") {
+		t.Errorf("UTF-16 without a mark: %v", err)
+	}
 }
 
 // Two files of one length get the same refusal, so the refusal shows nothing of the contents.

@@ -20,7 +20,6 @@ import (
 	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
-	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/circuit"
 )
@@ -160,11 +159,8 @@ func (c *InitCmd) found(e *cli.Env, k config.Config, disk identity.FS, passphras
 // passphrase finds what seals the root, or makes it.
 func (c *InitCmd) passphrase() (text string, made bool, err error) {
 	if c.Passphrase != "" {
-		b, err := fileio.Read(c.Passphrase, admin.MaxPassphraseFile)
-		if err != nil {
-			return "", false, fmt.Errorf("--passphrase-file: %w", err)
-		}
-		return admin.PassphraseCandidates(b)[0], false, nil
+		text, err = admin.ReadNewPassphrase("--passphrase-file", c.Passphrase)
+		return text, false, err
 	}
 	if text := os.Getenv("RPP_PASSPHRASE"); text != "" {
 		return admin.PassphraseCandidates([]byte(text))[0], false, nil
