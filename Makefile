@@ -322,7 +322,7 @@ gate-monitoring: ## cause the event behind every metric and alert, and check the
 gate-slow: ## make one of four workers ten times slower; the other workers must steal its jobs
 	@.ci/gate $@ slow ./cluster/local TestSlowWorkerGate
 
-gate-kubernetes: ## apply and upgrade the Kubernetes manifests on a real API server
+gate-kubernetes: ## apply the Kubernetes manifests on a real API server
 	@.ci/kubernetes
 
 gate-gpu-races: ## check the GPU kernels for data races, and that a removed barrier is detected (needs oclgrind)

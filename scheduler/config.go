@@ -103,6 +103,8 @@ type Config struct {
 	SplitCells uint64
 	// SplitBandwidth is the assumed bandwidth between two workers, in bytes per second.
 	SplitBandwidth float64
+	// NoGrowth keeps devices from joining running proofs. The simulator measures the gain of joins against it.
+	NoGrowth bool
 
 	// RebalanceGain is the time that a split proof must save by taking helper devices from another proof. It is also
 	// the least time between two such moves for one proof. Zero means Lease.

@@ -140,15 +140,12 @@ type DeviceState struct {
 	Fed           []Fence
 	ResidentBytes uint64
 	// If the running part belongs to a group, Pulses grows while the device's process runs, and Steps grows with each
-	// result. Together they distinguish a frozen process from a slow step. Both are zero if the worker has
-	// WorkerJoined.NoJoins.
+	// result. Together they distinguish a frozen process from a slow step.
 	Pulses, Steps uint64
-	// SteplessFor is the time since Steps last grew, and StepUnaided is true if no helper had joined by then. Both are
-	// zero if the worker's release does not report them.
+	// SteplessFor is the time since Steps last grew, and StepUnaided is true if no helper had joined by then.
 	SteplessFor time.Duration
 	StepUnaided bool
-	// Awaited is the rank of the helper for which an idle coordinator waits. It is zero otherwise, or if the worker's
-	// release does not report it.
+	// Awaited is the rank of the helper for which an idle coordinator waits. It is zero otherwise.
 	Awaited int
 	// Unreached has the ranks of the participants whose workers a running coordinator could not reach.
 	Unreached []int
@@ -221,7 +218,7 @@ type WorkerJoined struct {
 	// this term began, so that no earlier leader can have granted it anything.
 	Identity [32]byte
 	Newcomer bool
-	// Process changes when the worker restarts. It is always zero for an older release.
+	// Process changes when the worker restarts.
 	Process uint64
 	// KeepsWitness is true if its devices cannot free a witness while they copy it.
 	KeepsWitness bool
@@ -233,12 +230,8 @@ type WorkerJoined struct {
 	Devices  []Device
 	Resident []Resident
 	Draining bool
-	// NoSplits and NoJoins are limitations of older releases. With NoSplits, the worker takes no part in groups. With
-	// NoJoins, it neither joins a running proof nor lets other devices join its own proofs.
-	NoSplits, NoJoins bool
-	// NoFrugalJoins is another such limitation. No device can join a proof that the worker runs in frugal mode, which
-	// recomputes rows to save memory.
-	NoFrugalJoins bool
+	// NoSplits is true if the worker takes no part in groups.
+	NoSplits bool
 	// OtherRelease is true if the worker's release differs from the leader's, but workers of that release can form
 	// groups among themselves. Any other worker whose build is not the leader's gets whole jobs only.
 	OtherRelease bool

@@ -193,11 +193,6 @@ func groupMemberRules() []rule {
 			return s.waitForGPU(d, j) > 0 || d.wouldOvertakeOtherSlot(j)
 		},
 		reason: reasonWithDevice("needs its whole GPU for the job, but another slot has a job"),
-	}, {
-		name:         "can join",
-		onlyPurposes: forJoin,
-		rejects:      func(_ *Scheduler, _ *job, d *device) bool { return !d.worker.link.supportsJoins },
-		reason:       reasonWithDevice("runs a release that cannot join a running proof"),
 	}}
 }
 

@@ -53,16 +53,14 @@ func TestFrugalProofIsJoinedAndNeedsNoHelper(t *testing.T) {
 }
 
 func TestFrugalProofSaysWhyNobodyJoins(t *testing.T) {
-	for want, change := range map[string]func(*Job, *WorkerJoined){
-		"a/0 lacks the memory for all its blocks": func(j *Job, _ *WorkerJoined) { j.Plans = j.Plans[:2] },
-		"a/0 would need 2304 MiB":                 func(j *Job, _ *WorkerJoined) { j.Plans[2].HostBytes[0] += 1 << 30 },
-		"a/0 runs a release":                      func(_ *Job, w *WorkerJoined) { w.NoFrugalJoins = true },
+	for want, change := range map[string]func(*Job){
+		"a/0 lacks the memory for all its blocks": func(j *Job) { j.Plans = j.Plans[:2] },
+		"a/0 would need 2304 MiB":                 func(j *Job) { j.Plans[2].HostBytes[0] += 1 << 30 },
 	} {
 		l := newLive(t, 0)
 		e := frugalJob(1)
-		hello := helloOf("a", 2<<30)
-		change(&e.Job, &hello)
-		l.step(hello)
+		change(&e.Job)
+		l.step(helloOf("a", 2<<30))
 		l.step(e)
 		l.join("b", 2<<30)
 		l.pass(time.Minute)

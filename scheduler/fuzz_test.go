@@ -138,9 +138,7 @@ func (b *bytesOf) event(now time.Time) Event {
 		return JobFinished{b.id(), b.flag()}
 	case 5, 6:
 		e := WorkerJoined{Worker: b.worker(), Build: []string{"b1", "b2"}[b.next()%4/3], Draining: b.next()%8 == 0}
-		release := b.next() % 8
-		e.NoSplits = release == 0
-		e.NoJoins = release < 3
+		e.NoSplits = b.next()%8 == 0
 		for range b.next() % 4 {
 			id := b.device()
 			if b.next()%4 > 0 {

@@ -147,7 +147,8 @@ type role struct {
 	stall        stallTracker
 }
 
-// isInOpenGroup reports whether the lease belongs to a group that can grow.
+// isInOpenGroup reports whether the lease belongs to a group that can grow. Only the group of a tie-break run cannot,
+// and it has no helpers (needsTieBreakRun).
 func (r *role) isInOpenGroup() bool { return r.group != nil && r.group.open }
 
 // wholeProofTime converts the time that a lease took to the time that its device would have needed alone. For example,
@@ -173,10 +174,10 @@ func (p *groups) isSplittable(j *job) bool {
 }
 
 // isJoinable reports whether other devices could join the job if it began on this device alone. The job must be long
-// and splittable, the worker must support joins, and the device must have the memory to begin without helpers.
+// and splittable, and the device must have the memory to begin without helpers.
 func (p *groups) isJoinable(j *job, d *device) bool {
 	long := j.Cells >= p.s.config.SplitCells && d.predictRunTime(j) >= joinableTimeMin
-	if !long || !d.worker.link.supportsJoins || !p.isSplittable(j) {
+	if !long || p.s.config.NoGrowth || !p.isSplittable(j) {
 		return false
 	}
 	maxBlocks := p.maxBlocksOf(d, &j.Job)
@@ -216,7 +217,7 @@ func (p *groups) addParticipant(j *job, d *device, leaseRole role, shards int) *
 // startGroup grants the job to a new group.
 func (p *groups) startGroup(j *job, plan *groupPlan, reason string) {
 	newGroup := &group{
-		open:         allSupportJoins(plan.devices),
+		open:         true,
 		confirmed:    true,
 		timeFraction: plan.timeFraction,
 		keyFraction:  max(p.timeFractionWithKey(j, plan)-plan.timeFraction, 0), // extra if some lack the proving key
@@ -228,17 +229,13 @@ func (p *groups) startGroup(j *job, plan *groupPlan, reason string) {
 	p.sendGrants(leases, resumes, reason)
 }
 
-// initialCut returns the division into shards with which a new group begins. An open group with a long proof gets the
+// initialCut returns the division into shards with which a new group begins. A group with a long proof gets the
 // smallest shards, so that devices that join later can take some over.
 func (g *groupPlan) initialCut(j *job) Cut {
-	if allSupportJoins(g.devices) && g.devices[0].predictRunTime(j) >= joinableTimeMin {
+	if g.devices[0].predictRunTime(j) >= joinableTimeMin {
 		return g.cut.refined(logShardsMax)
 	}
 	return g.cut
-}
-
-func allSupportJoins(devices []*device) bool {
-	return !slices.ContainsFunc(devices, func(d *device) bool { return !d.worker.link.supportsJoins })
 }
 
 // addParticipants gives each device a lease and a rank in newGroup. The first device is the coordinator. shares has
@@ -307,13 +304,8 @@ func (p *groups) handleHelperLost(l *lease) {
 	if coordinator == nil {
 		return
 	}
-	if !coordinator.isInOpenGroup() { // The coordinator may now take as long as it would alone.
-		coordinator.timeFraction = 0
-		coordinator.startClock(coordinator.start, coordinator.device.predictRunTime(coordinator.job))
-		return
-	}
 	p.extendStepAfterHelperLoss(coordinator, l)
-	// In an open group, the prediction is adjusted for the time that the others need to redo the helper's work.
+	// The prediction is adjusted for the time that the others need to redo the helper's work.
 	warmUpLeft := max(l.warmAt.Sub(p.s.now), 0)
 	p.updatePredictedEnd(coordinator, warmUpLeft, p.costOfLosing(l).catchUp)
 	if participant.Left {

@@ -134,8 +134,7 @@ func (p *groups) chooseCoordinator(j *job, group []*device) {
 	// indispensable if even that cannot replace it. With 8 blocks, and devices A and B that store 6 and 2, A is
 	// indispensable, because B can take only 4.
 	//
-	// Such a device should coordinate, because the proof would stall if it hung as a helper. A coordinator of release
-	// 0.5.0 would also be blamed for that stall, since it does not report which helper it waits for.
+	// Such a device should coordinate, because the proof would stall if it hung as a helper.
 	groupBlocks := totalMaxBlocks(j, group)
 	for i, d := range group {
 		othersBlocks := groupBlocks - d.maxBlocks(j)

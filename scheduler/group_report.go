@@ -102,8 +102,7 @@ func (p *groups) handleCoordinatorDeclined(l *lease, r Report, lostMember bool, 
 		j.groupState.disableSplitting()
 		return false
 	default:
-		// Allow one more group. The cause may be a helper that never joined, or a lost connection that an older release
-		// does not report.
+		// Allow one more group. The cause may be a helper that never joined.
 		j.groupState.declined = true
 		j.groupState.takeoverCandidates = nil
 		return false

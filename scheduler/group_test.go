@@ -165,20 +165,6 @@ func TestGroupIsAdopted(t *testing.T) {
 	}
 }
 
-// A coordinator that sends heartbeats and never finishes can't keep all devices from hedging it.
-func TestStalledCoordinatorIsHedged(t *testing.T) {
-	f := newFleet(t, 2, func(_ *Config, w *WorkerJoined) { w.NoJoins = true })
-	members := f.step(cuttable(1, State, 40e6))
-	var next []Grant
-	for next == nil && f.at.Sub(start) < 20*time.Second {
-		f.at = f.at.Add(time.Second)
-		for _, g := range members {
-			next = append(next, f.step(Heartbeat{Worker: g.Worker, Devices: []DeviceState{{Device: g.Device, Running: g.Fence, RunningFor: f.at.Sub(start)}}})...)
-		}
-	}
-	wantGrants(t, next, 1, "a second attempt")
-}
-
 func TestWorkBehindAFinishedParticipantIsAdopted(t *testing.T) {
 	f := emptyLive(t, DefaultConfig())
 	f.step(cuttable(1, State, 40e6))

@@ -24,8 +24,6 @@ const (
 
 // linkState is what is known about a worker's connections to other workers.
 type linkState struct {
-	supportsJoins       bool // it can join a running proof, and other devices can join its own proofs
-	supportsFrugalJoins bool // devices can also join a proof that it runs in frugal (low-memory) mode
 	// rate is the speed in bytes per second at which the worker has sent to other workers, as of measuredAt. It is 0 if
 	// it was never measured.
 	rate       float64
@@ -126,13 +124,11 @@ func (p *groups) unreachablePairs() (pairs []Unreachable) {
 	return pairs
 }
 
-// handleWorkerJoined records which joins the worker supports, and offers its devices to the running groups at once. If
-// the worker has restarted, the failures to connect to it are forgotten, because the old process may have been dead.
+// handleWorkerJoined offers the worker's devices to the running groups at once.
+// If the worker has restarted, the failures to connect to it are forgotten, because the old process may have been dead.
 // Its devices also cannot take over from a lost coordinator any more, because the results that they held as helpers are
 // gone.
 func (p *groups) handleWorkerJoined(w *worker, e WorkerJoined) {
-	w.link.supportsJoins = !e.NoJoins
-	w.link.supportsFrugalJoins = !e.NoFrugalJoins
 	p.scheduleGrowthNow()
 	if e.Process == w.process {
 		return

@@ -12,8 +12,6 @@ import (
 // that deliver late or break, voters who verify, Raft that answers. One goroutine, one
 // queue of what will happen, and a source of choices: equal choices, equal runs.
 type world struct {
-	older int // So many workers, from the first, cannot join running proofs.
-
 	s       *Scheduler
 	config  Config
 	term    uint64
@@ -310,7 +308,7 @@ func (w *world) add(id WorkerID, devices ...*modelDevice) *modelWorker {
 func (w *world) connect(x *modelWorker) {
 	x.sessions++
 	x.session = x.sessions
-	e := WorkerJoined{Worker: x.id, Build: "b1", Draining: x.draining, NoJoins: slices.Index(w.workers, x) < w.older}
+	e := WorkerJoined{Worker: x.id, Build: "b1", Draining: x.draining}
 	for _, d := range x.devices {
 		rates := map[string]float64{"k": d.offers}
 		maps.Copy(rates, d.byKey)

@@ -29,7 +29,7 @@ var ruleTexts = []struct {
 	{MaxWorkers, "its --max-workers is %d", "raise --max-workers"},
 	{TenantDevices, "the tenant's limit on devices is %d", "raise the limit with 'rpp-node tenants set'"},
 	{SplitMax, "limits.split_max is %d", "raise limits.split_max"},
-	{NoSplits, "splits are not available on %s", "upgrade those workers"},
+	{NoSplits, "splits are not available on %s", "add workers that take part in splits"},
 	{MissingFeature, "the hardware of %s lacks a feature that the circuit needs", "add workers that prove on their CPUs"},
 	{OldVersion, "the software version of %s lacks the job's circuit", "upgrade those workers"},
 	{OutboundOnly, "other nodes cannot connect to %s, which can only dial out", "open their API ports or correct their --advertise"},

@@ -31,21 +31,8 @@ func (j *Job) memberSplitProfile(p *DevicePlan, d *device) SplitProfile {
 		return profile
 	}
 	profile.BaseBytes += j.keptWitnessBytes()
-	if d.hasOlderMemoryRules() {
-		// An older release also reserves memory for transform constants, quotient values and Merkle trees.
-		const mostConstantsBytes = 80 << 20
-		quotientBytes := profile.WireBytes
-		transformConstantsBytes := min(5*quotientBytes*uint64(profile.Blocks), mostConstantsBytes)
-		merkleTreeBytes := profile.BlockBytes / 4
-		profile.BaseBytes += transformConstantsBytes + 4*quotientBytes
-		profile.BlockBytes += merkleTreeBytes
-	}
 	return profile
 }
-
-// hasOlderMemoryRules reports whether the device's worker runs an older release, which reserves more memory for a
-// participant. Such a release is recognised because it does not let helpers join a running proof.
-func (d *device) hasOlderMemoryRules() bool { return !d.worker.link.supportsJoins }
 
 // MemberSplitProfile returns the profile with the memory of this plan, which must be for a group. The result's BaseBytes covers
 // the given number of threads, so its ThreadBytes is zero.
@@ -55,11 +42,10 @@ func (p *DevicePlan) MemberSplitProfile(profile SplitProfile, threads int) Split
 }
 
 // allBlocksBytes returns the memory of a participant that holds all blocks. It omits the headroom for inherited blocks,
-// unless the device reserves that in any case.
+// unless the device is a GPU, which always reserves that.
 func (j *Job) allBlocksBytes(p *DevicePlan, d *device) uint64 {
 	profile := j.memberSplitProfile(p, d)
-	alwaysReservesHeadroom := d.hasOlderMemoryRules() || d.isGPU
-	if alwaysReservesHeadroom {
+	if d.isGPU {
 		return profile.Bytes(profile.Blocks, 1 /* threads */)
 	}
 	return profile.BaseBytes + p.AllBlocksBytes
@@ -187,7 +173,7 @@ func (j *Job) leastBytesWithKey(key uint32, d *device) (least uint64) {
 func (d *device) canCoordinateFrugally(j *job) bool {
 	plan, bytes := j.frugalPlan(d)
 	fits := plan != nil && bytes <= d.memoryBytes
-	return d.worker.link.supportsFrugalJoins && !d.isGPU && fits
+	return !d.isGPU && fits
 }
 
 // planOf returns the plan that a new lease tells the device to follow. The role says whether the device proves the job

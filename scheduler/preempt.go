@@ -76,9 +76,7 @@ func (l *lease) canPauseFor(j *job) bool {
 	}
 	d := l.device
 	bothFit := l.bytesWhilePausedFor(j) <= d.memoryBytes-d.memoryBytes/preemptorMargin
-	// A participant can be paused only in an open group, which helpers can join and leave.
-	inClosedGroup := l.isSplit() && !l.isInOpenGroup()
-	return d.canPause && !inClosedGroup && bothFit
+	return d.canPause && bothFit
 }
 
 // bytesWhilePausedFor returns the memory that the device needs for the paused part, for the job, and for the attached
@@ -334,9 +332,6 @@ func (p *preemption) killFor(j *job, victim *lease) {
 	d := victim.device
 	p.s.fairness.recordGrant(j)
 	victim.job.progressLost += victim.progressLostByKill(p.s.now)
-	if victim.isCoordinator() && !victim.isInOpenGroup() {
-		victim.job.groupState.clearTakeoverCandidates()
-	}
 	p.countKill(j, victim, victim.runTime(p.s.now))
 	for _, l := range slices.Backward(slices.Clone(d.queue)) { // The worker must not begin the next part instead.
 		if !l.isCancelled() {

@@ -17,7 +17,6 @@ func TestChaos(t *testing.T) {
 		w := newWorld(chaosConfig(t))
 		w.latency = time.Duration(rapid.IntRange(1, 400).Draw(t, "latency")) * time.Millisecond
 		w.limits = map[string]TenantLimits{"v": {Devices: rapid.SampledFrom([]int{0, 2, 3}).Draw(t, "devices of a tenant")}}
-		w.older = rapid.SampledFrom([]int{0, 0, 1, 4}).Draw(t, "older workers")
 		w.step(TenantsChanged{Own: w.limits})
 		for i := range rapid.IntRange(1, 4).Draw(t, "workers") {
 			var devices []*modelDevice

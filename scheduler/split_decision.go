@@ -49,8 +49,6 @@ func (p *groups) planSplit(j *job, first *device) (_ *groupPlan, why string) {
 		return nil, fmt.Sprintf("the tenant's limit on devices is %d", j.tenant.limits.Devices)
 	case j.Cells < p.s.config.SplitCells:
 		return nil, fmt.Sprintf("the job has %d cells of work, and limits.split_cells is %d", j.Cells, p.s.config.SplitCells)
-	case j.lostClosedGroup(): // A new group would be killed again.
-		return nil, "its last group was pre-empted"
 	case j.hasFailedAttempt():
 		return nil, "an attempt has failed"
 	case j.groupState.moreComing || p.otherJobsWait(j): // moreComing: the client is about to submit further jobs.
@@ -72,13 +70,6 @@ func (p *groups) planSplit(j *job, first *device) (_ *groupPlan, why string) {
 	alone := p.latency(j, first, 1)
 	return g, fmt.Sprintf("%s, split over %d devices: predicted %s instead of %s alone; %s",
 		jobKind(j.RateKey, j.Class), len(g.devices), roundDuration(p.latencyWithKey(j, g)), roundDuration(alone), p.describePrediction(j, g))
-}
-
-// lostClosedGroup reports whether the job has been killed for a more urgent job, and its latest group was closed. A
-// closed group has fixed members, and cannot be paused for the urgent job instead.
-func (j *job) lostClosedGroup() bool {
-	wasKilled, group := j.progressLost > 0, j.groupState.latest
-	return wasKilled && group != nil && !group.open
 }
 
 // hasFailedAttempt reports whether the job bears any mark of an earlier attempt that rules out a new split: a failure,

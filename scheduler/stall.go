@@ -32,7 +32,7 @@ import (
 //	solo: all helpers have left                75 s (markSoloStep)         1              160.3 s
 //	solo: the first helpers join a lone proof  100 s (keepStepLimit)       1              210.3 s
 //
-// Only open groups, which devices may join during the proof, are checked like this. Others get cancelHelpersIfLate.
+// Only open groups, which devices may join during the proof, are checked like this.
 // Throughout, c is the lease of the coordinator, or of a lone device that becomes the coordinator if helpers join.
 
 // stepLeasePeriods is the number of lease periods for which a coordinator may wait for a helper that is lost.
@@ -83,11 +83,7 @@ func (p *groups) detectStall(l *lease, state DeviceState) {
 		return
 	}
 	p.handleConnectionNews(l, state)
-	if l.isCancelled() {
-		return
-	}
-	if !l.isInOpenGroup() {
-		p.cancelHelpersIfLate(l)
+	if l.isCancelled() || !l.isInOpenGroup() {
 		return
 	}
 	tracker := &l.stall
@@ -432,20 +428,5 @@ func (p *groups) cancelHung(l *lease, reason string) {
 		p.handleCoordinatorFailure(l, reason)
 	default:
 		p.s.blame.handleCrashOrTimeout(j, d, Crashed, reason)
-	}
-}
-
-// cancelHelpersIfLate replaces stall detection for a group that is not open, such as one whose workers run an older
-// release. If the coordinator is late even by the prediction for a whole proof, and no device is free for a hedge, the
-// helpers are cancelled to free their devices. The coordinator gets one more lease period, because a first prediction
-// can be far off.
-func (p *groups) cancelHelpersIfLate(l *lease) {
-	j, d := l.job, l.device
-	if !l.isCoordinator() || !p.s.needsHedge(l) || !d.fits(j) {
-		return
-	}
-	isLate := p.s.now.Sub(l.start) > p.s.lateAfter(d.predictRunTime(j))+p.s.config.Lease
-	if isLate && p.s.bestHedgeDevice(j) == nil {
-		p.cancelHelpers(j, "the coordinator is late")
 	}
 }

@@ -64,7 +64,7 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 		}
 		return false, false
 	}
-	p.resumeGroup(j, successors, allSupportJoins(successors), "the coordinator is lost: the helpers continue with the results that they have")
+	p.resumeGroup(j, successors, true /* open */, "the coordinator is lost: the helpers continue with the results that they have")
 	p.s.dequeue(j)
 	return true, false
 }
@@ -214,10 +214,7 @@ func (p *groups) chooseSuccessors(j *job, usedFor purpose) (devices []*device) {
 	if i := slices.IndexFunc(devices, j.groupState.latest.hasResults); i > 0 { // A coordinator without results would start over.
 		devices[0], devices[i] = devices[i], devices[0]
 	}
-	withJoiners := devices
-	if allSupportJoins(devices) {
-		withJoiners = p.limitToMaxWorkers(j, j.groupState.latest, p.appendIdleHelpers(j, slices.Clone(devices)), len(devices))
-	}
+	withJoiners := p.limitToMaxWorkers(j, j.groupState.latest, p.appendIdleHelpers(j, slices.Clone(devices)), len(devices))
 	withJoiners = withJoiners[:min(len(withJoiners), limit)]
 	// A block is a piece of the extended rows. A device may own overloadFactor times as many blocks as fit its memory,
 	// because it can recompute them.

@@ -153,8 +153,6 @@ func (p *groups) whyNotJoined(l *lease) string {
 		return ""
 	case p.excludingRules(d, &j.Job) != 0:
 		return p.whyNoCapacity(d, &j.Job)
-	case !d.worker.link.supportsJoins:
-		return fmt.Sprintf("%s runs a release whose proofs cannot be joined", d.id)
 	}
 	// The device must already accept helpers (an open group), or have the memory to coordinate, either by storing
 	// all blocks or in frugal mode, which recomputes rows.
@@ -171,11 +169,8 @@ func (p *groups) whyNotJoined(l *lease) string {
 // whyTooSmallToCoordinate explains why a device that lacks the memory for all blocks (pieces of the extended rows)
 // cannot accept helpers in frugal mode either. That mode saves memory by recomputing rows instead of storing them.
 func whyTooSmallToCoordinate(d *device, j *job) string {
-	switch {
-	case d.isGPU || j.effectivePlans.first(AsFrugalCoordinator) == nil: // Frugal mode is not an option.
+	if d.isGPU || j.effectivePlans.first(AsFrugalCoordinator) == nil { // Frugal mode is not an option.
 		return fmt.Sprintf("the proof cannot be joined, because %s lacks the memory for all its blocks", d.id)
-	case !d.worker.link.supportsFrugalJoins:
-		return fmt.Sprintf("%s runs a release whose frugal proofs cannot be joined", d.id)
 	}
 	_, bytes := j.frugalPlan(d)
 	mibRoundedUp := (bytes-1)>>20 + 1

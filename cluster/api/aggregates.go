@@ -5,7 +5,6 @@ import (
 	"context"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fault"
 	"rpp-node/prover/aggregate"
 )
 
@@ -25,11 +24,6 @@ type Aggregates interface {
 	ListHistories(context.Context, Caller, *rppv1.ListHistoriesRequest) (*rppv1.ListHistoriesResponse, error)
 	GetHistory(context.Context, Caller, *rppv1.GetHistoryRequest) (*rppv1.GetHistoryResponse, error)
 	RemoveHistory(context.Context, Caller, *rppv1.RemoveHistoryRequest) (*rppv1.RemoveHistoryResponse, error)
-}
-
-// HistoryRewinder is an optional extension of Aggregates. RewindHistory makes an earlier head of a history its head
-// again.
-type HistoryRewinder interface {
 	RewindHistory(context.Context, Caller, *rppv1.RewindHistoryRequest) (*rppv1.RewindHistoryResponse, error)
 }
 
@@ -88,13 +82,9 @@ func (a aggregateService) RemoveHistory(ctx context.Context, req *rppv1.RemoveHi
 }
 
 func (a aggregateService) RewindHistory(ctx context.Context, req *rppv1.RewindHistoryRequest) (*rppv1.RewindHistoryResponse, error) {
-	backend, ok := a.s.Aggregates.(HistoryRewinder)
-	if !ok {
-		return nil, a.s.toWire(ctx, fault.New(fault.CodeVersion, "this server cannot rewind a history"))
-	}
 	return handleUnary(ctx, a.s, req, func(r *rppv1.RewindHistoryRequest) error {
 		return firstError(checkHistory(r.Tenant, r.Name), checkDigest("to", r.To), resolveTenant(ctx, &r.Tenant, true))
-	}, backend.RewindHistory)
+	}, a.s.Aggregates.RewindHistory)
 }
 
 func checkSubmitAggregation(r *rppv1.SubmitAggregationRequest) error {

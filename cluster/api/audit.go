@@ -7,17 +7,12 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fault"
 )
 
 // Audit is the backend of AuditService. ReadAudit sends the requested records of this node's audit log, oldest first.
 type Audit interface {
 	ReadAudit(ctx context.Context, caller Caller, req *rppv1.ReadAuditRequest, send func(*rppv1.ReadAuditResponse) error) error
-}
-
-// lossAccepter is an optional extension of Audit. AcceptLoss lets a node continue although its audit log has lost
-// records, for example because its disk was rolled back.
-type lossAccepter interface {
+	// AcceptLoss lets a node continue although its audit log has lost records, for example because its disk was rolled back.
 	AcceptLoss(context.Context, Caller, *rppv1.AcceptLossRequest) (*rppv1.AcceptLossResponse, error)
 }
 
@@ -35,11 +30,7 @@ func (a auditService) ReadAudit(ctx context.Context, r *rppv1.ReadAuditRequest, 
 }
 
 func (a auditService) AcceptLoss(ctx context.Context, req *rppv1.AcceptLossRequest) (*rppv1.AcceptLossResponse, error) {
-	backend, ok := a.s.Audit.(lossAccepter)
-	if !ok {
-		return nil, a.s.toWire(ctx, fault.New(fault.CodeVersion, "this server cannot accept a loss of audit records"))
-	}
-	return handleUnary(ctx, a.s, req, checkAcceptLoss, backend.AcceptLoss)
+	return handleUnary(ctx, a.s, req, checkAcceptLoss, a.s.Audit.AcceptLoss)
 }
 
 func checkAcceptLoss(r *rppv1.AcceptLossRequest) error {

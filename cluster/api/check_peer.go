@@ -145,7 +145,8 @@ func checkFinding(field string, f *rppv1.HealthFinding) error {
 // statusBytesMax bounds a worker's description of itself.
 const statusBytesMax = 16 << 10
 
-// checkInstance checks the ID of one run of a node's process. It may be empty, because older releases do not send it.
+// checkInstance checks the ID of one run of a node's process. It may be empty, so that a node without one
+// learns why it is refused.
 func checkInstance(b []byte) error {
 	if len(b) != 0 && len(b) != instanceBytes {
 		return badField("instance", "has %d bytes, but must have %d", len(b), instanceBytes)

@@ -16,11 +16,6 @@ type Circuits interface {
 	List(context.Context, Caller, *rppv1.ListCircuitsRequest) (*rppv1.ListCircuitsResponse, error)
 	Remove(context.Context, Caller, *rppv1.RemoveCircuitRequest) (*rppv1.RemoveCircuitResponse, error)
 	Configure(context.Context, Caller, *rppv1.ConfigureCircuitsRequest) (*rppv1.ConfigureCircuitsResponse, error)
-}
-
-// pieceStore is an optional extension of Circuits, which receives large preprocessed values in pieces. It is separate
-// because a new method in the exported interface would break compatibility.
-type pieceStore interface {
 	StorePiece(context.Context, Caller, *rppv1.StorePieceRequest) (*rppv1.StorePieceResponse, error)
 }
 
@@ -34,13 +29,9 @@ func (c circuitService) Register(ctx context.Context, req *rppv1.RegisterCircuit
 }
 
 func (c circuitService) StorePiece(ctx context.Context, req *rppv1.StorePieceRequest) (*rppv1.StorePieceResponse, error) {
-	store, ok := c.s.Circuits.(pieceStore)
-	if !ok {
-		return nil, c.s.toWire(ctx, fault.New(fault.CodeVersion, "this server does not store preprocessed values in pieces"))
-	}
 	return handleUnary(ctx, c.s, req, func(r *rppv1.StorePieceRequest) error {
 		return firstError(checkStorePiece(r), resolveTenant(ctx, &r.Tenant, true))
-	}, store.StorePiece)
+	}, c.s.Circuits.StorePiece)
 }
 
 func (c circuitService) Get(ctx context.Context, req *rppv1.GetCircuitRequest) (*rppv1.GetCircuitResponse, error) {

@@ -21,9 +21,8 @@ func (c clusterService) Status(ctx context.Context, req *rppv1.StatusRequest) (*
 		if err != nil {
 			return nil, err
 		}
-		// OtherJob is a second job that a scheduling decision mentions, and may belong to another tenant. A node that
-		// forwards this call sends redact.Header if it filters that field itself. A node of an older release does not,
-		// and would pass the field on to its client, because protobuf keeps unknown fields.
+		// OtherJob is a second job that a scheduling decision mentions, and may belong to another tenant. A node
+		// may pass the status on to a tenant, so it gets that field only if it says with redact.Header that it filters it.
 		call, _ := connect.CallInfoForHandlerContext(ctx)
 		if caller.Role.Node() && call.RequestHeader().Get(redact.Header) == "" {
 			for _, d := range res.Decisions {

@@ -1,10 +1,12 @@
 package api
 
 import (
+	"bufio"
 	"context"
 	"crypto/x509"
 	"encoding/base64"
 	"errors"
+	"io"
 	"net/http"
 	"net/http/httputil"
 	"net/netip"
@@ -16,6 +18,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/redact"
 )
 
 // A voter (a Raft member) that is not the leader acts as a reverse proxy for users' calls that need the leader. The
@@ -158,7 +161,7 @@ func (s *Server) forward(w *responseWriter, r *http.Request, rt *route, c Caller
 			}
 			p.Out.Header.Set(headerOrigin, c.Origin)
 		},
-		ModifyResponse: func(res *http.Response) error { return s.filterForwarded(res, rt.action, c) },
+		ModifyResponse: func(res *http.Response) error { return checkFiltered(res, c) },
 		ErrorLog:       s.httpLog,
 		ErrorHandler: func(_ http.ResponseWriter, r *http.Request, err error) {
 			if cause := context.Cause(r.Context()); errors.Is(cause, errLeaderChanged) || errors.Is(cause, errForwardingStalled) {
@@ -169,6 +172,37 @@ func (s *Server) forward(w *responseWriter, r *http.Request, rt *route, c Caller
 	}
 	proxy.ServeHTTP(w, r)
 	return nil
+}
+
+// checkFiltered refuses to pass an answer on to a tenant, unless the leader says with redact.Header that it has removed
+// what the tenant may not read. An error needs no header, because the leader refuses some calls before it sets that.
+func checkFiltered(res *http.Response, c Caller) error {
+	filtered := res.Header.Get(redact.Header) != ""
+	res.Header.Del(redact.Header)
+	if filtered || c.Tenant == "" || isOnlyAnError(res) {
+		return nil
+	}
+	return fault.New(fault.CodeOldRelease, "the leader's release does not filter its answers for tenants, so the answer is withheld; the call may have taken effect")
+}
+
+// isOnlyAnError reports whether a response has no message. Streams and gRPC send their errors with the status 200, after
+// all messages. Their first byte then has the flag of a final envelope, or the body is empty.
+func isOnlyAnError(res *http.Response) bool {
+	if res.StatusCode != http.StatusOK {
+		return true
+	}
+	contentType := strings.ToLower(res.Header.Get("Content-Type"))
+	if !strings.HasPrefix(contentType, "application/grpc") && !strings.HasPrefix(contentType, "application/connect+") {
+		return false
+	}
+	body := bufio.NewReader(res.Body)
+	res.Body = struct {
+		io.Reader
+		io.Closer
+	}{body, res.Body}
+	const connectEnd, grpcWebTrailers = 0x02, 0x80
+	flags, err := body.Peek(1)
+	return err == io.EOF || err == nil && flags[0]&(connectEnd|grpcWebTrailers) != 0
 }
 
 // leaderChangeGrace returns how long a forwarded call still waits for the former leader's answer after a change of
@@ -223,6 +257,9 @@ func forwardingError(err error, address string) error {
 	var bodyErr *connect.Error // from reading the request's body, for example because it is too long
 	if errors.As(err, &bodyErr) {
 		return bodyErr
+	}
+	if fault.Is(err, fault.CodeOldRelease) {
+		return err
 	}
 	if wasNeverSent(err) {
 		return fault.New(fault.CodeNoLeader, "the leader at %s cannot be reached: %w", address, err)

@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"io"
 	"net"
+	"net/http"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -18,6 +19,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/redact"
 )
 
 func submit(family string) *rppv1.SubmitRequest {
@@ -61,6 +63,48 @@ func TestFollowerPassesOn(t *testing.T) {
 	}
 	if follower.backend.count() != 0 {
 		t.Error("the follower acted itself")
+	}
+}
+
+// withoutFilterHeader makes a leader's answers look like those of a release that does not filter them.
+type withoutFilterHeader struct{ http.RoundTripper }
+
+func (w withoutFilterHeader) RoundTrip(r *http.Request) (*http.Response, error) {
+	res, err := w.RoundTripper.RoundTrip(r)
+	if err == nil {
+		res.Header.Del(redact.Header)
+	}
+	return res, err
+}
+
+func TestTenantGetsNoUnfilteredAnswer(t *testing.T) {
+	w, leader := solo(t)
+	follower := w.node(identity.Voter, func(c *Config) { c.Transport = withoutFilterHeader{c.Transport} })
+	leader.backend.tenants[job(1)] = []string{"one"}
+	for name, option := range protocols {
+		t.Run(name, func(t *testing.T) {
+			jobs := rppv1connect.NewJobServiceClient(w.http(identity.Validator, "one"), "https://"+follower.address, option)
+			_, err := jobs.Get(t.Context(), &rppv1.GetRequest{Id: digest(1)})
+			wantFault(t, FromError(err), fault.CodeOldRelease)
+			// The leader's errors still arrive, also where the protocol sends them with the status 200.
+			_, err = jobs.Submit(t.Context(), submit("nothing"))
+			wantFault(t, FromError(err), fault.CodeFamily)
+			for id, want := range map[byte]fault.Code{1: fault.CodeOldRelease, 2: fault.CodeNoJob} {
+				stream, err := jobs.Watch(t.Context(), &rppv1.WatchRequest{Id: digest(id)})
+				if err != nil {
+					t.Fatal(err)
+				}
+				if stream.Receive() {
+					t.Errorf("the tenant has got %v", stream.Msg())
+				}
+				wantFault(t, FromError(stream.Err()), want)
+				stream.Close()
+			}
+			operator := rppv1connect.NewJobServiceClient(w.http(identity.Operator, ""), "https://"+follower.address, option)
+			if _, err := operator.Get(t.Context(), &rppv1.GetRequest{Id: digest(1)}); err != nil {
+				t.Errorf("an operator, who may read everything: %v", err)
+			}
+		})
 	}
 }
 

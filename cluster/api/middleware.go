@@ -110,9 +110,14 @@ func (s *Server) serveByForwarding(w *responseWriter, r *http.Request, c *call, 
 // serveLocally runs the handler of an admitted call on this node. It returns an error if it refuses the call first.
 func (s *Server) serveLocally(w *responseWriter, r *http.Request, c *call, permit *permit) error {
 	rt, caller := c.route, c.caller
-	// The header tells the forwarding voter that the answer is already filtered for the caller (see filterForwarded).
+	// The header tells the forwarding voter that the answer is already filtered for the caller (see checkFiltered).
 	if caller.Forwarded {
 		w.Header().Set(redact.Header, "1")
+	}
+	if s.Upgraded != nil && rt.awaitsUpgrade() {
+		if err := s.Upgraded(r.Context()); err != nil {
+			return err
+		}
 	}
 	if err := s.identifyRequest(r, c); err != nil {
 		return err

@@ -31,8 +31,7 @@ type progressReporter struct {
 }
 
 // reportProgress wraps the body of an upload if its client has asked for reports. Only the node that has the client's
-// connection reports. A leader does not report on a call that another voter has forwarded, because a forwarding voter
-// of an earlier release would mistake the 102 response for the final answer.
+// connection reports. A leader therefore does not report on a call that another voter has forwarded.
 func (w *responseWriter) reportProgress(r *http.Request, rt *route, c Caller) {
 	isUpload := rt.class == classLarge || rt.class == classPeer || rt.action == identity.ClusterRestore
 	wantsReports := r.Header.Get(headerProgress) != "" && r.ProtoMajor == 2

@@ -26,8 +26,7 @@ const (
 	requestIDBytesMax = 128
 
 	// resentSuffix is appended to the path when a call that is not idempotent (dedupedByRequestID) is repeated after an
-	// attempt that may have taken effect. A node of an earlier release refuses the unknown path, whereas it would ignore
-	// a header and run the call twice.
+	// attempt that may have taken effect. A cluster whose log version keeps no record of requests refuses that path.
 	resentSuffix = "/resent"
 )
 
@@ -39,11 +38,9 @@ type Requests interface {
 	Began(Caller) bool
 	// Recall fills in the answer of the caller's request, and reports whether the cluster has stored an answer.
 	Recall(caller Caller, answer proto.Message) bool
+	// AnswerLost reports whether the caller's request has completed, but its answer was too long to store.
+	AnswerLost(Caller) bool
 }
-
-// lostAnswerReporter is an optional extension of Requests. AnswerLost reports whether the caller's request has
-// completed, but its answer was too long to store.
-type lostAnswerReporter interface{ AnswerLost(Caller) bool }
 
 // trimResentSuffix returns the request with the path of its route, and reports whether the path had resentSuffix.
 func trimResentSuffix(r *http.Request) (*http.Request, bool) {
@@ -94,7 +91,7 @@ func runOnce[Res any](s *Server, c Caller, run func(Caller) (*Res, error)) (*Res
 	if recall() {
 		return stored, nil
 	}
-	if reporter, ok := s.Requests.(lostAnswerReporter); ok && reporter.AnswerLost(c) {
+	if s.Requests.AnswerLost(c) {
 		lost := fault.New(fault.CodeNoEntry, "an earlier attempt has completed the call, but its answer was too long for the cluster to keep")
 		lost.Remedy = "do not repeat the call; 'rpp-node audit show' lists its effects"
 		return nil, lost

@@ -13,17 +13,16 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-func TestEarlierReleaseDoesNotRunAUniqueCallTwice(t *testing.T) {
+func TestClusterWithoutARecordDoesNotRunAUniqueCallTwice(t *testing.T) {
 	runs := 0
-	earlier := &answers{answer: func(_ string, w http.ResponseWriter, r *http.Request) error {
+	forgetful := &answers{answer: func(_ string, w http.ResponseWriter, r *http.Request) error {
 		if routes[r.URL.Path] == nil {
-			http.NotFound(w, r)
-			return nil
+			return connect.NewErrorWriter().Write(w, r, toWire(fault.New(fault.CodeNotFinalised, "x"), ""))
 		}
 		runs++
 		return io.ErrUnexpectedEOF
 	}}
-	virtual(t, earlier, false, func(c *Client) {
+	virtual(t, forgetful, false, func(c *Client) {
 		_, err := c.Keys.Rotate(context.Background(), &rppv1.RotateRequest{})
 		if runs != 1 || !fault.Is(err, fault.CodeUnreachable) || !errors.Is(err, ErrUncertain) {
 			t.Errorf("%v after %d runs", err, runs)

@@ -301,8 +301,8 @@ func (r *retryState) withUncertainty(last *fault.Error) *fault.Error {
 	case fault.CodeNoLeader, fault.CodeStarting:
 		// These codes would promise that the call has had no effect.
 		e = *fault.New(fault.CodeNoQuorum, "%s", last.Message)
-	case fault.CodeVersion, fault.CodeNotFinalised:
-		// A cluster that keeps no record of requests refuses a resent call with these codes (see resentSuffix). The
+	case fault.CodeNotFinalised:
+		// A cluster that keeps no record of requests refuses a resent call with this code (see resentSuffix). The
 		// uncertain attempt's error is then reported instead.
 		if r.safety != dedupedByRequestID {
 			return last

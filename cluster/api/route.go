@@ -224,6 +224,17 @@ var routes = routesByPath(map[identity.Action]route{
 	identity.HealthWatch: streamRoute(anyNode, smallBodyMax, sideEffectFree),
 })
 
+// awaitsUpgrade reports whether a call is refused while Config.Upgraded returns an error. That holds for every change,
+// except those with which an operator brings the voters together, or removes a voter that will not return.
+func (r *route) awaitsUpgrade() bool {
+	switch r.action {
+	case identity.ClusterRemove, identity.ClusterTransferLeadership, identity.ClusterTakeIssuer, identity.PeerAdmitOperator,
+		identity.ControlApprove, identity.ControlReject:
+		return false
+	}
+	return r.safety.mutates()
+}
+
 // routesByPath sets the action of each route, and indexes the routes by their URL paths.
 func routesByPath(rows map[identity.Action]route) map[string]*route {
 	table := make(map[string]*route, len(rows))

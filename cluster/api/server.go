@@ -58,6 +58,10 @@ type Config struct {
 	// Requests stores the answers of mutations, so that a retry does not run twice (request.go). It may be nil.
 	Requests Requests
 
+	// Upgraded returns an error while the leader refuses changes, because the cluster's stored data awaits its upgrade.
+	// It may be nil.
+	Upgraded func(context.Context) error
+
 	// Leader returns the leader's API address, which is empty if no leader is known, and reports whether this node is
 	// the leader.
 	Leader func() (address string, local bool)

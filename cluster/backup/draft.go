@@ -40,8 +40,8 @@ func contentsOf(allProofs bool) raft.Contents {
 	return raft.NeededFiles
 }
 
-// plan chooses the files that follow the state, and announces them. The voter has normally written the same
-// announcement, so that its audit record has the digest of the file. A leader of an earlier release has not.
+// plan chooses the files that follow the state, and announces them. The voter has written the same
+// announcement, so that its audit record has the digest of the file.
 func (d *Draft) plan(s *fsm.State, contents raft.Contents) {
 	all := inventoryOf(s)
 	d.items = all.wanted(contents)

@@ -99,15 +99,3 @@ func (p *RestorePlan) predict(r *Report, present *fsm.State) error {
 	p.Extension = next.ExtendExpired(func(id fsm.JobID) bool { return !absent[id] && returning(id) })
 	return nil
 }
-
-// withoutExtension adapts the plan to a leader of 0.7.0 or earlier, under which the expired proofs go at once. It
-// refuses a restore that would discard jobs and leave no proof.
-func (p *RestorePlan) withoutExtension(r *Report, nowMS int64) error {
-	p.Extension.UntilMS = nowMS
-	if due := len(p.Extension.Jobs); due == 0 || p.Loss.Jobs == 0 || due < len(r.IntactProofs())+r.LeftOut {
-		return nil
-	}
-	refusal := fault.New(fault.CodeBackup, "every proof in the backup is past its retention, and the leader's release would delete them again at once")
-	refusal.Remedy = "get the proofs with 'rpp-node cluster extract-backup', or upgrade the voters before the restore"
-	return refusal
-}

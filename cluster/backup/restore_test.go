@@ -103,7 +103,7 @@ func TestRestoreSendsTheMissingFilesAndTheState(t *testing.T) {
 		if !slices.Equal(c.uploads, []bool{proofs == 0, proofs == 0}) || !maps.EqualFunc(c.files, s.blobs, bytes.Equal) {
 			t.Errorf("after the uploads %v, the cluster has %d files", c.uploads, len(c.files))
 		}
-		if !bytes.Equal(c.state, s.file[:s.stateEnd]) || restored.Proofs != proofs || restored.StateOnly {
+		if !bytes.Equal(c.state, s.file[:s.stateEnd]) || restored.Proofs != proofs {
 			t.Errorf("the cluster has got a state of %d bytes, and the result is %+v", len(c.state), restored)
 		}
 	}
@@ -114,13 +114,5 @@ func TestStateStaysIfAFileIsRefused(t *testing.T) {
 	c := &target{refusal: fault.CodeDiskFull}
 	if _, err := c.restore(t, newSample(t, false, randomBlobs(10)), "test"); !fault.Is(err, fault.CodeDiskFull) || c.state != nil {
 		t.Errorf("the cluster has got a state of %d bytes: %v", len(c.state), err)
-	}
-}
-
-func TestEarlierReleaseGetsOnlyTheState(t *testing.T) {
-	s := newSample(t, false, randomBlobs(10))
-	c := &target{refusal: fault.CodeVersion}
-	if restored, err := c.restore(t, s, "test"); err != nil || !restored.StateOnly || !bytes.Equal(c.state, s.file[:s.stateEnd]) {
-		t.Errorf("the cluster has got a state of %d bytes: %+v, %v", len(c.state), restored, err)
 	}
 }

@@ -61,13 +61,13 @@ func (c Client) Begin(ctx context.Context) (*Draft, error) {
 }
 
 // Record tells the cluster that a backup from Begin is stored, for the metric of the last backup. It does nothing for a
-// backup without proofs, which must not silence the alert, or if the cluster is too old to record backups.
+// backup without proofs, which must not silence the alert, or if the cluster's log version records no backups.
 func (c Client) Record(ctx context.Context, d *Draft) error {
 	if c.WithoutProofs {
 		return nil
 	}
 	_, err := c.Operator.Cluster.RecordBackup(ctx, &rppv1.RecordBackupRequest{TakenMs: d.TakenMS, AllProofs: true})
-	if fault.Is(err, fault.CodeVersion) || fault.Is(err, fault.CodeNotFinalised) {
+	if fault.Is(err, fault.CodeNotFinalised) {
 		return nil
 	}
 	return err

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -39,12 +38,7 @@ type Aggregation struct {
 func (c *Caller) SubmitAggregation(ctx context.Context, req *rppv1.SubmitAggregationRequest) (*Aggregation, error) {
 	expected, jobs := jobspec.SplitInputs(req)
 	resp, err := c.Aggregates.Submit(ctx, req)
-	switch {
-	case fault.Is(err, fault.CodeVersion):
-		return nil, errOlderRelease("aggregations")
-	case expected != nil && fault.Is(err, fault.CodeField) && strings.HasPrefix(fault.Of(err).Message, "inputs[0].job:"):
-		return nil, errOlderRelease("an expected head")
-	case err != nil:
+	if err != nil {
 		return nil, err
 	}
 	a := resp.GetAggregation()
@@ -215,9 +209,7 @@ func (c *Caller) ImportAggregate(ctx context.Context, tenant string, file []byte
 		return nil, err
 	}
 	resp, err := c.Aggregates.Import(ctx, &rppv1.ImportAggregateRequest{Tenant: tenant, AggregateFile: file})
-	if fault.Is(err, fault.CodeVersion) {
-		return nil, errOlderRelease("aggregations")
-	} else if err != nil {
+	if err != nil {
 		return nil, err
 	}
 	id := want.ID()

@@ -39,8 +39,6 @@ type Caller struct {
 	stallLimit api.StallLimit
 	addresses  *atomic.Pointer[[]string] // those that the client calls, which also relay traces
 
-	knowsUrgency atomic.Bool // the cluster has been seen to support deadlines and priorities
-
 	keys     derive.Keeper // the keys of the proofs that were fetched
 	verifier *family.Verifier
 	// namedProfiles has the profiles that a submission has named. The cluster may have lowered its floor for them.

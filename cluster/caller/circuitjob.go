@@ -71,7 +71,6 @@ type CircuitJob struct {
 	request    CircuitRequest
 	spec       *spec.Spec
 	soundness  soundness.Report
-	needs      uint64               // the circuit's features, as a capability.Set
 	submission *rppv1.SubmitRequest // without the witness
 	pieces     [][]byte             // the witness
 	size       int64
@@ -136,13 +135,13 @@ func (c *Caller) newCircuitJob(r CircuitRequest) (*CircuitJob, error) {
 	if err != nil {
 		return nil, jobspec.CircuitError(err)
 	}
-	if err := jobspec.CheckLeaks(s, j.spec.LogHeights, r.AcceptWeaknesses); err != nil { // A leader of an earlier release does not check this.
+	if err := jobspec.CheckLeaks(s, j.spec.LogHeights, r.AcceptWeaknesses); err != nil { // A leader of 0.8.0 does not check this.
 		return nil, err
 	}
 	if err := checkBlinding(s, &r); err != nil {
 		return nil, jobspec.CircuitError(err)
 	}
-	j.soundness, j.needs = prepared.Soundness, uint64(s.Needs())
+	j.soundness = prepared.Soundness
 	return j, nil
 }
 
@@ -157,15 +156,6 @@ func checkBlinding(s custom.Circuit, r *CircuitRequest) error {
 		return err
 	}
 	return st.CheckBlinding(custom.TraceFile{Data: bytes.NewReader(r.Traces), Size: int64(len(r.Traces))})
-}
-
-// noteFlaws removes the proven bits from the cluster's description of the job if the circuit has a flaw, which a
-// leader of an earlier release may have overlooked. job may be nil.
-func (j *CircuitJob) noteFlaws(job *rppv1.Job) *rppv1.Job {
-	if job != nil && j.soundness.Warning != "" {
-		job.ProvenBits, job.SecurityWarning = 0, j.soundness.Warning
-	}
-	return job
 }
 
 // announce passes a step on to the request's Activity.
@@ -195,7 +185,7 @@ func (j *CircuitJob) Submit(ctx context.Context) (*rppv1.SubmitResponse, error) 
 			return nil, failed
 		}
 		if earlier != nil {
-			return &rppv1.SubmitResponse{Job: j.noteFlaws(earlier), Existing: true}, nil
+			return &rppv1.SubmitResponse{Job: earlier, Existing: true}, nil
 		}
 		resp, err = j.submitRegistering(ctx)
 	}
@@ -209,7 +199,6 @@ func (j *CircuitJob) Submit(ctx context.Context) (*rppv1.SubmitResponse, error) 
 		return nil, otherJob(resp.Job, "that is job %s", id)
 	}
 	resp.Job.Spec = jobspec.Message(j.spec)
-	j.noteFlaws(resp.Job)
 	return resp, nil
 }
 
@@ -220,16 +209,9 @@ const maxRevivals = 3
 // the traces to each worker that is given the job, and revives the job after an interruption of the caller. The
 // function see may be nil. It never runs at the same time as the request's Progress.
 func (j *CircuitJob) Wait(ctx context.Context, see func(*rppv1.Job) error) (*rppv1.Job, error) {
-	job, err := j.wait(ctx, func(job *rppv1.Job) error {
-		if see == nil {
-			return nil
-		}
-		return see(j.noteFlaws(job))
-	})
-	return j.noteFlaws(job), err
-}
-
-func (j *CircuitJob) wait(ctx context.Context, see func(*rppv1.Job) error) (*rppv1.Job, error) {
+	if see == nil {
+		see = func(*rppv1.Job) error { return nil }
+	}
 	for range maxRevivals {
 		job, err := j.follow(ctx, func(job *rppv1.Job) error {
 			if j.canRevive(job) {

@@ -46,7 +46,7 @@ func (c *Caller) RegisterShowing(ctx context.Context, circuit *Circuit, tenant, 
 	for range uploadRounds {
 		resp, err := c.register(ctx, req)
 		if err != nil || len(resp.MissingPieces) == 0 {
-			return resp, c.explainPieces(ctx, err)
+			return resp, err
 		}
 		err = c.sendPieces(ctx, req, circuit.values, resp.MissingPieces, show)
 		if err != nil && !fault.Is(err, fault.CodeNoCircuit) {
@@ -72,25 +72,7 @@ func (c *Caller) register(ctx context.Context, req *rppv1.RegisterCircuitRequest
 	if _, limited := ctx.Deadline(); !limited && len(req.Values) >= checkFirstBytes {
 		ctx = api.WithStallLimit(ctx, c.stallLimit.AtLeast(sendTimeout))
 	}
-	resp, err := c.Circuits.Register(ctx, req)
-	if fault.Is(err, fault.CodeVersion) {
-		return nil, errOlderRelease("registered circuits")
-	} else if err != nil {
-		return nil, err
-	}
-	return resp, nil
-}
-
-// explainPieces replaces the refusal by a leader that knows no pieces, and so finds the values missing or too large.
-func (c *Caller) explainPieces(ctx context.Context, refusal error) error {
-	if !fault.Is(refusal, fault.CodeCircuit) && !fault.Is(refusal, fault.CodeTooBig) {
-		return refusal
-	}
-	status, err := c.Cluster.Status(ctx, &rppv1.StatusRequest{})
-	if err == nil && status.LogVersion < fsm.HeavyVersion {
-		return errOlderRelease("definitions of more than 72 MiB")
-	}
-	return refusal
+	return c.Circuits.Register(ctx, req)
 }
 
 // sendPieces sends the pieces that the leader has asked for.
@@ -146,7 +128,7 @@ func (j *CircuitJob) Register(ctx context.Context) error {
 	}
 	known, err := j.registration(ctx)
 	switch {
-	case fault.Is(err, fault.CodeNoCircuit) || fault.Is(err, fault.CodeVersion):
+	case fault.Is(err, fault.CodeNoCircuit):
 		err = j.register(ctx)
 	case err != nil || !circuit.differsFrom(known):
 	case known.GetLiveJobs() > 0: // Unfinished jobs keep their values.
@@ -158,8 +140,7 @@ func (j *CircuitJob) Register(ctx context.Context) error {
 	return err
 }
 
-// differsFrom reports whether a registration has other values, so that one of the two copies is damaged. An older leader
-// does not name its values.
+// differsFrom reports whether a registration has other values, so that one of the two copies is damaged.
 func (c *Circuit) differsFrom(known *rppv1.Circuit) bool {
 	if len(known.GetValuesDigest()) == 0 {
 		return false

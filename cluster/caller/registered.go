@@ -17,11 +17,6 @@ const (
 	registerTries = 3
 )
 
-// errOlderRelease explains why a voter does not know the calls of a feature.
-func errOlderRelease(feature string) error {
-	return fault.New(fault.CodeNotFinalised, "a voter runs a release that does not support %s", feature)
-}
-
 // SubmitCircuit combines NewCircuitJob and Submit for a stored job. It refuses an attached job, which makes no
 // progress unless its caller runs CircuitJob.Wait.
 func (c *Caller) SubmitCircuit(ctx context.Context, r CircuitRequest) (*rppv1.SubmitResponse, error) {
@@ -55,11 +50,6 @@ func (j *CircuitJob) submitRegistering(ctx context.Context) (*rppv1.SubmitRespon
 			}
 		}
 		resp, err := j.call(ctx)
-		if fault.Is(err, fault.CodeField) || fault.Is(err, fault.CodeFamily) { // an older leader sees a request without a family
-			if _, asked := j.registration(ctx); fault.Is(asked, fault.CodeVersion) {
-				return nil, errOlderRelease("registered circuits")
-			}
-		}
 		if missing = fault.Is(err, fault.CodeNoCircuit); !missing || try == registerTries {
 			return resp, err
 		}
@@ -72,17 +62,10 @@ func (j *CircuitJob) checkFloors(ctx context.Context) error {
 	if err != nil || !resp.Settings.GetEnabled() {
 		return nil // The registration reports the cause.
 	}
-	belowFloor := jobspec.CheckFloors(&j.soundness, resp.Settings.FloorConjecturedBits, resp.Settings.FloorProvenBits)
-	if belowFloor == nil {
-		return nil
+	if refusal := jobspec.CheckFloors(&j.soundness, resp.Settings.FloorConjecturedBits, resp.Settings.FloorProvenBits); refusal != nil {
+		return refusal
 	}
-	// A cluster first refuses a circuit that it cannot read yet, whatever its security.
-	if status, err := j.caller.Cluster.Status(ctx, &rppv1.StatusRequest{}); err == nil && status.LogVersion != 0 {
-		if refusal := jobspec.CheckNeeds(j.needs, status.LogVersion); refusal != nil {
-			return refusal
-		}
-	}
-	return belowFloor
+	return nil
 }
 
 // call sends the submission, with the witness unless that is attached.

@@ -33,7 +33,7 @@ func (c *Caller) Submit(ctx context.Context, req *rppv1.SubmitRequest) (*rppv1.S
 
 // submit puts the urgency into a request and sends it, with the witness in pieces if there are any.
 func (c *Caller) submit(ctx context.Context, req *rppv1.SubmitRequest, u Urgency, pieces ...[]byte) (*rppv1.SubmitResponse, error) {
-	if err := c.prepareUrgency(ctx, u, req); err != nil {
+	if err := u.Apply(req); err != nil {
 		return nil, err
 	}
 	if len(pieces) > 0 {

@@ -1,12 +1,10 @@
 package caller
 
 import (
-	"context"
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
 )
 
 // Urgency says how soon a tenant wants a proof, and how many workers may see its witness.
@@ -38,25 +36,4 @@ func urgencyOf(req *rppv1.SubmitRequest) Urgency {
 		u.Deadline = time.Now().Add(time.Duration(req.DeadlineInMs) * time.Millisecond)
 	}
 	return u
-}
-
-// prepareUrgency is Apply for a request to this caller's cluster. An older leader would drop the fields and accept the
-// job, so prepareUrgency first makes sure that every voter knows them.
-func (c *Caller) prepareUrgency(ctx context.Context, u Urgency, req *rppv1.SubmitRequest) error {
-	if u == (Urgency{}) {
-		return nil
-	}
-	if !c.knowsUrgency.Load() {
-		status, err := c.Cluster.Status(ctx, &rppv1.StatusRequest{})
-		if err != nil {
-			return err
-		}
-		if status.LogVersion < fsm.TenantsVersion {
-			refusal := fault.New(fault.CodeNotFinalised, "the cluster does not support deadlines, priorities and limits on workers yet, so the job was not submitted")
-			refusal.Remedy = "submit the job without them, or ask the operator to upgrade the cluster and to run 'rpp-node cluster finalise'"
-			return refusal
-		}
-		c.knowsUrgency.Store(true)
-	}
-	return u.Apply(req)
 }

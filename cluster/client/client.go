@@ -56,8 +56,7 @@ type Request struct {
 	// that is left goes to the cluster, so this machine's clock may be wrong.
 	Deadline time.Time
 	// Priority orders the tenant's own jobs, from -1000 to 1000, higher first. A request for a job that was already
-	// submitted under its key changes neither Deadline nor Priority. A cluster that does not support them yet refuses the
-	// request with fault.CodeNotFinalised.
+	// submitted under its key changes neither Deadline nor Priority.
 	Priority int32
 	// MaxWorkers limits the workers that share the proof, each of which sees the witness. 1 forbids a split, and 0 is no
 	// limit. It is sent and refused like Priority.

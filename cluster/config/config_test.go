@@ -41,28 +41,6 @@ func TestWriteIsRead(t *testing.T) {
 	}
 }
 
-// Only what somebody has set keeps an earlier release from reading the file.
-func TestAddedKeysAreCommentsByDefault(t *testing.T) {
-	for _, key := range added {
-		var b bytes.Buffer
-		if err := Default().Write(&b); err != nil {
-			t.Fatal(err)
-		}
-		if !strings.Contains(b.String(), "\n# "+key+" = ") {
-			t.Errorf("%s is not in a comment", key)
-		}
-	}
-	c := Default()
-	c.Limits.KeyGrace = Duration(60e9)
-	var b bytes.Buffer
-	if err := c.Write(&b); err != nil {
-		t.Fatal(err)
-	}
-	if got, err := Read(&b); err != nil || got.Limits.KeyGrace != c.Limits.KeyGrace {
-		t.Errorf("key_grace comes back as %s: %v", got.Limits.KeyGrace, err)
-	}
-}
-
 // Each row breaks one setting; the error must name its key.
 func TestErrorsNameTheKey(t *testing.T) {
 	for text, key := range map[string]string{

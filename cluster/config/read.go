@@ -140,35 +140,9 @@ func explain(err error, keys string, text []byte) error {
 	return &Error{Why: err.Error()}
 }
 
-// added are keys that the first release refuses to read.
-var added = []string{"queue_wait", "wait_for_worker", "key_grace", "split_max", "gpu_repeat_every", "circuit_time_limit", "gpus", "gpu_slots", "split_cells", "split_network_mbit", "otlp_endpoint", "pool_worker_timeout", "min_version", "keep_audit"}
-
-// Write writes the configuration with a comment on every key. One that was added stands in a
-// comment while it has its default, so that a node can go back to an earlier release.
+// Write writes the configuration with a comment on every key.
 func (c Config) Write(w io.Writer) error {
-	text, err := c.encode()
-	if err != nil {
-		return err
-	}
-	defaults, err := Default().encode()
-	if err != nil {
-		return err
-	}
-	for _, key := range added {
-		for line := range strings.Lines(defaults) {
-			if strings.HasPrefix(line, key+" = ") {
-				text = strings.Replace(text, "\n"+line, "\n# "+line, 1)
-			}
-		}
-	}
-	_, err = io.WriteString(w, text)
-	return err
-}
-
-func (c Config) encode() (string, error) {
-	var b strings.Builder
-	e := toml.NewEncoder(&b)
+	e := toml.NewEncoder(w)
 	e.SetIndentTables(false)
-	err := e.Encode(c)
-	return b.String(), err
+	return e.Encode(c)
 }

@@ -134,16 +134,9 @@ func TestMeasureConsole(t *testing.T) {
 	}
 }
 
-// olderRelease is 0.6.0, the last release whose workers report no steps while they run.
-const olderRelease = "d261b906"
-
-// TestLiveGate runs web/gate/live.mts, which watches workers of this version and of olderRelease steal the shards of real proofs.
+// TestLiveGate runs web/gate/live.mts, which watches a worker steal the shards of a real proof.
 func TestLiveGate(t *testing.T) {
 	testenv.Gate(t, "gate-console")
-	dir, source := t.TempDir(), t.TempDir()
-	env := append(browserEnv(t, "../../../artifacts/console"), clusterEnv(t, dir)...)
-	run(t, nil, "git", "-C", "../..", "archive", "-o", source+"/source.tar", olderRelease)
-	run(t, nil, "tar", "-xf", source+"/source.tar", "-C", source)
-	run(t, nil, "go", "build", "-C", source, "-trimpath", "-o", dir+"/older", "./cmd/rpp-node")
-	fmt.Print(run(t, append(env, "OLDER="+dir+"/older"), "npm", "run", "--silent", "--prefix", "web", "live"))
+	env := append(browserEnv(t, "../../../artifacts/console"), clusterEnv(t, t.TempDir())...)
+	fmt.Print(run(t, env, "npm", "run", "--silent", "--prefix", "web", "live"))
 }

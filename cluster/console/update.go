@@ -5,7 +5,6 @@ import (
 	"math/bits"
 	"slices"
 	"strings"
-	"time"
 
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -51,9 +50,6 @@ func updateOf(s *rppv1.StatusResponse, families []string) *consolev1.Update {
 // findings are those of the assessment, the worst first. What operators have done on purpose, and may
 // have forgotten, has a mark of its own.
 func findings(s *rppv1.StatusResponse) (list []*consolev1.Finding) {
-	if len(s.Findings) == 0 { // A node of an older release sends none.
-		health.Assess(s, time.UnixMilli(s.NowMs))
-	}
 	for _, f := range s.Findings {
 		level := f.Level
 		switch cause := health.Cause(f.Cause); {

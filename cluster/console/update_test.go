@@ -60,8 +60,8 @@ func TestKeyThatFailedToLoadIsNotReady(t *testing.T) {
 		Members: []*rppv1.Member{{Name: "w1"}, {Name: "w2"}},
 		Keys:    []*rppv1.KeyCoverage{{Family: "state", Nodes: map[string]string{"w1": "ready", "w2": "ready"}, Loads: []*rppv1.KeyLoad{{Node: "w2", State: "failed"}}}},
 	}, []string{"state"})
-	if first, second := u.Changed[0].Keys[0], u.Changed[1].Keys[0]; first != "stored" || second != "failed" {
-		t.Errorf("keys are %s and %s, want stored and failed", first, second)
+	if first, second := u.Changed[0].Keys[0], u.Changed[1].Keys[0]; first != "ready" || second != "failed" {
+		t.Errorf("keys are %s and %s, want ready and failed", first, second)
 	}
 }
 

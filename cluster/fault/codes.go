@@ -186,6 +186,8 @@ const (
 	CodeFilesMissing Code = "C516-files-missing"
 	// CodeCannotLead means that the leadership was not transferred, because the new leader could not accept jobs.
 	CodeCannotLead Code = "C517-cannot-lead"
+	// CodeOldRelease means that a node runs a release with which this release does not share a cluster.
+	CodeOldRelease Code = "C518-old-release"
 )
 
 // Codes C6xx are about storage and keys.
@@ -306,6 +308,7 @@ var codes = map[Code]struct {
 	CodeTwin:         {Conflict, "stop one of the two processes; to add a node on the copied disk, join with a token and a new data directory"},
 	CodeFilesMissing: {Conflict, "keep all voters running until the files are copied; if a voter's disk is lost, add --force, which gives up the files that only that voter had"},
 	CodeCannotLead:   {Conflict, "repair that voter as 'rpp-node status' advises, or choose another voter; --force transfers the leadership anyway"},
+	CodeOldRelease:   {Conflict, "upgrade every node to 0.8.0 first, or stop all nodes, upgrade them, and start them again"},
 	CodeCircuitsOff:  {Conflict, "ask an operator to run 'rpp-node circuits enable'"},
 
 	CodeNotFound:   {NotFound, "check the digest or ID; old data is deleted after its retention period"},

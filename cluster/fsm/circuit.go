@@ -102,33 +102,6 @@ func (b *CircuitBlobs) serialize(w *wire.Coder) {
 	w.U64(&b.Needs, "needs")
 }
 
-// LargeCircuitsVersion is the log version from which a circuit may have more than smallCircuitBytes. Earlier software
-// releases can neither store nor download the blobs of such a circuit.
-const LargeCircuitsVersion = 7
-
-const smallCircuitBytes = 64 << 20
-
-// RequiredLogVersion returns the log version that a node must know to hold these blobs. It is 0 if every release that
-// has registered circuits can hold them.
-func (b CircuitBlobs) RequiredLogVersion() uint32 {
-	switch {
-	case b.Pieces != "":
-		return HeavyVersion
-	case b.Bytes() > smallCircuitBytes:
-		return LargeCircuitsVersion
-	}
-	return 0
-}
-
-// CheckSize refuses blobs that a voter might be unable to store, given the log version in force.
-func (b CircuitBlobs) CheckSize(logVersion uint32) *fault.Error {
-	if version := b.RequiredLogVersion(); version > logVersion {
-		return fault.New(fault.CodeNotFinalised, "the cluster uses log version %d, but a definition of %d MiB requires version %d",
-			logVersion, b.Bytes()>>20, version)
-	}
-	return nil
-}
-
 func (b *CircuitBlobs) check() *fault.Error {
 	switch {
 	case b.BodyBytes == 0 || (b.ValuesBytes == 0) != (b.ValuesDigest == Digest{}):

@@ -123,7 +123,7 @@ const (
 )
 
 // kindVersions maps a kind to the log version that introduced it. It omits the kinds of version 1. Version 7
-// (LargeCircuitsVersion) added no kind.
+// added no kind.
 var kindVersions = map[kind]uint8{
 	kindFinalise: finaliseVersion,
 

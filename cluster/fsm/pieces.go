@@ -12,8 +12,7 @@ import (
 // memory. The state records only the digests of the pieces. For example, 40 MiB of values have pieces of 16, 16 and 8
 // MiB.
 
-// HeavyVersion is the log version that introduces preprocessed values in pieces, and jobs whose traces exceed the fixed
-// size limits of earlier software releases. Such jobs are called heavy.
+// HeavyVersion is the log version that introduces preprocessed values in pieces.
 const HeavyVersion = 8
 
 const (

@@ -201,20 +201,6 @@ func TestFullClusterEvictsFromTheTenantWithTheMostCircuits(t *testing.T) {
 	}
 }
 
-func TestLargeBlobsNeedTheirLogVersion(t *testing.T) {
-	for version, blobs := range map[uint32]CircuitBlobs{
-		LargeCircuitsVersion: {BodyBytes: 1, ValuesBytes: smallCircuitBytes},
-		HeavyVersion:         putPieces("a", 1, PieceBytes).CircuitBlobs,
-	} {
-		if blobs.CheckSize(version) != nil || blobs.CheckSize(version-1) == nil {
-			t.Errorf("%d bytes must need exactly log version %d", blobs.Bytes(), version)
-		}
-	}
-	if err := (CircuitBlobs{BodyBytes: smallCircuitBytes}).CheckSize(CircuitsVersion); err != nil {
-		t.Error(err)
-	}
-}
-
 func TestRestoreKeepsTheLongerRetentionAndThePresentSettings(t *testing.T) {
 	for _, retentions := range [][2]int64{{hourMS, 9 * dayMS}, {9 * dayMS, hourMS}} {
 		backup, present := newLab(), newLab()

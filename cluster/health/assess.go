@@ -7,6 +7,7 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fsm"
 )
 
 // Assess judges a cluster by the facts in its status, and writes the findings, the level and the
@@ -27,6 +28,7 @@ func Assess(s *rppv1.StatusResponse, now time.Time) {
 	if reason := s.Unknown[FieldAdmission]; reason != "" {
 		a.add(Degraded, StateUnknown, "", "the workers, jobs, keys and settings are unknown: %s", reason)
 	} else {
+		a.upgrade()
 		a.admission()
 		a.leader()
 		a.pools()
@@ -67,26 +69,16 @@ func (a *assessment) quorum() {
 	if a.status.Leader == "" {
 		a.add(Unhealthy, NoLeader, "", "no leader")
 	}
-	if q := a.status.Quorum; q != nil {
-		if q.Reachable <= q.Voters/2 {
-			a.add(Unhealthy, NoMajority, "", "no majority: %s", DescribeQuorum(q))
-		}
-		return
+	if q := a.status.Quorum; q != nil && q.Reachable <= q.Voters/2 {
+		a.add(Unhealthy, NoMajority, "", "no majority: %s", DescribeQuorum(q))
 	}
-	if a.status.Unknown[FieldMembers] != "" {
-		return
-	}
-	voters, alive := 0, 0 // An older leader does not count the voters.
-	for _, m := range a.status.Members {
-		if m.Role == roleVoter && m.Liveness != livenessLeft {
-			voters++
-			if m.Liveness == livenessAlive {
-				alive++
-			}
-		}
-	}
-	if voters > 0 && alive <= voters/2 {
-		a.add(Unhealthy, NoMajority, "", "%d of %d voters are alive: no majority", alive, voters)
+}
+
+// upgrade checks that the cluster's stored data does not wait for its upgrade. A cluster without members is being founded.
+func (a *assessment) upgrade() {
+	if s := a.status; s.LogVersion != 0 && s.LogVersion < fsm.PeerVersionMin && len(s.Members) > 0 {
+		a.add(Unhealthy, OldRelease, "", "all jobs and changes are refused until every voter has announced log version %d", fsm.PeerVersionMin).
+			Remedy = "start every voter with 0.8.0 or later, or run 'rpp-node cluster remove NAME' for a voter that will not return"
 	}
 }
 
@@ -172,7 +164,7 @@ func (a *assessment) member(m *rppv1.Member, now time.Time) {
 	}
 }
 
-// ownFindings returns what a node says about itself. An older release sends only a level and reasons.
+// ownFindings returns what a node says about itself. Its level spreads faster than its findings, so it may stand alone.
 func ownFindings(m *rppv1.Member) []Finding {
 	if len(m.Findings) > 0 || m.Health == "" || m.Health == Healthy.String() {
 		return FromMessages(m.Findings[:min(len(m.Findings), reportedMax)])

@@ -33,6 +33,7 @@ const (
 	SettingTooStrict Cause = "setting-too-strict"
 	NoVote           Cause = "no-vote"
 	VoterBehind      Cause = "voter-behind"
+	OldRelease       Cause = "old-release"
 )
 
 // Causes that a node reports about itself.
@@ -41,7 +42,6 @@ const (
 	DiskFull        Cause = "disk-full"
 	DiskStalled     Cause = "disk-stalled"
 	DiskSlow        Cause = "disk-slow"
-	ClockAhead      Cause = "clock-ahead"
 	KeysMissing     Cause = "keys-missing"
 	FilesMissing    Cause = "files-missing"
 	FilesLost       Cause = "files-lost"
@@ -86,6 +86,7 @@ var remedies = map[Cause]string{
 	SettingTooStrict: "choose another value with 'rpp-node cluster settings set NAME VALUE', or undo it with 'rpp-node cluster settings reset NAME'",
 	NoVote:           "upgrade or start NAME, or let it and the other voters reach each other; if you no longer want it, run 'rpp-node cluster remove NAME'",
 	VoterBehind:      "wait while NAME copies the log; if this persists, check the disk, the load and the network of NAME",
+	OldRelease:       "upgrade every node to 0.8.0 first, or stop all nodes, upgrade them, and start them again",
 
 	NotReady: "this is normal while a node starts and during an election; if it persists, check that NAME can reach the " +
 		"voters and that a majority of them is running",
@@ -98,12 +99,10 @@ var remedies = map[Cause]string{
 	CannotReplicate: linkRemedy,
 	DiskStalled:     "check the volume and the kernel log of NAME, or replace the node (see \"A disk stalls\" in the runbook)",
 	DiskSlow:        "move the data directory of NAME to a faster disk, or stop other programs that write to it",
-	ClockAhead: "if the clock of NAME is wrong, correct it; otherwise run 'rpp-node cluster finalise', after which the " +
-		"leader sets the cluster's clock back",
-	KeysMissing:  "the node fetches its keys automatically; if this persists, run 'rpp-node validator proofs preload --wait'",
-	FilesMissing: "keep all voters running while NAME copies the files; if the number does not fall, check the disk and the network of NAME",
-	FilesLost:    "register a lost circuit again; for a lost proof, delete the job and submit it again, or restore a backup (see \"Files are lost\" in the runbook)",
-	GPUMissing:   "run 'rpp-node gpu list' and 'rpp-node gpu check' on the machine of NAME, fix the driver or the node's access to the GPU, and restart the node",
+	KeysMissing:     "the node fetches its keys automatically; if this persists, run 'rpp-node validator proofs preload --wait'",
+	FilesMissing:    "keep all voters running while NAME copies the files; if the number does not fall, check the disk and the network of NAME",
+	FilesLost:       "register a lost circuit again; for a lost proof, delete the job and submit it again, or restore a backup (see \"Files are lost\" in the runbook)",
+	GPUMissing:      "run 'rpp-node gpu list' and 'rpp-node gpu check' on the machine of NAME, fix the driver or the node's access to the GPU, and restart the node",
 	GPUFailing: "check with 'nvidia-smi' and the kernel log of NAME whether another program holds the GPU's memory or the GPU has " +
 		"a fault; the node tests the GPU again by itself",
 	DeviceStuck: "reset the GPU or reboot the machine of NAME; the device returns to service when its process has ended",

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/config"
 	"rpp-node/cluster/internal/settings"
 )
 
@@ -15,10 +14,6 @@ import (
 // makes the cluster refuse jobs.
 func (a *assessment) settings() {
 	for _, s := range a.status.Settings {
-		if s.Key == settings.KeepProofs && len(s.Older) > 0 && s.Value != config.Default().Store.KeepProofs.String() {
-			a.add(Healthy, SettingsDiffer, s.Older[0], "a voter of an earlier release applies its own %s when it leads: %s", s.Key, abridged(s.Older)).
-				Remedy = fmt.Sprintf("upgrade these voters, or check that their configuration has %s", s.Value)
-		}
 		a.settingLimits(s)
 		if own := OwnLimits(s); own != "" {
 			a.add(Healthy, SettingsDiffer, s.Key, "%s is %s, but %s", s.Key, s.Value, own).

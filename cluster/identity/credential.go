@@ -38,7 +38,7 @@ func NewCredential(cluster string, key ed25519.PrivateKey, chain, roots []*x509.
 	}
 	c := &Credential{key: key, chain: chain, roots: roots, identity: id}
 	presented := []*x509.Certificate{c.Root()}
-	if id.Role == Voter { // A join token may pin an earlier root, and earlier releases do not say which root they need.
+	if id.Role == Voter { // A stored join token may pin an earlier root.
 		presented = slices.DeleteFunc(slices.Clone(roots), func(root *x509.Certificate) bool { return !LeadsTo(chain, root) })
 	}
 	c.tls = c.withRoots(presented...)

@@ -24,7 +24,7 @@ func Registered(job *rppv1.Job) (*spec.Spec, error) {
 }
 
 // Remedy says what to do about a job that has failed. It replaces the advice to run 'witness check', which reads only
-// the witnesses of built-in families. Clients call it too, because an older node sends that advice for every job.
+// the witnesses of built-in families.
 func Remedy(job *rppv1.Job) string {
 	switch {
 	case job.GetSpec().GetFamily() != spec.Registered || fault.Code(job.Code) != fault.CodeInvalidWitness:

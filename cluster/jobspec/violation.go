@@ -17,7 +17,7 @@ var (
 )
 
 // ViolationOf returns the place at which a job's traces break its circuit, or nil. It decodes the stored
-// reason if the job lacks the field, as it does until the upgrade from version 0.3.0 is finalised.
+// reason if the job lacks the field, as a job that has failed before log version 6 does.
 func ViolationOf(job *rppv1.Job) *rppv1.Violation {
 	if job.Violation != nil || fault.Code(job.Code) != fault.CodeInvalidWitness {
 		return job.Violation

@@ -29,11 +29,6 @@ const (
 // NodeStates returns the state of a key on each node, in the words of the commands and the console.
 func NodeStates(k *rppv1.KeyCoverage) map[string]string {
 	states := maps.Clone(k.Nodes)
-	for node, state := range states {
-		if state == OnDisk && !k.LoadsReported {
-			states[node] = Stored
-		}
-	}
 	for _, l := range k.Loads {
 		switch state := states[l.Node]; {
 		case state != Ready && state != Stored, l.State == Loaded:

@@ -47,7 +47,7 @@ func TestLeaseOfAFormerEpoch(t *testing.T) {
 	})
 }
 
-// A worker of a release that knows no epochs goes on working in the present one, and not in
+// A worker that names no epochs goes on working in the present one, and not in
 // those that are over.
 func TestWorkerWithoutEpochs(t *testing.T) {
 	within(t, func(t *testing.T, l *lab) {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/ed25519"
-	"errors"
 	"io"
 	"log/slog"
 	"sync"
@@ -159,7 +158,7 @@ func (l *lab) join(name string, resident ...*internalv1.Resident) *worker {
 		}
 	}()
 	w.out <- &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: &internalv1.Hello{
-		Build: "b", Devices: []*internalv1.DeviceOffer{{Name: name + "/0", Threads: 1, MemoryBytes: 1 << 30}}, Resident: resident,
+		Build: "b", CommandVersion: fsm.CommandVersion, Devices: []*internalv1.DeviceOffer{{Name: name + "/0", Threads: 1, MemoryBytes: 1 << 30}}, Resident: resident,
 	}}}
 	m := w.next()
 	if m.GetWelcome() == nil {
@@ -229,23 +228,6 @@ func TestProvesAndReleases(t *testing.T) {
 		w.taken(g)
 		if l.state() != fsm.Released {
 			t.Errorf("the job is %s", l.state())
-		}
-	})
-}
-
-// The log of a cluster that is not finalised cannot hold the shape that a group needs.
-func TestJobForAGroupIsRefusedBeforeFinalising(t *testing.T) {
-	within(t, func(t *testing.T, l *lab) {
-		for _, name := range []string{"a", "b", "c", "d"} {
-			defer l.join(name).leave()
-		}
-		time.Sleep(time.Second)
-		_, err := l.leader.Submit(t.Context(), leader.Submission{Command: &fsm.SubmitJob{
-			Tenant: "a", Statement: fsm.Statement{Spec: spec, VariantID: variant},
-			Demand: fsm.Demand{Cells: 1000, MemoryBytes: 1 << 40, SplitProfile: fsm.StoredSplitProfile{Blocks: 4, BaseBytes: 1, BlockBytes: 1 << 29}},
-		}})
-		if !errors.Is(err, scheduler.ErrOversized) {
-			t.Errorf("%v, want a refusal for the job's memory", err)
 		}
 	})
 }

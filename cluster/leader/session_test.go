@@ -75,7 +75,7 @@ func (w *wire) Receive() (*internalv1.WorkerMessage, error) {
 
 func hello(name string, resident ...*internalv1.Resident) *internalv1.WorkerMessage {
 	return &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: &internalv1.Hello{
-		Build: "b", Devices: []*internalv1.DeviceOffer{{Name: name + "/0", Kind: "cpu", Threads: 1}}, Resident: resident,
+		Build: "b", CommandVersion: fsm.CommandVersion, Devices: []*internalv1.DeviceOffer{{Name: name + "/0", Kind: "cpu", Threads: 1}}, Resident: resident,
 	}}}
 }
 

@@ -83,11 +83,6 @@ func (l *Leader) submit(ctx context.Context, job Submission, released bool) (*fs
 // so that no witness is stored for a job that the log would refuse.
 func (l *Leader) admit(ctx context.Context, job Submission, released bool) (unreserve func(), err error) {
 	c := job.Command
-	l.cfg.Machine.View(func(s *fsm.State) {
-		if s.LogVersion() < fsm.TenantsVersion { // The scheduler must judge the job as the log will hold it.
-			c.ProofBytesMax, c.SplitProfile = 0, fsm.StoredSplitProfile{}
-		}
-	})
 	err = l.try(ctx, func(t *term) error {
 		t.CachePlans(c, job.Plans)
 		t.FitMemory(c, job.FrugalBytes)

@@ -51,10 +51,11 @@ func (s Split) check() error {
 	return err
 }
 
-// basicSplitMax is the largest split_max that version 0.3.0 reads.
+// basicSplitMax is the largest split_max of the basic form.
 const basicSplitMax = 4
 
-// Basic returns the line as version 0.3.0 and earlier can read it. Those versions refuse unknown fields and larger groups.
+// Basic returns the line in the form that 0.3.0 and earlier have stored, without the split and with small groups. The keys
+// of stored lines depend on this form.
 func (l Line) Basic() Line {
 	if l.Job != nil {
 		l.Job = new(*l.Job)

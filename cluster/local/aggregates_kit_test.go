@@ -190,9 +190,9 @@ func aloneAggregate(t *testing.T, files [][]byte) []byte {
 
 // refusesAggregates checks the answers to an aggregation of a job that does not exist, and to an import of a file
 // that is not an aggregate.
-func (w *world) refusesAggregates(ctx context.Context, t *testing.T, submitCode, importCode fault.Code) {
+func (w *world) refusesAggregates(ctx context.Context, t *testing.T) {
 	t.Helper()
 	acme, nothing := w.validator(ctx, t, "acme"), fsm.DigestOf(nil)
-	wantCode(t, "an aggregation", errorOf(submitAggregation(ctx, acme, aggregationOf(nothing[:]))), submitCode)
-	wantCode(t, "an import", errorOf(acme.Aggregates.Import(ctx, &rppv1.ImportAggregateRequest{AggregateFile: nothing[:]})), importCode)
+	wantCode(t, "an aggregation", errorOf(submitAggregation(ctx, acme, aggregationOf(nothing[:]))), fault.CodeNoJob)
+	wantCode(t, "an import", errorOf(acme.Aggregates.Import(ctx, &rppv1.ImportAggregateRequest{AggregateFile: nothing[:]})), fault.CodeAggregateInput)
 }

@@ -79,24 +79,6 @@ func awaitCircuit(ctx context.Context, t *testing.T, c *caller.Caller, r caller.
 	return must(job.Wait(ctx, nil))(t)
 }
 
-// refusesLaterFeatures checks that a cluster whose upgrade from 0.3.0 is not finalised names what that release cannot read.
-func (w *world) refusesLaterFeatures(ctx context.Context, t *testing.T) {
-	t.Helper()
-	acme := w.validator(ctx, t, "acme")
-	for feature, g := range map[string]golden{
-		"the field Goldilocks": goldilocks(t, smallGoldilocks),
-		"salts of":             secretCounterWith(t, system.Format08, 16, 16),
-		"hiding in format 0.7": secretCounterWith(t, system.Format07, 4, 4),
-		"SHA-256":              squaresUnder(t, merkle.SHA256, 4, 1, fri.Params{LogBlowup: 1, MaxLogArity: 1, NumQueries: 1}),
-		"BLAKE3":               squaresUnder(t, merkle.BLAKE3, 4, 1, fri.Params{LogBlowup: 1, MaxLogArity: 1, NumQueries: 1}),
-	} {
-		_, err := must(acme.NewCircuitJob(g.CircuitRequest))(t).Submit(ctx)
-		if !fault.Is(err, fault.CodeNotFinalised) || !strings.Contains(err.Error(), feature) {
-			t.Errorf("%s: %v", feature, err)
-		}
-	}
-}
-
 func TestAttachedTraces(t *testing.T) {
 	t.Parallel()
 	ctx, w := start(t, 1, 1)

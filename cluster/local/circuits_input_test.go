@@ -105,13 +105,3 @@ func (c *circuitWorld) urgency(ctx context.Context, t *testing.T) {
 	must(user.Tenants.DeleteJobs(ctx, &rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}}))(t)
 	must(user.Circuits.Remove(ctx, &rppv1.RemoveCircuitRequest{Fingerprint: g.fingerprint()}))(t)
 }
-
-// refusesUrgency checks that a cluster whose upgrade is not finalised drops neither a deadline nor a priority.
-func (w *world) refusesUrgency(ctx context.Context, t *testing.T) {
-	t.Helper()
-	acme := w.validator(ctx, t, "acme")
-	for _, req := range []*rppv1.SubmitRequest{{Priority: 1}, {DeadlineInMs: time.Hour.Milliseconds()}} {
-		req.Family, req.Witness, req.ChainId = "pruning", w.witness(t), acme.Membership.ChainID
-		wantCode(t, "urgency through the client", errorOf(acme.Submit(ctx, req)), fault.CodeNotFinalised)
-	}
-}

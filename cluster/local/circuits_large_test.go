@@ -2,15 +2,12 @@ package local
 
 import (
 	"bytes"
-	"context"
-	"strings"
 	"testing"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/backup"
 	"rpp-node/cluster/caller"
-	"rpp-node/cluster/fault"
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
@@ -53,15 +50,6 @@ func wideCircuit(t *testing.T, prepWidth int) (caller.CircuitRequest, []byte) {
 		Circuit: must(caller.NewCircuit(file))(t), Traces: traces.Bytes(),
 		Statement: definition.EncodeStatement(&verifier.Statement{LogHeights: []int{logRows}, Publics: [][]field.Elem{nil}}),
 	}, file
-}
-
-// refusesLargeCircuit checks that a cluster stores no blob that a downgraded node could not read.
-func (w *world) refusesLargeCircuit(ctx context.Context, t *testing.T) {
-	t.Helper()
-	_, err := w.op.RegisterCircuit(ctx, largeCircuit(t).Circuit, "acme", "")
-	if !fault.Is(err, fault.CodeNotFinalised) || !strings.Contains(err.Error(), "68 MiB requires version 7") {
-		t.Errorf("a large circuit: %v", err)
-	}
 }
 
 func TestLargeCircuitFitsTheDefaultLimits(t *testing.T) {

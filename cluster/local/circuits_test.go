@@ -354,10 +354,10 @@ func (c *circuitWorld) falseProof(ctx context.Context, t *testing.T) {
 	}
 }
 
-// refusesCircuits checks a cluster whose log version is older than registered circuits, or that has not enabled them.
-func (w *world) refusesCircuits(ctx context.Context, t *testing.T, code fault.Code) {
+// refusesCircuits checks a cluster that has not enabled registered circuits.
+func (w *world) refusesCircuits(ctx context.Context, t *testing.T) {
 	t.Helper()
 	acme, g := w.validator(ctx, t, "acme"), goldens(t)[0]
-	wantCode(t, "a registration", errorOf(acme.RegisterCircuit(ctx, g.Circuit, "", "")), code)
-	wantCode(t, "a job of a registered circuit", errorOf(acme.SubmitCircuit(ctx, g.CircuitRequest)), code)
+	wantCode(t, "a registration", errorOf(acme.RegisterCircuit(ctx, g.Circuit, "", "")), fault.CodeCircuitsOff)
+	wantCode(t, "a job of a registered circuit", errorOf(acme.SubmitCircuit(ctx, g.CircuitRequest)), fault.CodeCircuitsOff)
 }

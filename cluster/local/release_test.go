@@ -111,7 +111,7 @@ func claimSavedPorts(t *testing.T, dir string) {
 
 // What a cluster of a release has stored opens whole: every proof is served, byte for byte,
 // and verifies; what was accepted is proved; the audit logs hold; validators and operators
-// are who they were; and the cluster goes on, before and after its log is finalised.
+// are who they were; and the cluster goes on, with the log version that its leader has finalised by itself, and with the newest one.
 func TestDataOfReleasesOpen(t *testing.T) {
 	t.Parallel()
 	testenv.FullOnly(t, "starts a cluster")
@@ -160,21 +160,9 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				w.endsSupersededJob(ctx, t, dir)
 			}
 			w.goesOn(ctx, t)
-			if release.logVersion < fsm.TenantsVersion {
-				w.refusesUrgency(ctx, t)
-			}
-			if release.logVersion >= 5 {
+			if release.logVersion >= fsm.CircuitsVersion {
 				w.keepsCircuit(ctx, t, dir)
 				w.keepsHistory(ctx, t, dir)
-				if release.logVersion < fsm.TenantsVersion {
-					w.refusesLaterFeatures(ctx, t)
-				}
-			} else {
-				w.refusesCircuits(ctx, t, fault.CodeNotFinalised)
-				w.refusesAggregates(ctx, t, fault.CodeNotFinalised, fault.CodeNotFinalised)
-			}
-			if release.logVersion >= fsm.TenantsVersion && release.logVersion < fsm.LargeCircuitsVersion {
-				w.refusesLargeCircuit(ctx, t)
 			}
 			poll.Until(ctx, t, "every voter has announced what it reads", poll.DefaultLimit, func() error {
 				s, err := w.op.Cluster.Status(ctx, &rppv1.StatusRequest{})
@@ -188,16 +176,16 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				f, err = w.op.Cluster.Finalise(ctx, &rppv1.FinaliseRequest{})
 				return err
 			})
-			if f.Former != release.logVersion || f.LogVersion != fsm.CommandVersion {
+			if f.Former != fsm.PeerVersionMin || f.LogVersion != fsm.CommandVersion {
 				t.Errorf("finalised from %d to %d", f.Former, f.LogVersion)
 			}
 			w.goesOn(ctx, t)
-			if release.logVersion >= 5 {
+			if release.logVersion >= fsm.CircuitsVersion {
 				w.keepsPool(ctx, t, dir)
 			} else {
-				w.refusesCircuits(ctx, t, fault.CodeCircuitsOff)
+				w.refusesCircuits(ctx, t)
 			}
-			w.refusesAggregates(ctx, t, fault.CodeNoJob, fault.CodeAggregateInput)
+			w.refusesAggregates(ctx, t)
 			for _, node := range w.Names()[:3] { // one by one, from its own disk
 				if err := w.Stop(node); err != nil {
 					t.Fatal(err)

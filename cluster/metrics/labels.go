@@ -57,17 +57,14 @@ var (
 )
 
 // familyLabels lists the names of all circuit families, the one name that all registered circuits share,
-// and the name of the nodes of aggregations. It adds the reserved names, because earlier releases export series for them too.
+// and the name of the nodes of aggregations.
 func familyLabels() set {
 	var s set
 	for _, f := range circuit.Families() {
 		s = append(s, f.Name)
 	}
-	return append(append(s, spec.Registered, spec.Aggregate), ReservedFamilies()...)
+	return append(s, spec.Registered, spec.Aggregate)
 }
-
-// ReservedFamilies lists the values of the label "proof" that no family has. Their series stay at zero.
-func ReservedFamilies() []string { return []string{"identity", "recursive"} }
 
 // rejections are the codes with which a proof file is rejected.
 func rejections() set {

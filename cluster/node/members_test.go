@@ -102,7 +102,10 @@ func TestLateReportDoesNotUndoAShutdown(t *testing.T) {
 		ctx, w := start(t, 1, 1)
 		time.Sleep(10 * time.Second)
 		worker := w.node("worker-1")
-		late := &internalv1.ReportRequest{ApiAddress: worker.APIAddress(), GossipAddress: w.config("worker-1").Listen.Gossip}
+		late := &internalv1.ReportRequest{
+			CommandVersion: fsm.CommandVersion, Instance: worker.services.reporter.Instance[:],
+			ApiAddress: worker.APIAddress(), GossipAddress: w.config("worker-1").Listen.Gossip,
+		}
 		w.stop("worker-1")
 		_, err := w.callAt(w.data("worker-1")).Peer.Report(ctx, late)
 		check(t, err)
@@ -120,7 +123,7 @@ func TestPoolOfWorkers(t *testing.T) {
 			t.Fatal(err)
 		}
 		worker := w.callAt(first.Data)
-		if _, err := worker.Peer.Report(ctx, &internalv1.ReportRequest{Leaving: true}); err != nil {
+		if _, err := worker.Peer.Report(ctx, &internalv1.ReportRequest{CommandVersion: fsm.CommandVersion, Instance: w.instance(), Leaving: true}); err != nil {
 			t.Fatal(err)
 		}
 		if err := join(ctx, third); err != nil {

@@ -38,7 +38,7 @@ import (
 )
 
 // leastRequestBytes lets a tenant register the largest circuit, although a fifth of the memory for requests is kept for
-// other callers. Earlier releases allowed a lower setting.
+// other callers. A stored configuration may have a lower setting.
 const leastRequestBytes = api.DefinitionBytesMax * 5 / 4
 
 // closeGracePeriod is how long requests in progress may take when the node closes.
@@ -91,7 +91,7 @@ func (n *Node) openAPI() error {
 	artifacts := &replica.Server{Replica: n.replica, Leader: n.leader, Recorder: n.recorder}
 	server, err := api.New(api.Config{
 		Role: n.self.Role, Families: status.Families(), Identity: transport.HolderOf, Verify: n.identity.Trust.Client, Now: n.self.Now,
-		Admit: n.view.Admit, Requests: n.commit, Leader: n.view.LeaderAddress, Transport: forwarding.Transport,
+		Admit: n.view.Admit, Requests: n.commit, Upgraded: n.commit.Upgraded, Leader: n.view.LeaderAddress, Transport: forwarding.Transport,
 		BodyBytes: max(int64(n.self.Config.Limits.Bodies), leastRequestBytes), Log: n.self.Log, Observer: n.telemetry.Metrics,
 
 		Jobs:    jobBackend{s.jobs, n.proofs.verifier},

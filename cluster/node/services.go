@@ -86,7 +86,7 @@ func (n *Node) wireMembership(clones *reporting.Clones) {
 	}
 	s.admission = &members.Admission{
 		Self: n.self, Machine: n.machine, Keeper: keeper, Manager: s.members,
-		Authority: s.authority, Commit: n.commit, Discovery: n.discovery, Identity: n.identity, Policy: n.policy, View: n.view,
+		Commit: n.commit, Discovery: n.discovery, Identity: n.identity, Policy: n.policy, View: n.view,
 	}
 	s.keyring = &members.Rotator{
 		Self: n.self, Machine: n.machine, Gossip: n.gossip, Reach: n.proofs.reach,
@@ -145,7 +145,7 @@ func (n *Node) wireStatus(samples *status.Samples) {
 	s.health = &status.Local{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Raft: n.raft, Gossip: n.gossip, Keys: n.keys, Keeper: n.identity.Keeper,
 		Stores: n.stores, Telemetry: n.telemetry, Inventory: &n.replica.Inventory, Links: links,
-		Commit: n.commit, Devices: n.devices, Identity: n.identity, Recorder: n.recorder, Removed: n.removed, Replica: n.replica, View: n.view,
+		Devices: n.devices, Identity: n.identity, Recorder: n.recorder, Removed: n.removed, Replica: n.replica, View: n.view,
 	}
 	n.leadership.Parts = leadership.Parts{
 		Self: n.self, Tasks: n.tasks, Raft: n.raft, Gossip: n.gossip, Links: links, Local: s.health,

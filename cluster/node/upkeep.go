@@ -29,6 +29,9 @@ func (n *Node) upkeep(ctx context.Context) {
 				n.self.Log.Debug("failed to apply the cluster settings", "error", err)
 			}
 			n.services.members.UpdateVoters(ctx, now)
+			if err := n.commit.Upgraded(ctx); err != nil {
+				n.self.Log.Debug("the cluster accepts no changes yet", "error", err)
+			}
 			if now.Sub(expired) >= expirePause || n.deadlinePassed(now) {
 				expired = now
 				n.expire(ctx)

@@ -23,7 +23,7 @@ const (
 )
 
 // Contents is the field of a backup's header that announces the files behind the state. Without it, a backup that
-// is cut at the end of its state would look whole. Releases up to 0.6.0 read it as the upper half of the term.
+// is cut at the end of its state would look whole. Up to 0.6.0, its place was the upper half of the term.
 type Contents uint32
 
 const (

@@ -71,8 +71,8 @@ func (n *Node) ReadBarrier(ctx context.Context) error {
 	return n.WaitApplied(ctx, index)
 }
 
-// CatchUp is a follower's ReadBarrier, for a commit index that the leader has just reported. A new leader of an
-// older release reports too low an index until its first commit, so CatchUp also waits for an entry of the current term.
+// CatchUp is a follower's ReadBarrier, for a commit index that the leader has just reported. The leader may have
+// changed since then, so CatchUp also waits for an entry of the current term.
 func (n *Node) CatchUp(ctx context.Context, reported uint64) error {
 	term := n.raft.CurrentTerm()
 	t := time.NewTicker(pollInterval)

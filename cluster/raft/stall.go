@@ -92,7 +92,7 @@ func (s *stall) lastHeard() heardLeader {
 // stalled disk to store a new term. It then only notes the leader, to which calls are forwarded.
 //
 // While the disk is waiting, the answer has NoRetryBackoff set. The library neither sets nor
-// reads that field for heartbeats, so members of earlier releases count as sound.
+// reads that field for heartbeats.
 func (b *bridge) answerHeartbeat(r hraft.RPC, a *hraft.AppendEntriesRequest, handle func(hraft.RPC)) {
 	if !b.stall.disk.Waiting() {
 		handle(r)

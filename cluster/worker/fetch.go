@@ -197,7 +197,7 @@ func (w *Worker) timeLimit(p *part) time.Duration {
 	if jobspec.KindOf(p.Spec).Untrusted { // Circuits that tenants supply have a separate limit.
 		own = forCircuits
 	}
-	granted := cmp.Or(p.TotalTimeLimit, p.TimeLimit) // An older leader sends only TimeLimit.
+	granted := cmp.Or(p.TotalTimeLimit, p.TimeLimit)
 	switch {
 	case granted == 0:
 		return own

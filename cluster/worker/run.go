@@ -107,7 +107,6 @@ func hurryCancelledPart(d *workerstate.Device, running *part) {
 // limitStoppedHelper bounds how long a helper may continue its current step after its part has been cancelled. The
 // helper first gets one TakeoverWait. It gets another whenever Part.MayFinishStep finds that a takeover is queued, and
 // that the helper is paused or has shown a sign of life (a pulse) during the last wait. Otherwise it is displaced.
-// In a closed group, which helpers cannot join, pulses do not count, so only a paused helper can get another wait.
 func (w *Worker) limitStoppedHelper(p *part) {
 	defer p.markDisplaced()
 	select {

@@ -397,11 +397,12 @@ func TestReclaim(t *testing.T) {
 			t.Error("the part runs on")
 		}
 	})
-	slow := func(c *Config) { c.Rates = map[string]map[string]float64{"cpu0": {"pruning": 10}} } // 100 s a part
-	bubbleWith(t, slow, func(r *rig) {
+	bubble(t, func(r *rig) {
 		r.dev.takes = time.Hour
 		c := r.connect()
-		c.grant(grant(1))
+		slow := grant(1)
+		slow.PredictedMs = (100 * time.Second).Milliseconds()
+		c.grant(slow)
 		synctest.Wait()
 		r.Reclaim(time.Now().Add(30 * time.Second))
 		c.dropped(t, fence(1), true) // it would not be proved in time

@@ -39,7 +39,7 @@ func TestStuckDeviceIsFencedOff(t *testing.T) {
 		r.connect()
 		dev.set(true)
 		c, h := r.accept()
-		if !h.Devices[0].Stuck || h.Devices[0].MemoryBytes != 1 || !slices.Equal(r.StuckDevices(), []string{"cpu0"}) {
+		if !h.Devices[0].Stuck || !slices.Equal(r.StuckDevices(), []string{"cpu0"}) {
 			t.Fatalf("offered %v, stuck %v", h.Devices, r.StuckDevices())
 		}
 		r.welcome(c)
@@ -50,7 +50,7 @@ func TestStuckDeviceIsFencedOff(t *testing.T) {
 		}
 
 		dev.set(false)
-		if c, h = r.accept(); h.Devices[0].Stuck || h.Devices[0].MemoryBytes == 1 {
+		if c, h = r.accept(); h.Devices[0].Stuck {
 			t.Fatalf("offered %v after the process has ended", h.Devices)
 		}
 		r.welcome(c)

@@ -84,7 +84,7 @@ func New(cfg Config) (*Worker, error) {
 		return nil, fmt.Errorf("worker: got %d devices, but expected 1 to %d", len(cfg.Devices), workerstate.MaxDevices)
 	}
 	c := workerstate.Config{
-		Version: cfg.Version, Build: cfg.Build, CommandVersion: cfg.CommandVersion, AggregateSet: cfg.AggregateSet, CanSplit: cfg.Peers != nil, CanJoin: cfg.Peers != nil,
+		Version: cfg.Version, Build: cfg.Build, CommandVersion: cfg.CommandVersion, AggregateSet: cfg.AggregateSet, CanSplit: cfg.Peers != nil,
 		CopiesWholeWitness: !device.CanPunchHoles(), Cost: cfg.Cost, Log: cfg.Log, Now: cfg.Now,
 	}
 	if c.Cost == nil {

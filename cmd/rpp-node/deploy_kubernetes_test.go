@@ -87,7 +87,7 @@ func TestManifestsSurviveOperation(t *testing.T) {
 }
 
 // The adapter's query asks for the busy workers, and at most one more for each waiting job, but at least for the
-// needed workers. An older leader reports neither busy nor needed workers.
+// needed workers. Both figures may be missing.
 func TestAutoscalingQuery(t *testing.T) {
 	if _, err := exec.LookPath("promtool"); err != nil {
 		testenv.SkipMissing(t, "promtool is not installed")

@@ -55,24 +55,18 @@ groups:
             rpp_cluster_node_stopped == 1
             or rpp:node:stopped unless on (cluster, node_name) rpp_cluster_node_stopped == 0
           )
-      # The clusters whose leader does not count the proofs of its workers.
-      - record: rpp:cluster:legacy_leader
-        expr: |
-          group by (cluster) (
-            rpp:node:info and on (job, instance) (rpp_cluster_raft_leader == 1 unless on (job, instance) rpp_node_info)
-          )
       # A new leader knows no attempt yet, so the previous result stands until a worker reports the next one.
       - record: rpp:cluster:proving_fails
         expr: |
-          ((max by (cluster) ((rpp_cluster_proof_last_error_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_proof_last_error_ms)) unless on (cluster) rpp:cluster:legacy_leader
-          or max by (cluster) ((rpp_runtime_proof_generation_last_error_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_runtime_proof_generation_last_error_ms))) > 0) > bool (max by (cluster) ((rpp_cluster_proof_last_success_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_proof_last_success_ms)) unless on (cluster) rpp:cluster:legacy_leader
+          ((max by (cluster) ((rpp_cluster_proof_last_error_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_proof_last_error_ms))
+          or max by (cluster) ((rpp_runtime_proof_generation_last_error_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_runtime_proof_generation_last_error_ms))) > 0) > bool (max by (cluster) ((rpp_cluster_proof_last_success_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_proof_last_success_ms))
           or max by (cluster) ((rpp_runtime_proof_generation_last_success_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_runtime_proof_generation_last_success_ms)))
-          or 0 * ((max by (cluster) ((rpp_cluster_proof_last_success_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_proof_last_success_ms)) unless on (cluster) rpp:cluster:legacy_leader
+          or 0 * ((max by (cluster) ((rpp_cluster_proof_last_success_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_proof_last_success_ms))
           or max by (cluster) ((rpp_runtime_proof_generation_last_success_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_runtime_proof_generation_last_success_ms))) > 0)
           or rpp:cluster:proving_fails and on (cluster) rpp:node:info
       - alert: RppProvingSlow
         expr: |
-          (histogram_quantile(0.95, sum by (cluster, le, proof) ((rate(rpp_cluster_proof_latency_ms_bucket{proof!="registered"}[5m])) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rate(rpp_cluster_proof_latency_ms_bucket{proof!="registered"}[5m])))) unless on (cluster) rpp:cluster:legacy_leader
+          (histogram_quantile(0.95, sum by (cluster, le, proof) ((rate(rpp_cluster_proof_latency_ms_bucket{proof!="registered"}[5m])) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rate(rpp_cluster_proof_latency_ms_bucket{proof!="registered"}[5m]))))
           or histogram_quantile(0.95, sum by (cluster, le, proof) ((rate(rpp_runtime_proof_generation_latency_ms_bucket{proof!="registered"}[5m])) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rate(rpp_runtime_proof_generation_latency_ms_bucket{proof!="registered"}[5m]))))) > 5500
         for: 2m
         labels:
@@ -111,7 +105,7 @@ groups:
           runbook_url: docs/runbook.md#prover-failures
       - alert: RppJobsWait
         expr: |
-          max by (cluster) ((rpp_cluster_oldest_unserved_seconds or rpp_cluster_oldest_unproven_seconds) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_oldest_unserved_seconds or rpp_cluster_oldest_unproven_seconds)) > 300
+          max by (cluster) ((rpp_cluster_oldest_unserved_seconds) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_oldest_unserved_seconds)) > 300
         for: 1m
         labels:
           severity: warning

@@ -13,7 +13,7 @@ import (
 
 // An answer that is too long for one outcome is stored in pieces, each as the outcome of a call of its own. The real
 // call then stores a reference: referenceTag, and the digest of the answer. No Protocol Buffers message begins with
-// that byte, so an earlier release cannot take a reference for an answer.
+// that byte, so a reference cannot be taken for an answer.
 const referenceTag = 0
 
 // encodeAnswer returns what a call stores of its answer, and the pieces to which that refers.

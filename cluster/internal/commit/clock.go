@@ -2,11 +2,8 @@ package commit
 
 import (
 	"context"
-	"fmt"
-	"time"
 
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
 )
 
 // apply commits a command, after it has corrected the replicated clock if necessary. If this node's clock is far
@@ -56,19 +53,4 @@ func (l *Log) clockCorrection() (c fsm.Command) {
 		}
 	})
 	return c
-}
-
-// ClockFindings reports a replicated clock that is ahead, if this leader cannot set it back.
-func (l *Log) ClockFindings() (list []health.Finding) {
-	if !l.View.Leading() {
-		return nil
-	}
-	now := l.Now().UnixMilli()
-	l.Machine.View(func(s *fsm.State) {
-		if ahead := s.ClockAheadBy(now); ahead > 0 && s.CheckLogVersion(&fsm.Rewind{}) != nil {
-			list = append(list, health.Finding{Level: health.Degraded, Cause: health.ClockAhead, Reason: fmt.Sprintf(
-				"the cluster's clock is %s ahead of this leader's clock, so new join tokens may expire immediately", ahead.Round(time.Minute))})
-		}
-	})
-	return list
 }

@@ -8,10 +8,10 @@ import (
 	"rpp-node/cluster/fsm"
 )
 
-// Founded enables this software's log version in a new cluster that has no members yet, and so cannot have a voter with
-// older software. It also stores the cluster's first settings, so that they precede every member and job. After an
-// error, the call must be repeated. Call it before adding a member: a cluster that has members but no log version is
-// treated as a cluster of an earlier software version.
+// Founded enables this software's log version in a new cluster that has no members yet, and so has no other voter. It
+// also stores the cluster's first settings, so that they precede every member and job. After an error, the call must be
+// repeated. Call it before adding a member: a cluster that has members but no log version is taken for stored data of
+// log version 1.
 func (l *Log) Founded(ctx context.Context) error {
 	var founded bool // A recovery may have removed every member.
 	l.Machine.View(func(s *fsm.State) { founded = len(s.Members()) > 0 || s.RecoveredMS() != 0 })

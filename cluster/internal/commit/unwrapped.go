@@ -13,8 +13,8 @@ import (
 // unwrappedMax bounds the calls that wait for their log entries. Most of them wait for milliseconds.
 const unwrappedMax = 4096
 
-// unwrappedCalls holds the calls whose commands are in the log without an fsm.Call, as all commands are before log
-// version 8. Only the proposer can audit such a command. It does so when it applies the command, which may be
+// unwrappedCalls holds the calls whose commands are in the log without an fsm.Call, as a Finalise is, and as all
+// commands are before log version 8. Only the proposer can audit such a command. It does so when it applies the command, which may be
 // after its caller has left.
 type unwrappedCalls struct {
 	mu      sync.Mutex

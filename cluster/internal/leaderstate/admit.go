@@ -22,15 +22,16 @@ func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 	request := t.admissionRequest(c)
 	request.MoreComing = more
 	// A heavy job (one with very much work or data) is refused, not queued, if the cluster has no workers at all. No
-	// worker is about to reconnect then, and a future worker is unlikely to suit such a job by chance. Level is the
-	// version that the job requires, and heavy jobs were introduced with HeavyVersion.
-	request.RefuseWithoutDevice = request.Level >= fsm.HeavyVersion && !t.hasWorkers
+	// worker is about to reconnect then, and a future worker is unlikely to suit such a job by chance.
+	request.RefuseWithoutDevice = !t.hasWorkers && t.isHeavy(jobOfSubmission(c))
 	v := t.scheduler.Admit(t.cfg.Now(), request)
 	if v.OK {
 		t.reserve(job, v.Reservation)
 	}
 	return admissionError(v)
 }
+
+func (t *Term) isHeavy(j *fsm.Job) bool { return jobspec.IsHeavy(j) || t.circuitOf(j).Pieces != "" }
 
 // admissionRequest describes a submission to the scheduler.
 func (t *Term) admissionRequest(c *fsm.SubmitJob) scheduler.AdmissionRequest {

@@ -190,7 +190,7 @@ func TestNodeGoesWholeToAWorkerWithTheSet(t *testing.T) {
 	r.proved(l.Inputs[0].Job)
 	r.plan(tree)
 	old := hello("c")
-	old.CommandVersion = fsm.AggregatesVersion | scheduler.LevelAggregates
+	old.CommandVersion = fsm.PeerVersionMin | scheduler.LevelAggregates
 	others := []*Session{r.open("c", "c", old), r.joinWithSet("b", fsm.Digest{1})}
 	wantCode(t, "admission", r.AdmitAggregation(l, tree), fault.CodeNoDevice)
 	a := r.joinWithSet("a", fsm.Digest{})

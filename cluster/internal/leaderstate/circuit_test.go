@@ -83,70 +83,17 @@ func TestRegisteredJobPassesOverDevicesThatDoNotSupportIt(t *testing.T) {
 	}
 }
 
-// A device without a feature normally gets the job if no other device exists. An older release could not read the circuit.
-func TestJobWithALaterFeatureWaitsForANewWorker(t *testing.T) {
-	r := newRig(t)
-	join := func(name string, version uint32, supports capability.Set) *Session {
-		h := hello(name)
-		h.CommandVersion, h.Devices[0].Supports = version, uint64(supports)
-		return r.open(name, name, h)
-	}
-	older := join("older", fsm.CircuitsVersion, capability.Original)
-	r.submitNeeding(capability.Keccak|capability.Hiding|capability.OtherSalts, 1, false)
-	if got := sent(r, older, grants); len(got) > 0 {
-		t.Errorf("grants: %v", got)
-	}
-	r.granted(join("newer", fsm.CommandVersion, capability.CPU))
-}
-
-func TestJobOfALargeCircuitWaitsForANewWorker(t *testing.T) {
-	r := newRig(t)
-	join := func(name string, version uint32) *Session {
-		h := hello(name)
-		h.CommandVersion, h.Devices[0].Supports = version, uint64(capability.CPU)
-		return r.open(name, name, h)
-	}
-	older := join("older", fsm.LargeCircuitsVersion-1)
-	r.submitWith(fsm.CircuitBlobs{ValuesBytes: 68 << 20, Shards: 1, Needs: uint64(capability.Keccak)}, false)
-	if got := sent(r, older, grants); len(got) > 0 {
-		t.Errorf("grants: %v", got)
-	}
-	r.granted(join("newer", fsm.LargeCircuitsVersion))
-}
-
-func TestGroupOfAHeavyJobHasNoOlderWorker(t *testing.T) {
-	const light = "a light job"
-	for name, change := range map[string]func(*fsm.SubmitJob, *fsm.CircuitBlobs){
-		light:              func(*fsm.SubmitJob, *fsm.CircuitBlobs) {},
-		"much work":        func(c *fsm.SubmitJob, _ *fsm.CircuitBlobs) { c.Cells++ },
-		"large traces":     func(c *fsm.SubmitJob, _ *fsm.CircuitBlobs) { c.WitnessBytes = 17 << 30 },
-		"a large quotient": func(c *fsm.SubmitJob, _ *fsm.CircuitBlobs) { c.SplitProfile.WireBytes = 1<<30 + 1 },
-		"values in pieces": func(_ *fsm.SubmitJob, b *fsm.CircuitBlobs) {
-			b.Pieces = fsm.PiecesOf(make([]byte, b.ValuesBytes))
-			b.ValuesDigest = b.Pieces.Digest()
-		},
-	} {
+func TestSchedulerAllowsForTheDownloadOfValuesInPieces(t *testing.T) {
+	for pieces, want := range map[bool]uint64{false: 0, true: 20} {
 		r := newRig(t)
-		versions := map[*Session]uint32{}
-		for worker, version := range map[string]uint32{"a": fsm.HeavyVersion - 1, "b": fsm.HeavyVersion, "c": fsm.HeavyVersion} {
-			h := hello(worker)
-			h.CommandVersion = version
-			versions[r.open(worker, worker, h)] = version
-		}
-		r.submitUnder(fsm.HeavyVersion, fsm.CircuitBlobs{ValuesBytes: 20, Shards: 1}, false, func(c *fsm.SubmitJob, b *fsm.CircuitBlobs) {
-			c.Cells = 1 << 31
-			c.SplitProfile = fsm.StoredSplitProfile{Blocks: 16, BaseBytes: 1, BlockBytes: 1}
-			change(c, b)
+		r.submitUnder(fsm.HeavyVersion, fsm.CircuitBlobs{ValuesBytes: 20, Shards: 1}, false, func(_ *fsm.SubmitJob, b *fsm.CircuitBlobs) {
+			if pieces {
+				b.Pieces = fsm.PiecesOf(make([]byte, b.ValuesBytes))
+				b.ValuesDigest = b.Pieces.Digest()
+			}
 		})
-		if got := one(t, told[scheduler.JobAccepted](r)).Job.ValuesBytes; (got == 20) != (name == "values in pieces") {
-			t.Errorf("%s: the scheduler allows for the download of %d bytes", name, got)
-		}
-		parts := map[uint32]int{}
-		for s, version := range versions {
-			parts[version] += len(sent(r, s, grants))
-		}
-		if parts[fsm.HeavyVersion] == 0 || (parts[fsm.HeavyVersion-1] > 0) != (name == light) {
-			t.Errorf("%s: the parts by the workers' versions are %v", name, parts)
+		if got := one(t, told[scheduler.JobAccepted](r)).Job.ValuesBytes; got != want {
+			t.Errorf("pieces %t: the scheduler allows for the download of %d bytes", pieces, got)
 		}
 	}
 }

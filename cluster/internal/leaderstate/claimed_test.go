@@ -6,6 +6,7 @@ import (
 	"time"
 
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/usage"
 	"rpp-node/scheduler"
 )
@@ -45,7 +46,7 @@ func TestRecordingHasMeasuredRates(t *testing.T) {
 
 // A rate that is only the lower bound is shown as the worker measured it; one that was timed is not.
 func TestSlowRatesAreShownAsMeasured(t *testing.T) {
-	h := &internalv1.Hello{Devices: []*internalv1.DeviceOffer{{Name: "w/0", Threads: 1, Rates: map[string]float64{"slow": 3738, "timed": 3738}}}}
+	h := &internalv1.Hello{CommandVersion: fsm.CommandVersion, Devices: []*internalv1.DeviceOffer{{Name: "w/0", Threads: 1, Rates: map[string]float64{"slow": 3738, "timed": 3738}}}}
 	s, err := NewSession([32]byte{}, "w", &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: h}})
 	if err != nil {
 		t.Fatal(err)

@@ -81,16 +81,13 @@ var gpuUUID = regexp.MustCompile("^" + scheduler.UUIDPrefix + "[0-9a-f-]{36}$")
 // parseHello validates the first message of worker w, and converts it to the scheduler's event. The devices must be
 // named as deviceName names them, so that a worker cannot claim another worker's device.
 func parseHello(w scheduler.WorkerID, hello *internalv1.Hello) (scheduler.WorkerJoined, error) {
-	// An older worker omits CommandVersion, and supports log version 1. The bit LevelAggregates is cleared because only
-	// Term.Join may set it, after it has compared the worker's aggregation programs with the leader's.
-	level := max(hello.CommandVersion&^scheduler.LevelAggregates, 1)
+	// Only Term.Join may set the bit LevelAggregates, after it has compared the worker's aggregation programs with the
+	// leader's.
+	level := hello.CommandVersion &^ scheduler.LevelAggregates
 	event := scheduler.WorkerJoined{Worker: w, Build: hello.Build, Level: level, Draining: hello.Draining, Process: hello.Process}
 	// Hello lists the features that the worker has, whereas the event lists the features that it lacks.
 	event.NoSplits = !hello.Shares // Shares: it can take part in a split proof.
-	event.NoJoins = !hello.Grows   // Grows: it can join a running proof, and admit helpers to its own.
 	event.KeepsWitness = !hello.FreesWitness
-	// GrowsFrugally: its CPUs can begin a proof that admits helpers in low-memory mode.
-	event.NoFrugalJoins = !hello.GrowsFrugally
 	event.Plans = scheduler.KnownPlans{Keys: hello.KnownPlans.GetKey(), Modes: hello.KnownPlans.GetMode()}
 	resident := slices.Concat(hello.Resident, hello.Helping)
 	if len(hello.Devices) > maxDevices || len(resident) > maxResident {

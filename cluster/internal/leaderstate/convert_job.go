@@ -89,16 +89,11 @@ func (t *Term) variantLevel(k fsm.VariantID) (level uint32) {
 	return level
 }
 
-// jobLevel returns the level that a worker needs for a job. It is the highest of four requirements. The worker must:
-//
-//   - know the variant, if the circuit is built in;
-//   - be able to read the features of a registered circuit;
-//   - be able to download the circuit, if that is large;
-//   - accept a job of this size. An older worker would report the witness of a very large job as invalid.
+// jobLevel returns the level that a worker needs for a job. The worker must know the variant of a built-in circuit, or
+// the proof format of a registered circuit.
 func (t *Term) jobLevel(j *fsm.Job) uint32 {
-	circuit := t.circuitOf(j)
 	// LevelAggregates is the top bit, so the maximum keeps it.
-	return max(t.variantLevel(j.VariantID), jobspec.VersionOfNeeds(circuit.Needs), circuit.RequiredLogVersion(), jobspec.VersionOfJob(j))
+	return max(t.variantLevel(j.VariantID), jobspec.VersionOfNeeds(t.circuitOf(j).Needs))
 }
 
 // tenantOf returns the tenant under which a job is scheduled: the first tenant with an active subscription to the

@@ -83,16 +83,12 @@ func TestGPUIsGrantedAJobByItsFootprint(t *testing.T) {
 }
 
 func TestOnlyAnotherReleaseFormsItsOwnGroups(t *testing.T) {
-	for _, c := range []struct {
-		version  string
-		commands uint32
-		want     bool
-	}{{"0.4.0", 6, true}, {"0.6.0", 7, true}, {"0.3.0", 5, false}, {"0.5.0", 6, false}} {
+	for version, want := range map[string]bool{"0.8.0": true, "0.9.0": false, "0.10.0": true} {
 		r, h := newRig(t), hello("a")
-		r.cfg.Version, h.Version, h.CommandVersion, h.Build = "0.5.0", c.version, c.commands, "other"
+		r.cfg.Version, h.Version, h.Build = "0.9.0", version, "other"
 		r.open("a", "a", h)
-		if e := one(t, told[scheduler.WorkerJoined](r)); e.OtherRelease != c.want {
-			t.Errorf("%+v: %t", c, e.OtherRelease)
+		if e := one(t, told[scheduler.WorkerJoined](r)); e.OtherRelease != want {
+			t.Errorf("%s: %t", version, e.OtherRelease)
 		}
 	}
 }

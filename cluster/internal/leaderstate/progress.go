@@ -11,8 +11,8 @@ import (
 // stageBounds gives, for each stage of the prover, the fractions of the total work between which the stage lies in most
 // proofs. For example, a proof in the quotient stage is usually 25% to 90% done. The bounds are rough estimates.
 //
-// StagePrepare has the same bounds as StageTrace. An older worker does not report a stage that begins just after the
-// previous one, so it may still report StagePrepare during the trace stage.
+// StagePrepare has the same bounds as StageTrace, because a stage that begins just after the previous one is reported
+// with a delay.
 var stageBounds = map[stark.Stage][2]float64{
 	stark.StagePrepare:  {0, 0.7},
 	stark.StageTrace:    {0, 0.7},

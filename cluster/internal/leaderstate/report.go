@@ -108,7 +108,7 @@ func (t *Term) refuseCorruptProof(s *Session, report *scheduler.Report, epoch ui
 }
 
 // reportedEpoch returns the key epoch that a worker has used. The epoch counts the generations of a built-in circuit's
-// keys. An older worker omits it from the report, and uses the epoch of its lease. p is nil if the lease is unknown.
+// keys. A report without one has that of its lease, so that it cannot escape the check. p is nil if the lease is unknown.
 func reportedEpoch(wire *internalv1.PartReport, p *part) uint64 {
 	if wire.Epoch == 0 && p != nil {
 		return p.epoch

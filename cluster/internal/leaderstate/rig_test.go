@@ -260,7 +260,7 @@ func wantCode(t *testing.T, what string, err error, code fault.Code) {
 
 // hello offers one device.
 func hello(name string, resident ...*internalv1.Resident) *internalv1.Hello {
-	return &internalv1.Hello{Build: "build", Shares: true, FreesWitness: true, Devices: []*internalv1.DeviceOffer{{Name: name + "/0", Threads: 1, Supports: uint64(capability.CPU)}}, Resident: resident}
+	return &internalv1.Hello{Build: "build", CommandVersion: fsm.PeerVersionMin, Shares: true, FreesWitness: true, Devices: []*internalv1.DeviceOffer{{Name: name + "/0", Threads: 1, Supports: uint64(capability.CPU)}}, Resident: resident}
 }
 
 func helloMessage(h *internalv1.Hello) *internalv1.WorkerMessage {

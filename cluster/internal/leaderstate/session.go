@@ -68,6 +68,9 @@ func NewSession(node fsm.NodeID, name string, first *internalv1.WorkerMessage) (
 	if err != nil {
 		return nil, err
 	}
+	if err := fsm.CheckPeerVersion(name, e.Level); err != nil {
+		return nil, err
+	}
 	s := &Session{worker: e.Worker, node: node, version: h.Version, aggregateSet: h.AggregateSet, hello: e, resident: map[scheduler.Fence]*part{}}
 	s.slowRates = slowRatesOf(h.Devices)
 	// announced[i] is the wire form of e.Resident[i], because parseHello concatenates the two lists in the same way.
@@ -104,11 +107,9 @@ func (t *Term) Join(s *Session) {
 	e.OutboundOnly = t.isOutboundOnly(s)
 	// A newcomer was not a member when this term began, so it has no lease from an earlier leader.
 	e.Identity, e.Newcomer = s.node, t.initialMembers[s.worker] != s.node
-	// During an upgrade, workers of a release other than the leader's may split proofs among themselves, if that release
-	// is recent enough. e.Level measures its age, as the version of the Raft log that it supports.
-	e.OtherRelease = s.version != t.cfg.Version && e.Level >= fsm.TenantsVersion
-	// Aggregation jobs need a worker with the leader's aggregation programs. The flag for that is the level's top bit, so
-	// it must be set after the comparison above.
+	// During an upgrade, workers of a release other than the leader's may split proofs among themselves.
+	e.OtherRelease = s.version != t.cfg.Version
+	// Aggregation jobs need a worker with the leader's aggregation programs. The flag for that is the level's top bit.
 	if bytes.Equal(s.aggregateSet, t.cfg.AggregateSet[:]) {
 		e.Level |= scheduler.LevelAggregates
 	}

@@ -52,15 +52,6 @@ func (t *Term) recordHeartbeat(s *Session, h *internalv1.Heartbeat) {
 			r.Heard(p.span, beat, m, p.group.GetSeats()) // This adds the prover's steps to the part's span.
 		}
 	}
-	if len(h.Parts) > 0 {
-		return
-	}
-	// The heartbeat has no details of parts, so fall back on the stage that each device reports.
-	for _, d := range h.Devices {
-		if p, r := t.partAndRecorder(s, d.Running); r != nil {
-			r.Staged(p.span, beat, time.Duration(d.RunningMs)*time.Millisecond, d.Stage)
-		}
-	}
 }
 
 // partAndRecorder returns the part with fence f and the recorder of its job's timeline. Both are nil unless the part

@@ -56,8 +56,8 @@ func hasCounted(counter, window string) string {
 	return fmt.Sprintf("increase(%[1]s[%[2]s]) > 0 or (%[1]s > 0 unless %[1]s offset %[2]s)", counter, window)
 }
 
-// oldestUnserved is the age of the oldest job that is not meant to queue. Version 0.3.0 has only the second metric.
-const oldestUnserved = "rpp_cluster_oldest_unserved_seconds or rpp_cluster_oldest_unproven_seconds"
+// oldestUnserved is the age of the oldest job that is not meant to queue.
+const oldestUnserved = "rpp_cluster_oldest_unserved_seconds"
 
 // jobWaitLimit is the age from which such a job raises an alert.
 const jobWaitLimit = 5 * time.Minute

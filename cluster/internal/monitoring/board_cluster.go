@@ -70,7 +70,7 @@ func highestNodes(metric string) []Query {
 }
 
 func nodesRow() Row {
-	crashes := ofAllWorkers(
+	crashes := preferLeader(
 		perMinute(provingFailures.ofLeader+`{reason=~"crashed|out-of-memory|time-limit"}`, "reason"), perMinute("rpp_cluster_device_crashes_total", "reason"))
 	return Row{"Nodes", []Panel{
 		{Title: "Problems", Unit: "none", Levels: healthLevels, Limit: 2, Description: "By cause, as the leader sees it, or the voters if there is none. 'rpp-node status' shows the remedies.", Empty: "No problem",

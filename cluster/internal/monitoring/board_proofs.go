@@ -18,7 +18,7 @@ var (
 type queryOf func(query func(metric string) string) string
 
 func (s source) query(query func(metric string) string) string {
-	return ofAllWorkers(query(s.ofLeader), query(s.ofWorkers))
+	return preferLeader(query(s.ofLeader), query(s.ofWorkers))
 }
 
 func verificationTime(query func(metric string) string) string {

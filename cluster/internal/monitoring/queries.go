@@ -33,11 +33,6 @@ func atLeaderOrVoters(metric, by string) string {
 	return atLeader(metric, by) + " or " + across("max", metric, by) + " unless on () " + highest("rpp_cluster_raft_leader == 1")
 }
 
-// ofAllWorkers is preferLeader for the chosen cluster.
-func ofAllWorkers(ofLeader, ofWorkers string) string {
-	return "(" + ofLeader + " unless on () " + legacyLeader + `{cluster="$cluster"} or ` + ofWorkers + ")"
-}
-
 // growth is what a counter grows by in a second. Its series must be exported as zero before their first event.
 func growth(counter string) string { return "rate(" + counter + "[" + interval + "])" }
 

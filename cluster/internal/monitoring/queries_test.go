@@ -19,21 +19,16 @@ func isAlert(query string) bool { return strings.HasPrefix(query, "Rpp") }
 
 // Whatever a second cluster does, it changes no panel and no alert of the first cluster.
 func TestNoQueryMixesClusters(t *testing.T) {
-	all := []string{"a", "b", "w"}
-	for name, c := range map[string]struct {
-		chosen, prodLabels, stagingLabels string
-		prodLegacy, stagingLegacy         []string
-	}{
-		"one job, and prod is being upgraded": {"prod", sharedJob, sharedJob, []string{"a", "w"}, nil},
-		"one job, and staging is old":         {"prod", sharedJob, sharedJob, nil, all},
-		"old nodes in two jobs":               {"rpp", sharedJob, `job="staging"`, all, all},
-		"old nodes with target labels":        {"blue", sharedJob + `,cluster="blue"`, sharedJob + `,cluster="green"`, all, []string{"w"}},
+	for name, c := range map[string]struct{ chosen, prodLabels, stagingLabels string }{
+		"one job":       {"prod", sharedJob, sharedJob},
+		"two jobs":      {"prod", sharedJob, `job="staging"`},
+		"target labels": {"blue", sharedJob + `,cluster="blue"`, sharedJob + `,cluster="green"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			minutes := []int{prodOutage + troubleEnds, prodOutage + leaderIsOut, stagingOutage + troubleEnds, stagingOutage + leaderIsOut}
 			queries := allQueries(c.chosen)
-			prod, staging := newCluster("prod", c.prodLabels, c.prodLegacy...), newCluster("staging", c.stagingLabels, c.stagingLegacy...)
+			prod, staging := newCluster("prod", c.prodLabels), newCluster("staging", c.stagingLabels)
 			r := prod.record(t, recording{}, prod.outage(prodOutage))
 			alone := r.evaluate(t, queries, minutes...)
 			together := staging.record(t, r, staging.outage(stagingOutage)).evaluate(t, queries, minutes...)
@@ -117,18 +112,13 @@ func checkGraph(t *testing.T, p Panel, before, first, during, after result) {
 
 // Each minute, a worker of a pool joins, makes a slow proof, fails once and leaves. The leader changes meanwhile.
 func TestPoolIsCountedOnce(t *testing.T) {
-	for name, c := range map[string]struct {
-		scraped bool
-		legacy  []string
-	}{
-		"nobody scrapes the pool": {}, "the pool is scraped": {scraped: true}, "the leader is old": {scraped: true, legacy: []string{"a"}},
-	} {
+	for name, scraped := range map[string]bool{"nobody scrapes the pool": false, "the pool is scraped": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			const election, end = 10, 20
-			prod := newCluster("prod", sharedJob, c.legacy...)
+			prod := newCluster("prod", sharedJob)
 			results := prod.record(t, recording{}, func(minute int) {
-				if minute == election && c.legacy == nil {
+				if minute == election {
 					prod.leader = prod.voters[1]
 				}
 				if minute > end {
@@ -136,7 +126,7 @@ func TestPoolIsCountedOnce(t *testing.T) {
 				}
 				if minute%7 == 0 { // A worker is scraped once before its first proof.
 					w := prod.newNode(string(rune('p'+minute/7)), false)
-					w.unlisted = !c.scraped
+					w.unlisted = !scraped
 					prod.workers = append(prod.workers, w)
 				}
 				w := prod.workers[1+max(minute-1, 0)/7]
@@ -172,15 +162,15 @@ func TestPoolIsCountedOnce(t *testing.T) {
 // Two listed workers shut down cleanly, and the cluster forgets them. One returns, and later crashes. At last, all nodes are down.
 func TestOnlyACleanShutdownRaisesNoAlert(t *testing.T) {
 	t.Parallel()
-	c := newCluster("prod", sharedJob, "w")
-	old, returning := c.workers[0], c.newNode("x", false)
+	c := newCluster("prod", sharedJob)
+	gone, returning := c.workers[0], c.newNode("x", false)
 	c.workers = append(c.workers, returning)
 	r := recording{}
 	c.record(t, r, func(minute int) {
 		switch minute {
 		case 3:
-			old.down, returning.down = true, true
-			c.stopped[old], c.stopped[returning] = true, true
+			gone.down, returning.down = true, true
+			c.stopped[gone], c.stopped[returning] = true, true
 		case 5:
 			c.workers = nil
 		case 26:
@@ -190,7 +180,7 @@ func TestOnlyACleanShutdownRaisesNoAlert(t *testing.T) {
 		case 32:
 			c.voters[0].down, c.voters[1].down = true, true
 		}
-		for _, w := range []*target{old, returning} {
+		for _, w := range []*target{gone, returning} {
 			if !slices.Contains(c.workers, w) {
 				r.scrape(t, w, minute)
 			}
@@ -205,22 +195,6 @@ func TestOnlyACleanShutdownRaisesNoAlert(t *testing.T) {
 	} {
 		if !results[name].equal(want) {
 			t.Errorf("%v: %v, want %v", name, results[name], want)
-		}
-	}
-}
-
-// Old nodes that Prometheus knows by other names than their addresses belong to the only cluster of their job.
-func TestUpgradeDoesNotSplitACluster(t *testing.T) {
-	t.Parallel()
-	for _, legacy := range [][]string{{"a"}, {"a", "b"}} {
-		c := newCluster("prod", sharedJob, legacy...)
-		r := recording{}
-		for series, values := range c.record(t, recording{}, func(int) {}) {
-			r[strings.Replace(series, `instance="prod-`, `instance="pod-`, 1)] = values
-		}
-		results := r.evaluate(t, map[string]string{"nodes": "count by (cluster) (" + NodeInfo + ")"}, 5)
-		if got := results[probe{"nodes", 5}]; !got.equal(result{`cluster="prod"`: 3}) {
-			t.Errorf("with the old nodes %v: %v", legacy, got)
 		}
 	}
 }
@@ -261,16 +235,14 @@ func TestFailingProverOutlastsAnElection(t *testing.T) {
 func TestNoLeaderWhileAllNodesAreDown(t *testing.T) {
 	for name, c := range map[string]struct {
 		labels, cluster string
-		legacy          []string
 		from            int
 	}{
-		"for a long time":        {sharedJob, "prod", nil, 2},
-		"old nodes":              {sharedJob, "rpp", []string{"a", "b", "w"}, 2},
-		"since the first scrape": {sharedJob + `,cluster="blue"`, "blue", nil, 0},
+		"for a long time":        {sharedJob, "prod", 2},
+		"since the first scrape": {sharedJob + `,cluster="blue"`, "blue", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			prod := newCluster("prod", c.labels, c.legacy...)
+			prod := newCluster("prod", c.labels)
 			results := prod.record(t, recording{}, func(minute int) {
 				for _, n := range prod.nodes() {
 					n.down = minute >= c.from

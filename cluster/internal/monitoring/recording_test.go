@@ -31,7 +31,6 @@ type target struct {
 	*metrics.Metrics
 	name, address string
 	labels        string // from the scrape configuration
-	legacy        bool   // it has only the metrics of version 0.7.0
 	down          bool
 	unlisted      bool
 }
@@ -39,10 +38,7 @@ type target struct {
 // recording has the values of each series, by minute.
 type recording map[string]map[int]float64
 
-var (
-	newMetrics = regexp.MustCompile(`^rpp_(node_info|cluster_node_stopped|cluster_proof_)`)
-	rawQueries = strings.Join(slices.Collect(maps.Values(allQueries(""))), " ") + string(RuleFile(nil))
-)
+var rawQueries = strings.Join(slices.Collect(maps.Values(allQueries(""))), " ") + string(RuleFile(nil))
 
 func (r recording) add(series string, minute int, value float64) {
 	if r[series] == nil {
@@ -68,7 +64,7 @@ func (r recording) scrape(t *testing.T, n *target, minute int) {
 		t.Fatal(err)
 	}
 	for _, f := range families {
-		if n.legacy && newMetrics.MatchString(f.GetName()) || !strings.Contains(rawQueries, f.GetName()) {
+		if !strings.Contains(rawQueries, f.GetName()) {
 			continue
 		}
 		samples, err := expfmt.ExtractSamples(&expfmt.DecodeOptions{}, f)

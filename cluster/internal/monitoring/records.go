@@ -9,8 +9,6 @@ const (
 	NodeInfo = "rpp:node:info"
 	// stoppedNode is the part of NodeInfo for workers that have been down since a clean shutdown.
 	stoppedNode = "rpp:node:stopped"
-	// legacyLeader is 1 for each cluster whose leader is too old to count its workers' proofs.
-	legacyLeader = "rpp:cluster:legacy_leader"
 	// ambiguousTarget is 1 for each pair of job and instance that has several values of the target label cluster.
 	ambiguousTarget = "rpp:node:ambiguous"
 	// provingFails is 1 for each cluster whose latest proving attempt has failed, and 0 if that attempt has succeeded.
@@ -70,11 +68,6 @@ func records() []record {
 			`  or `+stoppedNode+` unless on (cluster, node_name) rpp_cluster_node_stopped == 0`,
 			`)`,
 		)},
-		{legacyLeader, "The clusters whose leader does not count the proofs of its workers.", multiline(
-			`group by (cluster) (`,
-			`  `+NodeInfo+` and on (job, instance) (rpp_cluster_raft_leader == 1 unless on (job, instance) rpp_node_info)`,
-			`)`,
-		)},
 		{provingFails, "A new leader knows no attempt yet, so the previous result stands until a worker reports the next one.", multiline(
 			`(`+latest("error")+` > 0) > bool `+latest("success"),
 			`or 0 * (`+latest("success")+` > 0)`,
@@ -104,16 +97,16 @@ func byCluster(aggregation, expr string, by ...string) string {
 }
 
 // preferLeader takes what the leader has counted of all workers. Only without those figures does it take what the scraped
-// workers have counted, so no proof counts twice. Both expressions must have the same labels, and cluster among them.
+// workers have counted, so no proof counts twice. Both expressions must have the same labels.
 func preferLeader(ofLeader, ofWorkers string) string {
-	return "(" + ofLeader + " unless on (cluster) " + legacyLeader + "\nor " + ofWorkers + ")"
+	return "(" + ofLeader + "\nor " + ofWorkers + ")"
 }
 
 // unreachable selects the nodes that cannot be scraped, and have not shut down cleanly.
 const unreachable = "up == 0 and on (job, instance) " + NodeInfo + " unless on (job, instance) " + stoppedNode
 
 // hasLeader is 1 for each cluster with a leader, and otherwise 0, also if no node can be scraped. The last part covers
-// the nodes whose names are unknown, because they are old or because Prometheus has started during the outage.
+// the nodes whose names are unknown, because Prometheus has started during the outage.
 func hasLeader() string {
 	return "(" + multiline(
 		byCluster("max", "rpp_cluster_raft_leader"),

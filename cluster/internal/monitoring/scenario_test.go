@@ -17,17 +17,12 @@ type cluster struct {
 	work         uint64 // the source of all totals
 }
 
-// newCluster returns a cluster whose targets have some labels, and whose nodes of the given names have version 0.7.0.
-func newCluster(name, labels string, legacy ...string) *cluster {
+// newCluster returns a cluster whose targets have some labels.
+func newCluster(name, labels string) *cluster {
 	c := &cluster{name: name, labels: labels, stopped: map[*target]bool{}}
 	c.voters = []*target{c.newNode("a", true), c.newNode("b", true)}
 	c.workers = []*target{c.newNode("w", false)}
 	c.leader = c.voters[0]
-	for _, n := range c.nodes() {
-		for _, old := range legacy {
-			n.legacy = n.legacy || n.name == old
-		}
-	}
 	return c
 }
 

@@ -1,7 +1,6 @@
 package pacing
 
 import (
-	"sync/atomic"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -64,8 +63,8 @@ func (w *WorkerEnd) Send(m up) error {
 // Receive returns the leader's next message.
 func (w *WorkerEnd) Receive() (down, error) {
 	m, err := w.link.receive(&w.partial)
-	if m.GetWelcome().GetFragments() {
-		w.link.enable(m.GetWelcome())
+	if welcome := m.GetWelcome(); welcome != nil {
+		w.link.setLease(welcome)
 	}
 	return m, err
 }
@@ -81,7 +80,6 @@ type LeaderEnd struct {
 	link    link[down, up]
 	partial assembly
 	grants  transit
-	offered atomic.Bool // the worker understands fragments
 }
 
 // NewLeaderEnd wraps a stream whose messages may have up to bytesMax bytes.
@@ -100,9 +98,9 @@ func NewLeaderEnd(stream Stream[down, up], bytesMax int, now func() time.Time) *
 
 // Send takes over a message. Only renewals overtake: a revocation must follow its grant.
 func (l *LeaderEnd) Send(m down) error {
-	if w := m.GetWelcome(); w != nil && l.offered.Load() {
+	if w := m.GetWelcome(); w != nil {
 		w.Fragments = true
-		l.link.enable(w)
+		l.link.setLease(w)
 	}
 	if m.GetRenewal() != nil {
 		return l.link.sendNow(m)
@@ -120,9 +118,6 @@ func (l *LeaderEnd) Send(m down) error {
 // Receive returns the worker's next message, unchecked.
 func (l *LeaderEnd) Receive() (up, error) {
 	m, err := l.link.receive(&l.partial)
-	if m.GetHello().GetFragments() {
-		l.offered.Store(true)
-	}
 	if h := m.GetHeartbeat(); h != nil {
 		l.grants.list(h, l.link.now())
 	}

@@ -42,7 +42,6 @@ type link[Out, In message] struct {
 	sending sync.Mutex // held during stream.Send
 
 	mu      sync.Mutex
-	enabled bool   // guarded by mu; the other end understands fragments
 	window  Window // guarded by mu
 	pending int    // guarded by mu; messages that are queued or in transit
 
@@ -70,11 +69,11 @@ func (l *link[Out, In]) start() {
 	}()
 }
 
-// enable begins to fragment.
-func (l *link[Out, In]) enable(w *internalv1.Welcome) {
+// setLease adapts the time of a fragment to the session's lease period.
+func (l *link[Out, In]) setLease(w *internalv1.Welcome) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.enabled, l.window.Target = true, time.Duration(w.LeaseMs)*time.Millisecond/piecesPerLease
+	l.window.Target = time.Duration(w.LeaseMs) * time.Millisecond / piecesPerLease
 }
 
 func (l *link[Out, In]) close() {
@@ -93,7 +92,7 @@ func (l *link[Out, In]) sendNow(m Out) error {
 // called first, and the function that it returns is called when the message has been delivered.
 func (l *link[Out, In]) sendInOrder(m Out, delay func() (delivered func())) error {
 	l.mu.Lock()
-	whole := !l.enabled || l.pending == 0 && proto.Size(m) <= l.window.Size(l.now())
+	whole := l.pending == 0 && proto.Size(m) <= l.window.Size(l.now())
 	if !whole {
 		l.pending++
 	}

@@ -170,31 +170,6 @@ func TestFastLinkSendsWholeMessages(t *testing.T) {
 	})
 }
 
-func TestOlderReleasesGetWholeMessages(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		a, oldLeader := pipes(1e9)
-		w := NewWorkerEnd(a, func() error { return nil }, time.Now)
-		defer w.Close()
-		oldLeader.Send(welcome())
-		w.Receive()
-		w.Send(report())
-		if m, _ := oldLeader.Receive(); m.GetReport() == nil {
-			t.Errorf("an older leader got %T", m.Of)
-		}
-		oldWorker, b := pipes(1e9)
-		l := NewLeaderEnd(b, len(big), time.Now)
-		defer l.Close()
-		oldWorker.Send(hello())
-		l.Receive()
-		l.Send(welcome())
-		l.Send(grant())
-		oldWorker.Receive()
-		if m, _ := oldWorker.Receive(); m.GetGrant() == nil {
-			t.Errorf("an older worker got %T", m.Of)
-		}
-	})
-}
-
 func TestInvalidFragments(t *testing.T) {
 	for name, c := range map[string]struct {
 		fragments []*internalv1.Fragment

@@ -4,10 +4,10 @@
 // field other_job. The filter writes the ID into the text for a reader who may see that job, and clears the field for
 // every other reader. A path that misses the filter therefore shows no ID in its text.
 //
-// Some texts were not written under that rule: stored timelines and failure reasons, the answers of an older leader,
-// and the errors that a worker or a node reports. For a tenant, the filter therefore also removes each ID of a job, a
-// circuit, an aggregation or a spec that it cannot attribute to that tenant. The health findings that quote an arbitrary
-// error are rebuilt from their cause and their subject.
+// Some texts were not written under that rule: stored timelines and failure reasons, and the errors that a worker or a
+// node reports. For a tenant, the filter therefore also removes each ID of a job, a circuit, an aggregation or a spec
+// that it cannot attribute to that tenant. The health findings that quote an arbitrary error are
+// rebuilt from their cause and their subject.
 //
 // The filter does not decide which records a tenant gets. Package api has removed other tenants' records before.
 package redact

@@ -14,7 +14,7 @@ import (
 const otherJobField = "other_job"
 
 // Header says that a node has this filter. A leader sets it in an answer for a forwarding voter, and a node sets it in
-// its request for the leader's status. A node of an older release sets it in neither.
+// its request for the leader's status. Without it, nothing that needs the filter is passed on.
 const Header = "Rpp-Filtered"
 
 // verbatim lists the fields that return what the tenant has chosen. Every other string is filtered, so a new field

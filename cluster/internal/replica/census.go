@@ -47,7 +47,6 @@ type tally struct {
 	name                 string
 	missing, unavailable uint64
 	silent               bool // the voter gave no count
-	older                bool // the voter runs a release that cannot count
 }
 
 func (c *Census) queryVoter(ctx context.Context, voter fsm.NodeID) tally {
@@ -58,8 +57,7 @@ func (c *Census) queryVoter(ctx context.Context, voter fsm.NodeID) tally {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	count, err := c.countOn(ctx, voter, &internalv1.CountFilesRequest{Index: c.Raft.CommitIndex()})
-	t := tally{name: voter.String(), missing: count.GetMissing(), unavailable: count.GetUnavailable(), older: fault.Is(err, fault.CodeVersion)}
-	t.silent = err != nil && !t.older
+	t := tally{name: voter.String(), missing: count.GetMissing(), unavailable: count.GetUnavailable(), silent: err != nil}
 	c.Replica.Machine.View(func(s *fsm.State) {
 		if m, ok := s.Member(voter); ok {
 			t.name = m.Name
@@ -84,7 +82,6 @@ func (c *Census) countOn(ctx context.Context, voter fsm.NodeID, req *internalv1.
 }
 
 // MayVote reports whether a server of Raft has every file, apart from those that the leader cannot get either.
-// A voter of an older release gets its vote without a count.
 func (c *Census) MayVote(ctx context.Context, server string) bool {
 	id, err := identity.ParseNodeID(server)
 	if err != nil || c.Raft.ReadBarrier(ctx) != nil {
@@ -142,13 +139,11 @@ type departure struct {
 // judgeRemoval requires one remaining voter that has every file. If the departing voter is running and has a vote, its copies
 // count today, so a majority of the remaining voters must have every file.
 func judgeRemoval(d departure, remaining []tally) error {
-	var complete, older int
+	var complete int
 	var obstacles []string
 	var stuck bool
 	for _, t := range remaining {
 		switch {
-		case t.older:
-			older++
 		case t.silent:
 			obstacles = append(obstacles, t.name+" has not counted its files")
 		case t.missing == 0:
@@ -159,7 +154,7 @@ func judgeRemoval(d departure, remaining []tally) error {
 		}
 	}
 	needsMajority := d.answers && d.votes
-	if complete > 0 && (!needsMajority || complete+older > len(remaining)/2) {
+	if complete > 0 && (!needsMajority || complete > len(remaining)/2) {
 		return nil
 	}
 	state := strings.Join(obstacles, ", ")

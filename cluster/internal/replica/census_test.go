@@ -20,8 +20,6 @@ func TestJudgeRemoval(t *testing.T) {
 		"a majority is complete":             {running, []tally{complete, complete, behind}, "allow"},
 		"only one voter is complete":         {running, []tally{complete, behind}, "wait"},
 		"a voter gives no count":             {running, []tally{complete, {silent: true}}, "wait"},
-		"a voter runs an older release":      {running, []tally{complete, {older: true}}, "allow"},
-		"only older voters may be complete":  {running, []tally{behind, {older: true}, {older: true}}, "wait"},
 		"a dead voter adds no copy":          {dead, []tally{complete, behind}, "allow"},
 		"the others copy from each other":    {dead, []tally{behind, behind}, "wait"},
 		"a dead voter has the only copy":     {dead, []tally{stuck, stuck}, "refuse"},

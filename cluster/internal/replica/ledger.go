@@ -87,7 +87,7 @@ func (rep *Replica) withAccount(tenant string, use func(*tenantLedger, *fsm.Stat
 	})
 }
 
-// storeCharged charges a file to a tenant, and then calls store. The tenant is empty if an older leader has sent the file.
+// storeCharged charges a file to a tenant, and then calls store. A file without a tenant is not charged.
 func (rep *Replica) storeCharged(tenant string, f fsm.File, store func() error) error {
 	if tenant == "" {
 		return store()

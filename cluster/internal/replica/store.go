@@ -69,12 +69,7 @@ func (rep *Replica) StoreWitness(digest fsm.Digest, b []byte) error {
 	if err := rep.Admit(int64(len(b))); err != nil {
 		return rep.DiskError(err)
 	}
-	var version uint32
-	if rep.Machine.View(func(s *fsm.State) { version = s.LogVersion() }); version >= fsm.CircuitsVersion {
-		return rep.DiskError(rep.Artifacts.PutWitness(artifact.Digest(digest), b))
-	}
-	// The node may still be downgraded to a release that needs the digests of the chunks.
-	return rep.DiskError(rep.Artifacts.PutChecked(artifact.Witness, artifact.Digest(digest), b))
+	return rep.DiskError(rep.Artifacts.PutWitness(artifact.Digest(digest), b))
 }
 
 // DiskError adds the error code for users to an error about a full disk or an exceeded quota.

@@ -129,19 +129,3 @@ func TestConcurrentUploadsCountAgainstTheLimit(t *testing.T) {
 	_, err = v.Reserve("a", 100)
 	v.check(err)
 }
-
-// Earlier releases cannot open a store that has a record of version 3.
-func TestWitnessesKeepTheirOldRecordUntilTheUpgradeIsFinalised(t *testing.T) {
-	v := newVoter(t, 1<<30)
-	for i, version := range []uint32{fsm.CircuitsVersion - 1, fsm.CircuitsVersion} {
-		v.commit(&fsm.Finalise{Version: version})
-		witness := make([]byte, 2*artifact.ChunkBytes+i)
-		d := fsm.DigestOf(witness)
-		v.check(v.StoreWitness(d, witness))
-		record, err := v.Data.Get(append([]byte("ar"), d[:]...))
-		v.check(err)
-		if want := byte(2 + i); record[0] != want {
-			t.Errorf("at log version %d, the record has version %d, want %d", version, record[0], want)
-		}
-	}
-}

@@ -5,14 +5,12 @@ import "slices"
 // Report is what a voter's configuration says about the cluster settings.
 type Report struct {
 	Voter string
-	// Values is empty if the voter has not reported, or runs a release that does not report its settings.
+	// Values is empty if the voter has not reported.
 	Values Values
 	// Unproposed has the values of the voter's file that differ from Values, such as a value above the maximum.
 	Unproposed Values
 	// Omitted lists the keys that the voter's file lacks. The file asks for no value of such a key.
 	Omitted []string
-	// Older says that the voter runs a release that applies its own values when it leads.
-	Older bool
 }
 
 // Knows reports whether the voter has reported a key.

@@ -68,8 +68,6 @@ func (l *leaseState) coverage(lease *rppv1.Span, now time.Time) coverage {
 		return coverage{math.MaxInt64, Prepare, Compute}
 	case l.live == nil || l.live.behind:
 		return coverage{}
-	case l.live.rough:
-		return coverage{l.live.knownUntil(lease, now), Compute, Compute}
 	}
 	return coverage{l.live.knownUntil(lease, now), Prepare, Prepare}
 }

@@ -45,7 +45,6 @@ type liveSteps struct {
 	heardUs         int64  // when the last heartbeat came
 	staleUs         int64  // when that heartbeat no longer describes the present
 	behind          bool   // the worker is still sending earlier steps
-	rough           bool   // the worker reports no steps, so these are the stages that its heartbeats have named
 }
 
 // Beat is the arrival of a heartbeat.
@@ -144,31 +143,6 @@ func (r *Recorder) keep(l *liveSteps, p piece) {
 	}
 	l.ended = append(l.ended, p)
 	r.liveCount++
-}
-
-// Staged replaces Heard for a worker that reports no steps. Its heartbeats say how long the lease has run, and in
-// which stage it is. A stage therefore seems to begin up to one heartbeat late, and short stages are missing.
-func (r *Recorder) Staged(lease *rppv1.Span, b Beat, ran time.Duration, stage string) {
-	l := r.hear(lease, b)
-	if l == nil {
-		return
-	}
-	if !l.rough {
-		began := l.heardUs - min(ran, durationMax).Microseconds()
-		lease.StartUs = min(lease.StartUs, began)
-		l.rough = true
-		l.originUs = lease.StartUs
-		r.keep(l, piece{name: Wait, device: lease.Device, endUs: began - l.originUs})
-	}
-	at := l.heardUs - l.originUs
-	if stage == "" || len(l.underWay) > 0 && l.underWay[0].name == stage {
-		return
-	}
-	for _, p := range l.underWay {
-		p.endUs = at
-		r.keep(l, p)
-	}
-	l.underWay = []piece{{name: stage, device: lease.Device, startUs: at}}
 }
 
 // endUs is the end of a lease, or now if it is active.

@@ -99,15 +99,6 @@ func TestNewLeaderLearnsWhenALeaseOfDaysBegan(t *testing.T) {
 	wantSteps(t, &r, 3*day, "a/0", "trace 0-172800, open 172800-259200")
 }
 
-func TestOlderWorkerShowsTheStagesOfItsHeartbeats(t *testing.T) {
-	var r Recorder
-	lease := leaseAt(&r, 0, "prove", "a/0")
-	for i, stage := range []string{"", "trace", "trace", "quotient"} {
-		r.Staged(lease, beatAt(3+int64(i)), time.Duration(1+i)*time.Second, stage)
-	}
-	wantSteps(t, &r, 7, "a/0", "wait 0-2, compute 2-4, trace 4-6, quotient* 6-7")
-}
-
 func TestEndlessReportsKeepTheBound(t *testing.T) {
 	var r Recorder
 	lease := leaseAt(&r, 0, "conduct", "a/0")

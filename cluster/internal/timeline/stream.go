@@ -150,8 +150,7 @@ func (w *Work) addLease(lease *rppv1.Span, state *leaseState, now time.Time) {
 	}
 	began = min(max(cmp.Or(began, end), lease.StartUs), end)
 	w.runs = append(w.runs, run{interval{lease.Name, lease.Device, began, end}, lease.StartUs})
-	// An older coordinator reports no stolen shards before its end, so the helper's arrival stands for them.
-	if strings.HasPrefix(lease.Reason, markStolen) || lease.Joined && state.live != nil && state.live.rough {
+	if strings.HasPrefix(lease.Reason, markStolen) {
 		w.mark(markStolen, lease.Device, began)
 	}
 	if isLoss(lease.Outcome) {

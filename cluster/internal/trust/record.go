@@ -98,6 +98,14 @@ func (r *Record) Update(digest []byte) *internalv1.ReadTrustResponse {
 	return &internalv1.ReadTrustResponse{Record: r.message}
 }
 
+// Updated returns the record of the node whose Update has answered the digest of r.
+func (r *Record) Updated(answer *internalv1.ReadTrustResponse) *Record {
+	if answer.Record == nil {
+		return r
+	}
+	return New(answer.Record)
+}
+
 // IsEmpty reports whether the record says nothing, like the record of a missing file.
 func (r *Record) IsEmpty() bool { return proto.Size(r.message) == 0 }
 

@@ -171,22 +171,13 @@ func TestFile(t *testing.T) {
 }
 
 func TestReportsCarryTheRecordOnlyWhenItChanges(t *testing.T) {
-	leader := New(sample())
-	for _, earlierRelease := range []bool{false, true} {
-		held := New(&internalv1.TrustRecord{})
-		for round := range 2 {
-			req := &internalv1.ReportRequest{}
-			held.Describe(req)
-			if earlierRelease {
-				req.TrustDigest = nil
-			}
-			resp := &internalv1.ReportResponse{Voters: []*internalv1.Peer{{Id: idOf(voter)}}}
-			leader.Answer(req, resp)
-			held = held.Answered(resp)
-			carried := len(resp.Workers) > 0 || resp.Trust.GetRecord() != nil
-			if held.Digest() != leader.Digest() || carried != (round == 0) {
-				t.Errorf("earlier release: %t, round %d: the answer %v gives the record %v", earlierRelease, round, resp, held.Message())
-			}
+	leader, held := New(sample()), New(&internalv1.TrustRecord{})
+	for round := range 2 {
+		digest := held.Digest()
+		answer := leader.Update(digest[:])
+		held = held.Updated(answer)
+		if held.Digest() != leader.Digest() || (answer.Record != nil) != (round == 0) {
+			t.Errorf("round %d: the answer %v gives the record %v", round, answer, held.Message())
 		}
 	}
 }

@@ -56,19 +56,9 @@ func (s *State) Reclaim(at time.Time) {
 			continue
 		}
 		now := s.cfg.Now()
-		predictedEnd := now.Add(p.predictedDuration() - p.elapsed(now))
+		predictedEnd := now.Add(p.predictedTime - p.elapsed(now))
 		if predictedEnd.After(at.Add(-ReclaimMargin)) {
 			s.handBack(p, "the machine will be reclaimed before the proof can finish")
 		}
 	}
-}
-
-// predictedDuration returns how long a part is expected to run, or zero if that is unknown. The worker knows neither
-// the cost of a user's circuit nor its own share of a split proof, so it prefers the leader's prediction. An older
-// leader sends no prediction; the part's trace cells are then divided by the device's rate in cells per second.
-func (p *Part) predictedDuration() time.Duration {
-	if rate := p.Device.currentRates()[p.Spec.Family]; p.predictedTime == 0 && rate > 0 {
-		return time.Duration(float64(p.cells) / rate * float64(time.Second))
-	}
-	return p.predictedTime
 }

@@ -97,7 +97,6 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 		peakBytes:      max(cost.PeakBytes, int64(g.PeakBytes)),
 		predictedTime:  time.Duration(max(g.PredictedMs, 0)) * time.Millisecond,
 		preempts:       g.Preempts && !g.Alone && g.Crew == nil,
-		cells:          cost.Cells,
 		epoch:          g.Epoch,
 		fence:          FenceOf(g.Fence),
 		grantedAt:      s.cfg.Now(),

@@ -75,15 +75,14 @@ func (p *Part) currentGroup() *internalv1.Crew {
 	return c
 }
 
-// canJoinGroup reports whether this worker supports the group of a grant, and the group's size and rank are valid.
+// canJoinGroup reports whether this worker takes part in splits, and the group's size and rank are valid.
 func (s *State) canJoinGroup(c *internalv1.Crew) bool {
 	sizeMax := scheduler.ParticipantsMax
 	if c.Open {
 		sizeMax = scheduler.RanksMax
 	}
-	supported := s.cfg.CanSplit && (s.cfg.CanJoin || !c.Open)
 	wellFormed := int(c.Seat) < len(c.Seats) && len(c.Seats) <= sizeMax
-	return supported && wellFormed
+	return s.cfg.CanSplit && wellFormed
 }
 
 // handleRegroup updates the participants of a part's open group. The list can only grow, and a rank never changes its

@@ -33,8 +33,8 @@ type Part struct {
 	Job    [32]byte
 	Spec   *spec.Spec
 	Device *Device
-	// TimeLimit limits the time without progress, and TotalTimeLimit the whole run. An older leader sends no
-	// TotalTimeLimit, and TimeLimit then limits the whole run too.
+	// TimeLimit limits the time without progress, and TotalTimeLimit the whole run. Without a TotalTimeLimit,
+	// TimeLimit limits the whole run too.
 	TimeLimit, TotalTimeLimit time.Duration
 	Alone                     bool             // the device must have no other part at the same time
 	Group                     *internalv1.Crew // the devices that share the proof, as granted; nil if it is not split
@@ -59,7 +59,6 @@ type Part struct {
 	participants  atomic.Pointer[[]*internalv1.Seat] // nil until the leader changes the participants in Group
 
 	// These fields are set when the part is granted, and never change.
-	cells         uint64           // predicted trace cells, the unit of proving cost; 0 if unknown
 	predictedTime time.Duration    // by the leader; 0 if unknown
 	peakBytes     int64            // predicted
 	plan          *internalv1.Plan // how to make the proof (see plan.go); nil if the leader names no plan

@@ -16,10 +16,8 @@ func (s *State) admitPreemptor(d *Device) {
 	if !d.CanPause || pausedPart.abandoned {
 		return
 	}
-	// A worker announces with CanJoin that it can also pause a participant of a split proof.
-	unpausableGroup := pausedPart.Group != nil && !s.cfg.CanJoin
 	// A part that is itself urgent, or that must have the device to itself, is not paused.
-	if pausedPart.preempts || pausedPart.Alone || unpausableGroup {
+	if pausedPart.preempts || pausedPart.Alone {
 		return
 	}
 	usedBytes := max(pausedPart.peakBytes, d.ResidentBytes.Load())

@@ -46,15 +46,11 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 	o := &internalv1.DeviceOffer{
 		Name: d.Name, Kind: d.Kind, Threads: uint32(d.Threads), MemoryBytes: uint64(max(d.MemoryBytes, 0)),
 		Rates: map[string]float64{}, VariantRates: map[string]float64{}, Uuid: d.UUID, SetAside: d.gpuSetAside, Pauses: d.CanPause,
-		CardBytes: uint64(d.GPUMemoryBytes), HostBytes: uint64(d.HostBytes),
+		Stuck: d.stuck, CardBytes: uint64(d.GPUMemoryBytes), HostBytes: uint64(d.HostBytes),
 	}
 	o.Supports = uint64(capability.CPU)
 	if scheduler.IsGPU(d.Kind) {
 		o.Supports = uint64(capability.GPU)
-	}
-	if d.stuck {
-		// An older leader ignores Stuck, but finds no job that fits into one byte.
-		o.Stuck, o.MemoryBytes = true, 1
 	}
 	for key, rate := range d.currentRates() {
 		if strings.Contains(key, "/") { // The key is "family/variant" for one size of a circuit, or else just "family".
@@ -92,17 +88,17 @@ func (s *State) OpenSession() *Session {
 		CommandVersion: s.cfg.CommandVersion,
 		AggregateSet:   s.cfg.AggregateSet,
 		Draining:       s.draining,
-		Shares:         s.cfg.CanSplit, // The worker supports split proofs.
-		Grows:          s.cfg.CanJoin,  // Helpers can join a running proof.
+		Shares:         s.cfg.CanSplit,
 		FreesWitness:   !s.cfg.CopiesWholeWitness,
 		Process:        uint64(s.createdAt.UnixNano()), // It changes when the worker restarts.
-		GrowsFrugally:  s.cfg.CanJoin,                  // Helpers can also join in low-memory mode.
 		KnownPlans:     knownPlans(),
+		// Only a leader of 0.8.0 reads these two fields.
+		Grows:         s.cfg.CanSplit,
+		GrowsFrugally: s.cfg.CanSplit,
 	}
 	for _, d := range s.Devices {
 		h.Devices = append(h.Devices, d.offer())
 	}
-	// Helpers have their own list, so that a leader without support for split proofs does not take them for attempts.
 	for _, p := range session.helloParts {
 		if p.IsHelper() {
 			h.Helping = append(h.Helping, p.helloEntry())

@@ -20,7 +20,6 @@ type Config struct {
 	CommandVersion     uint32 // the newest version of the Raft log's commands that this release knows
 	AggregateSet       []byte // the ID of the set of aggregation programs that the worker has; empty for none
 	CanSplit           bool   // the worker can take part in split proofs
-	CanJoin            bool   // the worker can join running proofs, and lets other workers join its proofs
 	CopiesWholeWitness bool   // its devices cannot free a witness piece by piece while they copy it
 	Devices            []Info
 	// Cost predicts the resources that a job needs on that many threads.

@@ -3,6 +3,7 @@
 package process
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -182,7 +183,7 @@ func (c *churn) liveSimulated(slot int) (string, error) {
 	// A report that fails, as during an election, makes this one more worker that never started.
 	ctx, cancel := context.WithTimeout(c.ctx, 20*time.Second)
 	defer cancel()
-	worker.Peer.Report(ctx, &internalv1.ReportRequest{CommandVersion: fsm.CommandVersion, Leaving: serial%2 == 0})
+	worker.Peer.Report(ctx, &internalv1.ReportRequest{CommandVersion: fsm.CommandVersion, Instance: bytes.Repeat([]byte{1}, 16), Leaving: serial%2 == 0})
 	return data, nil
 }
 

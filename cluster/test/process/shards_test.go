@@ -65,7 +65,7 @@ var stopping = []patch{
 		}`},
 	{"scheduler/split_decision.go", "similarSpeedFactor = 2", "similarSpeedFactor = 1000"},
 	// On a slow machine, a family's sample would get shards that are smaller than a block. Several helpers would then extend a lost block.
-	{"scheduler/group.go", "allSupportJoins(g.devices) && g.devices[0].predictRunTime(j)", "allSupportJoins(g.devices) && j.AttachedBytes > 0 && g.devices[0].predictRunTime(j)"},
+	{"scheduler/group.go", "if g.devices[0].predictRunTime(j)", "if j.AttachedBytes > 0 && g.devices[0].predictRunTime(j)"},
 	{"scheduler/links.go", "= 4 * time.Second, 10", "= 10 * time.Minute, 10"},
 	{"scheduler/stall.go", "+stepLeasePeriods*p.s.config.Lease", "+time.Hour"},
 	{"scheduler/report.go", "r.LinkRate", "0"},

@@ -27,18 +27,9 @@ func (s *watch) available(v scheduler.View) (list []*slot) {
 	return list
 }
 
-// olderCellsMax is the most work of a user's circuit that a worker of the older build accepts.
-const olderCellsMax = 1 << 31
-
-// accepts reports whether the release of the device's worker can take part in the job.
-func (s *watch) accepts(d *slot, sp *spec) bool {
-	name, _, _ := strings.Cut(d.name, "/")
-	return sp.circuit == nil || sp.demand.Cells <= olderCellsMax || s.builds[scheduler.WorkerID(name)] != olderBuild
-}
-
 // oversized tells whether the job has a shape, and none of those devices holds it.
 func (s *watch) oversized(v scheduler.View, sp *spec) bool {
-	return sp.hasSplitProfile() && !slices.ContainsFunc(s.available(v), func(d *slot) bool { return uint64(d.memory) >= sp.demand.MemoryBytes && s.accepts(d, sp) })
+	return sp.hasSplitProfile() && !slices.ContainsFunc(s.available(v), func(d *slot) bool { return uint64(d.memory) >= sp.demand.MemoryBytes })
 }
 
 // oneBuildHolds tells whether a group of at most so many of these devices holds the job, all of them with the same build.
@@ -47,7 +38,7 @@ func (s *watch) oneBuildHolds(sp *spec, devices []*slot, most int) bool {
 	for _, d := range devices {
 		name, _, _ := strings.Cut(d.name, "/")
 		b := s.builds[scheduler.WorkerID(name)]
-		if !d.gpu && s.accepts(d, sp) {
+		if !d.gpu {
 			memories[b] = append(memories[b], uint64(d.memory))
 		}
 	}
@@ -218,9 +209,6 @@ func (s *watch) checkGroupAction(action scheduler.Action) {
 	switch a := action.(type) {
 	case scheduler.Grant:
 		s.checkGPU(a)
-		if !s.accepts(s.slot(a.Device), w.spec(fsm.JobID(a.Job))) {
-			w.violate("%s: %s gets job %x, which is too heavy for its release", s.t.v.name, a.Device, a.Job[:4])
-		}
 		if a.Open && len(a.Participants) == 1 && !a.Resumes && w.spec(fsm.JobID(a.Job)).closedOn(s.slot(a.Device)) {
 			w.violate("%s: %s is to let others join job %x, but lacks the memory for that", s.t.v.name, a.Device, a.Job[:4])
 		}

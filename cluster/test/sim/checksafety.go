@@ -75,7 +75,7 @@ func (s *watch) checkHung(v scheduler.View) {
 	for _, d := range v.Devices {
 		o := s.t.joined[d.Worker]
 		m := o.members[s.slot(d.ID).working]
-		if m == nil || m.hang.kind == notHung || m.part.IsHelper() || !o.grows || d.Standing != "" || d.Running != m.part.Job {
+		if m == nil || m.hang.kind == notHung || m.part.IsHelper() || d.Standing != "" || d.Running != m.part.Job {
 			continue
 		}
 		if job, _ := s.Job(d.Running); len(job.Helpers) > 0 {

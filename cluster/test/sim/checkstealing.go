@@ -39,7 +39,7 @@ type outlook struct {
 // part, or if something holds the proof up that more devices would not change.
 func (w *world) outlookOf(o *worker, d *slot) (_ outlook, ok bool) {
 	p := d.working
-	if p == nil || p.IsHelper() || !o.alive() || !o.grows || o.reclaimed || d.slow > 1 {
+	if p == nil || p.IsHelper() || !o.alive() || o.reclaimed || d.slow > 1 {
 		return outlook{}, false
 	}
 	sp := w.spec(p.Job)
@@ -102,7 +102,7 @@ func (at *outlook) remaining(more int, whole time.Duration) time.Duration {
 func (s *watch) checkIdle(v scheduler.View, idle []scheduler.DeviceView) {
 	w, before := s.t.w, s.understaffed
 	s.understaffed = map[fsm.JobID]time.Duration{}
-	if len(idle) == 0 || w.mixed == nil {
+	if len(idle) == 0 || w.mixed == nil || w.config.NoGrowth {
 		return
 	}
 	for _, at := range s.runningAttempts(v) {
@@ -164,7 +164,7 @@ func (s *watch) helpFor(v scheduler.View, idle []scheduler.DeviceView, at *outlo
 	}
 	var able []*slot
 	for _, d := range idle {
-		if o := s.t.joined[d.Worker]; o.grows && o.build == at.lead.build && s.dependable(d.ID) && s.connects(at.lead, o) {
+		if o := s.t.joined[d.Worker]; o.build == at.lead.build && s.dependable(d.ID) && s.connects(at.lead, o) {
 			x := s.slot(d.ID)
 			if !x.gpu || o.addsGPU(x, sp, able) {
 				able = append(able, x)

@@ -7,7 +7,6 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/leaderstate"
-	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/release"
 	"rpp-node/prover/registered"
 )
@@ -128,7 +127,7 @@ func (v *voter) submit(sp *spec, tenant, key string, reply func(answer)) {
 	do = func(next release.Next) {
 		switch next {
 		case release.Admit:
-			v.w.checkAdmissible(c, v.state.LogVersion())
+			v.w.checkAdmissible(c)
 			err := t.Admit(c, false)
 			if err != nil {
 				v.w.hit(seenRefusal)
@@ -156,7 +155,7 @@ func (v *voter) submit(sp *spec, tenant, key string, reply func(answer)) {
 }
 
 // checkAdmissible says that a real voter would pass the job of a user's circuit on to the leader.
-func (w *world) checkAdmissible(c *fsm.SubmitJob, logVersion uint32) {
+func (w *world) checkAdmissible(c *fsm.SubmitJob) {
 	if !c.IsRegistered() {
 		return
 	}
@@ -164,9 +163,8 @@ func (w *world) checkAdmissible(c *fsm.SubmitJob, logVersion uint32) {
 	if c.Attached {
 		mostBytes = registered.MaxAttachedBytes
 	}
-	err := jobspec.FitVersion(c, logVersion)
-	if err != nil || c.Cells > registered.MaxCells || c.WitnessBytes > mostBytes {
-		w.violate("a real cluster would refuse a job of %d cells and %d bytes (%v)", c.Cells, c.WitnessBytes, err)
+	if c.Cells > registered.MaxCells || c.WitnessBytes > mostBytes {
+		w.violate("a real cluster would refuse a job of %d cells and %d bytes", c.Cells, c.WitnessBytes)
 	}
 }
 

@@ -54,12 +54,13 @@ type longProof struct {
 // run simulates the day. The long proofs depend only on the seed.
 func (d stealingDay) run(t *testing.T, shape dayShape, joins bool) dayResult {
 	m := &mix{
-		workers: dayWorkers, voters: 1, needsAll: true, noJoins: !joins, tenants: []fsm.TenantLimits{{Weight: 1}},
+		workers: dayWorkers, voters: 1, needsAll: true, tenants: []fsm.TenantLimits{{Weight: 1}},
 		length: d.length, urgent: 10_000 * time.Hour, heartbeat: 10 * time.Second, audit: 20 * time.Second,
 	}
 	var long []*spec
 	m.setUp = func(w *world) {
 		w.config.SplitCells = 2 * middleRate
+		w.config.NoGrowth = !joins
 		for _, o := range w.workers {
 			o.slots[0].memory, o.slots[0].rate = 2*deviceMemory, middleRate
 		}

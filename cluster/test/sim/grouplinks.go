@@ -42,8 +42,8 @@ type group struct {
 
 // dial is a coordinator's attempt to connect to a participant.
 type dial struct {
-	began           time.Duration
-	over, unreached bool
+	began time.Duration
+	over  bool
 }
 
 // member is the part of one device in a group.
@@ -208,9 +208,7 @@ func (c *group) connect() (settled bool) {
 			c.Wake(min(workerstate.GrantSkew, workerstate.PeerTimeout-waited))
 		case o == nil:
 			c.giveUp(i)
-			if w.grows { // An older worker says so only in its report.
-				w.input(func() { w.state.MarkUnreached(c.lead.part, uint32(i)) })
-			}
+			w.input(func() { w.state.MarkUnreached(c.lead.part, uint32(i)) })
 		default:
 			call.over = true
 		}
@@ -221,7 +219,7 @@ func (c *group) connect() (settled bool) {
 // giveUp ends the call to a participant whose worker has not answered.
 func (c *group) giveUp(rank int) {
 	c.w.hit(seenUnreached)
-	c.calls[rank].over, c.calls[rank].unreached = true, true
+	c.calls[rank].over = true
 	c.w.noteUnreached(c.lead.worker, c.w.workerOf(c.lead.part.Participants()[rank]))
 }
 
@@ -292,11 +290,8 @@ func (w *worker) conclude(p *workerstate.Part, e ending) ending {
 		return e
 	}
 	for i, call := range c.calls {
-		unanswered := !call.over && w.w.now-call.began >= workerstate.AnswerTimeout
-		if unanswered {
+		if !call.over && w.w.now-call.began >= workerstate.AnswerTimeout {
 			c.giveUp(i)
-		}
-		if unanswered || call.unreached && !w.grows {
 			w.state.MarkUnreached(p, uint32(i))
 		}
 	}

@@ -26,7 +26,7 @@ func (m *member) beginLastStep() time.Duration {
 func (m *member) limitLastStep() {
 	pulses := m.part.Pulses.Load()
 	m.worker.after(workerstate.TakeoverWait, func() {
-		if m.hang.kind != stopped && m.worker.grows && !m.slot.paused {
+		if m.hang.kind != stopped && !m.slot.paused {
 			m.part.Pulses.Add(1)
 		}
 		switch {

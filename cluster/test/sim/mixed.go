@@ -13,7 +13,6 @@ import (
 type mix struct {
 	workers    int
 	voters     int                // 3 if it is zero
-	noJoins    bool               // no worker can join a running proof
 	needsAll   bool               // the repair must keep all workers
 	groups     bool               // the oracle applies its rules for groups, which take time
 	tenants    []fsm.TenantLimits // of the greedy tenants

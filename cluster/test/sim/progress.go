@@ -160,7 +160,7 @@ func (s *watch) eagerJobs(v scheduler.View) (list []eagerJob) {
 	return slices.DeleteFunc(list, func(j eagerJob) bool { return mayWait[j.tenant] })
 }
 
-// mayHave reports whether the device's release accepts the job, and all its measured rates keep the job within the time limit.
+// mayHave reports whether all measured rates of the device keep the job within the time limit.
 func (j eagerJob) mayHave(d scheduler.DeviceView) bool {
 	c := j.watch.t.w.config
 	for _, rate := range d.Rates { // any order
@@ -168,7 +168,7 @@ func (j eagerJob) mayHave(d scheduler.DeviceView) bool {
 			return false
 		}
 	}
-	return j.watch.accepts(j.watch.slot(d.ID), j.watch.t.w.spec(j.ID))
+	return true
 }
 
 // feedsMost is how many of a tenant's attached jobs may get their witness at once.

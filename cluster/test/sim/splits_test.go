@@ -131,10 +131,10 @@ func withoutParticipants(e scheduler.Event, _ bool) scheduler.Event {
 	return j
 }
 
-// withoutGrowth hides from the scheduler that workers can join running proofs.
+// withoutGrowth tells the scheduler that no job may have helpers.
 func withoutGrowth(e scheduler.Event, _ bool) scheduler.Event {
-	if j, ok := e.(scheduler.WorkerJoined); ok {
-		j.NoJoins = true
+	if j, ok := e.(scheduler.JobAccepted); ok {
+		j.Job.DevicesMax = 1
 		return j
 	}
 	return e

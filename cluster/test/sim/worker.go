@@ -15,7 +15,7 @@ import (
 // build is the program that every node runs, unless a worker is drawn to run another.
 const build = "b1"
 
-// otherBuild makes other proofs than build. olderBuild makes the same proofs, but its workers cannot join running proofs.
+// otherBuild makes other proofs than build. olderBuild is of the previous release, and makes the same proofs.
 const otherBuild, olderBuild = "b2", "b0"
 
 // worker keeps workerstate.State in model time.
@@ -29,7 +29,6 @@ type worker struct {
 	gone   bool // is never started again
 
 	pauses     bool // its devices can pause a part
-	grows      bool // it joins running proofs, and lets others join its own
 	distrusted bool // it or one of its devices was quarantined at some time
 	outdated   bool // it has another set of aggregation programs than the voters
 
@@ -83,10 +82,9 @@ func (w *worker) open() {
 		return
 	}
 	w.start()
-	w.grows = w.build != olderBuild && (w.w.mixed == nil || !w.w.mixed.noJoins)
-	c := workerstate.Config{Build: w.build, CommandVersion: fsm.CommandVersion, CanSplit: true, CanJoin: w.grows, Log: silent, Now: w.wall, Cost: w.w.cost}
+	c := workerstate.Config{Build: w.build, CommandVersion: fsm.CommandVersion, CanSplit: true, Log: silent, Now: w.wall, Cost: w.w.cost}
 	if w.build == olderBuild {
-		c.Version, c.CommandVersion = "older", fsm.TenantsVersion
+		c.Version, c.CommandVersion = "older", fsm.PeerVersionMin
 	}
 	if !w.outdated {
 		c.AggregateSet = aggregateSet[:]

@@ -45,7 +45,6 @@ func TestMain(m *testing.M) {
 	limit, _ := strconv.ParseInt(os.Getenv(limitVariable), 10, 64)
 	o := device.Options{Threads: threads, MemoryLimit: limit, KeyCacheBytes: keyBytes, Now: time.Now, OnTaskStart: plant, ReceiveFile: device.ReceiveFile}
 	o.HeartbeatInterval, _ = time.ParseDuration(os.Getenv(pulseVariable))
-	o.SetDetail(os.Getenv(device.DetailVariable))
 	if slices.Contains(os.Args, gpuArgument) {
 		o.GPU = newPlantedGPU()
 		haltOnSignal()

@@ -13,18 +13,10 @@ import (
 // Magic is the first thing that each side sends: the protocol and its version.
 const Magic = "RPPDEV\x00\x01"
 
-// DetailVariable is the environment variable by which a worker tells the device's process which optional frames it
-// understands. A worker can be older than that process if a new package has been installed but the node has not been
-// restarted yet, and it would treat an unknown frame as a crash.
-const DetailVariable = "RPP_DEVICE_DETAIL"
-
-// These are values of DetailVariable. Each value enables the frames of the rows above it too:
-//
-//	unset        no optional frames          (a worker of 0.5.0)
-//	"1"          KindAdvance, KindAwaiting   (0.6.0)
-//	detailSteps  KindSteps                   (0.7.0)
-//	DetailAll    KindKeyProgress
-const detailSteps, DetailAll = "2", "3"
+// DetailVariable is the environment variable by which a worker tells the device's process which frames it understands.
+// The two differ in release between the installation of a package and the restart of the node, and a worker treats an
+// unknown frame as a crash. A device of 0.8.0 sends all frames only if the value is DetailAll.
+const DetailVariable, DetailAll = "RPP_DEVICE_DETAIL", "3"
 
 // ErrFrame is wrapped by every error about an invalid, oversized or truncated payload, and about a wrong Magic.
 var ErrFrame = errors.New("device: invalid frame")

@@ -158,15 +158,6 @@ func TestReadRejects(t *testing.T) {
 	}
 }
 
-func TestOlderWorkerGetsOnlyTheFramesThatItReads(t *testing.T) {
-	var out bytes.Buffer
-	s := &server{o: Options{OmitDetailFrames: true}, out: &out}
-	err := errors.Join(s.write(&Advance{ID: 9, Done: 1}), s.write(&Progress{StepCount: 12, AwaitedRank: 3}))
-	if want := frameOf(KindProgress, 12, 0, 0, 0, 0, 0, 0, 0); err != nil || !bytes.Equal(out.Bytes(), want) {
-		t.Errorf("the device writes %x (%v), want %x", out.Bytes(), err, want)
-	}
-}
-
 func frameOf(k Kind, payload ...byte) []byte {
 	return append(append(binary.LittleEndian.AppendUint32(nil, uint32(len(payload))), byte(k)), payload...)
 }

@@ -41,7 +41,7 @@ const (
 
 // MaxUnreadBytes returns how many bytes may be buffered in a stream between two participants of a split proof. The
 // stream must be able to hold the proof's quotient, whose size is at most quotientBytes. The result is at least 1 GiB,
-// because an older leader does not state the size, but splits no proof with a larger quotient.
+// because a job that was accepted before log version 6 does not record the size, but has no larger quotient.
 func MaxUnreadBytes(quotientBytes int64) int64 {
 	bytes := min(max(quotientBytes, 1<<30), engine.MaxWireBytes)
 	return bytes + bytes/16 // The sixteenth is a margin.

@@ -81,7 +81,7 @@ func (s *server) startHeartbeat(m Message) (stop func()) {
 				// A broken pipe is detected when the answer is written.
 				_ = s.write(&Progress{StepCount: s.stepCount.Load(), AwaitedRank: uint8(s.awaitedRank.Load())})
 				keyProgress := s.keyProgress.Swap(nil)
-				if keyProgress != nil && s.o.ReportKeyProgress {
+				if keyProgress != nil {
 					_ = s.write(keyProgress)
 				}
 			case <-stopped:

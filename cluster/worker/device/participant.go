@@ -127,9 +127,7 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 			var closeListener func()
 			g.Listener, closeListener = s.openListener(links)
 			defer closeListener()
-			if s.o.ReportSteps {
-				g.Listener.OnJournal = reports.observe
-			}
+			g.Listener.OnJournal = reports.observe
 		}
 		result, err = k.Make(sp, t.Witness, o)
 	}

@@ -24,7 +24,7 @@ type reporter struct {
 	mu            sync.Mutex  // guards the rest
 	stage         stark.Stage // the current stage; empty before the first
 	latestAdvance *Advance    // nil if the prover does not measure its work
-	steps         *stepLog    // nil unless the worker has asked for steps
+	steps         stepLog
 	pending       *time.Timer // the timer of the next report; nil if none is scheduled
 }
 
@@ -38,14 +38,12 @@ func (r *reporter) beginStage(stage stark.Stage) {
 		r.writeStage(stage)
 	}
 	r.stage = stage
-	if r.steps != nil {
-		r.steps.beginStage(stage)
-	}
+	r.steps.beginStage(stage)
 	r.schedule()
 }
 
 // observe records the finished and the running steps of a split proof, for the job's live timeline. It implements
-// split.Listener.OnJournal, and requires that r.steps is set.
+// split.Listener.OnJournal.
 func (r *reporter) observe(journal, underWay []split.Entry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -79,10 +77,8 @@ func (r *reporter) send() {
 	}
 	r.pending = nil
 	r.writeStage(r.stage)
-	if r.steps != nil {
-		b, _ := proto.Marshal(r.steps.takeReport()) // No value of these fields can make it fail.
-		_ = r.write(&Steps{r.taskID, b})
-	}
+	b, _ := proto.Marshal(r.steps.takeReport()) // No value of these fields can make it fail.
+	_ = r.write(&Steps{r.taskID, b})
 }
 
 // writeStage sends the latest Advance, if any, and then the stage. From a stage alone, the leader could only guess how

@@ -12,8 +12,10 @@ import (
 func TestLongStageIsReportedEvenAfterAShortStage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var got []Message
-		r := &reporter{taskID: 7, write: func(m Message) error {
-			got = append(got, m)
+		r := &reporter{taskID: 7, steps: stepLog{now: time.Now}, write: func(m Message) error {
+			if m.kind() != KindSteps {
+				got = append(got, m)
+			}
 			return nil
 		}}
 		r.beginStage(stark.StagePrepare)
@@ -31,7 +33,7 @@ func TestLongStageIsReportedEvenAfterAShortStage(t *testing.T) {
 
 func TestFirstStageComesWithItsWork(t *testing.T) {
 	var sent []Message
-	r := &reporter{taskID: 1, write: func(m Message) error {
+	r := &reporter{taskID: 1, steps: stepLog{now: time.Now}, write: func(m Message) error {
 		sent = append(sent, m)
 		return nil
 	}}

@@ -34,22 +34,9 @@ type Options struct {
 	// HeartbeatInterval is the time between two Progress messages, or 0 for none. A worker's device needs them, because
 	// the leader ends a participant's work on a split proof if its device has been silent for one lease period.
 	HeartbeatInterval time.Duration
-	// OmitDetailFrames leaves out the frames that a worker must ask for with DetailVariable.
-	OmitDetailFrames bool
-	// ReportSteps enables Steps messages, which list the stages and requests of a running task.
-	ReportSteps bool
-	// ReportKeyProgress enables KeyProgress messages while the device computes a key.
-	ReportKeyProgress bool
 	// ReceiveFile returns the next file that the worker has passed, such as a large witness; see the function
 	// ReceiveFile. If it is nil, a request that needs a file ends Serve with an error.
 	ReceiveFile func() (file *os.File, padding uint64, err error)
-}
-
-// SetDetail selects the frames that a worker reads, from the value that the worker has given DetailVariable.
-func (o *Options) SetDetail(value string) {
-	o.OmitDetailFrames = value == ""
-	o.ReportSteps = value == detailSteps || value == DetailAll
-	o.ReportKeyProgress = value == DetailAll
 }
 
 // DefaultHeartbeatInterval is the Options.HeartbeatInterval of a worker's device. It is well below the shortest useful
@@ -167,16 +154,8 @@ type server struct {
 	writeMu              sync.Mutex                  // guards out
 }
 
-// write sends a message to the worker, without the details that an older worker cannot read. Any goroutine may call it.
+// write sends a message to the worker. Any goroutine may call it.
 func (s *server) write(m Message) error {
-	if s.o.OmitDetailFrames {
-		switch detailed := m.(type) {
-		case *Advance:
-			return nil
-		case *Progress:
-			m = &Progress{StepCount: detailed.StepCount}
-		}
-	}
 	s.writeMu.Lock()
 	defer s.writeMu.Unlock()
 	return Write(s.out, m)
@@ -239,10 +218,7 @@ func (s *server) handleTask(t *Task, links *taskLinks) error {
 		return err
 	}
 	meter := newMeter(s.o.Now)
-	reports := &reporter{taskID: t.ID, write: s.write}
-	if s.o.ReportSteps {
-		reports.steps = &stepLog{now: s.o.Now, began: meter.start}
-	}
+	reports := &reporter{taskID: t.ID, write: s.write, steps: stepLog{now: s.o.Now, began: meter.start}}
 	o := s.engineOptions(func(stage stark.Stage) {
 		meter.beginStage(stage)
 		s.stepCount.Add(1)

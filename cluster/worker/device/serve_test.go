@@ -139,14 +139,14 @@ func (p *peer) read(t *testing.T) Message {
 	return m
 }
 
-// ask sends a message and returns the answer, stages and evictions left out.
+// ask sends a message and returns the answer, progress and evictions left out.
 func (p *peer) ask(t *testing.T, m Message) Message {
 	t.Helper()
 	if err := Write(p.in, m); err != nil {
 		t.Fatal(err)
 	}
 	for {
-		if m := p.read(t); m.kind() != KindStage && m.kind() != KindAdvance && m.kind() != KindEvicted {
+		if m := p.read(t); !slices.Contains([]Kind{KindStage, KindAdvance, KindSteps, KindKeyProgress, KindEvicted}, m.kind()) {
 			return m
 		}
 	}

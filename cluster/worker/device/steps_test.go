@@ -18,7 +18,7 @@ func TestEachStepIsReportedOnceWithItsOwnTimes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var got []string
 		began := time.Now()
-		r := &reporter{steps: &stepLog{now: time.Now, began: began}, write: func(m Message) error {
+		r := &reporter{steps: stepLog{now: time.Now, began: began}, write: func(m Message) error {
 			frame, ok := m.(*Steps)
 			if !ok {
 				return nil

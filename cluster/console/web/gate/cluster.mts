@@ -11,32 +11,30 @@ process.on("exit", () => children.forEach((child) => child.kill("SIGKILL")));
 export const run = (...args: string[]) => execFileSync(program, args, { ...options, encoding: "utf8", stdio: "pipe" }).trim();
 export const operator = (...args: string[]) => run(...args, "--data", "voter-1");
 
-/** Starts a command of a program that goes on, and returns what it says first. */
-export async function startProgram(path: string, ...args: string[]) {
+/** Starts a command that goes on, and returns what it says first. */
+export async function start(...args: string[]) {
   const log = openSync(join(folder, `${children.length + 1}-${args[0]}.log`), "w"); // A failed test prints it.
-  const child = spawn(path, [...args, "--json"], { ...options, stdio: ["ignore", "pipe", log] });
+  const child = spawn(program, [...args, "--json"], { ...options, stdio: ["ignore", "pipe", log] });
   closeSync(log);
   children.push(child);
   const [said] = await once(child.stdout!, "data", { signal: AbortSignal.timeout(300e3) });
   return { child, said: JSON.parse(String(said)) as Record<string, string> };
 }
 
-export const start = (...args: string[]) => startProgram(program, ...args);
-
 export const nodes = new Map<string, Awaited<ReturnType<typeof start>>>();
 
 const hosts = new Map<string, string>();
 
 /** Gives a new voter or worker, as its name says, a loopback address of its own. The first node founds the cluster. */
-export function enrol(name: string, path = program): void {
+export function enrol(name: string): void {
   hosts.set(name, `127.74.${process.pid % 250}.${hosts.size + 1}`);
   const command = hosts.size === 1 ? ["init"] : ["join", operator("cluster", "token", "create", name.split("-")[0]!)];
-  execFileSync(path, [...command, "--data", name, "--name", name, "--listen", `${hosts.get(name)}:7400`], { ...options, stdio: "pipe" });
+  execFileSync(program, [...command, "--data", name, "--name", name, "--listen", `${hosts.get(name)}:7400`], { ...options, stdio: "pipe" });
 }
 
-export async function startNode(name: string, path = program): Promise<void> {
-  if (!hosts.has(name)) enrol(name, path);
-  nodes.set(name, await startProgram(path, name.startsWith("voter") ? "start" : "worker", "--data", name, "--threads", "1"));
+export async function startNode(name: string): Promise<void> {
+  if (!hosts.has(name)) enrol(name);
+  nodes.set(name, await start(name.startsWith("voter") ? "start" : "worker", "--data", name, "--threads", "1"));
 }
 
 export async function stopNode(name: string, signal: NodeJS.Signals = "SIGTERM"): Promise<void> {

@@ -6,10 +6,9 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
 import { browser, card, faults, judge, open, waitTimeout, sees, shot } from "./browser.mjs";
-import { enrol, folder, nodes, operator, program, run, start, startNode, stopNode } from "./cluster.mjs";
+import { enrol, folder, nodes, operator, run, start, startNode, stopNode } from "./cluster.mjs";
 import { pointAtRun } from "./fleet.mjs";
 
-const older = process.env.OLDER!;
 const voters = ["voter-1", "voter-2", "voter-3"];
 const state = (page: Page) => page.locator(".figures dd").first().innerText();
 const lane = (page: Page, worker: string) => page.locator(`.gantt > span:has-text("${worker}/0") + .lane`);
@@ -117,57 +116,25 @@ async function watchSteal(page: Page, rival: Page): Promise<number> {
   return took;
 }
 
-/** Workers of 0.6.0 name their shards only at the end. Until then, the page has their stages and the number of shards that the second worker steals. */
-async function watchOlderSteal(page: Page): Promise<void> {
-  await startNode("worker-3", older);
-  // Such a worker reports no progress, so its proof is joined only within its predicted time. A start can take longer.
-  await startNode("worker-4", older);
-  await until("worker-4 has a device", () => operator("cluster", "status", "--verbose").includes("worker-4/0"));
-  operator("cluster", "drain", "worker-4");
-  await watchProof(page, "second", 2);
-  const seesSteal = async (): Promise<void> => {
-    await page.getByText(/Work stealing: worker-4\/0 has joined to steal \d+ shards/).waitFor();
-    await lane(page, "worker-3").locator(".step.unfinished").waitFor();
-    assert.equal(await state(page), "running");
-  };
-  await slowly(["worker-3"], async () => {
-    operator("cluster", "drain", "worker-4", "--undo");
-    await seesSteal();
-    // A new leader would end the lease of a helper that is still downloading its inputs.
-    await lane(page, "worker-4").locator(".kind-other").first().waitFor();
-    await changeLeader(page);
-    await seesSteal();
-    await shot(page, "live-job-older");
-  });
-  await awaitRelease(page);
-  await sees(page, /Work stealing: worker-4\/0 stole shards? \d/);
-}
-
 /** Enrols a voter whose elections tolerate a machine that is busy with proofs. */
-function enrolVoter(name: string, path: string): void {
-  enrol(name, path);
+function enrolVoter(name: string): void {
+  enrol(name);
   const file = join(folder, name, "config.toml");
   writeFileSync(file, readFileSync(file, "utf8").replace(/^raft_election_timeout = .*$/m, "raft_election_timeout = '3s'"));
 }
 
-// The older release founds the cluster, because its workers can join only until an upgrade is finalised.
-enrolVoter("voter-1", older);
-await startNode("voter-1", older);
-operator("cluster", "circuits", "enable");
-await stopNode("voter-1");
-await startNode("voter-1");
-for (const name of voters.slice(1)) {
-  enrolVoter(name, program);
+for (const name of voters) {
+  enrolVoter(name);
   await startNode(name);
 }
+operator("cluster", "circuits", "enable");
 for (const tenant of ["acme", "rival"]) run("join", operator("cluster", "token", "create", "validator", "--tenant", tenant), "--data", tenant);
 const consoleOf = async (tenant: string) => open((await start("console", "--no-browser", "--as", tenant)).said.address!);
 const acme = await consoleOf("acme"), rival = await consoleOf("rival");
 await rival.evaluate("location.hash = 'fleet'");
 const stealMs = await watchSteal(acme, rival);
 await rival.close();
-await watchOlderSteal(acme);
 await browser.close();
 assert.deepEqual(faults, []);
-console.log(`console-live proofs=2 leader_changes=2 start_to_steal_ms=${stealMs}`);
+console.log(`console-live proofs=1 leader_changes=1 start_to_steal_ms=${stealMs}`);
 process.exit();

@@ -141,9 +141,9 @@ tests:
   # A job that no device takes, until it is proved; only the leader knows its age.
   - interval: 15s
     input_series:
-      - series: 'rpp_cluster_oldest_unproven_seconds{instance="a"}'
+      - series: 'rpp_cluster_oldest_unserved_seconds{instance="a"}'
         values: '0+15x30 0x20'
-      - series: 'rpp_cluster_oldest_unproven_seconds{instance="b"}'
+      - series: 'rpp_cluster_oldest_unserved_seconds{instance="b"}'
         values: '0x50'
     alert_rule_test:
       - eval_time: 5m45s

@@ -49,10 +49,6 @@ func (ctl *Control) CreateToken(ctx context.Context, caller api.Caller, req *rpp
 		ID: t.ID.String(), SecretHash: t.SecretHash(), Role: fsm.Role(role), Tenant: req.Tenant, ExpiresMS: expires.UnixMilli(),
 	}
 	if req.Pool != "" {
-		// A new cluster activates its log version shortly after its first election.
-		if err := ctl.Commit.Founded(ctx); err != nil {
-			return nil, err
-		}
 		create = &fsm.CreatePoolToken{ID: t.ID.String(), SecretHash: t.SecretHash(), Pool: req.Pool, Limit: req.Limit, ExpiresMS: expires.UnixMilli()}
 	}
 	note := fsm.NewAuditNote("token.create", t.ID.String(), "role", req.Role, "tenant", req.Tenant, "pool", req.Pool)

@@ -48,14 +48,6 @@ func (bs *Service) store(req *rppv1.RestoreProofRequest) error {
 	if fsm.DigestOf(req.ProofFile) != fsm.Digest(req.Digest) {
 		return fault.New(fault.CodeBackup, "the proof does not match its digest; it was damaged in transit")
 	}
-	if req.CircuitBlob {
-		var refusal *fault.Error
-		blob := fsm.CircuitBlobs{ValuesBytes: uint64(len(req.ProofFile))}
-		bs.Machine.View(func(s *fsm.State) { refusal = blob.CheckSize(s.LogVersion()) })
-		if refusal != nil {
-			return refusal
-		}
-	}
 	err := bs.Replica.Admit(int64(len(req.ProofFile)))
 	if err == nil {
 		err = bs.Stores.Artifacts.PutChecked(storedKind(req.CircuitBlob), artifact.Digest(req.Digest), req.ProofFile)
@@ -63,8 +55,7 @@ func (bs *Service) store(req *rppv1.RestoreProofRequest) error {
 	return bs.Replica.DiskError(err)
 }
 
-// spread returns when a majority of the voters has fetched the files. A voter of an older release fetches them only
-// after the restore, so it makes up the majority only if the other voters cannot.
+// spread returns when a majority of the voters has fetched the files.
 func (bs *Service) spread(ctx context.Context, req *internalv1.KeepFilesRequest) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -76,25 +67,19 @@ func (bs *Service) spread(ctx context.Context, req *internalv1.KeepFilesRequest)
 			answers <- err
 		}()
 	}
-	var stored, older int
+	var stored int
 	var failure error
 	for range voters {
-		switch err := <-answers; {
-		case err == nil:
-			stored++
-		case fault.Is(err, fault.CodeVersion):
-			older++
-		default:
+		if err := <-answers; err != nil {
 			failure = err
+		} else {
+			stored++
 		}
 		if stored > len(voters)/2 {
 			return nil
 		}
 	}
-	switch {
-	case stored+older > len(voters)/2:
-		return nil
-	case fault.Is(failure, fault.CodeDiskFull):
+	if fault.Is(failure, fault.CodeDiskFull) {
 		return failure
 	}
 	return fault.New(fault.CodeNoQuorum, "the file could not be stored on a majority of voters: %v", failure)
@@ -145,18 +130,16 @@ func (bs *Service) goneFiles(restored *fsm.State) (map[fsm.Digest]bool, error) {
 		}
 	})
 	voters := bs.Commit.Voters()
-	var silent, older int
+	var silent int
 	for _, voter := range voters {
-		if err := bs.dropStored(voter, gone); fault.Is(err, fault.CodeVersion) {
-			older++
-		} else if err != nil {
+		if err := bs.dropStored(voter, gone); err != nil {
 			silent++
 		}
 	}
 	if len(voters)-silent <= len(voters)/2 {
 		return nil, fault.New(fault.CodeNoLeader, "a majority of the voters did not say which files they have, so nothing was restored")
 	}
-	if silent+older > 0 { // Those voters may have any file that the present state lists.
+	if silent > 0 { // Those voters may have any file that the present state lists.
 		for d := range bs.Replica.Referenced() {
 			delete(gone, fsm.Digest(d))
 		}

@@ -104,9 +104,6 @@ func (bs *Service) replaceState(ctx context.Context, state []byte, r restoring) 
 	}
 	resp := bs.restoring.answer
 	resp.Index = bs.Raft.AppliedIndex()
-	if !bs.Commit.Remembers() {
-		bs.Recorder.Record(caller, "cluster.restore", hex.EncodeToString(digest), "lost", fmt.Sprint(resp.Lost))
-	}
 	return resp, nil
 }
 

@@ -32,7 +32,7 @@ func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.
 	}
 	put := &fsm.PutCircuit{Tenant: req.Tenant, Name: req.Name, CircuitBlobs: blobs}
 	svc.Machine.View(func(s *fsm.State) {
-		refusal = cmp.Or(jobspec.CheckNeeds(blobs.Needs, s.LogVersion()), blobs.CheckSize(s.LogVersion()), s.AdmitCircuit(put))
+		refusal = cmp.Or(jobspec.CheckNeeds(blobs.Needs, s.LogVersion()), s.AdmitCircuit(put))
 	})
 	if refusal != nil {
 		return nil, refusal
@@ -81,19 +81,14 @@ func (svc *Service) respond(ctx context.Context, caller api.Caller, put *fsm.Res
 	return resp, nil
 }
 
-// rename gives a registered circuit the name of a later registration. Until the upgrade is finalised, the circuit keeps
-// its name, and the registration still succeeds.
+// rename gives a registered circuit the name of a later registration.
 func (svc *Service) rename(ctx context.Context, caller api.Caller, put *fsm.Result, name string) (*fsm.Result, error) {
 	old := put.Circuit
 	if name == "" || name == old.Name {
 		return put, nil
 	}
 	note := fsm.NewAuditNote("circuit.rename", old.Fingerprint.String(), "tenant", old.Tenant)
-	renamed, err := svc.Commit.Finish(ctx, caller, &fsm.RenameCircuit{Tenant: old.Tenant, Name: name, Fingerprint: old.Fingerprint}, note, nil)
-	if fault.Is(err, fault.CodeNotFinalised) {
-		return put, nil
-	}
-	return renamed, err
+	return svc.Commit.Finish(ctx, caller, &fsm.RenameCircuit{Tenant: old.Tenant, Name: name, Fingerprint: old.Fingerprint}, note, nil)
 }
 
 // check decodes the definition when it is the tenant's turn. If the request has a whole file, check replaces that file by

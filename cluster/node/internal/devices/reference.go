@@ -41,7 +41,7 @@ const referenceShare = 4
 func (ref *Reference) admit(ctx context.Context, j *fsm.Job) (done func(), err error) {
 	var circuit fsm.Circuit
 	ref.Machine.View(func(s *fsm.State) { circuit, _ = s.CircuitOf(j) })
-	if circuit.Pieces != "" || jobspec.VersionOfJob(j) != 0 {
+	if circuit.Pieces != "" || jobspec.IsHeavy(j) {
 		return nil, fmt.Errorf("%w: it has %d cells of work, and a definition of %d MiB", leaderstate.ErrTooHeavy, j.Cells, circuit.Bytes()>>20)
 	}
 	if limit := uint64(ref.MemoryBytes / referenceShare); limit > 0 && j.MemoryBytes > limit {

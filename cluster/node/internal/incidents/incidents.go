@@ -36,8 +36,7 @@ type Service struct {
 // more about an incident.
 const frozenPrefix = "frozen-"
 
-// Contain opens an incident and freezes its family. It must also work during an upgrade, so it only freezes the
-// family if the log version does not support incidents yet.
+// Contain opens an incident and freezes its family.
 func (svc *Service) Contain(ctx context.Context, caller api.Caller, req *rppv1.ContainRequest) (*rppv1.ContainResponse, error) {
 	now := svc.Self.Now()
 	if req.SinceMs > now.UnixMilli() {
@@ -47,25 +46,14 @@ func (svc *Service) Contain(ctx context.Context, caller api.Caller, req *rppv1.C
 		return nil, fault.New(fault.CodeField, "id: %q is reserved for frozen families; choose another ID", req.Id)
 	}
 	id := cmp.Or(req.Id, fmt.Sprintf("%s-%s", req.Family, now.UTC().Format("20060102-150405")))
-	finish := func(c fsm.Command) error {
-		note := fsm.NewAuditNote("incident.contain", id, "family", req.Family, "since", stamp(req.SinceMs), "reason", req.Reason)
-		_, err := svc.Commit.Finish(ctx, caller, c, note, nil)
-		return err
-	}
-	err := finish(&fsm.Contain{ID: id, Family: req.Family, SinceMS: req.SinceMs, Reason: req.Reason})
-	if fault.Is(err, fault.CodeNotFinalised) {
-		id = frozenPrefix + req.Family
-		err = finish(&fsm.FreezeFamily{Family: req.Family, Reason: cmp.Or(req.Reason, "contained")})
-	}
-	if err != nil {
+	note := fsm.NewAuditNote("incident.contain", id, "family", req.Family, "since", stamp(req.SinceMs), "reason", req.Reason)
+	contain := &fsm.Contain{ID: id, Family: req.Family, SinceMS: req.SinceMs, Reason: req.Reason}
+	if _, err := svc.Commit.Finish(ctx, caller, contain, note, nil); err != nil {
 		return nil, err
 	}
 	id = cmp.Or(svc.Commit.Outcome(caller).Subject, id) // An earlier attempt may have named the incident.
 	svc.Self.Log.Error("a family is frozen", "target", "plonky3", "family", req.Family, "incident", id, "by", commit.Actor(caller))
 	found, err := svc.find(id)
-	if found != nil && found.SinceMS == 0 {
-		found.SinceMS = req.SinceMs // the state has no start time for a family that is only frozen
-	}
 	return &rppv1.ContainResponse{Incident: svc.message(found)}, err
 }
 

@@ -70,18 +70,14 @@ func (svc *Aggregations) Import(ctx context.Context, caller api.Caller, req *rpp
 	return &rppv1.ImportAggregateResponse{Job: resp.Job, Existing: resp.Existing}, nil
 }
 
-// checkOffered returns an error if the cluster's log version or its security floor rules aggregates out.
+// checkOffered returns an error if the cluster's security floor rules aggregates out.
 func (svc *Aggregations) checkOffered(ctx context.Context) error {
 	if err := svc.Commit.Linearize(ctx); err != nil {
 		return err
 	}
-	var refusal *fault.Error
-	if svc.Machine.View(func(s *fsm.State) { refusal = s.CheckAggregatesEnabled() }); refusal != nil {
-		return refusal
-	}
 	floor := svc.Jobs.Policy.SecurityFloor()
 	if bits := aggregate.SetOf(svc.Self.ChainID).Bits(); bits < floor {
-		refusal = fault.New(fault.CodeFloor, "an aggregate has %.2f proven bits of security, but the cluster's security floor is %g bits", bits, floor)
+		refusal := fault.New(fault.CodeFloor, "an aggregate has %.2f proven bits of security, but the cluster's security floor is %g bits", bits, floor)
 		refusal.Remedy = "use a bundle instead, or ask an operator to lower cluster.security_floor"
 		return refusal
 	}

@@ -49,8 +49,6 @@ func (svc *Aggregations) RemoveHistory(ctx context.Context, caller api.Caller, r
 	return resp, nil
 }
 
-var _ api.HistoryRewinder = (*Aggregations)(nil)
-
 // RewindHistory moves a history back to an earlier head.
 func (svc *Aggregations) RewindHistory(ctx context.Context, caller api.Caller, req *rppv1.RewindHistoryRequest) (*rppv1.RewindHistoryResponse, error) {
 	former, err := svc.findHistory(ctx, req.Tenant, req.Name)

@@ -256,9 +256,6 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 		},
 		Urgency: urgency,
 	}
-	if err := jobspec.FitVersion(c, js.View.LogVersion()); err != nil {
-		return nil, err
-	}
 	note := fsm.NewAuditNote("job.accept", id.String(), "family", o.variant.Family, "tenant", req.Tenant)
 	return js.Leader.Submit(ctx, leader.Submission{
 		Command: c, More: req.More, FrugalBytes: uint64(o.frugalBytes), Plans: o.plans,

@@ -8,7 +8,6 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 )
 
@@ -20,11 +19,7 @@ func (svc *Tenants) Usage(ctx context.Context, _ api.Caller, req *rppv1.UsageReq
 		return nil, err
 	}
 	var records []fsm.Usage
-	var refusal *fault.Error
-	svc.Machine.View(func(s *fsm.State) { records, refusal = s.Usage(req.Tenant), s.CheckLogVersion(&fsm.RecordUsage{}) })
-	if refusal != nil {
-		return nil, refusal
-	}
+	svc.Machine.View(func(s *fsm.State) { records = s.Usage(req.Tenant) })
 	if req.Tenant != "" && len(records) == 0 && !svc.known(req.Tenant) {
 		return nil, noTenant(req.Tenant)
 	}

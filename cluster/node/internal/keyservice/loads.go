@@ -53,8 +53,6 @@ func (ks *Service) provers(members []*fsm.Member) (list []prover) {
 			p.report = ks.Devices.DevicesReport()
 		case !fresh:
 			p.unknown = "the node has not reported to this leader recently"
-		case r.Devices == nil:
-			p.unknown = "the node runs an older version, which does not report the keys in its devices"
 		}
 		if p.report.GetProver() != nil || p.unknown != "" && ks.hasDevices(m) {
 			list = append(list, p)
@@ -73,7 +71,7 @@ func (p prover) loads(fingerprint fsm.Digest, requestedMS int64) (list []*rppv1.
 	if p.unknown != "" {
 		return []*rppv1.KeyLoad{{Node: p.name, State: keys.LoadUnknown, Reason: p.unknown}}
 	}
-	if p.report.PreloadedMs < requestedMS { // The report is older than the request.
+	if p.report.GetPreloadedMs() < requestedMS { // The report is older than the request.
 		return []*rppv1.KeyLoad{{Node: p.name, State: keys.Loading}}
 	}
 	i := slices.IndexFunc(p.report.Keys, func(k *internalv1.KeyInDevices) bool { return bytes.Equal(k.Fingerprint, fingerprint[:]) })

@@ -24,7 +24,7 @@ func TestOnlyANewReportAnswersAPreload(t *testing.T) {
 		{p, key, 100, keys.Loaded},
 		{p, key, 101, keys.Loading},
 		{p, fsm.Digest{2}, 100, keys.NotLoaded},
-		{prover{name: "w", unknown: "an older version"}, key, 101, keys.LoadUnknown},
+		{prover{name: "w", unknown: "no report"}, key, 101, keys.LoadUnknown},
 	} {
 		if got := c.prover.loads(c.key, c.requested); len(got) != 1 || got[0].State != c.want || got[0].Node != "w" {
 			t.Errorf("%v, want %s", got, c.want)

@@ -86,7 +86,7 @@ func (ln *Links) probeAll(ctx context.Context, padding []byte) []succession.Link
 	return links
 }
 
-// probe reports whether a voter answers a large request. Releases after 0.7.0 also send the padding back.
+// probe reports whether a voter answers a large request. The answer has the padding too.
 func (ln *Links) probe(ctx context.Context, m *fsm.Member, padding []byte) bool {
 	// The probe has its own connection, so that it does not wait behind a witness on a slow link.
 	client := ln.Peers.At("probe-"+m.ID.String(), m.APIAddress, transport.WantNode(identity.NodeID(m.ID)))
@@ -99,7 +99,7 @@ func (ln *Links) probe(ctx context.Context, m *fsm.Member, padding []byte) bool 
 	ln.Self.Log.Debug("a probe of the link to a voter has failed", "voter", m.Name, "error", err)
 	client.CloseIdleConnections()
 	err = api.FromError(err)
-	return fault.Is(err, fault.CodeOverload) || fault.Is(err, fault.CodeVersion) // These are answers.
+	return fault.Is(err, fault.CodeOverload) // This is an answer.
 }
 
 func (ln *Links) liveness(id fsm.NodeID) gossip.Liveness {

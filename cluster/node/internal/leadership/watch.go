@@ -158,9 +158,9 @@ func (w *Watch) gather(own []health.Finding, availableBytes uint64) (voters []su
 			Prompt: unheard <= 0, Heard: unheard <= stretch.Timeout(heardWithin), Blocked: w.Links.link(fsm.NodeID(id)).Blocked(),
 		}
 		w.addGossip(&v, gossip.ID(id))
-		if r := reports[fsm.NodeID(id)]; v.Leads {
+		if r, reported := reports[fsm.NodeID(id)]; v.Leads {
 			v.Findings, v.AvailableBytes = own, availableBytes
-		} else if r.HasHealth {
+		} else if reported {
 			v.Findings, v.AvailableBytes, v.Reported = health.FromMessages(r.Findings), r.AvailableBytes, now.Sub(r.At) < reportDue
 			v.Level = health.Worst(v.Findings)
 		}

@@ -17,11 +17,6 @@ type Access interface {
 	RevokeTokensOf(ctx context.Context, caller api.Caller, member fsm.NodeID, keepPoolTokens bool) ([]string, error)
 }
 
-// Authority is the part of pki.Authority that this package uses.
-type Authority interface {
-	IssuerFor(ctx context.Context, id fsm.NodeID, csr []byte) ([][]byte, error)
-}
-
 // Census is the part of replica.Census that this package uses.
 type Census interface {
 	MayLeave(ctx context.Context, voter *fsm.Member) error

@@ -47,7 +47,7 @@ func (mgr *Manager) observeFleet(workers []*fsm.Member) {
 	list := make([]fleet.Worker, len(workers))
 	for i, m := range workers {
 		g := heard[m.ID]
-		// A worker that has returned may still have no address, because the first release never reports it.
+		// A worker that has returned may still have no address, until the leader has recorded its report.
 		alive := g.Liveness == gossip.Alive
 		list[i] = fleet.Worker{ID: m.ID, Pooled: m.Pool != "", Left: departed(m) && !alive, Gossips: alive}
 		if mgr.leftByGossip(m.ID, g) {
@@ -57,8 +57,8 @@ func (mgr *Manager) observeFleet(workers []*fsm.Member) {
 	mgr.fleet.Tick(mgr.Raft.Term(), mgr.Self.Now(), list)
 }
 
-// leftByGossip reports whether a worker counts as shut down because gossip says so. Earlier releases announce a shutdown by
-// gossip only, and a last report can be lost or overtaken. A report after the announcement may also come from a new
+// leftByGossip reports whether a worker counts as shut down because gossip says so. A last
+// report can be lost or overtaken. A report after the announcement may also come from a new
 // process, so the announcement then counts when the worker has fallen silent.
 func (mgr *Manager) leftByGossip(id fsm.NodeID, g gossip.Member) bool {
 	if g.Liveness != gossip.Left {

@@ -19,7 +19,6 @@ type Admission struct {
 	Self      *self.Self
 	Machine   *fsm.Machine
 	Keeper    *identity.Keeper
-	Authority Authority
 	Commit    self.Committer
 	Discovery Discovery
 	Identity  Identity
@@ -55,6 +54,9 @@ func (adm *Admission) Join(ctx context.Context, _ api.Caller, req *internalv1.Jo
 	if err := adm.Manager.registerSelf(ctx); err != nil {
 		return nil, err
 	}
+	if err := adm.Commit.Upgraded(ctx); err != nil {
+		return nil, err
+	}
 	if err := adm.makePlace(ctx, c); err != nil {
 		return nil, err
 	}
@@ -71,7 +73,7 @@ func (adm *Admission) Join(ctx context.Context, _ api.Caller, req *internalv1.Jo
 	if role == identity.Worker {
 		adm.Manager.fleet.Joined(c.id)
 	}
-	return adm.issueCredentials(ctx, role, c.token.Tenant, c.id, req)
+	return adm.issueCredentials(role, c.token.Tenant, c.id, req)
 }
 
 // command returns the command that makes the newcomer a member.
@@ -138,7 +140,7 @@ func (adm *Admission) identify(ctx context.Context, req *internalv1.JoinRequest)
 
 // issueCredentials issues the newcomer's certificate. A node also gets the gossip keys, the seeds and the trust record,
 // and a voter also gets the issuer.
-func (adm *Admission) issueCredentials(ctx context.Context, role identity.Role, tenant string, id fsm.NodeID, req *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
+func (adm *Admission) issueCredentials(role identity.Role, tenant string, id fsm.NodeID, req *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
 	issuer := adm.Identity.Issuer()
 	grant := identity.Grant{Role: role, Tenant: tenant}
 	if role == identity.Voter {
@@ -166,11 +168,7 @@ func (adm *Admission) issueCredentials(ctx context.Context, role identity.Role, 
 		return resp, nil
 	}
 	resp.Settings = adm.Policy.Applied().Inheritable()
-	if req.TakesIssuerKey && adm.View.LogVersion() >= fsm.IssuerVersion {
-		resp.IssuerChain = identity.EncodeChain(issuer.IssuerChain())
-		resp.IssuerKey = issuer.Seed()
-		return resp, nil
-	}
-	resp.IssuerChain, err = adm.Authority.IssuerFor(ctx, id, req.IssuerCsr)
-	return resp, err
+	resp.IssuerChain = identity.EncodeChain(issuer.IssuerChain())
+	resp.IssuerKey = issuer.Seed()
+	return resp, nil
 }

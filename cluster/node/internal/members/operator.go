@@ -12,9 +12,6 @@ import (
 
 // updateOperators records which operator has its key in each voter's data directory.
 func (mgr *Manager) updateOperators(ctx context.Context, now time.Time) {
-	if mgr.View.LogVersion() < fsm.IssuerVersion {
-		return
-	}
 	reports := mgr.Reports.Fresh(now)
 	reports[mgr.Self.ID] = reporting.Report{At: now, Operator: mgr.Self.Operator()}
 	for id, r := range reports {

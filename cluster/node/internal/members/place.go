@@ -2,6 +2,7 @@ package members
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -32,12 +33,12 @@ func (adm *Admission) makePlace(ctx context.Context, c *newcomer) error {
 
 func (adm *Admission) checkNode(c *newcomer) error {
 	switch {
+	case isRefusedRelease(c.Version):
+		return fault.New(fault.CodeOldRelease, "a node of the release %q cannot join this cluster", c.Version)
 	case !config.Name.MatchString(c.Name):
 		return fault.New(fault.CodeField, "name: %q is invalid; use at most 32 lower-case letters, digits and dashes", c.Name)
 	case c.ApiAddress == "":
 		return fault.New(fault.CodeField, "api_address: required, so that other nodes can reach this node")
-	case c.token.Role == fsm.RoleVoter && len(c.IssuerCsr) == 0:
-		return fault.New(fault.CodeField, "issuer_csr: required, because a voter issues certificates")
 	case c.id == adm.Self.ID:
 		return nil
 	// Protect the founder's name and address even before they are in the replicated state.
@@ -47,6 +48,14 @@ func (adm *Admission) checkNode(c *newcomer) error {
 		return fault.New(fault.CodeField, "api_address: %s is in use by node %s; choose another address with --listen", c.ApiAddress, adm.Self.Name)
 	}
 	return nil
+}
+
+// isRefusedRelease reports whether a version number belongs to a release below fsm.PeerVersionMin. A request to join
+// has no log version, and a refusal of the node's first report would come after its token is spent.
+func isRefusedRelease(version string) bool {
+	var minor int
+	_, err := fmt.Sscanf(version, "0.%d.", &minor)
+	return err == nil && minor < 8
 }
 
 func nameTaken(name string) *fault.Error {
@@ -127,12 +136,11 @@ func (adm *Admission) freeAddress(ctx context.Context, c *newcomer) error {
 // workers that are gone. In a full cluster, it removes the worker that has been gone longest, preferring pool
 // workers. A pool token removes only workers of its pool.
 func (adm *Admission) freeMemberCapacity(ctx context.Context, c *newcomer) error {
-	var member, poolFull, clusterFull, workersOnly bool
+	var member, poolFull, clusterFull bool
 	adm.Machine.View(func(s *fsm.State) {
 		_, member = s.Member(c.id)
 		poolFull = c.token.Pool != "" && s.PoolSize(c.token.Pool) >= int(c.token.Limit)
 		clusterFull = !s.HasCapacityFor(c.token.Role)
-		workersOnly = s.LogVersion() >= 4 // from log version 4, only a worker can use a worker's slot
 	})
 	if member || !poolFull && !clusterFull {
 		return nil
@@ -158,7 +166,7 @@ func (adm *Admission) freeMemberCapacity(ctx context.Context, c *newcomer) error
 			return adm.Manager.evict(ctx, gone[0], "its pool reached its limit")
 		}
 		return adm.Manager.retire(ctx, ids)
-	case len(gone) == 0 || workersOnly && c.token.Role != fsm.RoleWorker:
+	case len(gone) == 0 || c.token.Role != fsm.RoleWorker: // Only a worker can use a worker's slot.
 		return fault.New(fault.CodeTooBig, "the cluster has reached its limit of members; remove some with 'rpp-node cluster remove'")
 	}
 	first := max(slices.IndexFunc(gone, func(m *fsm.Member) bool { return m.Pool != "" }), 0)

@@ -116,7 +116,7 @@ func (mgr *Manager) announceVersions(ctx context.Context, now time.Time) {
 	var members []*fsm.Member
 	mgr.Machine.View(func(s *fsm.State) { members = s.Members() })
 	for _, m := range members {
-		if r, ok := announced[m.ID]; ok && r.LogVersion != 0 && r.LogVersion != m.CommandVersion {
+		if r, ok := announced[m.ID]; ok && r.LogVersion != m.CommandVersion {
 			mgr.Commit.Try(ctx, &fsm.AnnounceVersion{NodeID: m.ID, CommandVersion: r.LogVersion})
 		}
 	}

@@ -166,7 +166,7 @@ func (fd *Finder) storeVoterAddresses() {
 		}
 		slices.Sort(voters) // the leader is listed first, so the order changes with each election
 		slices.Sort(seeds)
-		if len(seeds) == 0 { // a leader with older software sends no gossip addresses
+		if len(seeds) == 0 {
 			seeds = fd.Self.Membership().Seeds
 		}
 	}

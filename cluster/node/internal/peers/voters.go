@@ -7,7 +7,6 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/hosts"
@@ -53,8 +52,7 @@ func (pl *Pool) VoterHints() []string {
 	return list
 }
 
-// LeadersIndex asks the leader for its confirmed commit index, without retries. A leader of an older release gives
-// only the unconfirmed index of its status.
+// LeadersIndex asks the leader for its confirmed commit index, without retries.
 func (pl *Pool) LeadersIndex(ctx context.Context) (uint64, bool) {
 	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(2*statusTimeout)) // The leader needs a round trip of its own.
 	defer cancel()
@@ -63,10 +61,6 @@ func (pl *Pool) LeadersIndex(ctx context.Context) (uint64, bool) {
 		return 0, false
 	}
 	resp, err := pl.VoterAt(address).Peer.ReadIndex(ctx, &internalv1.ReadIndexRequest{})
-	if fault.Is(err, fault.CodeVersion) {
-		status, ok := pl.AskLeader(ctx)
-		return status.GetCommitIndex(), ok
-	}
 	if err != nil {
 		return 0, false
 	}

@@ -14,9 +14,6 @@ const (
 	// issuerLook is the time between two checks for a new issuer certificate in the identity
 	// directory.
 	issuerLook = 2 * time.Second
-	// issuerSignTimeout is how long another voter may take to sign the issuer certificate of a joining
-	// voter.
-	issuerSignTimeout = 2 * time.Second
 	// offerTimeout is how long another voter may take to fetch and store a new issuer.
 	offerTimeout = 5 * time.Second
 	// trustPause is the time between two checks whether the trust record must be fetched or saved.

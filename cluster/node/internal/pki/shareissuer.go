@@ -56,19 +56,15 @@ func (auth *Authority) offerToVoters(ctx context.Context) (spread, error) {
 	return spreadOf(answers)
 }
 
-// spreadOf counts the voters' answers to an offer. Voters of an earlier release take no offers, and ask within a day
-// instead. They do not count as having the issuer, but they cause no error, because signing must work during an upgrade.
+// spreadOf counts the voters' answers to an offer, and requires a majority.
 func spreadOf(answers []error) (spread, error) {
-	s, earlier := spread{voters: len(answers)}, 0
+	s := spread{voters: len(answers)}
 	for _, err := range answers {
-		switch {
-		case err == nil:
+		if err == nil {
 			s.stored++
-		case fault.Is(err, fault.CodeVersion):
-			earlier++
 		}
 	}
-	if s.stored+earlier <= s.voters/2 {
+	if s.stored <= s.voters/2 {
 		return s, fault.New(fault.CodeNoQuorum, "only %d of %d voters have stored the issuer", s.stored, s.voters)
 	}
 	return s, nil
@@ -111,29 +107,4 @@ func (auth *Authority) RenewIssuer(ctx context.Context, caller api.Caller, req *
 	}
 	chain, err := ca.IssueIssuer(req.Csr, owner)
 	return &internalv1.RenewIssuerResponse{Chain: identity.EncodeChain(chain), Roots: roots}, err
-}
-
-// IssuerFor signs a joining voter's own issuer, as clusters do before log version 8. If this voter's certificate chain
-// is too long for that, it asks the other voters to sign.
-func (auth *Authority) IssuerFor(ctx context.Context, id fsm.NodeID, csr []byte) ([][]byte, error) {
-	chain, err := auth.Identity.Issuer().IssueIssuer(csr, identity.NodeID(id))
-	if err == nil {
-		return identity.EncodeChain(chain), nil
-	}
-	if !fault.Is(err, fault.CodeIssuer) {
-		return nil, err
-	}
-	for _, m := range auth.View.OtherVoters() {
-		c, ok := auth.Peers.Of(m.ID)
-		if m.ID == id || !ok {
-			continue
-		}
-		ctx, cancel := context.WithTimeout(ctx, issuerSignTimeout)
-		resp, failed := c.Peer.RenewIssuer(ctx, &internalv1.RenewIssuerRequest{Csr: csr, Owner: id[:]})
-		cancel()
-		if failed == nil {
-			return resp.Chain, nil
-		}
-	}
-	return nil, err
 }

@@ -7,14 +7,13 @@ import (
 )
 
 func TestVoterOfAnEarlierReleaseHasNotStoredTheIssuer(t *testing.T) {
-	earlier, down := fault.New(fault.CodeVersion, "no such route"), fault.New(fault.CodeUnreachable, "no answer")
+	down := fault.New(fault.CodeUnreachable, "no answer")
 	for _, c := range []struct {
 		answers []error
 		stored  int
 		fails   bool
 	}{
 		{[]error{nil, nil, down}, 2, false},
-		{[]error{nil, earlier, earlier}, 1, false},
 		{[]error{nil, down, down}, 1, true},
 	} {
 		if got, err := spreadOf(c.answers); got != (spread{c.stored, 3}) || (err != nil) != c.fails {

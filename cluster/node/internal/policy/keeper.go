@@ -69,7 +69,7 @@ func (k *Keeper) Apply(ctx context.Context) error {
 }
 
 func (k *Keeper) apply(ctx context.Context) error {
-	if err := k.Commit.Founded(ctx); err != nil { // An empty state would look like that of an older release.
+	if err := k.Commit.Founded(ctx); err != nil { // An empty state would look like stored data that lacks the settings.
 		return err
 	}
 	if err := k.migrate(ctx); err != nil {
@@ -132,9 +132,7 @@ func (k *Keeper) reports() []settings.Report {
 	list := []settings.Report{reportOf(k.Self.Name, k.Own.Proposal())}
 	for _, m := range members {
 		if m.Role == fsm.RoleVoter && m.ID != k.Self.ID {
-			r := reportOf(m.Name, k.Reports.FreshOf(m.ID, k.Self.Now()).Settings)
-			r.Older = m.CommandVersion != 0 && m.CommandVersion < fsm.SettingsVersion
-			list = append(list, r)
+			list = append(list, reportOf(m.Name, k.Reports.FreshOf(m.ID, k.Self.Now()).Settings))
 		}
 	}
 	return list

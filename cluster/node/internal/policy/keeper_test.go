@@ -281,13 +281,12 @@ func TestVotersRememberWhatTheLogCannotStore(t *testing.T) {
 
 func TestStatusNamesTheFilesThatAskForAnotherValue(t *testing.T) {
 	c := newCluster(t, fsm.SettingsVersion-1, keeping(7*day), keeping(7*day), keeping(day), keeping(7*day))
-	c.commit(&fsm.AnnounceVersion{NodeID: c.voters[1].Self.ID, CommandVersion: fsm.SettingsVersion - 1})
 	c.agree(1)
 	c.voters[3].Self.OmittedKeys = []string{settings.KeepProofs}
 	c.restart(config.Default(), 3)
 	c.agree(1)
 	got := c.voters[0].Describe()[0]
-	if !slices.Equal(got.Older, []string{"b"}) || !slices.Equal(got.Unreported, []string{"b"}) ||
+	if !slices.Equal(got.Unreported, []string{"b"}) ||
 		!maps.Equal(got.Differing, map[string]string{"c": day.String()}) || got.Value != (7*day).String() {
 		t.Errorf("the retention is described as %v", got)
 	}

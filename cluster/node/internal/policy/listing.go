@@ -80,9 +80,6 @@ func (l listing) origin(s *settings.Setting) string {
 func (l listing) describeFiles(s *settings.Setting, d *rppv1.Setting) {
 	d.Differing, d.Excessive = map[string]string{}, map[string]string{}
 	for _, r := range l.reports {
-		if r.Older {
-			d.Older = append(d.Older, r.Voter)
-		}
 		switch inFile, asks := r.InFile(s.Key); {
 		case !r.Knows(s.Key):
 			d.Unreported = append(d.Unreported, r.Voter)

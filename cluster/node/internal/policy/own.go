@@ -96,7 +96,7 @@ func (own *Own) hasOwnLimit(s *settings.Setting, cluster settings.Applied) bool 
 	return !slices.Contains(own.proposal.Omitted, s.Key) && s.IsOwnLimit(own.configured[s.Key], cluster.Values[s.Key], overridden)
 }
 
-// Learn notes the values that apply, which must not be modified afterwards. A leader of an older release tells none.
+// Learn notes the values that apply, which must not be modified afterwards. It ignores an empty list.
 func (own *Own) Learn(applied settings.Applied) {
 	if len(applied.Values) == 0 {
 		return

@@ -6,7 +6,6 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/internal/settings"
@@ -18,7 +17,10 @@ func (k *Keeper) SetSetting(ctx context.Context, caller api.Caller, req *rppv1.S
 	if err != nil {
 		return nil, err
 	}
-	if err := k.awaitOverrides(ctx); err != nil {
+	if err := k.Commit.Founded(ctx); err != nil {
+		return nil, err
+	}
+	if err := k.Commit.Linearize(ctx); err != nil {
 		return nil, err
 	}
 	release, err := k.deciding.Acquire(ctx)
@@ -56,22 +58,6 @@ func (k *Keeper) SetSetting(ctx context.Context, caller api.Caller, req *rppv1.S
 		return nil, err
 	}
 	return resp, nil
-}
-
-// awaitOverrides waits until the state is current, and returns an error if its log version has no overrides.
-func (k *Keeper) awaitOverrides(ctx context.Context) error {
-	if err := k.Commit.Founded(ctx); err != nil {
-		return err
-	}
-	if err := k.Commit.Linearize(ctx); err != nil {
-		return err
-	}
-	var refusal *fault.Error
-	k.Machine.View(func(s *fsm.State) { refusal = s.CheckLogVersion(&fsm.OverrideSetting{}) })
-	if refusal != nil {
-		return refusal
-	}
-	return nil
 }
 
 // requested returns the value that a request asks for, if it is valid.

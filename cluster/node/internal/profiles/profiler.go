@@ -98,11 +98,7 @@ func (p *Profiler) fetch(ctx context.Context, node string, req *rppv1.ProfileReq
 func explain(err error, node string) error {
 	cause := api.FromError(err)
 	e := &fault.Error{Kind: cause.Kind, Code: cause.Code, Message: cause.Message, Remedy: cause.Remedy}
-	switch e.Code {
-	case fault.CodeVersion:
-		e.Message = "node " + node + " runs an older release, which cannot record profiles"
-		e.Remedy = "upgrade that node"
-	case fault.CodeUnreachable:
+	if e.Code == fault.CodeUnreachable {
 		e.Message = "node " + node + " cannot be reached: " + cause.Message
 		e.Remedy = "check that the node runs, and that its API port accepts connections from the voters"
 	}

@@ -47,9 +47,9 @@ func TestCallsAreBoundedInNumberAndTime(t *testing.T) {
 	})
 }
 
-func TestOlderReleaseIsNamed(t *testing.T) {
-	err := explain(connect.NewError(connect.CodeUnimplemented, errors.New("404 Not Found")), "w1")
-	if !fault.Is(err, fault.CodeVersion) || !strings.Contains(err.Error(), "w1 runs an older release") || errors.Unwrap(err) != nil {
+func TestUnreachableNodeIsNamed(t *testing.T) {
+	err := explain(connect.NewError(connect.CodeUnavailable, errors.New("refused")), "w1")
+	if !fault.Is(err, fault.CodeUnreachable) || !strings.Contains(err.Error(), "w1 cannot be reached") || errors.Unwrap(err) != nil {
 		t.Error(err)
 	}
 }

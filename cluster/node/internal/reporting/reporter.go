@@ -24,7 +24,6 @@ import (
 	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/cluster/node/internal/view"
 	"rpp-node/cluster/transport"
-	"rpp-node/prover/circuit"
 	"rpp-node/store/audit"
 )
 
@@ -156,7 +155,8 @@ func (rp *Reporter) send(ctx context.Context) bool {
 		req.Settings = rp.Settings.Proposal()
 		req.CapacityBytes = rp.Capacity()
 	} else {
-		record.Describe(req)
+		digest := record.Digest()
+		req.TrustDigest = digest[:]
 	}
 	head := rp.Recorder.VerifiedHead()
 	for _, d := range rp.Gossip.Keyring().Digests() {
@@ -178,7 +178,9 @@ func (rp *Reporter) send(ctx context.Context) bool {
 		return false
 	}
 	if rp.Self.Role == identity.Worker {
-		rp.View.AdoptTrust(record, record.Answered(resp))
+		if resp.Trust != nil { // Without the leader's word, an empty record would admit everybody.
+			rp.View.AdoptTrust(record, record.Updated(resp.Trust))
+		}
 		rp.learn(resp)
 	}
 	rp.Settings.Learn(settings.Applied{Values: settings.Values(resp.Settings).Valid(), Overridden: resp.OverriddenSettings})
@@ -190,22 +192,10 @@ func (rp *Reporter) send(ctx context.Context) bool {
 	if a := resp.Assessment; a != nil {
 		rp.Telemetry.Monitor.Adopt(a.Findings, rp.Self.Now())
 	}
-	rp.View.RequestPreloads(preloadsIn(resp))
+	rp.View.RequestPreloads(resp.PreloadedFamiliesMs)
 	rp.Keyring.LearnKey(resp)
 	rp.Manager.LearnSessions(resp)
 	return true
-}
-
-// preloadsIn returns the requests to preload in the leader's response. An older leader's request is for all families.
-func preloadsIn(m *internalv1.ReportResponse) view.Preloads {
-	if len(m.PreloadedFamiliesMs) > 0 {
-		return m.PreloadedFamiliesMs
-	}
-	all := view.Preloads{}
-	for _, f := range circuit.Families() {
-		all[f.Name] = m.PreloadedMs
-	}
-	return all
 }
 
 // learn applies the voters and the circuit keys in the leader's response.

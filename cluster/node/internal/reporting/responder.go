@@ -32,11 +32,17 @@ type Responder struct {
 
 // Report stores a node's report and responds with the cluster state that the node needs.
 func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv1.ReportRequest) (*internalv1.ReportResponse, error) {
+	if err := fsm.CheckPeerVersion(rs.View.NameOf(caller.ID.String()), req.CommandVersion); err != nil {
+		return nil, err
+	}
+	if len(req.Instance) != len(Instance{}) {
+		return nil, fault.New(fault.CodeField, "instance: required")
+	}
 	if len(req.Keys) > reportedKeys {
 		return nil, fault.New(fault.CodeTooBig, "keys: the report lists %d keys, but the limit is %d", len(req.Keys), reportedKeys)
 	}
 	rep := Report{At: rs.Self.Now(), Held: map[fsm.Digest]bool{}, LogVersion: req.CommandVersion, AuditSequence: req.AuditSequence,
-		Release: req.Version, APIAddress: req.ApiAddress, GossipAddress: req.GossipAddress, HasHealth: req.Health != "", Findings: req.Findings, Status: req.Status,
+		Release: req.Version, APIAddress: req.ApiAddress, GossipAddress: req.GossipAddress, Findings: req.Findings, Status: req.Status,
 		Devices: req.Devices, Operator: req.Operator, AvailableBytes: req.RoomBytes, CapacityBytes: req.CapacityBytes}
 	for _, k := range req.Keys {
 		if len(k) != 32 {
@@ -50,20 +56,19 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 	if len(req.AuditHead) == 32 {
 		rep.AuditHead = fsm.Digest(req.AuditHead)
 	}
-	if rep.Settled = len(req.Instance) != len(Instance{}); !rep.Settled { // older releases send no instance
-		if fsm.NodeID(caller.ID) == rs.Self.ID {
-			rs.Clones.Observe(rs.Self.ID, rs.Instance, rep.At)
-		}
-		var err error
-		if rep.Settled, err = rs.Clones.Observe(fsm.NodeID(caller.ID), Instance(req.Instance), rep.At); err != nil {
-			return nil, err
-		}
+	if fsm.NodeID(caller.ID) == rs.Self.ID {
+		rs.Clones.Observe(rs.Self.ID, rs.Instance, rep.At)
 	}
+	settled, err := rs.Clones.Observe(fsm.NodeID(caller.ID), Instance(req.Instance), rep.At)
+	if err != nil {
+		return nil, err
+	}
+	rep.Settled = settled
 	rs.Reports.Put(fsm.NodeID(caller.ID), rep)
 	resp := rs.clusterFacts()
 	if caller.Role == identity.Worker {
 		rs.Manager.HeardWorker(fsm.NodeID(caller.ID), req.Leaving)
-		rs.View.OwnTrust().Answer(req, resp)
+		resp.Trust = rs.View.OwnTrust().Update(req.TrustDigest)
 	}
 	applied := rs.Settings.Applied()
 	resp.Settings, resp.OverriddenSettings = applied.Values, applied.Overridden
@@ -92,7 +97,7 @@ func (rs *Responder) assessmentFor(m *fsm.Member) *internalv1.Assessment {
 // clusterFacts returns the parts of the replicated state that a node without a state machine needs.
 func (rs *Responder) clusterFacts() *internalv1.ReportResponse {
 	preloads, _ := rs.View.Preloads() // They are read before the keys, so the response lists every key that a request is for.
-	resp := &internalv1.ReportResponse{PreloadedMs: preloads.Latest(), PreloadedFamiliesMs: preloads}
+	resp := &internalv1.ReportResponse{PreloadedFamiliesMs: preloads}
 	var members []*fsm.Member
 	rs.Machine.View(func(s *fsm.State) {
 		members = s.Members()

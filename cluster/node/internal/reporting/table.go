@@ -35,18 +35,17 @@ type Report struct {
 	AuditHead      fsm.Digest
 	Release        string // the software version
 	Settled        bool   // no clone of the node can be running, so its addresses are reliable
-	APIAddress     string // empty if the node does not report its addresses
+	APIAddress     string
 	GossipAddress  string
 	AvailableBytes uint64 // a voter's space for new jobs; 0 if it is not known
 	Operator       []byte // see self.Self.Operator
 	CapacityBytes  uint64 // see replica.Replica.CapacityBytes
 
-	HasHealth bool // false for older releases, which do not report their health
-	Findings  []*rppv1.HealthFinding
-	Status    []byte // a worker's description of itself, as in gossip
+	Findings []*rppv1.HealthFinding
+	Status   []byte // a worker's description of itself, as in gossip
 
-	Devices  *internalv1.DevicesReport    // nil from an older release
-	Settings *internalv1.SettingsProposal // only valid values; nil from a worker or an older release
+	Devices  *internalv1.DevicesReport
+	Settings *internalv1.SettingsProposal // only valid values; nil from a worker
 }
 
 // MaxAge is the age at which a report expires.

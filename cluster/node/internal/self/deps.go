@@ -22,6 +22,7 @@ type Committer interface {
 	Step(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.AuditNote) (*fsm.Result, error)
 	StepAs(ctx context.Context, who string, c fsm.Command, note fsm.AuditNote) (*fsm.Result, error)
 	Try(ctx context.Context, c fsm.Command) *fsm.Result
+	Upgraded(ctx context.Context) error
 	Voters() []fsm.NodeID
 }
 

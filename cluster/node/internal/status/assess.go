@@ -101,7 +101,7 @@ func (cl *Cluster) assess(s *rppv1.StatusResponse) {
 func (cl *Cluster) reportedHealth(resp *rppv1.StatusResponse, own health.Health) {
 	said := map[string][]*rppv1.HealthFinding{cl.Self.ID.String(): own.Report()}
 	for id, r := range cl.Reports.Fresh(cl.Self.Now()) {
-		if r.HasHealth && id != cl.Self.ID {
+		if id != cl.Self.ID {
 			said[id.String()] = r.Findings
 		}
 	}

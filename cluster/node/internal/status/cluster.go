@@ -92,7 +92,7 @@ func (cl *Cluster) leadersStatus(ctx context.Context) (*rppv1.StatusResponse, bo
 		return nil, false
 	}
 	s.Node = cl.Self.Name
-	if s.Admission == nil { // The leader runs an older release, whose assessment has no findings, or is still taking over.
+	if s.Admission == nil { // The leader is still taking over.
 		cl.overlay(s)
 		cl.assess(s)
 	}
@@ -181,6 +181,9 @@ func (cl *Cluster) overlay(resp *rppv1.StatusResponse) {
 			reporting.MergeDescription(m, st.Payload)
 		}
 		settleHealth(m, health.Level(g.Meta.Health))
+		if refused := releaseFindings(g, "its release", health.Unhealthy); refused != nil {
+			health.SetMember(m, health.Messages(refused))
+		}
 	}
 	for _, m := range resp.Members { // gossip forgets that a worker left; the replicated state does not
 		if m.Role == identity.Worker.String() && m.ApiAddress == "" && m.Fault == "" && m.Liveness != string(gossip.Alive) {

@@ -45,8 +45,7 @@ func (cl *Cluster) copyLeadersHistory(ctx context.Context) {
 	cl.copyHistory(ctx, address, cl.History.Latest(cl.Self.Now()))
 }
 
-// copyHistory merges a voter's samples into the local history. It adds nothing if the voter does not answer or
-// runs a release that keeps no history.
+// copyHistory merges a voter's samples into the local history. It adds nothing if the voter does not answer.
 func (cl *Cluster) copyHistory(ctx context.Context, address string, afterMS int64) {
 	if address == "" || address == cl.Self.APIAddress {
 		return

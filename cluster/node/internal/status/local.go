@@ -11,7 +11,6 @@ import (
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/commit"
 	"rpp-node/cluster/internal/lifecycle"
 	"rpp-node/cluster/internal/replica"
 	"rpp-node/cluster/keys"
@@ -36,7 +35,6 @@ type Local struct {
 	Keeper    *identity.Keeper
 	Stores    *storage.Stores
 	Telemetry *telemetry.Telemetry
-	Commit    *commit.Log
 	Devices   Devices
 	Identity  Identity
 	Inventory *replica.Inventory
@@ -149,7 +147,7 @@ func (loc *Local) Findings() (list []health.Finding) {
 	if loc.Stores.Disks.Stalled() {
 		return list // The other checks read the disk, and might not return.
 	}
-	list = append(list, loc.Commit.ClockFindings()...)
+	list = append(list, loc.leaderFindings()...)
 	list = append(list, loc.spaceFindings()...)
 	list = append(list, loc.Links.Findings()...)
 	list = append(list, loc.Recorder.Findings()...)

@@ -91,7 +91,8 @@ func (vw *View) Admit(id identity.Identity) error { return vw.Decide(id).Err(id)
 func (vw *View) Revoked(id identity.NodeID) bool { return vw.Trust().HasRemoved(id) }
 
 // ExpectsVoter reports whether this node accepts a voter that its record lacks. A voter's log can be ahead of its
-// record. A worker that has just started may have been down while earlier releases, which sponsor no voter, replaced all voters.
+// record. A worker whose stored data is from before log version 8 may have been down while all voters were replaced,
+// and the certificates of that time name no sponsors.
 func (vw *View) ExpectsVoter(id identity.NodeID) bool {
 	if r := vw.raft.Load(); r != nil {
 		return slices.ContainsFunc(r.Servers(), func(s raft.Server) bool { return s.ID == id.String() })

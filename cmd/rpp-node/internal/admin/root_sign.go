@@ -34,10 +34,6 @@ func (f *signFlags) sign(e *cli.Env, root *identity.CA) (s caller.SignedIssuer, 
 		s, err = caller.SignIssuer(ctx, to, root)
 		return err
 	})
-	if err == nil && s.Voters > 0 && s.StoredBy <= s.Voters/2 {
-		fmt.Fprintf(e.Err, "warning: only %d of %d voters %s stored the issuer, because voters of an earlier release fetch it only once a day; "+
-			"restart or upgrade them now, or sign again if the disk of %s is lost before then\n", s.StoredBy, s.Voters, output.Agree(s.StoredBy, "has", "have"), s.Node)
-	}
 	return s, err
 }
 

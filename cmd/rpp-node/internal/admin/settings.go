@@ -65,8 +65,6 @@ func listSettings(ctx context.Context, to *caller.Caller) ([]*rppv1.Setting, err
 		return nil, err
 	case len(resp.Unknown) > 0 || resp.Leader == "":
 		return nil, fault.New(fault.CodeNoLeader, "only the leader knows the settings, and it has not answered")
-	case len(resp.Settings) == 0:
-		return nil, fault.New(fault.CodeVersion, "the leader %s runs an older release, in which its own configuration applies", resp.Leader)
 	}
 	return resp.Settings, nil
 }

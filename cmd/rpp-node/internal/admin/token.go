@@ -11,7 +11,6 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
-	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -56,9 +55,6 @@ func (c *tokenCreateCmd) Run(e *cli.Env) error {
 		resp, err := to.Cluster.CreateToken(ctx, &rppv1.CreateTokenRequest{Role: c.Role, Tenant: c.Tenant, TtlMs: c.TTL.Milliseconds(), Pool: c.Pool, Limit: c.Limit})
 		if err != nil {
 			return err
-		}
-		if resp.Pool != c.Pool {
-			return fault.New(fault.CodeNotFinalised, "the leader runs a version that does not support pool tokens")
 		}
 		warnOfAwkwardName(e, "tenant", c.Tenant)
 		warnOfAwkwardName(e, "pool", c.Pool)

@@ -88,9 +88,6 @@ func (c *RestoreCmd) confirm(ctx context.Context, e *cli.Env, client backup.Clie
 }
 
 func (c *RestoreCmd) print(e *cli.Env, r *backupResult, got *backup.Restored) error {
-	if got.StateOnly {
-		fmt.Fprintln(e.Err, "warning: the cluster runs an older version that cannot restore proofs. Restore again after the upgrade.")
-	}
 	r.Index, r.Jobs, r.Lost, r.Returned = got.Index, got.Jobs, got.Lost, got.Proofs
 	if r.Lost > 0 {
 		fmt.Fprintf(e.Err, "warning: %s failed with %s, because the proof or the witness is lost. Submit each such job again; "+

@@ -36,12 +36,9 @@ func (c *BackupCmd) runStale(e *cli.Env) error {
 	// A voter's directory may have no valid operator, and none can be admitted without a leader.
 	return c.ReadOnly().CallMany(func(ctx context.Context, to *caller.Caller) error {
 		draft, err := c.client(to).BeginStale(ctx, voter)
-		const remedy = "stop the voter, and run 'rpp-node cluster backup --stale' on its machine, with its data directory in --data"
 		switch {
-		case fault.Is(err, fault.CodeVersion):
-			return withRemedy(fault.New(fault.CodeVersion, "the voter runs a release that cannot send its own copy"), remedy)
 		case fault.Is(err, fault.CodeUnreachable):
-			return withRemedy(err, "check the address, or "+remedy)
+			return withRemedy(err, "check the address, or stop the voter, and run 'rpp-node cluster backup --stale' on its machine, with its data directory in --data")
 		case err != nil:
 			return err
 		}

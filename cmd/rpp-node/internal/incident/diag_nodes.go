@@ -112,10 +112,8 @@ func (n *nodeLatency) readReport(s *rppv1.StatusResponse, m *rppv1.Member, asked
 	switch {
 	case len(s.Unknown) > 0:
 		n.Error = s.Unknown[health.FieldMembers]
-	case s.Quorum == nil:
-		n.Error = "the leader runs an older version, which does not pass on the figures of devices"
 	case p == nil && m.Liveness == "alive":
-		n.Error = "it runs an older version, or has not reported to this leader"
+		n.Error = "it has not reported to this leader"
 	case p.GetAtMs() < asked:
 		n.Error, n.silent = "it has sent no new report to the leader", true
 	}

@@ -5,12 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
-	"rpp-node/cluster/fault"
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -53,11 +50,6 @@ func (c *diagProfileCmd) Run(e *cli.Env) error {
 	}
 	return c.CallUnbounded(func(ctx context.Context, to *caller.Caller) error {
 		resp, err := to.Cluster.Profile(api.WithStallLimit(ctx, limit), req)
-		if connect.CodeOf(err) == connect.CodeUnimplemented {
-			old := fault.New(fault.CodeVersion, "the node at %s runs an older release, which cannot fetch profiles", to.Address())
-			old.Remedy = "upgrade that node, or name an upgraded voter with --api"
-			return old
-		}
 		if err != nil {
 			return err
 		}

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"time"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/caller"
-	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -65,53 +65,31 @@ func (c *keysRotateCmd) Run(e *cli.Env) error {
 	})
 }
 
-// rotateTries bounds the calls of one rotation whose outcome stays unknown.
-const rotateTries = 3
-
-// rotateOnce begins exactly one epoch. It names the epoch in the request, so a call that the client
-// repeats changes nothing. After a call with an unknown outcome it reads the family's epoch before
-// it calls again, because a leader of an earlier release ignores the epoch in the request.
+// rotateOnce begins exactly one epoch. It names the epoch in the request, so a call that is repeated changes nothing.
 func rotateOnce(ctx context.Context, keys rppv1connect.KeyServiceClient, req *rppv1.RotateRequest) (*rppv1.RotateResponse, error) {
-	var uncertain error
-	for try := 0; ; try++ {
+	if req.Epoch == 0 {
 		present, err := presentEpoch(ctx, keys, req.Family)
-		switch {
-		case err != nil && uncertain == nil:
-			return nil, err
-		case err == nil && req.Epoch > 1 && present.Epoch == req.Epoch:
-			return present, nil
-		case err != nil || try == rotateTries:
-			return nil, fmt.Errorf("the rotation may have taken place; repeat it safely with --epoch %d: %w", req.Epoch, uncertain)
-		case req.Epoch == 0:
-			req.Epoch = present.Epoch + 1
-		}
-		resp, err := keys.Rotate(ctx, req)
-		if err == nil {
-			return resp, nil
-		}
-		if ctx.Err() == nil && !fault.Is(err, fault.CodeNoQuorum) && !fault.Is(err, fault.CodeUnreachable) {
+		if err != nil {
 			return nil, err
 		}
-		uncertain = err
+		req.Epoch = present + 1
 	}
+	resp, err := keys.Rotate(ctx, req)
+	if errors.Is(err, api.ErrUncertain) || err != nil && ctx.Err() != nil {
+		return nil, fmt.Errorf("the rotation may have taken place; repeat it safely with --epoch %d: %w", req.Epoch, err)
+	}
+	return resp, err
 }
 
-// presentEpoch describes a family's present epoch like the answer to the rotation that began it.
-func presentEpoch(ctx context.Context, keys rppv1connect.KeyServiceClient, family string) (*rppv1.RotateResponse, error) {
+func presentEpoch(ctx context.Context, keys rppv1connect.KeyServiceClient, family string) (uint64, error) {
 	resp, err := keys.Coverage(ctx, &rppv1.CoverageRequest{})
 	if err != nil {
-		return nil, err
+		return 0, err
 	}
-	present := &rppv1.RotateResponse{Epoch: 1}
 	for _, f := range resp.Families {
 		if f.Family == family {
-			present = &rppv1.RotateResponse{Epoch: f.Epoch, RotatedMs: f.RotatedMs, GraceUntilMs: f.RotatedMs}
+			return f.Epoch, nil
 		}
 	}
-	for _, k := range resp.Keys {
-		if k.Family == family {
-			present.GraceUntilMs = max(present.GraceUntilMs, k.GraceUntilMs)
-		}
-	}
-	return present, nil
+	return 1, nil
 }

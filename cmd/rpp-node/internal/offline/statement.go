@@ -23,7 +23,7 @@ func PrintStatement(w io.Writer, values []circuit.Value) error {
 	return t.Flush()
 }
 
-// StatementOf names the public values of a spec here, because a node of an earlier release does not.
+// StatementOf names the public values of a spec here, because a job's ID covers the values, but not a node's names for them.
 func StatementOf(s *rppv1.Spec) (values []circuit.Value) {
 	jobspec.Describe(s, s.GetVersion())
 	for _, v := range s.GetStatement() {

@@ -16,7 +16,6 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/health"
 	"rpp-node/cluster/hosts"
 	"rpp-node/cluster/identity"
 	"rpp-node/cmd/internal/overwrite"
@@ -255,9 +254,6 @@ func ClusterStatus(ctx context.Context, c *caller.Caller) (*rppv1.StatusResponse
 	resp, err := c.Cluster.Status(ctx, &rppv1.StatusRequest{})
 	if err != nil {
 		return nil, api.FromError(err)
-	}
-	if s := resp; s.Leader == "" && len(s.Unknown) == 0 { // An older version does not say what it lacks.
-		health.MarkUnknown(s, "there is no leader")
 	}
 	return resp, nil
 }

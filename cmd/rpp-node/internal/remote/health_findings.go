@@ -21,7 +21,7 @@ func PrintHealth(w io.Writer, h health.Health) error {
 }
 
 // PrintFindings prints each finding with its time and its remedy, and then the reasons that have
-// no finding, which are all that an older release sends.
+// no finding.
 func PrintFindings(w io.Writer, reasons []string, findings []health.Finding) (err error) {
 	for _, f := range findings {
 		reason := f.Reason

@@ -34,11 +34,11 @@ func (w HealthWait) Repeat(ctx context.Context, try func() (done bool)) {
 // another worker refuses jobs until it has finished. A worker can also open its session before
 // its first report, and until that report the leader knows neither its health nor its keys.
 func RequireWorkers(s *rppv1.StatusResponse) {
-	if s.Capacity == nil { // The leader is of a release that does not report who takes work.
+	if s.Capacity == nil { // Only a leader knows who takes work.
 		return
 	}
 	for _, m := range s.Members {
-		if m.Liveness == "alive" && m.Health == "" && s.Admission != nil { // Earlier versions set no Admission.
+		if m.Liveness == "alive" && m.Health == "" {
 			degrade(s, m.Name+" has not reported its health yet")
 			continue
 		}

@@ -69,9 +69,6 @@ func (c *circuitsRegisterCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		if kept := resp.Circuit.GetName(); c.Name != "" && kept != c.Name {
-			return fault.New(fault.CodeNotFinalised, "circuit %x is registered, but keeps the name %q, because the cluster cannot rename circuits yet", circuit.Fingerprint(), kept)
-		}
 		state := "registered"
 		if resp.Existing {
 			state = "already registered"

@@ -12,7 +12,6 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/jobspec"
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -104,7 +103,7 @@ func JobError(j *rppv1.Job) error {
 	case j.State == rppv1.JobState_JOB_STATE_CANCELLED:
 		return fmt.Errorf("%w: job %x was cancelled", exit.ErrRejected, j.Id)
 	}
-	return failure(fault.Code(j.Code), fmt.Sprintf("job %x %s: %s", j.Id, statePhrase(j.State), j.Reason), jobspec.Remedy(j))
+	return failure(fault.Code(j.Code), fmt.Sprintf("job %x %s: %s", j.Id, statePhrase(j.State), j.Reason), j.Remedy)
 }
 
 // failure is the error of a job or an aggregation that has failed. A newer cluster may use a code that is unknown here.

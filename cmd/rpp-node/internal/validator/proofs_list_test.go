@@ -30,7 +30,6 @@ func TestOnlyReasonsForWaitingAreShownByDefault(t *testing.T) {
 	}
 }
 
-// An older node does not send the name of a registered circuit.
 func TestCircuitWithoutNameIsShownByItsFingerprint(t *testing.T) {
 	job := &rppv1.Job{Spec: &rppv1.Spec{Family: spec.Registered, KeyFingerprint: []byte{0x9f, 0x2c}}}
 	if got := circuitName(job); got != "9f2c" {

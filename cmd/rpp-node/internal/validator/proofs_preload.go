@@ -155,10 +155,7 @@ func count(list []*rppv1.KeyCoverage) (ready, wanted, loading int) {
 func (c *proofsPreloadCmd) judge(e *cli.Env, m *rppv1.PreloadResponse) error {
 	list := c.requested(m.Keys)
 	var warnings []string
-	switch {
-	case slices.ContainsFunc(list, func(k *rppv1.KeyCoverage) bool { return !k.LoadsReported }):
-		warnings = append(warnings, "it is unknown which keys the devices have loaded, because the leader runs an older version")
-	case !slices.ContainsFunc(list, func(k *rppv1.KeyCoverage) bool { return len(k.Loads) > 0 }):
+	if !slices.ContainsFunc(list, func(k *rppv1.KeyCoverage) bool { return len(k.Loads) > 0 }) {
 		warnings = append(warnings, "no device has loaded the keys, because the leader knows of no running worker")
 	}
 	failed := false

@@ -13,22 +13,19 @@ import (
 func TestPreloadIsReadyOnlyIfEveryDeviceHasTheKey(t *testing.T) {
 	t.Setenv("COLUMNS", "")
 	for _, c := range []struct {
-		second        *rppv1.KeyLoad // nil for an older leader
+		second        *rppv1.KeyLoad
 		cell, warning string
 		fails         bool
 	}{
 		{&rppv1.KeyLoad{State: keys.Loaded}, "ready", "", false},
 		{&rppv1.KeyLoad{State: keys.NoCapacity}, "no-room", "w/1: not enough memory for state/small", false},
 		{&rppv1.KeyLoad{State: keys.Loading}, "loading", "w/1: still loading state/small", false},
-		{&rppv1.KeyLoad{State: keys.LoadUnknown, Reason: "it is old"}, "stored", "because it is old", false},
+		{&rppv1.KeyLoad{State: keys.LoadUnknown, Reason: "it is silent"}, "stored", "because it is silent", false},
 		{&rppv1.KeyLoad{State: keys.LoadFailed, Reason: "it crashed"}, "failed", "w/1: failed to load state/small//: it crashed", true},
-		{nil, "stored", "the leader runs an older version", false},
 	} {
 		k := &rppv1.KeyCoverage{Family: "state", Variant: "small", Nodes: map[string]string{"w": "ready"}}
-		if c.second != nil {
-			c.second.Node, c.second.Devices = "w", []uint32{1}
-			k.LoadsReported, k.Loads = true, []*rppv1.KeyLoad{{Node: "w", State: keys.Loaded, Devices: []uint32{0}}, c.second}
-		}
+		c.second.Node, c.second.Devices = "w", []uint32{1}
+		k.Loads = []*rppv1.KeyLoad{{Node: "w", State: keys.Loaded, Devices: []uint32{0}}, c.second}
 		m := &rppv1.PreloadResponse{Keys: []*rppv1.KeyCoverage{k}}
 		var table, warnings strings.Builder
 		if err := keycmd.PrintCoverage(&table, m.Keys); err != nil || !strings.HasSuffix(table.String(), " "+c.cell+"\n") {

@@ -11,7 +11,6 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
-	"rpp-node/cluster/jobspec"
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/offline"
@@ -94,7 +93,7 @@ func printSummary(w io.Writer, j *rppv1.Job, now time.Time) error {
 	if j.Code != "" {
 		addField(t, "code", j.Code)
 		addField(t, "reason", j.Reason)
-		addField(t, "remedy", jobspec.Remedy(j))
+		addField(t, "remedy", j.Remedy)
 	}
 	if j.ProofBytes > 0 {
 		addField(t, "result", "a proof of "+output.Bytes(j.ProofBytes))

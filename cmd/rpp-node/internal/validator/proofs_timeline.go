@@ -24,8 +24,7 @@ func (c *proofsGetCmd) withTimeline(ctx context.Context, e *cli.Env, from *calle
 		return err
 	}
 	if m.Timeline == nil {
-		fmt.Fprintln(e.Err, "no timeline: the job never ran on a device, or the voter that was the leader when the job ended is "+
-			"unreachable or runs an older version")
+		fmt.Fprintln(e.Err, "no timeline: the job never ran on a device, or the voter that was the leader when the job ended is unreachable")
 	}
 	if c.Trace != "" && m.Timeline != nil {
 		b, err := ChromeTrace(m.Timeline)

@@ -53,7 +53,7 @@ func (v *viewer) handler() console.Endpoint {
 	}
 	for name, c := range map[string]console.Call{
 		"Job/Submit":              console.Pass(v.submit),
-		"Job/Get":                 console.Pass(prompt(v.job)),
+		"Job/Get":                 console.Pass(prompt(v.Jobs.Get)),
 		"Job/List":                console.Pass(prompt(v.Jobs.List)),
 		"Job/GetActivity":         console.Pass(prompt(v.Jobs.GetActivity)),
 		"Job/Cancel":              console.Pass(v.Jobs.Cancel),
@@ -98,7 +98,7 @@ func (v *viewer) history(ctx context.Context, q *rppv1.HistoryQuery) (*rppv1.His
 	if err != nil {
 		return nil, err
 	}
-	return cmp.Or(resp.History, &rppv1.History{}), nil // A node of an earlier release has none.
+	return resp.History, nil
 }
 
 // status also learns of voters that the identity's directory does not know: a console stays open while they change.

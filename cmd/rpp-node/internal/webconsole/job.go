@@ -6,7 +6,6 @@ import (
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/jobspec"
 	"rpp-node/cmd/rpp-node/internal/validator"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/spec"
@@ -23,15 +22,6 @@ func (v *viewer) submit(ctx context.Context, req *rppv1.SubmitRequest) (*rppv1.S
 		m.Family = f.Name
 	}
 	return v.Jobs.Submit(ctx, req)
-}
-
-// job is Jobs.Get with the remedy that the command line gives, also if the cluster runs an older version.
-func (v *viewer) job(ctx context.Context, req *rppv1.GetRequest) (*rppv1.GetResponse, error) {
-	resp, err := v.Jobs.Get(ctx, req)
-	if err == nil && resp.Job != nil {
-		resp.Job.Remedy = jobspec.Remedy(resp.Job)
-	}
-	return resp, err
 }
 
 // proof is checked here, as by every client: a superseded circuit version is refused, and an aggregate's leaves are not checked.

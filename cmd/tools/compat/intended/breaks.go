@@ -17,6 +17,8 @@ var changes = []change{
 	{"`cluster settings --apply`", `(?i)apply_?settings|cluster settings( list)? --(apply|yes)\b|settingsListCmd|Setting\b.*proposed|SettingsProposal.*edited`},
 	{"Version 1 of `transaction` and `state`", `^output: (proveCmd|witnessCheckCmd)\.weakness `},
 	{"store_hiding_traces", `^field rpp\.v1\.SubmitResponse 3 `},
+	{"the field `older`", `Setting\)?\.(Get)?Older: removed|^field rpp\.v1\.Setting 6 |\.older\b`},
+	{"C518-old-release", `^field rpp\.internal\.v1\.(ReportRequest (21|24)|ReportResponse (3|9|2[01267])|Revoked \d) `},
 }
 
 // Break reports whether a difference from the last release is deliberate.

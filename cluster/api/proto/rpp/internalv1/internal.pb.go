@@ -459,11 +459,11 @@ type JoinRequest struct {
 	ApiAddress    string `protobuf:"bytes,4,opt,name=api_address,json=apiAddress,proto3" json:"api_address,omitempty"`
 	GossipAddress string `protobuf:"bytes,5,opt,name=gossip_address,json=gossipAddress,proto3" json:"gossip_address,omitempty"`
 	Version       string `protobuf:"bytes,6,opt,name=version,proto3" json:"version,omitempty"`
-	// For a voter: the PKCS #10 request for its intermediate CA key.
+	// For a voter: the PKCS #10 request for its intermediate CA key. Only a leader of 0.8.0 reads it.
 	IssuerCsr []byte `protobuf:"bytes,7,opt,name=issuer_csr,json=issuerCsr,proto3" json:"issuer_csr,omitempty"`
 	// The caller has joined before, and only asks whether it is still a member.
 	Standing bool `protobuf:"varint,10,opt,name=standing,proto3" json:"standing,omitempty"`
-	// The caller understands JoinResponse.issuer_key.
+	// The caller understands JoinResponse.issuer_key. Only a leader of 0.8.0 reads it.
 	TakesIssuerKey bool `protobuf:"varint,11,opt,name=takes_issuer_key,json=takesIssuerKey,proto3" json:"takes_issuer_key,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -569,7 +569,7 @@ type JoinResponse struct {
 	Roots   [][]byte `protobuf:"bytes,2,rep,name=roots,proto3" json:"roots,omitempty"`
 	Cluster string   `protobuf:"bytes,3,opt,name=cluster,proto3" json:"cluster,omitempty"`
 	ChainId uint64   `protobuf:"varint,4,opt,name=chain_id,json=chainId,proto3" json:"chain_id,omitempty"`
-	// For a voter: the certificate chain of its intermediate CA, for the key in issuer_csr.
+	// For a voter: the certificate chain of its intermediate CA, for issuer_key or else for the key in issuer_csr.
 	IssuerChain [][]byte `protobuf:"bytes,5,rep,name=issuer_chain,json=issuerChain,proto3" json:"issuer_chain,omitempty"`
 	// Sent to nodes, but not to users.
 	GossipKeys    [][]byte `protobuf:"bytes,6,rep,name=gossip_keys,json=gossipKeys,proto3" json:"gossip_keys,omitempty"`
@@ -582,7 +582,7 @@ type JoinResponse struct {
 	IssuerKey []byte `protobuf:"bytes,11,opt,name=issuer_key,json=issuerKey,proto3" json:"issuer_key,omitempty"`
 	// For a node: its first trust record.
 	Trust *TrustRecord `protobuf:"bytes,12,opt,name=trust,proto3" json:"trust,omitempty"`
-	// For a voter: the cluster settings that apply, as in SettingsProposal. Empty from an older leader.
+	// For a voter: the cluster settings that apply, as in SettingsProposal.
 	Settings      map[string]uint64 `protobuf:"bytes,13,rep,name=settings,proto3" json:"settings,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -906,8 +906,8 @@ type RenewIssuerRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The PKCS #10 request for the intermediate CA key.
 	Csr []byte `protobuf:"bytes,1,opt,name=csr,proto3" json:"csr,omitempty"`
-	// The voter that owns the intermediate CA, if that is not the caller. This is set when the caller admits a
-	// new voter, but is too many levels below the root to sign for it.
+	// The voter that owns the intermediate CA, if that is not the caller. A leader of 0.8.0 sets it before log version 8,
+	// when it admits a new voter, but is too many levels below the root to sign for it.
 	Owner         []byte `protobuf:"bytes,2,opt,name=owner,proto3" json:"owner,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1105,7 +1105,7 @@ type TrustRecord struct {
 	Users [][]byte `protobuf:"bytes,5,rep,name=users,proto3" json:"users,omitempty"`
 	// IDs of removed members.
 	Removed [][]byte `protobuf:"bytes,6,rep,name=removed,proto3" json:"removed,omitempty"`
-	// False if the record comes from a release that does not list its workers.
+	// False in a stored record that a leader of 0.5.0 or earlier has supplied without a list of workers.
 	ListsWorkers bool `protobuf:"varint,7,opt,name=lists_workers,json=listsWorkers,proto3" json:"lists_workers,omitempty"`
 	// A former voter may have the key of any issuer that a root signed until this time. It is 0 while each voter has
 	// its own issuer, and until the first removal.
@@ -1276,7 +1276,7 @@ type ReadTrustResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Absent if the caller has the same record.
 	Record *TrustRecord `protobuf:"bytes,1,opt,name=record,proto3" json:"record,omitempty"`
-	// The padding of the request. Releases up to 0.7.0 leave it empty.
+	// The padding of the request.
 	Padding       []byte `protobuf:"bytes,2,opt,name=padding,proto3" json:"padding,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1456,7 +1456,7 @@ type StoreWitnessRequest struct {
 	Digest  []byte                 `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
 	// All zero for a piece of a circuit's values.
 	Job []byte `protobuf:"bytes,3,opt,name=job,proto3" json:"job,omitempty"`
-	// The tenant whose quota the file counts against. Leaders before release 0.7.0 leave it empty.
+	// The tenant whose quota the file counts against.
 	Tenant        string `protobuf:"bytes,4,opt,name=tenant,proto3" json:"tenant,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1836,7 +1836,7 @@ type ChunkRequest struct {
 	Job   []byte `protobuf:"bytes,3,opt,name=job,proto3" json:"job,omitempty"`
 	Fence *Fence `protobuf:"bytes,4,opt,name=fence,proto3" json:"fence,omitempty"`
 	// A caller on a slow link asks for at most length bytes of the chunk, starting at offset. A length of 0
-	// asks for the whole chunk. An older version always sends the whole chunk.
+	// asks for the whole chunk.
 	Length uint32 `protobuf:"varint,5,opt,name=length,proto3" json:"length,omitempty"`
 	// See length.
 	Offset        uint32 `protobuf:"varint,6,opt,name=offset,proto3" json:"offset,omitempty"`
@@ -2094,7 +2094,7 @@ type NoteFetchedRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// At most 1,024 job IDs, or 512 with tenants.
 	Jobs [][]byte `protobuf:"bytes,1,rep,name=jobs,proto3" json:"jobs,omitempty"`
-	// The tenant that has fetched each job. Releases before 0.9.0 omit the list, and report only registered circuits.
+	// The tenant that has fetched each job. A voter of 0.8.0 omits the list, and reports only registered circuits.
 	Tenants       []string `protobuf:"bytes,2,rep,name=tenants,proto3" json:"tenants,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2491,21 +2491,17 @@ type ReportRequest struct {
 	Findings []*v1.HealthFinding `protobuf:"bytes,13,rep,name=findings,proto3" json:"findings,omitempty"`
 	// The node is shutting down.
 	Leaving bool `protobuf:"varint,20,opt,name=leaving,proto3" json:"leaving,omitempty"`
-	// The digest of the list of workers that the node has.
-	WorkersDigest []byte `protobuf:"bytes,21,opt,name=workers_digest,json=workersDigest,proto3" json:"workers_digest,omitempty"`
 	// A worker's description of itself, as it also gossips it: an encoded rpp.v1.Member.
 	Status []byte `protobuf:"bytes,22,opt,name=status,proto3" json:"status,omitempty"`
-	// Absent from an older node. It is empty on a node without devices.
+	// It is empty on a node without devices.
 	Devices *DevicesReport `protobuf:"bytes,23,opt,name=devices,proto3" json:"devices,omitempty"`
-	// The digest of the list of users that a worker has. Absent from an older worker.
-	UsersDigest []byte `protobuf:"bytes,24,opt,name=users_digest,json=usersDigest,proto3" json:"users_digest,omitempty"`
-	// The digest of the node's trust record. Absent from an older node.
+	// The digest of the node's trust record.
 	TrustDigest []byte `protobuf:"bytes,25,opt,name=trust_digest,json=trustDigest,proto3" json:"trust_digest,omitempty"`
 	// For a voter: the ID of the operator in its data directory, or 32 zero bytes. Empty if that is unknown.
 	Operator []byte `protobuf:"bytes,26,opt,name=operator,proto3" json:"operator,omitempty"`
-	// The space that a voter has for new jobs. It is 0 from releases up to 0.7.0.
+	// The space that a voter has for new jobs.
 	RoomBytes uint64 `protobuf:"varint,27,opt,name=room_bytes,json=roomBytes,proto3" json:"room_bytes,omitempty"`
-	// Absent from a worker, and from an older voter.
+	// Absent from a worker.
 	Settings *SettingsProposal `protobuf:"bytes,40,opt,name=settings,proto3" json:"settings,omitempty"`
 	// For a voter: the bytes of artifacts that its disk can hold, including the stored ones. 0 if that is unknown.
 	CapacityBytes uint64 `protobuf:"varint,41,opt,name=capacity_bytes,json=capacityBytes,proto3" json:"capacity_bytes,omitempty"`
@@ -2641,13 +2637,6 @@ func (x *ReportRequest) GetLeaving() bool {
 	return false
 }
 
-func (x *ReportRequest) GetWorkersDigest() []byte {
-	if x != nil {
-		return x.WorkersDigest
-	}
-	return nil
-}
-
 func (x *ReportRequest) GetStatus() []byte {
 	if x != nil {
 		return x.Status
@@ -2658,13 +2647,6 @@ func (x *ReportRequest) GetStatus() []byte {
 func (x *ReportRequest) GetDevices() *DevicesReport {
 	if x != nil {
 		return x.Devices
-	}
-	return nil
-}
-
-func (x *ReportRequest) GetUsersDigest() []byte {
-	if x != nil {
-		return x.UsersDigest
 	}
 	return nil
 }
@@ -2891,8 +2873,6 @@ type ReportResponse struct {
 	Keys []*WantedKey `protobuf:"bytes,1,rep,name=keys,proto3" json:"keys,omitempty"`
 	// Names and addresses of the voters, the leader first.
 	Voters []*Peer `protobuf:"bytes,2,rep,name=voters,proto3" json:"voters,omitempty"`
-	// Nodes and users that were removed.
-	Revoked []*Revoked `protobuf:"bytes,3,rep,name=revoked,proto3" json:"revoked,omitempty"`
 	// The head of the caller's audit log that the cluster has recorded, if there is one.
 	AuditSequence uint64 `protobuf:"varint,4,opt,name=audit_sequence,json=auditSequence,proto3" json:"audit_sequence,omitempty"`
 	AuditHead     []byte `protobuf:"bytes,5,opt,name=audit_head,json=auditHead,proto3" json:"audit_head,omitempty"`
@@ -2901,28 +2881,15 @@ type ReportResponse struct {
 	GossipVersion uint64 `protobuf:"varint,7,opt,name=gossip_version,json=gossipVersion,proto3" json:"gossip_version,omitempty"`
 	// When the cluster last rotated a key; 0 if never.
 	LastKeyRotationMs int64 `protobuf:"varint,8,opt,name=last_key_rotation_ms,json=lastKeyRotationMs,proto3" json:"last_key_rotation_ms,omitempty"`
-	// When preloading was last requested. Devices then load the keys that they lack, as far as memory allows.
-	PreloadedMs int64 `protobuf:"varint,9,opt,name=preloaded_ms,json=preloadedMs,proto3" json:"preloaded_ms,omitempty"`
-	// For a voter: the leader's assessment of the cluster. Absent from an older leader.
+	// For a voter: the leader's assessment of the cluster.
 	Assessment *Assessment `protobuf:"bytes,10,opt,name=assessment,proto3" json:"assessment,omitempty"`
-	// For a worker: the digest of the IDs of all workers that are members, and the IDs themselves
-	// if the request named another digest.
-	WorkersDigest []byte   `protobuf:"bytes,20,opt,name=workers_digest,json=workersDigest,proto3" json:"workers_digest,omitempty"`
-	Workers       [][]byte `protobuf:"bytes,21,rep,name=workers,proto3" json:"workers,omitempty"`
-	// When the cluster was last recovered from a backup; 0 if never.
-	RecoveredMs int64 `protobuf:"varint,22,opt,name=recovered_ms,json=recoveredMs,proto3" json:"recovered_ms,omitempty"`
 	// For a voter: the IDs of the workers that have a live session with the leader.
 	Sessions [][]byte `protobuf:"bytes,24,rep,name=sessions,proto3" json:"sessions,omitempty"`
-	// When preloading was last requested for each family. Empty from an older leader, whose requests are for all families.
+	// When preloading was last requested for each family. Devices then load the keys that they lack, as far as memory allows.
 	PreloadedFamiliesMs map[string]int64 `protobuf:"bytes,25,rep,name=preloaded_families_ms,json=preloadedFamiliesMs,proto3" json:"preloaded_families_ms,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
-	// For a worker that named a digest of users, once a member has been removed or the cluster has been recovered:
-	// the digest of the list of users, and the list itself if the request named another digest.
-	UsersDigest []byte `protobuf:"bytes,26,opt,name=users_digest,json=usersDigest,proto3" json:"users_digest,omitempty"`
-	// Each entry is a digest of one user's ID, role and tenant.
-	Users [][]byte `protobuf:"bytes,27,rep,name=users,proto3" json:"users,omitempty"`
-	// For a worker that named the digest of its trust record. The lists of workers, users and removed members are then empty.
+	// For a worker: the leader's trust record, unless the report has named its digest.
 	Trust *ReadTrustResponse `protobuf:"bytes,28,opt,name=trust,proto3" json:"trust,omitempty"`
-	// The cluster settings that apply, as in SettingsProposal. Release 0.7.0 sends them only to voters.
+	// The cluster settings that apply, as in SettingsProposal.
 	Settings map[string]uint64 `protobuf:"bytes,40,rep,name=settings,proto3" json:"settings,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// The keys of the settings that an operator has set with a command.
 	OverriddenSettings []string `protobuf:"bytes,41,rep,name=overridden_settings,json=overriddenSettings,proto3" json:"overridden_settings,omitempty"`
@@ -2974,13 +2941,6 @@ func (x *ReportResponse) GetVoters() []*Peer {
 	return nil
 }
 
-func (x *ReportResponse) GetRevoked() []*Revoked {
-	if x != nil {
-		return x.Revoked
-	}
-	return nil
-}
-
 func (x *ReportResponse) GetAuditSequence() uint64 {
 	if x != nil {
 		return x.AuditSequence
@@ -3016,39 +2976,11 @@ func (x *ReportResponse) GetLastKeyRotationMs() int64 {
 	return 0
 }
 
-func (x *ReportResponse) GetPreloadedMs() int64 {
-	if x != nil {
-		return x.PreloadedMs
-	}
-	return 0
-}
-
 func (x *ReportResponse) GetAssessment() *Assessment {
 	if x != nil {
 		return x.Assessment
 	}
 	return nil
-}
-
-func (x *ReportResponse) GetWorkersDigest() []byte {
-	if x != nil {
-		return x.WorkersDigest
-	}
-	return nil
-}
-
-func (x *ReportResponse) GetWorkers() [][]byte {
-	if x != nil {
-		return x.Workers
-	}
-	return nil
-}
-
-func (x *ReportResponse) GetRecoveredMs() int64 {
-	if x != nil {
-		return x.RecoveredMs
-	}
-	return 0
 }
 
 func (x *ReportResponse) GetSessions() [][]byte {
@@ -3061,20 +2993,6 @@ func (x *ReportResponse) GetSessions() [][]byte {
 func (x *ReportResponse) GetPreloadedFamiliesMs() map[string]int64 {
 	if x != nil {
 		return x.PreloadedFamiliesMs
-	}
-	return nil
-}
-
-func (x *ReportResponse) GetUsersDigest() []byte {
-	if x != nil {
-		return x.UsersDigest
-	}
-	return nil
-}
-
-func (x *ReportResponse) GetUsers() [][]byte {
-	if x != nil {
-		return x.Users
 	}
 	return nil
 }
@@ -3144,58 +3062,6 @@ func (x *Assessment) GetFindings() []*v1.HealthFinding {
 	return nil
 }
 
-type Revoked struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	AtMs          int64                  `protobuf:"varint,2,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *Revoked) Reset() {
-	*x = Revoked{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *Revoked) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*Revoked) ProtoMessage() {}
-
-func (x *Revoked) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use Revoked.ProtoReflect.Descriptor instead.
-func (*Revoked) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{43}
-}
-
-func (x *Revoked) GetId() []byte {
-	if x != nil {
-		return x.Id
-	}
-	return nil
-}
-
-func (x *Revoked) GetAtMs() int64 {
-	if x != nil {
-		return x.AtMs
-	}
-	return 0
-}
-
 type WantedKey struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
 	Family         string                 `protobuf:"bytes,1,opt,name=family,proto3" json:"family,omitempty"`
@@ -3214,7 +3080,7 @@ type WantedKey struct {
 
 func (x *WantedKey) Reset() {
 	*x = WantedKey{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3226,7 +3092,7 @@ func (x *WantedKey) String() string {
 func (*WantedKey) ProtoMessage() {}
 
 func (x *WantedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3239,7 +3105,7 @@ func (x *WantedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WantedKey.ProtoReflect.Descriptor instead.
 func (*WantedKey) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{44}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *WantedKey) GetFamily() string {
@@ -3324,7 +3190,7 @@ type Peer struct {
 
 func (x *Peer) Reset() {
 	*x = Peer{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3336,7 +3202,7 @@ func (x *Peer) String() string {
 func (*Peer) ProtoMessage() {}
 
 func (x *Peer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3349,7 +3215,7 @@ func (x *Peer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Peer.ProtoReflect.Descriptor instead.
 func (*Peer) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{45}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Peer) GetId() []byte {
@@ -3391,7 +3257,7 @@ type Fence struct {
 
 func (x *Fence) Reset() {
 	*x = Fence{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3403,7 +3269,7 @@ func (x *Fence) String() string {
 func (*Fence) ProtoMessage() {}
 
 func (x *Fence) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3416,7 +3282,7 @@ func (x *Fence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fence.ProtoReflect.Descriptor instead.
 func (*Fence) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{46}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Fence) GetTerm() uint64 {
@@ -3450,7 +3316,7 @@ type WorkerMessage struct {
 
 func (x *WorkerMessage) Reset() {
 	*x = WorkerMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3462,7 +3328,7 @@ func (x *WorkerMessage) String() string {
 func (*WorkerMessage) ProtoMessage() {}
 
 func (x *WorkerMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3475,7 +3341,7 @@ func (x *WorkerMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WorkerMessage.ProtoReflect.Descriptor instead.
 func (*WorkerMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{47}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *WorkerMessage) GetOf() isWorkerMessage_Of {
@@ -3592,7 +3458,7 @@ type Fragment struct {
 
 func (x *Fragment) Reset() {
 	*x = Fragment{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3604,7 +3470,7 @@ func (x *Fragment) String() string {
 func (*Fragment) ProtoMessage() {}
 
 func (x *Fragment) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3617,7 +3483,7 @@ func (x *Fragment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fragment.ProtoReflect.Descriptor instead.
 func (*Fragment) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{48}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Fragment) GetData() []byte {
@@ -3643,7 +3509,7 @@ type FragmentAck struct {
 
 func (x *FragmentAck) Reset() {
 	*x = FragmentAck{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[49]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3655,7 +3521,7 @@ func (x *FragmentAck) String() string {
 func (*FragmentAck) ProtoMessage() {}
 
 func (x *FragmentAck) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[49]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3668,7 +3534,7 @@ func (x *FragmentAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FragmentAck.ProtoReflect.Descriptor instead.
 func (*FragmentAck) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{49}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{48}
 }
 
 // Hello opens a session.
@@ -3680,27 +3546,24 @@ type Hello struct {
 	// The parts that the worker still has from an earlier session.
 	Resident []*Resident `protobuf:"bytes,4,rep,name=resident,proto3" json:"resident,omitempty"`
 	Draining bool        `protobuf:"varint,5,opt,name=draining,proto3" json:"draining,omitempty"`
-	// The newest log version that the worker supports, which also determines the circuits that it has. An older
-	// worker omits this field and supports version 1.
+	// The newest log version that the worker supports, which also determines the circuits that it has.
 	CommandVersion uint32 `protobuf:"varint,6,opt,name=command_version,json=commandVersion,proto3" json:"command_version,omitempty"`
 	// The worker can coordinate split proofs and help with them.
 	Shares bool `protobuf:"varint,7,opt,name=shares,proto3" json:"shares,omitempty"`
-	// The resident parts in which this worker is a helper. They are listed separately, so that a leader that
-	// does not support split proofs does not mistake them for attempts.
+	// The resident parts in which this worker is a helper.
 	Helping []*Resident `protobuf:"bytes,8,rep,name=helping,proto3" json:"helping,omitempty"`
-	// The worker understands Fragment and FragmentAck.
+	// Always true. Without it, a leader of 0.8.0 sends no fragments.
 	Fragments bool `protobuf:"varint,9,opt,name=fragments,proto3" json:"fragments,omitempty"`
-	// The root of the set whose nodes of aggregations the worker can prove. Empty from an older worker.
+	// The root of the set whose nodes of aggregations the worker can prove.
 	AggregateSet []byte `protobuf:"bytes,10,opt,name=aggregate_set,json=aggregateSet,proto3" json:"aggregate_set,omitempty"`
-	// Changes when the worker restarts; 0 from an older worker.
+	// Changes when the worker restarts.
 	Process uint64 `protobuf:"varint,11,opt,name=process,proto3" json:"process,omitempty"`
-	// The worker can join a running proof and admit other workers to its own proofs. It understands Regroup, pauses the
-	// parts of groups, and reports their progress.
+	// The same as shares. Without it, a leader of 0.8.0 lets the worker join no running proof.
 	Grows bool `protobuf:"varint,12,opt,name=grows,proto3" json:"grows,omitempty"`
 	// The worker's devices free a witness while they copy it, for a split or frugal proof. Otherwise such a proof needs
 	// more memory than the leader predicts.
 	FreesWitness bool `protobuf:"varint,13,opt,name=frees_witness,json=freesWitness,proto3" json:"frees_witness,omitempty"`
-	// The worker's CPU devices can begin an open proof in frugal mode.
+	// The same as shares. Without it, a leader of 0.8.0 lets no device join the worker's frugal proofs.
 	GrowsFrugally bool `protobuf:"varint,14,opt,name=grows_frugally,json=growsFrugally,proto3" json:"grows_frugally,omitempty"`
 	// The bits of all kinds of key and of all modes that a Plan for this worker may name. An older worker omits this field,
 	// and gets only implied plans.
@@ -3711,7 +3574,7 @@ type Hello struct {
 
 func (x *Hello) Reset() {
 	*x = Hello{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[50]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3723,7 +3586,7 @@ func (x *Hello) String() string {
 func (*Hello) ProtoMessage() {}
 
 func (x *Hello) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[50]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3736,7 +3599,7 @@ func (x *Hello) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hello.ProtoReflect.Descriptor instead.
 func (*Hello) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{50}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Hello) GetVersion() string {
@@ -3852,14 +3715,12 @@ type DeviceOffer struct {
 	MemoryBytes uint64                 `protobuf:"varint,4,opt,name=memory_bytes,json=memoryBytes,proto3" json:"memory_bytes,omitempty"`
 	// Cells per second by family, measured or remembered.
 	Rates map[string]float64 `protobuf:"bytes,5,rep,name=rates,proto3" json:"rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
-	// Cells per second by family/variant. This is a separate field, because the first version accepts too few
-	// entries in rates.
+	// Cells per second by family/variant.
 	VariantRates map[string]float64 `protobuf:"bytes,6,rep,name=variant_rates,json=variantRates,proto3" json:"variant_rates,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
 	// The device's process cannot be killed, so the device accepts no work. It is still listed, because names
-	// are checked by position. It reports one byte of memory, so that an older leader finds no job that fits.
+	// are checked by position.
 	Stuck bool `protobuf:"varint,7,opt,name=stuck,proto3" json:"stuck,omitempty"`
-	// The features of users' circuits that the device's own hardware runs, as bits of prover/capability. An older
-	// worker sends 0.
+	// The features of users' circuits that the device's own hardware runs, as bits of prover/capability.
 	Supports uint64 `protobuf:"varint,8,opt,name=supports,proto3" json:"supports,omitempty"`
 	// The UUID of the device's GPU, if its driver reports one. The devices of one worker that have the same GPU kind,
 	// such as cuda:0, are slots of one GPU.
@@ -3869,7 +3730,7 @@ type DeviceOffer struct {
 	// The device can pause its running part for a part that pre-empts.
 	Pauses bool `protobuf:"varint,11,opt,name=pauses,proto3" json:"pauses,omitempty"`
 	// For a GPU: what a job may take of the GPU's memory (card_bytes), and of the main memory (0 for no limit). Its
-	// memory_bytes is less than both, and is for jobs of which only the peak on a CPU is known. An older worker sends 0.
+	// memory_bytes is less than both, and is for jobs of which only the peak on a CPU is known.
 	CardBytes     uint64 `protobuf:"varint,12,opt,name=card_bytes,json=cardBytes,proto3" json:"card_bytes,omitempty"`
 	HostBytes     uint64 `protobuf:"varint,13,opt,name=host_bytes,json=hostBytes,proto3" json:"host_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -3878,7 +3739,7 @@ type DeviceOffer struct {
 
 func (x *DeviceOffer) Reset() {
 	*x = DeviceOffer{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[51]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3890,7 +3751,7 @@ func (x *DeviceOffer) String() string {
 func (*DeviceOffer) ProtoMessage() {}
 
 func (x *DeviceOffer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[51]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3903,7 +3764,7 @@ func (x *DeviceOffer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceOffer.ProtoReflect.Descriptor instead.
 func (*DeviceOffer) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{51}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *DeviceOffer) GetName() string {
@@ -4004,7 +3865,7 @@ type Resident struct {
 	Device   string                 `protobuf:"bytes,3,opt,name=device,proto3" json:"device,omitempty"`
 	Started  bool                   `protobuf:"varint,4,opt,name=started,proto3" json:"started,omitempty"`
 	Finished bool                   `protobuf:"varint,5,opt,name=finished,proto3" json:"finished,omitempty"`
-	// The key epoch of the part's grant; 0 from an older worker.
+	// The key epoch of the part's grant.
 	Epoch uint64 `protobuf:"varint,6,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	// The proving group of the part's grant.
 	Crew *Crew `protobuf:"bytes,7,opt,name=crew,proto3" json:"crew,omitempty"`
@@ -4022,7 +3883,7 @@ type Resident struct {
 
 func (x *Resident) Reset() {
 	*x = Resident{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[52]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4034,7 +3895,7 @@ func (x *Resident) String() string {
 func (*Resident) ProtoMessage() {}
 
 func (x *Resident) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[52]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4047,7 +3908,7 @@ func (x *Resident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resident.ProtoReflect.Descriptor instead.
 func (*Resident) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{52}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Resident) GetJob() []byte {
@@ -4134,7 +3995,7 @@ type Heartbeat struct {
 	Draining bool                   `protobuf:"varint,3,opt,name=draining,proto3" json:"draining,omitempty"`
 	// A reclaim notice for a spot instance: the process will have stopped by then.
 	ReclaimMs int64 `protobuf:"varint,4,opt,name=reclaim_ms,json=reclaimMs,proto3" json:"reclaim_ms,omitempty"`
-	// The steps of the parts that wait or run. An older worker sends none.
+	// The steps of the parts that wait or run.
 	Parts         []*PartSteps `protobuf:"bytes,5,rep,name=parts,proto3" json:"parts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4142,7 +4003,7 @@ type Heartbeat struct {
 
 func (x *Heartbeat) Reset() {
 	*x = Heartbeat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[53]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4154,7 +4015,7 @@ func (x *Heartbeat) String() string {
 func (*Heartbeat) ProtoMessage() {}
 
 func (x *Heartbeat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[53]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4167,7 +4028,7 @@ func (x *Heartbeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
 func (*Heartbeat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{53}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Heartbeat) GetSequence() uint64 {
@@ -4226,7 +4087,7 @@ type PartSteps struct {
 
 func (x *PartSteps) Reset() {
 	*x = PartSteps{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4238,7 +4099,7 @@ func (x *PartSteps) String() string {
 func (*PartSteps) ProtoMessage() {}
 
 func (x *PartSteps) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4251,7 +4112,7 @@ func (x *PartSteps) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartSteps.ProtoReflect.Descriptor instead.
 func (*PartSteps) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{54}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *PartSteps) GetFence() *Fence {
@@ -4317,7 +4178,7 @@ type PartStep struct {
 
 func (x *PartStep) Reset() {
 	*x = PartStep{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4329,7 +4190,7 @@ func (x *PartStep) String() string {
 func (*PartStep) ProtoMessage() {}
 
 func (x *PartStep) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4342,7 +4203,7 @@ func (x *PartStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartStep.ProtoReflect.Descriptor instead.
 func (*PartStep) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{55}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *PartStep) GetName() string {
@@ -4418,19 +4279,18 @@ type DeviceState struct {
 	Steps  uint64 `protobuf:"varint,9,opt,name=steps,proto3" json:"steps,omitempty"`
 	// If the running part is a coordinator's: the positions in its group whose workers it could not reach.
 	Unreached []uint32 `protobuf:"varint,10,rep,packed,name=unreached,proto3" json:"unreached,omitempty"`
-	// Absent for a helper, and from an older worker.
+	// Absent for a helper.
 	Work *Work `protobuf:"bytes,11,opt,name=work,proto3" json:"work,omitempty"`
 	// If the running part belongs to a group: the time since steps last changed, and whether the group had never had a helper
-	// at that moment. A new leader cannot know either. An older worker sends neither.
+	// at that moment. A new leader cannot know either.
 	SteplessMs  int64 `protobuf:"varint,12,opt,name=stepless_ms,json=steplessMs,proto3" json:"stepless_ms,omitempty"`
 	StepUnaided bool  `protobuf:"varint,13,opt,name=step_unaided,json=stepUnaided,proto3" json:"step_unaided,omitempty"`
 	// If the running part is a coordinator that has nothing to do but to wait for a helper: that helper's position.
-	// An older worker does not send it.
 	Awaited uint32 `protobuf:"varint,14,opt,name=awaited,proto3" json:"awaited,omitempty"`
-	// How far the device has come with the key of the running part. It is absent if the device had the key, and from an
-	// older worker. Without a running part, key and steps are those of a stopped helper whose successor waits for the device.
+	// How far the device has come with the key of the running part. It is absent if the device had the key.
+	// Without a running part, key and steps are those of a stopped helper whose successor waits for the device.
 	Key *Work `protobuf:"bytes,15,opt,name=key,proto3" json:"key,omitempty"`
-	// The waiting parts whose witness is on its way from a caller or from another worker. An older worker does not send them.
+	// The waiting parts whose witness is on its way from a caller or from another worker.
 	Receiving     []*Receiving `protobuf:"bytes,16,rep,name=receiving,proto3" json:"receiving,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4438,7 +4298,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4450,7 +4310,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4463,7 +4323,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{56}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *DeviceState) GetName() string {
@@ -4590,7 +4450,7 @@ type Receiving struct {
 
 func (x *Receiving) Reset() {
 	*x = Receiving{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4602,7 +4462,7 @@ func (x *Receiving) String() string {
 func (*Receiving) ProtoMessage() {}
 
 func (x *Receiving) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4615,7 +4475,7 @@ func (x *Receiving) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receiving.ProtoReflect.Descriptor instead.
 func (*Receiving) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{57}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Receiving) GetFence() *Fence {
@@ -4646,7 +4506,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4658,7 +4518,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4671,7 +4531,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{58}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Work) GetDone() uint32 {
@@ -4710,7 +4570,7 @@ type PartReport struct {
 	PeakBytes   uint64                 `protobuf:"varint,11,opt,name=peak_bytes,json=peakBytes,proto3" json:"peak_bytes,omitempty"`
 	Cells       uint64                 `protobuf:"varint,12,opt,name=cells,proto3" json:"cells,omitempty"`
 	StagesMs    map[string]float64     `protobuf:"bytes,13,rep,name=stages_ms,json=stagesMs,proto3" json:"stages_ms,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
-	// The key epoch of the part's grant; 0 from an older worker.
+	// The key epoch of the part's grant.
 	Epoch uint64 `protobuf:"varint,14,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	// Set for a split proof.
 	Journal *Journal `protobuf:"bytes,15,opt,name=journal,proto3" json:"journal,omitempty"`
@@ -4726,7 +4586,7 @@ type PartReport struct {
 
 func (x *PartReport) Reset() {
 	*x = PartReport{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4738,7 +4598,7 @@ func (x *PartReport) String() string {
 func (*PartReport) ProtoMessage() {}
 
 func (x *PartReport) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4751,7 +4611,7 @@ func (x *PartReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PartReport.ProtoReflect.Descriptor instead.
 func (*PartReport) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{59}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *PartReport) GetJob() []byte {
@@ -4898,7 +4758,7 @@ type Journal struct {
 
 func (x *Journal) Reset() {
 	*x = Journal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4910,7 +4770,7 @@ func (x *Journal) String() string {
 func (*Journal) ProtoMessage() {}
 
 func (x *Journal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4923,7 +4783,7 @@ func (x *Journal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Journal.ProtoReflect.Descriptor instead.
 func (*Journal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{60}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Journal) GetEntries() []*JournalEntry {
@@ -4992,7 +4852,7 @@ type JournalEntry struct {
 
 func (x *JournalEntry) Reset() {
 	*x = JournalEntry{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5004,7 +4864,7 @@ func (x *JournalEntry) String() string {
 func (*JournalEntry) ProtoMessage() {}
 
 func (x *JournalEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5017,7 +4877,7 @@ func (x *JournalEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JournalEntry.ProtoReflect.Descriptor instead.
 func (*JournalEntry) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{61}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *JournalEntry) GetName() string {
@@ -5109,7 +4969,7 @@ type Dropped struct {
 
 func (x *Dropped) Reset() {
 	*x = Dropped{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5121,7 +4981,7 @@ func (x *Dropped) String() string {
 func (*Dropped) ProtoMessage() {}
 
 func (x *Dropped) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5134,7 +4994,7 @@ func (x *Dropped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dropped.ProtoReflect.Descriptor instead.
 func (*Dropped) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{62}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Dropped) GetFence() *Fence {
@@ -5170,7 +5030,7 @@ type LeaderMessage struct {
 
 func (x *LeaderMessage) Reset() {
 	*x = LeaderMessage{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5182,7 +5042,7 @@ func (x *LeaderMessage) String() string {
 func (*LeaderMessage) ProtoMessage() {}
 
 func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5195,7 +5055,7 @@ func (x *LeaderMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaderMessage.ProtoReflect.Descriptor instead.
 func (*LeaderMessage) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{63}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *LeaderMessage) GetOf() isLeaderMessage_Of {
@@ -5337,7 +5197,7 @@ type Welcome struct {
 	Directives  []*Directive           `protobuf:"bytes,3,rep,name=directives,proto3" json:"directives,omitempty"`
 	HeartbeatMs int64                  `protobuf:"varint,4,opt,name=heartbeat_ms,json=heartbeatMs,proto3" json:"heartbeat_ms,omitempty"`
 	LeaseMs     int64                  `protobuf:"varint,5,opt,name=lease_ms,json=leaseMs,proto3" json:"lease_ms,omitempty"`
-	// Both sides understand Fragment and FragmentAck.
+	// Always true. Without it, a worker of 0.8.0 sends no fragments.
 	Fragments     bool `protobuf:"varint,6,opt,name=fragments,proto3" json:"fragments,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5345,7 +5205,7 @@ type Welcome struct {
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5357,7 +5217,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5370,7 +5230,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{64}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Welcome) GetTerm() uint64 {
@@ -5427,7 +5287,7 @@ type Directive struct {
 
 func (x *Directive) Reset() {
 	*x = Directive{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5439,7 +5299,7 @@ func (x *Directive) String() string {
 func (*Directive) ProtoMessage() {}
 
 func (x *Directive) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5452,7 +5312,7 @@ func (x *Directive) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Directive.ProtoReflect.Descriptor instead.
 func (*Directive) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{65}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Directive) GetFence() *Fence {
@@ -5509,7 +5369,7 @@ type Grant struct {
 	PeakBytes uint64 `protobuf:"varint,18,opt,name=peak_bytes,json=peakBytes,proto3" json:"peak_bytes,omitempty"`
 	// For a node of an aggregation: the digests of its children's released proofs, in the order of the spec; at most 2.
 	ChildProofs [][]byte `protobuf:"bytes,19,rep,name=child_proofs,json=childProofs,proto3" json:"child_proofs,omitempty"`
-	// How long the leader expects the part to run; 0 from an older leader.
+	// How long the leader expects the part to run.
 	PredictedMs int64 `protobuf:"varint,20,opt,name=predicted_ms,json=predictedMs,proto3" json:"predicted_ms,omitempty"`
 	// The device pauses its running part for this part. Meanwhile, heartbeats list the paused part as running, with a
 	// time that stands still, and this part as waiting.
@@ -5530,7 +5390,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5542,7 +5402,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5555,7 +5415,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{66}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Grant) GetJob() []byte {
@@ -5756,7 +5616,7 @@ type Plan struct {
 
 func (x *Plan) Reset() {
 	*x = Plan{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5768,7 +5628,7 @@ func (x *Plan) String() string {
 func (*Plan) ProtoMessage() {}
 
 func (x *Plan) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5781,7 +5641,7 @@ func (x *Plan) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Plan.ProtoReflect.Descriptor instead.
 func (*Plan) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{67}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Plan) GetKey() uint32 {
@@ -5829,7 +5689,7 @@ type Crew struct {
 
 func (x *Crew) Reset() {
 	*x = Crew{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5841,7 +5701,7 @@ func (x *Crew) String() string {
 func (*Crew) ProtoMessage() {}
 
 func (x *Crew) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5854,7 +5714,7 @@ func (x *Crew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Crew.ProtoReflect.Descriptor instead.
 func (*Crew) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{68}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Crew) GetSeats() []*Seat {
@@ -5925,7 +5785,7 @@ type Regroup struct {
 
 func (x *Regroup) Reset() {
 	*x = Regroup{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5937,7 +5797,7 @@ func (x *Regroup) String() string {
 func (*Regroup) ProtoMessage() {}
 
 func (x *Regroup) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5950,7 +5810,7 @@ func (x *Regroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Regroup.ProtoReflect.Descriptor instead.
 func (*Regroup) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{69}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Regroup) GetFence() *Fence {
@@ -5985,7 +5845,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[70]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5997,7 +5857,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[70]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6010,7 +5870,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{70}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Seat) GetDevice() string {
@@ -6069,7 +5929,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[71]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6081,7 +5941,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[71]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6094,7 +5954,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{71}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Revoke) GetFence() *Fence {
@@ -6137,7 +5997,7 @@ type Renewal struct {
 
 func (x *Renewal) Reset() {
 	*x = Renewal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[72]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6149,7 +6009,7 @@ func (x *Renewal) String() string {
 func (*Renewal) ProtoMessage() {}
 
 func (x *Renewal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[72]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6162,7 +6022,7 @@ func (x *Renewal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Renewal.ProtoReflect.Descriptor instead.
 func (*Renewal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{72}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Renewal) GetHeartbeat() uint64 {
@@ -6196,7 +6056,7 @@ type Taken struct {
 
 func (x *Taken) Reset() {
 	*x = Taken{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[73]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6208,7 +6068,7 @@ func (x *Taken) String() string {
 func (*Taken) ProtoMessage() {}
 
 func (x *Taken) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[73]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6221,7 +6081,7 @@ func (x *Taken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Taken.ProtoReflect.Descriptor instead.
 func (*Taken) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{73}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Taken) GetFence() *Fence {
@@ -6391,7 +6251,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x06stored\x18\x01 \x03(\bR\x06stored\"\x12\n" +
 	"\x10ReadIndexRequest\")\n" +
 	"\x11ReadIndexResponse\x12\x14\n" +
-	"\x05index\x18\x01 \x01(\x04R\x05index\"\xb8\x06\n" +
+	"\x05index\x18\x01 \x01(\x04R\x05index\"\xfa\x05\n" +
 	"\rReportRequest\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\fR\x04keys\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12&\n" +
@@ -6410,17 +6270,15 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"gossipKeys\x12\x1a\n" +
 	"\binstance\x18\f \x01(\fR\binstance\x121\n" +
 	"\bfindings\x18\r \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\x12\x18\n" +
-	"\aleaving\x18\x14 \x01(\bR\aleaving\x12%\n" +
-	"\x0eworkers_digest\x18\x15 \x01(\fR\rworkersDigest\x12\x16\n" +
+	"\aleaving\x18\x14 \x01(\bR\aleaving\x12\x16\n" +
 	"\x06status\x18\x16 \x01(\fR\x06status\x128\n" +
 	"\adevices\x18\x17 \x01(\v2\x1e.rpp.internal.v1.DevicesReportR\adevices\x12!\n" +
-	"\fusers_digest\x18\x18 \x01(\fR\vusersDigest\x12!\n" +
 	"\ftrust_digest\x18\x19 \x01(\fR\vtrustDigest\x12\x1a\n" +
 	"\boperator\x18\x1a \x01(\fR\boperator\x12\x1d\n" +
 	"\n" +
 	"room_bytes\x18\x1b \x01(\x04R\troomBytes\x12=\n" +
 	"\bsettings\x18( \x01(\v2!.rpp.internal.v1.SettingsProposalR\bsettings\x12%\n" +
-	"\x0ecapacity_bytes\x18) \x01(\x04R\rcapacityBytes\"\xc6\x02\n" +
+	"\x0ecapacity_bytes\x18) \x01(\x04R\rcapacityBytesJ\x04\b\x15\x10\x16J\x04\b\x18\x10\x19\"\xc6\x02\n" +
 	"\x10SettingsProposal\x12E\n" +
 	"\x06values\x18\x01 \x03(\v2-.rpp.internal.v1.SettingsProposal.ValuesEntryR\x06values\x12Q\n" +
 	"\n" +
@@ -6439,30 +6297,23 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x06prover\x18\x03 \x01(\v2\x14.rpp.v1.ProverReportR\x06prover\"W\n" +
 	"\fKeyInDevices\x12 \n" +
 	"\vfingerprint\x18\x01 \x01(\fR\vfingerprint\x12%\n" +
-	"\x05loads\x18\x02 \x03(\v2\x0f.rpp.v1.KeyLoadR\x05loads\"\xa2\b\n" +
+	"\x05loads\x18\x02 \x03(\v2\x0f.rpp.v1.KeyLoadR\x05loads\"\xcc\x06\n" +
 	"\x0eReportResponse\x12.\n" +
 	"\x04keys\x18\x01 \x03(\v2\x1a.rpp.internal.v1.WantedKeyR\x04keys\x12-\n" +
-	"\x06voters\x18\x02 \x03(\v2\x15.rpp.internal.v1.PeerR\x06voters\x122\n" +
-	"\arevoked\x18\x03 \x03(\v2\x18.rpp.internal.v1.RevokedR\arevoked\x12%\n" +
+	"\x06voters\x18\x02 \x03(\v2\x15.rpp.internal.v1.PeerR\x06voters\x12%\n" +
 	"\x0eaudit_sequence\x18\x04 \x01(\x04R\rauditSequence\x12\x1d\n" +
 	"\n" +
 	"audit_head\x18\x05 \x01(\fR\tauditHead\x12\x1d\n" +
 	"\n" +
 	"gossip_key\x18\x06 \x01(\fR\tgossipKey\x12%\n" +
 	"\x0egossip_version\x18\a \x01(\x04R\rgossipVersion\x12/\n" +
-	"\x14last_key_rotation_ms\x18\b \x01(\x03R\x11lastKeyRotationMs\x12!\n" +
-	"\fpreloaded_ms\x18\t \x01(\x03R\vpreloadedMs\x12;\n" +
+	"\x14last_key_rotation_ms\x18\b \x01(\x03R\x11lastKeyRotationMs\x12;\n" +
 	"\n" +
 	"assessment\x18\n" +
 	" \x01(\v2\x1b.rpp.internal.v1.AssessmentR\n" +
-	"assessment\x12%\n" +
-	"\x0eworkers_digest\x18\x14 \x01(\fR\rworkersDigest\x12\x18\n" +
-	"\aworkers\x18\x15 \x03(\fR\aworkers\x12!\n" +
-	"\frecovered_ms\x18\x16 \x01(\x03R\vrecoveredMs\x12\x1a\n" +
+	"assessment\x12\x1a\n" +
 	"\bsessions\x18\x18 \x03(\fR\bsessions\x12l\n" +
-	"\x15preloaded_families_ms\x18\x19 \x03(\v28.rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntryR\x13preloadedFamiliesMs\x12!\n" +
-	"\fusers_digest\x18\x1a \x01(\fR\vusersDigest\x12\x14\n" +
-	"\x05users\x18\x1b \x03(\fR\x05users\x128\n" +
+	"\x15preloaded_families_ms\x18\x19 \x03(\v28.rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntryR\x13preloadedFamiliesMs\x128\n" +
 	"\x05trust\x18\x1c \x01(\v2\".rpp.internal.v1.ReadTrustResponseR\x05trust\x12I\n" +
 	"\bsettings\x18( \x03(\v2-.rpp.internal.v1.ReportResponse.SettingsEntryR\bsettings\x12/\n" +
 	"\x13overridden_settings\x18) \x03(\tR\x12overriddenSettings\x1aF\n" +
@@ -6471,13 +6322,11 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\x1a;\n" +
 	"\rSettingsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\"?\n" +
+	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01J\x04\b\x03\x10\x04J\x04\b\t\x10\n" +
+	"J\x04\b\x14\x10\x17J\x04\b\x1a\x10\x1bJ\x04\b\x1b\x10\x1c\"?\n" +
 	"\n" +
 	"Assessment\x121\n" +
-	"\bfindings\x18\x01 \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\".\n" +
-	"\aRevoked\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\fR\x02id\x12\x13\n" +
-	"\x05at_ms\x18\x02 \x01(\x03R\x04atMs\"\xbb\x02\n" +
+	"\bfindings\x18\x01 \x03(\v2\x15.rpp.v1.HealthFindingR\bfindings\"\xbb\x02\n" +
 	"\tWantedKey\x12\x16\n" +
 	"\x06family\x18\x01 \x01(\tR\x06family\x12\x18\n" +
 	"\avariant\x18\x02 \x01(\tR\avariant\x12\x18\n" +
@@ -6816,7 +6665,7 @@ func file_rpp_internal_v1_internal_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 82)
+var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 81)
 var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(Cargo)(0),                    // 0: rpp.internal.v1.Cargo
 	(Outcome)(0),                  // 1: rpp.internal.v1.Outcome
@@ -6864,179 +6713,177 @@ var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(*KeyInDevices)(nil),          // 43: rpp.internal.v1.KeyInDevices
 	(*ReportResponse)(nil),        // 44: rpp.internal.v1.ReportResponse
 	(*Assessment)(nil),            // 45: rpp.internal.v1.Assessment
-	(*Revoked)(nil),               // 46: rpp.internal.v1.Revoked
-	(*WantedKey)(nil),             // 47: rpp.internal.v1.WantedKey
-	(*Peer)(nil),                  // 48: rpp.internal.v1.Peer
-	(*Fence)(nil),                 // 49: rpp.internal.v1.Fence
-	(*WorkerMessage)(nil),         // 50: rpp.internal.v1.WorkerMessage
-	(*Fragment)(nil),              // 51: rpp.internal.v1.Fragment
-	(*FragmentAck)(nil),           // 52: rpp.internal.v1.FragmentAck
-	(*Hello)(nil),                 // 53: rpp.internal.v1.Hello
-	(*DeviceOffer)(nil),           // 54: rpp.internal.v1.DeviceOffer
-	(*Resident)(nil),              // 55: rpp.internal.v1.Resident
-	(*Heartbeat)(nil),             // 56: rpp.internal.v1.Heartbeat
-	(*PartSteps)(nil),             // 57: rpp.internal.v1.PartSteps
-	(*PartStep)(nil),              // 58: rpp.internal.v1.PartStep
-	(*DeviceState)(nil),           // 59: rpp.internal.v1.DeviceState
-	(*Receiving)(nil),             // 60: rpp.internal.v1.Receiving
-	(*Work)(nil),                  // 61: rpp.internal.v1.Work
-	(*PartReport)(nil),            // 62: rpp.internal.v1.PartReport
-	(*Journal)(nil),               // 63: rpp.internal.v1.Journal
-	(*JournalEntry)(nil),          // 64: rpp.internal.v1.JournalEntry
-	(*Dropped)(nil),               // 65: rpp.internal.v1.Dropped
-	(*LeaderMessage)(nil),         // 66: rpp.internal.v1.LeaderMessage
-	(*Welcome)(nil),               // 67: rpp.internal.v1.Welcome
-	(*Directive)(nil),             // 68: rpp.internal.v1.Directive
-	(*Grant)(nil),                 // 69: rpp.internal.v1.Grant
-	(*Plan)(nil),                  // 70: rpp.internal.v1.Plan
-	(*Crew)(nil),                  // 71: rpp.internal.v1.Crew
-	(*Regroup)(nil),               // 72: rpp.internal.v1.Regroup
-	(*Seat)(nil),                  // 73: rpp.internal.v1.Seat
-	(*Revoke)(nil),                // 74: rpp.internal.v1.Revoke
-	(*Renewal)(nil),               // 75: rpp.internal.v1.Renewal
-	(*Taken)(nil),                 // 76: rpp.internal.v1.Taken
-	nil,                           // 77: rpp.internal.v1.JoinResponse.SettingsEntry
-	nil,                           // 78: rpp.internal.v1.SettingsProposal.ValuesEntry
-	nil,                           // 79: rpp.internal.v1.SettingsProposal.UnproposedEntry
-	nil,                           // 80: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	nil,                           // 81: rpp.internal.v1.ReportResponse.SettingsEntry
-	nil,                           // 82: rpp.internal.v1.DeviceOffer.RatesEntry
-	nil,                           // 83: rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	nil,                           // 84: rpp.internal.v1.PartReport.StagesMsEntry
-	(*v1.HealthFinding)(nil),      // 85: rpp.v1.HealthFinding
-	(*v1.ProverReport)(nil),       // 86: rpp.v1.ProverReport
-	(*v1.KeyLoad)(nil),            // 87: rpp.v1.KeyLoad
-	(*v1.Violation)(nil),          // 88: rpp.v1.Violation
-	(*v1.ProfileRequest)(nil),     // 89: rpp.v1.ProfileRequest
-	(*v1.ProfileResponse)(nil),    // 90: rpp.v1.ProfileResponse
+	(*WantedKey)(nil),             // 46: rpp.internal.v1.WantedKey
+	(*Peer)(nil),                  // 47: rpp.internal.v1.Peer
+	(*Fence)(nil),                 // 48: rpp.internal.v1.Fence
+	(*WorkerMessage)(nil),         // 49: rpp.internal.v1.WorkerMessage
+	(*Fragment)(nil),              // 50: rpp.internal.v1.Fragment
+	(*FragmentAck)(nil),           // 51: rpp.internal.v1.FragmentAck
+	(*Hello)(nil),                 // 52: rpp.internal.v1.Hello
+	(*DeviceOffer)(nil),           // 53: rpp.internal.v1.DeviceOffer
+	(*Resident)(nil),              // 54: rpp.internal.v1.Resident
+	(*Heartbeat)(nil),             // 55: rpp.internal.v1.Heartbeat
+	(*PartSteps)(nil),             // 56: rpp.internal.v1.PartSteps
+	(*PartStep)(nil),              // 57: rpp.internal.v1.PartStep
+	(*DeviceState)(nil),           // 58: rpp.internal.v1.DeviceState
+	(*Receiving)(nil),             // 59: rpp.internal.v1.Receiving
+	(*Work)(nil),                  // 60: rpp.internal.v1.Work
+	(*PartReport)(nil),            // 61: rpp.internal.v1.PartReport
+	(*Journal)(nil),               // 62: rpp.internal.v1.Journal
+	(*JournalEntry)(nil),          // 63: rpp.internal.v1.JournalEntry
+	(*Dropped)(nil),               // 64: rpp.internal.v1.Dropped
+	(*LeaderMessage)(nil),         // 65: rpp.internal.v1.LeaderMessage
+	(*Welcome)(nil),               // 66: rpp.internal.v1.Welcome
+	(*Directive)(nil),             // 67: rpp.internal.v1.Directive
+	(*Grant)(nil),                 // 68: rpp.internal.v1.Grant
+	(*Plan)(nil),                  // 69: rpp.internal.v1.Plan
+	(*Crew)(nil),                  // 70: rpp.internal.v1.Crew
+	(*Regroup)(nil),               // 71: rpp.internal.v1.Regroup
+	(*Seat)(nil),                  // 72: rpp.internal.v1.Seat
+	(*Revoke)(nil),                // 73: rpp.internal.v1.Revoke
+	(*Renewal)(nil),               // 74: rpp.internal.v1.Renewal
+	(*Taken)(nil),                 // 75: rpp.internal.v1.Taken
+	nil,                           // 76: rpp.internal.v1.JoinResponse.SettingsEntry
+	nil,                           // 77: rpp.internal.v1.SettingsProposal.ValuesEntry
+	nil,                           // 78: rpp.internal.v1.SettingsProposal.UnproposedEntry
+	nil,                           // 79: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	nil,                           // 80: rpp.internal.v1.ReportResponse.SettingsEntry
+	nil,                           // 81: rpp.internal.v1.DeviceOffer.RatesEntry
+	nil,                           // 82: rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	nil,                           // 83: rpp.internal.v1.PartReport.StagesMsEntry
+	(*v1.HealthFinding)(nil),      // 84: rpp.v1.HealthFinding
+	(*v1.ProverReport)(nil),       // 85: rpp.v1.ProverReport
+	(*v1.KeyLoad)(nil),            // 86: rpp.v1.KeyLoad
+	(*v1.Violation)(nil),          // 87: rpp.v1.Violation
+	(*v1.ProfileRequest)(nil),     // 88: rpp.v1.ProfileRequest
+	(*v1.ProfileResponse)(nil),    // 89: rpp.v1.ProfileResponse
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
-	49,  // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
-	0,   // 1: rpp.internal.v1.Piece.cargo:type_name -> rpp.internal.v1.Cargo
-	4,   // 2: rpp.internal.v1.Piece.extent:type_name -> rpp.internal.v1.Extent
-	17,  // 3: rpp.internal.v1.JoinResponse.trust:type_name -> rpp.internal.v1.TrustRecord
-	77,  // 4: rpp.internal.v1.JoinResponse.settings:type_name -> rpp.internal.v1.JoinResponse.SettingsEntry
-	17,  // 5: rpp.internal.v1.ReadTrustResponse.record:type_name -> rpp.internal.v1.TrustRecord
-	49,  // 6: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
-	85,  // 7: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
-	42,  // 8: rpp.internal.v1.ReportRequest.devices:type_name -> rpp.internal.v1.DevicesReport
-	41,  // 9: rpp.internal.v1.ReportRequest.settings:type_name -> rpp.internal.v1.SettingsProposal
-	78,  // 10: rpp.internal.v1.SettingsProposal.values:type_name -> rpp.internal.v1.SettingsProposal.ValuesEntry
-	79,  // 11: rpp.internal.v1.SettingsProposal.unproposed:type_name -> rpp.internal.v1.SettingsProposal.UnproposedEntry
-	43,  // 12: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
-	86,  // 13: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
-	87,  // 14: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
-	47,  // 15: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
-	48,  // 16: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
-	46,  // 17: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
-	45,  // 18: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
-	80,  // 19: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	19,  // 20: rpp.internal.v1.ReportResponse.trust:type_name -> rpp.internal.v1.ReadTrustResponse
-	81,  // 21: rpp.internal.v1.ReportResponse.settings:type_name -> rpp.internal.v1.ReportResponse.SettingsEntry
-	85,  // 22: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
-	53,  // 23: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
-	56,  // 24: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
-	62,  // 25: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
-	65,  // 26: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
-	51,  // 27: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	52,  // 28: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	54,  // 29: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
-	55,  // 30: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
-	55,  // 31: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
-	70,  // 32: rpp.internal.v1.Hello.known_plans:type_name -> rpp.internal.v1.Plan
-	82,  // 33: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
-	83,  // 34: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	49,  // 35: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
-	71,  // 36: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
-	70,  // 37: rpp.internal.v1.Resident.plan:type_name -> rpp.internal.v1.Plan
-	59,  // 38: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
-	57,  // 39: rpp.internal.v1.Heartbeat.parts:type_name -> rpp.internal.v1.PartSteps
-	49,  // 40: rpp.internal.v1.PartSteps.fence:type_name -> rpp.internal.v1.Fence
-	58,  // 41: rpp.internal.v1.PartSteps.ended:type_name -> rpp.internal.v1.PartStep
-	58,  // 42: rpp.internal.v1.PartSteps.under_way:type_name -> rpp.internal.v1.PartStep
-	49,  // 43: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
-	49,  // 44: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
-	49,  // 45: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
-	61,  // 46: rpp.internal.v1.DeviceState.work:type_name -> rpp.internal.v1.Work
-	61,  // 47: rpp.internal.v1.DeviceState.key:type_name -> rpp.internal.v1.Work
-	60,  // 48: rpp.internal.v1.DeviceState.receiving:type_name -> rpp.internal.v1.Receiving
-	49,  // 49: rpp.internal.v1.Receiving.fence:type_name -> rpp.internal.v1.Fence
-	49,  // 50: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
-	1,   // 51: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	84,  // 52: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	63,  // 53: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	88,  // 54: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
-	64,  // 55: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	49,  // 56: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	67,  // 57: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	69,  // 58: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	74,  // 59: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	75,  // 60: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	76,  // 61: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	51,  // 62: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	52,  // 63: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	72,  // 64: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
-	68,  // 65: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	49,  // 66: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
-	2,   // 67: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	49,  // 68: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	49,  // 69: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	71,  // 70: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	70,  // 71: rpp.internal.v1.Grant.plan:type_name -> rpp.internal.v1.Plan
-	73,  // 72: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	49,  // 73: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
-	73,  // 74: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
-	49,  // 75: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	49,  // 76: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	49,  // 77: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	49,  // 78: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
-	7,   // 79: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
-	9,   // 80: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
-	11,  // 81: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
-	13,  // 82: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
-	15,  // 83: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
-	18,  // 84: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
-	20,  // 85: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
-	22,  // 86: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	24,  // 87: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
-	26,  // 88: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	28,  // 89: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	34,  // 90: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
-	36,  // 91: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
-	38,  // 92: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
-	32,  // 93: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
-	30,  // 94: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	40,  // 95: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	5,   // 96: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	89,  // 97: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
-	50,  // 98: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	3,   // 99: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	8,   // 100: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	10,  // 101: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	12,  // 102: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	14,  // 103: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	16,  // 104: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
-	19,  // 105: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
-	21,  // 106: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
-	23,  // 107: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	25,  // 108: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
-	27,  // 109: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	29,  // 110: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	35,  // 111: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
-	37,  // 112: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
-	39,  // 113: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
-	33,  // 114: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
-	31,  // 115: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	44,  // 116: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	6,   // 117: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	90,  // 118: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
-	66,  // 119: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	3,   // 120: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	100, // [100:121] is the sub-list for method output_type
-	79,  // [79:100] is the sub-list for method input_type
-	79,  // [79:79] is the sub-list for extension type_name
-	79,  // [79:79] is the sub-list for extension extendee
-	0,   // [0:79] is the sub-list for field type_name
+	48, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
+	0,  // 1: rpp.internal.v1.Piece.cargo:type_name -> rpp.internal.v1.Cargo
+	4,  // 2: rpp.internal.v1.Piece.extent:type_name -> rpp.internal.v1.Extent
+	17, // 3: rpp.internal.v1.JoinResponse.trust:type_name -> rpp.internal.v1.TrustRecord
+	76, // 4: rpp.internal.v1.JoinResponse.settings:type_name -> rpp.internal.v1.JoinResponse.SettingsEntry
+	17, // 5: rpp.internal.v1.ReadTrustResponse.record:type_name -> rpp.internal.v1.TrustRecord
+	48, // 6: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
+	84, // 7: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
+	42, // 8: rpp.internal.v1.ReportRequest.devices:type_name -> rpp.internal.v1.DevicesReport
+	41, // 9: rpp.internal.v1.ReportRequest.settings:type_name -> rpp.internal.v1.SettingsProposal
+	77, // 10: rpp.internal.v1.SettingsProposal.values:type_name -> rpp.internal.v1.SettingsProposal.ValuesEntry
+	78, // 11: rpp.internal.v1.SettingsProposal.unproposed:type_name -> rpp.internal.v1.SettingsProposal.UnproposedEntry
+	43, // 12: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
+	85, // 13: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
+	86, // 14: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
+	46, // 15: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
+	47, // 16: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
+	45, // 17: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
+	79, // 18: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	19, // 19: rpp.internal.v1.ReportResponse.trust:type_name -> rpp.internal.v1.ReadTrustResponse
+	80, // 20: rpp.internal.v1.ReportResponse.settings:type_name -> rpp.internal.v1.ReportResponse.SettingsEntry
+	84, // 21: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
+	52, // 22: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
+	55, // 23: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
+	61, // 24: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
+	64, // 25: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
+	50, // 26: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	51, // 27: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	53, // 28: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
+	54, // 29: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
+	54, // 30: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
+	69, // 31: rpp.internal.v1.Hello.known_plans:type_name -> rpp.internal.v1.Plan
+	81, // 32: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
+	82, // 33: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	48, // 34: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
+	70, // 35: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
+	69, // 36: rpp.internal.v1.Resident.plan:type_name -> rpp.internal.v1.Plan
+	58, // 37: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
+	56, // 38: rpp.internal.v1.Heartbeat.parts:type_name -> rpp.internal.v1.PartSteps
+	48, // 39: rpp.internal.v1.PartSteps.fence:type_name -> rpp.internal.v1.Fence
+	57, // 40: rpp.internal.v1.PartSteps.ended:type_name -> rpp.internal.v1.PartStep
+	57, // 41: rpp.internal.v1.PartSteps.under_way:type_name -> rpp.internal.v1.PartStep
+	48, // 42: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
+	48, // 43: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
+	48, // 44: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
+	60, // 45: rpp.internal.v1.DeviceState.work:type_name -> rpp.internal.v1.Work
+	60, // 46: rpp.internal.v1.DeviceState.key:type_name -> rpp.internal.v1.Work
+	59, // 47: rpp.internal.v1.DeviceState.receiving:type_name -> rpp.internal.v1.Receiving
+	48, // 48: rpp.internal.v1.Receiving.fence:type_name -> rpp.internal.v1.Fence
+	48, // 49: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	1,  // 50: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
+	83, // 51: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	62, // 52: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	87, // 53: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
+	63, // 54: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	48, // 55: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	66, // 56: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	68, // 57: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	73, // 58: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	74, // 59: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	75, // 60: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	50, // 61: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	51, // 62: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	71, // 63: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
+	67, // 64: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	48, // 65: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	2,  // 66: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
+	48, // 67: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	48, // 68: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	70, // 69: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	69, // 70: rpp.internal.v1.Grant.plan:type_name -> rpp.internal.v1.Plan
+	72, // 71: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	48, // 72: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
+	72, // 73: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
+	48, // 74: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	48, // 75: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	48, // 76: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	48, // 77: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	7,  // 78: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
+	9,  // 79: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
+	11, // 80: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
+	13, // 81: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
+	15, // 82: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
+	18, // 83: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
+	20, // 84: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
+	22, // 85: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
+	24, // 86: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
+	26, // 87: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	28, // 88: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	34, // 89: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
+	36, // 90: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
+	38, // 91: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
+	32, // 92: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
+	30, // 93: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	40, // 94: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	5,  // 95: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	88, // 96: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
+	49, // 97: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	3,  // 98: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	8,  // 99: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	10, // 100: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	12, // 101: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	14, // 102: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	16, // 103: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
+	19, // 104: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
+	21, // 105: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
+	23, // 106: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	25, // 107: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
+	27, // 108: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	29, // 109: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	35, // 110: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
+	37, // 111: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
+	39, // 112: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
+	33, // 113: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
+	31, // 114: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	44, // 115: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	6,  // 116: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	89, // 117: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
+	65, // 118: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	3,  // 119: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	99, // [99:120] is the sub-list for method output_type
+	78, // [78:99] is the sub-list for method input_type
+	78, // [78:78] is the sub-list for extension type_name
+	78, // [78:78] is the sub-list for extension extendee
+	0,  // [0:78] is the sub-list for field type_name
 }
 
 func init() { file_rpp_internal_v1_internal_proto_init() }
@@ -7044,7 +6891,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 	if File_rpp_internal_v1_internal_proto != nil {
 		return
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[47].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[46].OneofWrappers = []any{
 		(*WorkerMessage_Hello)(nil),
 		(*WorkerMessage_Heartbeat)(nil),
 		(*WorkerMessage_Report)(nil),
@@ -7052,7 +6899,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 		(*WorkerMessage_Fragment)(nil),
 		(*WorkerMessage_FragmentAck)(nil),
 	}
-	file_rpp_internal_v1_internal_proto_msgTypes[63].OneofWrappers = []any{
+	file_rpp_internal_v1_internal_proto_msgTypes[62].OneofWrappers = []any{
 		(*LeaderMessage_Welcome)(nil),
 		(*LeaderMessage_Grant)(nil),
 		(*LeaderMessage_Revoke)(nil),
@@ -7068,7 +6915,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_internal_v1_internal_proto_rawDesc), len(file_rpp_internal_v1_internal_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   82,
+			NumMessages:   81,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

@@ -911,7 +911,7 @@ type ListAggregationsRequest struct {
 	Limit uint32 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
 	// Only the aggregations that have this job as an input or as a node. Empty means all.
 	Job []byte `protobuf:"bytes,4,opt,name=job,proto3" json:"job,omitempty"`
-	// Only the aggregations whose ID begins with these hexadecimal digits, in lower case. An older version ignores this field.
+	// Only the aggregations whose ID begins with these hexadecimal digits, in lower case.
 	IdPrefix      string `protobuf:"bytes,5,opt,name=id_prefix,json=idPrefix,proto3" json:"id_prefix,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -28,7 +28,7 @@ type ReadLoadRequest struct {
 	UntilMs int64 `protobuf:"varint,2,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
 	// Return only the lines of the called voter.
 	Own bool `protobuf:"varint,3,opt,name=own,proto3" json:"own,omitempty"`
-	// Include the field split of jobs, and a split_max above 4. Readers of version 0.3.0 and earlier refuse both.
+	// Include the field split of jobs, and a split_max above 4.
 	Splits        bool `protobuf:"varint,4,opt,name=splits,proto3" json:"splits,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -109,9 +109,9 @@ type StatusResponse struct {
 	// The fields of this message that the responding node could not observe, each with the reason. Such a field is
 	// empty, incomplete or out of date, and must not be shown as a fact. The names are members, queue, decisions, keys,
 	// capacity, admission, frozen, log_version, min_circuit_version and expiring_pools_ms. The map is empty if a leader
-	// responded, and in the response of an older version.
+	// responded.
 	Unknown map[string]string `protobuf:"bytes,26,rep,name=unknown,proto3" json:"unknown,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// Absent in the response of an older version, and if the node does not know the voters.
+	// Absent if the node does not know the voters.
 	Quorum *Quorum `protobuf:"bytes,27,opt,name=quorum,proto3" json:"quorum,omitempty"`
 	// Empty while no leader responds, and if the leader's version does not report them.
 	Settings      []*Setting `protobuf:"bytes,28,rep,name=settings,proto3" json:"settings,omitempty"`
@@ -355,12 +355,9 @@ type Setting struct {
 	Value string `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
 	// The voters whose configuration has another value, by name, each with that value.
 	Differing map[string]string `protobuf:"bytes,3,rep,name=differing,proto3" json:"differing,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// The voters that have not reported their value, because they are down or run an older version.
-	Unreported []string `protobuf:"bytes,4,rep,name=unreported,proto3" json:"unreported,omitempty"`
-	// The unreported voters that run an older version. Such a voter applies its own value when it leads.
-	Older []string `protobuf:"bytes,6,rep,name=older,proto3" json:"older,omitempty"`
-	// The following fields are empty in the response of an older leader.
-	DefaultValue string `protobuf:"bytes,7,opt,name=default_value,json=defaultValue,proto3" json:"default_value,omitempty"`
+	// The voters that have not reported their value, because they are down.
+	Unreported   []string `protobuf:"bytes,4,rep,name=unreported,proto3" json:"unreported,omitempty"`
+	DefaultValue string   `protobuf:"bytes,7,opt,name=default_value,json=defaultValue,proto3" json:"default_value,omitempty"`
 	// "command" if an operator has set the value with a command. Otherwise "default" if the value is the default, and
 	// "file" if it has come from a configuration file when the cluster was founded or upgraded.
 	Origin string `protobuf:"bytes,8,opt,name=origin,proto3" json:"origin,omitempty"`
@@ -432,13 +429,6 @@ func (x *Setting) GetDiffering() map[string]string {
 func (x *Setting) GetUnreported() []string {
 	if x != nil {
 		return x.Unreported
-	}
-	return nil
-}
-
-func (x *Setting) GetOlder() []string {
-	if x != nil {
-		return x.Older
 	}
 	return nil
 }
@@ -653,7 +643,7 @@ type Quorum struct {
 	// The other voters, each as "NAME (ADDRESS)", or as its address if its name is not known.
 	Unreachable []string `protobuf:"bytes,3,rep,name=unreachable,proto3" json:"unreachable,omitempty"`
 	// How many more voters may fail before the cluster refuses jobs. Voters with Member.cannot_serve count as failed.
-	// Absent if no leader has responded, or if the leader runs release 0.7.0 or older.
+	// Absent if no leader has responded.
 	MayFail       *uint32 `protobuf:"varint,4,opt,name=may_fail,json=mayFail,proto3,oneof" json:"may_fail,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1105,10 +1095,9 @@ type TakeIssuerResponse struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
 	Node       string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
 	NotAfterMs int64                  `protobuf:"varint,2,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
-	// The number of voters; 0 from an older leader.
+	// The number of voters.
 	Voters uint32 `protobuf:"varint,3,opt,name=voters,proto3" json:"voters,omitempty"`
-	// The number of voters that have stored the issuer. It is a majority, unless voters run a release that fetches the
-	// issuer only once a day.
+	// The number of voters that have stored the issuer. It is a majority.
 	StoredBy      uint32 `protobuf:"varint,4,opt,name=stored_by,json=storedBy,proto3" json:"stored_by,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1738,7 +1727,7 @@ type Member struct {
 	// split proofs.
 	OutboundOnly bool `protobuf:"varint,32,opt,name=outbound_only,json=outboundOnly,proto3" json:"outbound_only,omitempty"`
 	// What a node with devices has last reported to the leader about its work. Absent if the leader has no recent
-	// report, or if the node or the leader runs an older version.
+	// report.
 	Prover *ProverReport `protobuf:"bytes,33,opt,name=prover,proto3" json:"prover,omitempty"`
 	// The workers to which this worker has recently failed to connect as the coordinator of a split proof.
 	UnreachableWorkers []string `protobuf:"bytes,34,rep,name=unreachable_workers,json=unreachableWorkers,proto3" json:"unreachable_workers,omitempty"`
@@ -2459,7 +2448,7 @@ type CreateTokenResponse struct {
 	Token     string `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
 	Id        string `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
 	ExpiresMs int64  `protobuf:"varint,3,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"`
-	// The pool of a reusable token. An older leader leaves it empty.
+	// The pool of a reusable token.
 	Pool          string `protobuf:"bytes,4,opt,name=pool,proto3" json:"pool,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3249,7 +3238,7 @@ type BackupRequest struct {
 	// circuit, with this BLAKE3-256 digest.
 	CircuitBlob []byte `protobuf:"bytes,1,opt,name=circuit_blob,json=circuitBlob,proto3" json:"circuit_blob,omitempty"`
 	// The files that the caller will append to the state, for the field "contents" of the backup's header: 1 for the
-	// circuits and the needed proofs, if there are any, and 2 for the circuits and all proofs. Releases up to 0.6.0 ignore it.
+	// circuits and the needed proofs, if there are any, and 2 for the circuits and all proofs.
 	Contents uint32 `protobuf:"varint,2,opt,name=contents,proto3" json:"contents,omitempty"`
 	// The caller only compares the state with a backup that it may restore. The audit record says so.
 	Preview       bool `protobuf:"varint,3,opt,name=preview,proto3" json:"preview,omitempty"`
@@ -3313,7 +3302,7 @@ type BackupResponse struct {
 	Data  []byte                 `protobuf:"bytes,1,opt,name=data,proto3" json:"data,omitempty"`
 	// In the last message only.
 	Digest []byte `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
-	// The name of the leader, in the last message of the state. Releases up to 0.7.0 leave it empty.
+	// The name of the leader, in the last message of the state.
 	Voter         string `protobuf:"bytes,3,opt,name=voter,proto3" json:"voter,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4239,7 +4228,7 @@ type PreloadResponse struct {
 	Keys    []*KeyCoverage         `protobuf:"bytes,1,rep,name=keys,proto3" json:"keys,omitempty"`
 	Derived uint32                 `protobuf:"varint,2,opt,name=derived,proto3" json:"derived,omitempty"`
 	Present uint32                 `protobuf:"varint,3,opt,name=present,proto3" json:"present,omitempty"`
-	// The time of this request, as in CoverageResponse.preloaded_ms; 0 from an older leader.
+	// The time of this request, as in CoverageResponse.preloaded_ms.
 	PreloadedMs   int64 `protobuf:"varint,4,opt,name=preloaded_ms,json=preloadedMs,proto3" json:"preloaded_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4480,7 +4469,7 @@ type KeyCoverage struct {
 	GraceUntilMs int64 `protobuf:"varint,11,opt,name=grace_until_ms,json=graceUntilMs,proto3" json:"grace_until_ms,omitempty"`
 	// Whether the key is in the memory of the devices. A node with devices has one entry for each state.
 	Loads []*KeyLoad `protobuf:"bytes,12,rep,name=loads,proto3" json:"loads,omitempty"`
-	// False in the response of an older leader, which does not fill in loads.
+	// Always true. Without it, a program of 0.8.0 ignores the field loads.
 	LoadsReported bool `protobuf:"varint,13,opt,name=loads_reported,json=loadsReported,proto3" json:"loads_reported,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5377,15 +5366,14 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\x1a:\n" +
 	"\fUnknownEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x8e\x04\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xfe\x03\n" +
 	"\aSetting\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\x12<\n" +
 	"\tdiffering\x18\x03 \x03(\v2\x1e.rpp.v1.Setting.DifferingEntryR\tdiffering\x12\x1e\n" +
 	"\n" +
 	"unreported\x18\x04 \x03(\tR\n" +
-	"unreported\x12\x14\n" +
-	"\x05older\x18\x06 \x03(\tR\x05older\x12#\n" +
+	"unreported\x12#\n" +
 	"\rdefault_value\x18\a \x01(\tR\fdefaultValue\x12\x16\n" +
 	"\x06origin\x18\b \x01(\tR\x06origin\x12\x15\n" +
 	"\x06set_by\x18\t \x01(\tR\x05setBy\x12\x15\n" +
@@ -5399,7 +5387,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a<\n" +
 	"\x0eExcessiveEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01J\x04\b\x05\x10\x06J\x04\b\x0e\x10\x0f\"\x8d\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01J\x04\b\x06\x10\aJ\x04\b\x05\x10\x06J\x04\b\x0e\x10\x0f\"\x8d\x01\n" +
 	"\x11SetSettingRequest\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\x12\x1d\n" +

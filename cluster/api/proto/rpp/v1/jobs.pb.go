@@ -424,12 +424,11 @@ type SubmitRequest struct {
 	Seed []byte `protobuf:"bytes,14,opt,name=seed,proto3" json:"seed,omitempty"`
 	// The job fails for this tenant if it is not released within this time after the leader has received the request.
 	// The maximum is 366 days, and 0 means no deadline. A repeated submission changes neither this nor the priority.
-	// A leader of version 0.3.0 or older drops both fields, so check them in the response.
 	DeadlineInMs int64 `protobuf:"varint,15,opt,name=deadline_in_ms,json=deadlineInMs,proto3" json:"deadline_in_ms,omitempty"`
 	// Orders the tenant's own jobs: from -1,000 to 1,000, higher first.
 	Priority int32 `protobuf:"varint,16,opt,name=priority,proto3" json:"priority,omitempty"`
 	// The most workers that may share the proof, each of which sees the witness. 1 forbids a split, and 0 sets no
-	// limit. A repeated submission does not change it. Version 0.3.0 and older drop this field, so check it in the response.
+	// limit. A repeated submission does not change it.
 	MaxWorkers uint32 `protobuf:"varint,17,opt,name=max_workers,json=maxWorkers,proto3" json:"max_workers,omitempty"`
 	// Lets the voters store the traces and the seed of a hiding circuit, which they can then read. Without this field, a job
 	// of such a circuit must be attached.
@@ -692,8 +691,8 @@ type Job struct {
 	ConjecturedBits float64 `protobuf:"fixed64,20,opt,name=conjectured_bits,json=conjecturedBits,proto3" json:"conjectured_bits,omitempty"`
 	// Set while a lease of an attached job waits for its traces.
 	Feed *Feed `protobuf:"bytes,21,opt,name=feed,proto3" json:"feed,omitempty"`
-	// For a job with an invalid witness: the place that the reason names. It is absent if no single row fails, if the
-	// worker runs version 0.3.0 or older, or if the upgrade from that version was not finalised.
+	// For a job with an invalid witness: the place that the reason names. It is absent if no single row fails, or if
+	// the job has failed before log version 6.
 	Violation *Violation `protobuf:"bytes,22,opt,name=violation,proto3" json:"violation,omitempty"`
 	// Set if the bits of a registered circuit's job may not hold, as with a weakened Poseidon2. proven_bits is then 0.
 	SecurityWarning string `protobuf:"bytes,23,opt,name=security_warning,json=securityWarning,proto3" json:"security_warning,omitempty"`
@@ -706,13 +705,13 @@ type Job struct {
 	// The number of workers that have taken part in the attempt that made the proof, or else in the latest attempt. More
 	// than 1 means that the proof was split. Set in the response of Get. It is 0 if no attempt is known.
 	Workers uint32 `protobuf:"varint,27,opt,name=workers,proto3" json:"workers,omitempty"`
-	// The name under which the tenant has registered the job's circuit. It is empty for a built-in circuit, for a
-	// circuit without a name, and in the response of an older version.
+	// The name under which the tenant has registered the job's circuit. It is empty for a built-in circuit, and for
+	// a circuit without a name.
 	CircuitName string `protobuf:"bytes,28,opt,name=circuit_name,json=circuitName,proto3" json:"circuit_name,omitempty"`
 	// The names of the workers that the field workers counts, starting with the coordinator. Set in the response of
-	// Get, and of List with with_workers. It is empty if no attempt is known, and in the response of an older version.
+	// Get, and of List with with_workers. It is empty if no attempt is known.
 	WorkerNames []string `protobuf:"bytes,29,rep,name=worker_names,json=workerNames,proto3" json:"worker_names,omitempty"`
-	// Set for a running job, except for a moment after a change of leader, and in the response of an older version.
+	// Set for a running job, except for a moment after a change of leader.
 	Progress *Progress `protobuf:"bytes,30,opt,name=progress,proto3" json:"progress,omitempty"`
 	// The other job that decision mentions, if the caller may see that job. Otherwise decision says "another job".
 	OtherJob      []byte `protobuf:"bytes,40,opt,name=other_job,json=otherJob,proto3" json:"other_job,omitempty"`
@@ -1990,7 +1989,7 @@ type ActivityLane struct {
 	// Runs and steps are set only for the requested devices. Neighbours below 1/400 of the period are joined.
 	Runs  []*ActivityRun  `protobuf:"bytes,4,rep,name=runs,proto3" json:"runs,omitempty"`
 	Steps []*ActivityStep `protobuf:"bytes,5,rep,name=steps,proto3" json:"steps,omitempty"`
-	// Set only for the requested devices, and joined in the same way. An older version sets none.
+	// Set only for the requested devices, and joined in the same way.
 	Transfers     []*ActivityTransfer `protobuf:"bytes,6,rep,name=transfers,proto3" json:"transfers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2082,7 +2081,7 @@ type ActivityRun struct {
 	// The number of leases that are joined.
 	Leases uint32 `protobuf:"varint,6,opt,name=leases,proto3" json:"leases,omitempty"`
 	// The job's family, or the name of its registered circuit, or else the start of that circuit's fingerprint.
-	// This field and the next are empty if the job has been deleted, or if the leader runs an older version.
+	// This field and the next are empty if the job has been deleted.
 	Circuit string `protobuf:"bytes,7,opt,name=circuit,proto3" json:"circuit,omitempty"`
 	// The tenants that have requested the job. A request for one tenant names no other tenant.
 	Tenants       []string `protobuf:"bytes,8,rep,name=tenants,proto3" json:"tenants,omitempty"`
@@ -2464,8 +2463,7 @@ type ListRequest struct {
 	Search string `protobuf:"bytes,6,opt,name=search,proto3" json:"search,omitempty"`
 	// Only the jobs of the registered circuit with this fingerprint. Empty means all jobs.
 	CircuitFingerprint []byte `protobuf:"bytes,7,opt,name=circuit_fingerprint,json=circuitFingerprint,proto3" json:"circuit_fingerprint,omitempty"`
-	// Only the jobs that were accepted at or after since_ms, and before until_ms. 0 sets no limit. An older version
-	// ignores these fields and the following fields.
+	// Only the jobs that were accepted at or after since_ms, and before until_ms. 0 sets no limit.
 	SinceMs int64 `protobuf:"varint,8,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
 	UntilMs int64 `protobuf:"varint,9,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
 	// Also set workers and worker_names in each job. If a voter that stores a timeline responds slowly, they may be
@@ -2610,7 +2608,7 @@ type ListResponse struct {
 	NextPage string                 `protobuf:"bytes,2,opt,name=next_page,json=nextPage,proto3" json:"next_page,omitempty"`
 	// A token that requests this page again, without the jobs that were accepted in the meantime.
 	Page string `protobuf:"bytes,3,opt,name=page,proto3" json:"page,omitempty"`
-	// With sort_by: the number of jobs on all pages, and whether older jobs were left out. An older version sets neither.
+	// With sort_by: the number of jobs on all pages, and whether older jobs were left out.
 	Sorted        uint32 `protobuf:"varint,4,opt,name=sorted,proto3" json:"sorted,omitempty"`
 	OlderLeftOut  bool   `protobuf:"varint,5,opt,name=older_left_out,json=olderLeftOut,proto3" json:"older_left_out,omitempty"`
 	unknownFields protoimpl.UnknownFields

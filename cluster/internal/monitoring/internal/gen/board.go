@@ -8,7 +8,6 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 
 	"rpp-node/cluster/internal/monitoring"
-	"rpp-node/cluster/metrics"
 )
 
 // source is the Prometheus that the reader of a board has chosen.
@@ -73,5 +72,5 @@ func families() *dashboard.QueryVariableBuilder {
 
 // familySeries selects series that every node exports from its start, one for each family.
 func familySeries() string {
-	return `rpp_runtime_proof_cache_hits_total{proof!~"` + strings.Join(metrics.ReservedFamilies(), "|") + `|other"}`
+	return `rpp_runtime_proof_cache_hits_total{proof!="other"}`
 }
