@@ -14,10 +14,11 @@ func TestExtMatchesArithmetic(t *testing.T) {
 	for _, ext := range []*field.Ext{field.KoalaBear4, field.KoalaBear5, field.BabyBear4, field.BabyBear5} {
 		x := reflect.ValueOf(field.Over[field.E](ext))
 		for method := range x.Type().Methods() {
-			if slices.Contains([]string{"Ext", "NewPowers", "NewRowSum", "Zero"}, method.Name) {
+			plain := reflect.ValueOf(ext).MethodByName(method.Name)
+			if !plain.IsValid() {
 				continue
 			}
-			got, want := call(ext, reflect.ValueOf(ext).MethodByName(method.Name)), call(ext, x.Method(method.Index))
+			got, want := call(ext, plain), call(ext, x.Method(method.Index))
 			if !reflect.DeepEqual(got, want) {
 				t.Errorf("%s degree %d: %s gives %v, want %v", ext.Base.Name(), ext.D, method.Name, got, want)
 			}
@@ -32,9 +33,6 @@ func call(x *field.Ext, method reflect.Value) (values []any) {
 	for i := range method.Type().NumIn() {
 		v := x.Powers(field.E{field.Elem(i + 2), 3, 4, 5}, 40)
 		base := x.Base.Powers(7, field.Elem(i+2), 40)
-		if i == 3 { // FoldVec reads two elements for each of these
-			base = base[:20]
-		}
 		for _, arg := range []any{v[9], &v[9], v, base[9], base, 3, uint64(77)} {
 			if reflect.TypeOf(arg) == method.Type().In(i) {
 				args = append(args, reflect.ValueOf(arg))
