@@ -29,16 +29,11 @@ type Key struct {
 // cachedKey identifies a key in a device's cache.
 type cachedKey struct {
 	circuit [32]byte
-	kind    uint32 // the PlanName.Key of the plan under which it was made, or 0 for the worker's default kind
+	kind    uint32 // the PlanName.Key of the plan under which it was made, or 0 if its grant named no plan
 }
 
 // keyOf returns the key that the job needs under the named plan.
-func (j *Job) keyOf(n PlanName) cachedKey {
-	if n.Implied { // A worker uses this plan by default, so the key is of the default kind.
-		return cachedKey{circuit: j.Key.Circuit}
-	}
-	return cachedKey{circuit: j.Key.Circuit, kind: n.Key}
-}
+func (j *Job) keyOf(n PlanName) cachedKey { return cachedKey{circuit: j.Key.Circuit, kind: n.Key} }
 
 // hasKey reports whether the device has exactly the key that the plan needs. Another kind of key for the same circuit
 // saves none of the computing.

@@ -49,22 +49,16 @@ type PlanName struct {
 	// Key has exactly one bit set, for the kind of key. Mode has a bit for each way in which the plan differs from
 	// normal mode.
 	Key, Mode uint32
-	// Implied says that this plan is a worker's default. Even a worker of an older release, which ignores the name, uses
-	// it, so it can be granted to any worker.
-	Implied bool
 }
 
-// KnownPlans has the bits of all keys and modes that a worker supports. It is zero for a release that announces none.
+// KnownPlans has the bits of all keys and modes that a worker supports.
 type KnownPlans struct{ Keys, Modes uint32 }
 
 // AllPlans describes an imaginary worker that runs the scheduler's own release, and so supports every plan.
 var AllPlans = KnownPlans{Keys: ^uint32(0), Modes: ^uint32(0)}
 
-// includes reports whether the worker can follow the plan. That always holds for an implied plan and for the zero name.
-func (k KnownPlans) includes(n PlanName) bool {
-	known := n.Key&^k.Keys == 0 && n.Mode&^k.Modes == 0
-	return n.Implied || known
-}
+// includes reports whether the worker can follow the plan. That always holds for the zero name.
+func (k KnownPlans) includes(n PlanName) bool { return n.Key&^k.Keys == 0 && n.Mode&^k.Modes == 0 }
 
 // Use is the role of a device for which a plan is meant.
 type Use uint8
@@ -80,8 +74,8 @@ const (
 	AsFrugalCoordinator
 )
 
-// Plans lists the plans of a job. Among the plans with the same Use, an earlier plan is preferred. Many jobs share one
-// list, so it must not be modified.
+// Plans lists the plans of a job. Among the plans with the same Use, an earlier plan is preferred, and the first has the
+// circuit's default key, which every worker supports. Many jobs share one list, so it must not be modified.
 type Plans []DevicePlan
 
 // PlansKnown is the event that supplies the plans of jobs that were accepted with Job.PlansPending.
@@ -133,15 +127,14 @@ func RecordedPlans(memoryBytes uint64, h SplitProfile) Plans {
 	return Plans{{Use: OnCPU, TakesWitness: true, HostBytes: []uint64{memoryBytes}}, member}
 }
 
-// normalize discards an invalid SplitProfile, and sets effectivePlans, the list from which the scheduler chooses. Every
-// worker must find a plan for OnCPU and a plan for AsMember in it, even a worker that knows no names. Where the job's own
-// plans have no such plan, the recorded plan, which has the zero name, is appended as the last choice.
+// normalize discards an invalid SplitProfile, and sets effectivePlans, the list from which the scheduler chooses. It
+// must have a plan for OnCPU and a plan for AsMember. Where the job's own plans have no such plan, the recorded plan,
+// which has the zero name, is appended.
 func (j *Job) normalize() {
 	j.SplitProfile = j.SplitProfile.validOrZero()
 	j.effectivePlans = j.Plans
 	for _, recorded := range RecordedPlans(j.MemoryBytes, j.SplitProfile) {
-		knownToAll := func(p DevicePlan) bool { return p.Use == recorded.Use && KnownPlans{}.includes(p.Name) }
-		if !slices.ContainsFunc(j.effectivePlans, knownToAll) {
+		if j.effectivePlans.first(recorded.Use) == nil {
 			j.effectivePlans = append(slices.Clip(j.effectivePlans), recorded)
 		}
 	}

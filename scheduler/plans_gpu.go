@@ -45,7 +45,7 @@ func (j *Job) choosePlanByFootprint(d *device) (planChoice, bool) {
 	}
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
-		if p.Use != use || !d.knowsPlan(p) {
+		if p.Use != use || !d.knowsPlan(j, p) {
 			continue
 		}
 		if bytes, fits := j.slotBytes(p, d); fits {

@@ -66,7 +66,7 @@ func (j *Job) maxBlocksWith(p *DevicePlan, d *device) int {
 // canUseAsMember reports whether the device can follow the plan in a group. A GPU must keep the kind of key with which
 // the whole job fits it.
 func (j *Job) canUseAsMember(p *DevicePlan, d *device) bool {
-	if p.Use != AsMember || !d.knowsPlan(p) {
+	if p.Use != AsMember || !d.knowsPlan(j, p) {
 		return false
 	}
 	if !d.isGPU || p.Name.Key == 0 { // A Key of 0 leaves the choice to the device.
@@ -75,8 +75,8 @@ func (j *Job) canUseAsMember(p *DevicePlan, d *device) bool {
 	if whole := j.choosePlan(d).plan; whole.Use == OnGPU {
 		return p.Name.Key == whole.Name.Key
 	}
-	// The whole job has no GPU plan on this device, so allow only the plan that a worker uses by default.
-	return p.Name.Implied
+	// The whole job has no GPU plan on this device, so allow only the default key.
+	return p.Name.Key == j.effectivePlans.first(AsMember).Name.Key
 }
 
 // maxBlocksOn is the most blocks of the job that fit the device's memory under any plan.
@@ -144,7 +144,7 @@ func (j *Job) leastMemberBytes(d *device, blocks int) uint64 {
 func (j *Job) frugalPlan(d *device) (plan *DevicePlan, bytes uint64) {
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
-		if p.Use != AsFrugalCoordinator || !d.knowsPlan(p) {
+		if p.Use != AsFrugalCoordinator || !d.knowsPlan(j, p) {
 			continue
 		}
 		// The device begins in frugal mode only if it could also finish without a group.

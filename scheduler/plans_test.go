@@ -33,10 +33,10 @@ func withPlans(id byte, ordinary, compact uint64) JobAccepted {
 	e.Job.MemoryBytes, e.Job.Key = ordinary, Key{Circuit: [32]byte{1}, Bytes: 1 << 20}
 	member := *RecordedPlans(0, e.Job.SplitProfile).first(AsMember)
 	sharing := member
-	member.Name = PlanName{Key: ordinaryKey, Mode: splitMode, Implied: true}
+	member.Name = PlanName{Key: ordinaryKey, Mode: splitMode}
 	sharing.Name, sharing.SharesKey = PlanName{Key: dividedKey, Mode: splitMode}, true
 	e.Job.Plans = Plans{
-		{Name: PlanName{Key: ordinaryKey, Implied: true}, HostBytes: []uint64{ordinary}},
+		{Name: PlanName{Key: ordinaryKey}, HostBytes: []uint64{ordinary}},
 		{Name: PlanName{Key: compactKey}, HostBytes: []uint64{compact}},
 		{Name: PlanName{Key: dividedKey, Mode: frugalMode}, HostBytes: []uint64{compact / 2}, Slowdown: 1.3},
 		member, sharing,
@@ -58,7 +58,7 @@ func TestGrantNamesTheFirstPlanThatFits(t *testing.T) {
 		want              PlanName
 		predicted         time.Duration
 	}{
-		{2 << 30, 1 << 30, PlanName{Key: ordinaryKey, Implied: true}, 100 * time.Second},
+		{2 << 30, 1 << 30, PlanName{Key: ordinaryKey}, 100 * time.Second},
 		{3 << 30, 2 << 30, PlanName{Key: compactKey}, 100 * time.Second},
 		{5 << 30, 4 << 30, PlanName{Key: dividedKey, Mode: frugalMode}, 130 * time.Second},
 	} {
@@ -105,8 +105,8 @@ func TestMembersShareTheMakingOfAKeyThatTheyLack(t *testing.T) {
 	f := fleetKnowing(t, 16, AllPlans)
 	first, later := prove(f, 1), prove(f, 2)
 	for i := range first {
-		if !older[i].Plan.Implied || first[i].Plan.Key != dividedKey || later[i].Plan.Key != dividedKey {
-			t.Errorf("member %d has %+v on an older worker, and otherwise %+v and then %+v", i, older[i].Plan, first[i].Plan, later[i].Plan)
+		if older[i].Plan.Key != ordinaryKey || first[i].Plan.Key != dividedKey || later[i].Plan.Key != dividedKey {
+			t.Errorf("member %d has %+v on a worker without divided keys, and otherwise %+v and then %+v", i, older[i].Plan, first[i].Plan, later[i].Plan)
 		}
 	}
 	if gain := older[0].Predicted - first[0].Predicted; gain < 15*time.Second {

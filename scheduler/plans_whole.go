@@ -37,7 +37,7 @@ func (j *Job) choosePlan(d *device) planChoice {
 	smallest := planChoice{bytes: math.MaxUint64, hostBytes: d.memoryBytes}
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
-		if p.Use != OnCPU || !d.knowsPlan(p) {
+		if p.Use != OnCPU || !d.knowsPlan(j, p) {
 			continue
 		}
 		bytes := j.hostBytesOn(p, d)
@@ -65,8 +65,10 @@ func (j *Job) cpuPlanBytesOnGPU(p *DevicePlan, d *device) uint64 {
 	return max(withDeviceThreads, withAnyThreads)
 }
 
-// knowsPlan reports whether the software of the device's worker supports the plan.
-func (d *device) knowsPlan(p *DevicePlan) bool { return d.worker.plans.includes(p.Name) }
+// knowsPlan reports whether the software of the device's worker supports one of the job's plans.
+func (d *device) knowsPlan(j *Job, p *DevicePlan) bool {
+	return d.worker.plans.includes(p.Name) || p == j.effectivePlans.first(p.Use)
+}
 
 // bytesOn is the memory that the whole proof needs on the device.
 func (j *Job) bytesOn(d *device) uint64 { return j.choosePlan(d).bytes }

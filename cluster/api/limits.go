@@ -14,8 +14,7 @@ const (
 	WitnessBytesMax        = 64 << 20
 	ProofBytesMax          = 5 << 20
 	ItemsFilesMax          = 4096
-	CircuitBytesMax        = 64 << 20 // equals fsm's limit on a definition up to version 6 of the Raft log's format
-	StatementBytesMax      = 4 << 20  // the field statement of a submission
+	StatementBytesMax      = 4 << 20 // the field statement of a submission
 	ListCountMax           = 1000
 	IdempotencyKeyBytesMax = 128
 	BundleCountMax         = 256

@@ -21,7 +21,6 @@ type File struct {
 	contents raft.Contents
 	section  *io.SectionReader // the bytes behind the state; nil while they are still in pipe
 	pipe     io.Reader
-	stream   *stream // for Proof
 }
 
 // Open reads the state and checks its checksum. r must stay open while the File is in use.

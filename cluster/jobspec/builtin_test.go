@@ -19,9 +19,6 @@ func TestPlansOfAFamilyCoverLargeDevices(t *testing.T) {
 		}
 		for _, p := range plans {
 			frugal := engine.ModeBits(p.Name.Mode).Frugal()
-			if p.Name.Implied == frugal {
-				t.Errorf("%s has the plan %+v, but a worker of 0.7.0 has all modes except frugal mode", family, p.Name)
-			}
 			for _, threads := range []int{32, 64, 256} {
 				shape, _ := planner.Dimensions(sp, threads)
 				mode := engine.Mode{Frugal: frugal, Split: p.Use != scheduler.OnCPU, LogShards: engine.MaxLogShards, Blocks: 1}

@@ -21,7 +21,7 @@ func SchedulerPlans(list []engine.ClusterPlan) (plans scheduler.Plans) {
 			hostBytes[k] = uint64(bytes)
 		}
 		plans = append(plans, scheduler.DevicePlan{
-			Name: scheduler.PlanName{Key: uint32(p.Key), Mode: uint32(p.Mode.Bits()), Implied: p.Implied},
+			Name: scheduler.PlanName{Key: uint32(p.Key), Mode: uint32(p.Mode.Bits())},
 			Use:  useOf(p.Mode), TakesWitness: p.Mode.HoldsPartialLDE(), Slowdown: p.Slowdown, Even: p.Even,
 			HostBytes: hostBytes, GPUBytes: uint64(p.GPUBytes), BlockBytes: uint64(p.BlockBytes), AllBlocksBytes: uint64(p.AllBlocksBytes),
 			KeyCells: p.KeyCells, SharesKey: p.SharesKey,

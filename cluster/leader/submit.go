@@ -13,7 +13,7 @@ import (
 type Submission struct {
 	Command *fsm.SubmitJob
 	More    bool // jobs of its bundle are about to come
-	// FrugalBytes is the memory of frugal mode with the implied key, or zero. Submit records it as the command's demand
+	// FrugalBytes is the memory of frugal mode with the default key, or zero. Submit records it as the command's demand
 	// if no device holds the fastest plan.
 	FrugalBytes uint64
 	// Plans is nil if the job has only the command's demand.

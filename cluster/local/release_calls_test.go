@@ -3,8 +3,6 @@ package local
 import (
 	"bytes"
 	"context"
-	"errors"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -92,14 +90,10 @@ func (w *world) restoresCircuitInPieces(ctx context.Context, t *testing.T, dir s
 	read := func(name string) []byte { return must(os.ReadFile(filepath.Join(dir, "circuit-in-pieces", name)))(t) }
 	file := must(backup.Open(bytes.NewReader(read("backup"))))(t)
 	onlyProof := userFile(t, dir, "main.aggregate")
-	for {
-		digest, blob, err := file.Proof()
-		if errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
-			t.Fatal(err)
-		}
-		request := &rppv1.RestoreProofRequest{Digest: digest[:], ProofFile: blob, CircuitBlob: !bytes.Equal(blob, onlyProof)}
+	report := must(file.Check(backup.Options{}))(t)
+	for _, item := range report.Intact {
+		blob := must(report.Read(item))(t)
+		request := &rppv1.RestoreProofRequest{Digest: item.Digest[:], ProofFile: blob, CircuitBlob: !bytes.Equal(blob, onlyProof)}
 		must(w.op.Cluster.RestoreProof(ctx, request))(t)
 	}
 	digest := fsm.DigestOf(file.Restorable)

@@ -14,27 +14,14 @@ import (
 //	frugal   it holds one block of the LDE's rows at a time, and recomputes the others
 //	split    several devices, the members, share the rows
 //
-// The scheduler need not name a plan when it assigns a job, and nodes of release 0.7.0 know no named plans. The device
-// then chooses by itself. The plans and the key that it may choose are called implied. Because of those nodes, an implied
-// plan keeps the larger memory prediction of that release.
-//
-// One key and mode can therefore appear in up to four plans for a whole proof on a CPU. With a peak of 1000 MiB,
-// ImpliedBytes of 50 MiB and SpareBytes of 200 MiB, the candidates are, in this order:
-//
-//	implied, with spare memory  1250 MiB
-//	implied                     1050 MiB
-//	leaner, with spare memory   1200 MiB  dropped, because an earlier plan needs less
-//	leaner                      1000 MiB
-//
-// "Leaner" means the same plan with the present, smaller prediction. It is used only if the scheduler names it.
+// One key and mode can appear in two plans for a whole proof on a CPU. With a peak of 1000 MiB and SpareBytes of
+// 200 MiB, a plan with 1200 MiB comes first, and a plan with 1000 MiB follows.
 
 // Workload describes the memory needs of a cluster's job. Throughout, workers is a device's number of threads.
 type Workload struct {
 	// Dimensions returns the dimensions from which a device with that many threads and that kind of key chooses its
 	// mode.
 	Dimensions func(workers int, key KeyKind) Dimensions
-	// ImpliedBytes, if set, returns how much more memory is predicted for an implied plan than for its leaner form.
-	ImpliedBytes func(workers int) int64
 	// LoadBytes, if set, returns the memory of a device while it makes the key.
 	LoadBytes func(workers int, key KeyKind) int64
 	// SpareBytes, if set, is the further memory that a proof in normal mode uses if the device has it, for example to
@@ -58,14 +45,17 @@ func (w Workload) Plans() []ClusterPlan {
 	return append(plans, w.gpuAndSplitPlans(base, keys)...)
 }
 
-// usefulCPUPlans lists the plans for a whole proof on a CPU that are implied, or that save memory. They are in the order
-// of Dimensions.Plans, by which a device chooses its mode. A device that is given the key of the first plan that fits
+// usefulCPUPlans lists the plans for a whole proof on a CPU that save memory. They are in the order of
+// Dimensions.Plans, by which a device chooses its mode. A device that is given the key of the first plan that fits
 // therefore also chooses that plan's mode.
+//
+// The default key of a user's circuit has all its plans, because a device that holds that key can then keep it.
 func (w Workload) usefulCPUPlans(base Dimensions, keys []KeyPlan) (plans []ClusterPlan) {
 	for _, m := range CPUModes() {
-		for _, key := range keys {
-			for _, p := range w.cpuPlans(base.clusterPlan(m, key.Kind()), key) {
-				if p.Implied || savesMemory(&p, plans) {
+		for i, key := range keys {
+			isDefaultKey := i == 0 && !base.BuiltIn
+			for _, p := range w.wholePlans(base.clusterPlan(m, key.Kind()), key) {
+				if isDefaultKey || savesMemory(&p, plans) {
 					plans = append(plans, p)
 				}
 			}
@@ -94,26 +84,6 @@ func (w Workload) gpuAndSplitPlans(base Dimensions, keys []KeyPlan) (plans []Clu
 	return plans
 }
 
-// cpuPlans fills in the memory of a plan for a CPU. An implied plan that includes ImpliedBytes is followed by its leaner
-// form.
-func (w Workload) cpuPlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
-	plans := w.wholePlans(p, key)
-	if p.Implied && w.ImpliedBytes != nil && w.ImpliedBytes(PlannedWorkers) > 0 {
-		p.Implied = false
-		plans = append(plans, w.wholePlans(p, key)...)
-	}
-	return plans
-}
-
-// dimensionsOf returns the dimensions from which the memory of a plan is predicted.
-func (w Workload) dimensionsOf(p *ClusterPlan, workers int) Dimensions {
-	dims := w.Dimensions(workers, p.Key)
-	if p.Implied && w.ImpliedBytes != nil {
-		dims.OtherBytes += w.ImpliedBytes(workers)
-	}
-	return dims
-}
-
 // savesMemory reports whether a plan needs less memory than all earlier plans, for at least one number of threads. After
 // a plan with the HostBytes {100, 120}, a plan with {90, 130} saves memory, but one with {100, 125} does not.
 func savesMemory(p *ClusterPlan, earlier []ClusterPlan) bool {
@@ -125,24 +95,16 @@ func savesMemory(p *ClusterPlan, earlier []ClusterPlan) bool {
 	return false
 }
 
-// clusterKeys lists the keys that a device may make, beginning with the implied key. An ordinary key, which stores the
-// whole LDE of the preprocessed columns, is listed only if it is the implied key (see DefaultClusterKey).
+// clusterKeys lists the keys that a device may make, beginning with the default key. An ordinary key, which stores the
+// whole LDE of the preprocessed columns, is listed only if it is the default key (see DefaultClusterKey).
 func (s Dimensions) clusterKeys() []KeyPlan {
-	implied := PlanKey(s.Sys, s.impliedKey())
 	if s.BuiltIn { // The key comes from the cluster.
-		return []KeyPlan{implied}
+		return []KeyPlan{PlanKey(s.Sys, KeyOrdinary)}
 	}
+	first := PlanKey(s.Sys, DefaultClusterKey(s.Sys))
 	s.Keys = AnyKey
-	others := slices.DeleteFunc(s.keyPlans(), func(k KeyPlan) bool { return k.Kind() == KeyOrdinary || k.Kind() == implied.Kind() })
-	return append([]KeyPlan{implied}, others...)
-}
-
-// impliedKey returns the kind of key that a device makes if the scheduler names no kind.
-func (s Dimensions) impliedKey() KeyKind {
-	if s.BuiltIn {
-		return KeyOrdinary
-	}
-	return DefaultClusterKey(s.Sys)
+	others := slices.DeleteFunc(s.keyPlans(), func(k KeyPlan) bool { return k.Kind() == KeyOrdinary || k.Kind() == first.Kind() })
+	return append([]KeyPlan{first}, others...)
 }
 
 // workersMax returns the largest number of threads for which memory is predicted.
@@ -156,7 +118,6 @@ func (s Dimensions) workersMax() int {
 // clusterPlan returns a plan whose memory fields are not yet set.
 func (s Dimensions) clusterPlan(m Mode, key KeyKind) ClusterPlan {
 	p := ClusterPlan{Key: key, Mode: m, Slowdown: m.Slowdown(), SharesKey: key.Traits().Shared}
-	p.Implied = key == s.impliedKey() && m.Implied(s.BuiltIn)
 	if !s.BuiltIn {
 		p.KeyCells = uint64(RepeatedKeyCost(s.Sys) / CellCost)
 	}
@@ -172,7 +133,7 @@ func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 	p.HostBytes, withSpare.HostBytes = make([]int64, workersMax), make([]int64, workersMax)
 	for i := range workersMax {
 		workers := i + 1
-		f := w.dimensionsOf(&p, workers).plan(p.Mode, key).Footprint
+		f := w.Dimensions(workers, p.Key).plan(p.Mode, key).Footprint
 		var load, spare int64
 		if w.LoadBytes != nil {
 			load = w.LoadBytes(workers, p.Key)
@@ -189,29 +150,18 @@ func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 	return []ClusterPlan{withSpare, p}
 }
 
-// splitPlans returns up to three plans: for a member in normal mode, its leaner form, and for a coordinator that begins
-// alone in frugal mode.
+// splitPlans returns two plans: for a member in normal mode, and for a coordinator that begins alone in frugal mode.
 func (w Workload) splitPlans(base Dimensions, key KeyKind) []ClusterPlan {
-	member := base.clusterPlan(Mode{Split: true}, key)
-	plans := []ClusterPlan{w.memberPlan(base, member)}
-	// A device builds its key again when it changes between an implied plan and another plan. With preprocessed
-	// columns, that would cost more than the leaner plan saves.
-	if member.Implied && !base.Sys.HasPreprocessed() {
-		member.Implied = false
-		leaner := w.memberPlan(base, member)
-		if savesMemory(&leaner, plans) {
-			plans = append(plans, leaner)
-		}
-	}
+	member := w.memberPlan(base, base.clusterPlan(Mode{Split: true}, key))
 	frugal := base.clusterPlan(Mode{Split: true, Frugal: true}, key)
 	// A quotient with more chunks than the blow-up can be divided only in equal parts among all shards.
 	frugal.Even = ExceedsBlowup(base.Sys)
 	for workers := 1; workers <= base.workersMax(); workers++ {
-		memory := w.memberMemory(&plans[0], workers)
+		memory := w.memberMemory(&member, workers)
 		memory.Frugal = true // It holds one block at a time, and the Merkle trees of all blocks.
 		frugal.HostBytes = append(frugal.HostBytes, memory.Bytes(1))
 	}
-	return append(plans, frugal)
+	return []ClusterPlan{member, frugal}
 }
 
 // memberPlan fills in the memory of a plan for a member in normal mode.
@@ -231,10 +181,7 @@ func (w Workload) memberPlan(base Dimensions, p ClusterPlan) ClusterPlan {
 // the total for n blocks.
 func (w Workload) memberMemory(p *ClusterPlan, workers int) ParticipantMemory {
 	// Assume the largest number of shards, for which the Merkle trees need the most memory.
-	memory := w.dimensionsOf(p, workers).ParticipantMemory(MaxLogShards)
+	memory := w.Dimensions(workers, p.Key).ParticipantMemory(MaxLogShards)
 	memory.Other += w.MemberBytes
-	if p.Implied { // It keeps the larger prediction of release 0.7.0.
-		return memory.WithoutOverlap()
-	}
 	return memory
 }

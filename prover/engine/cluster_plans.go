@@ -5,7 +5,7 @@ package engine
 // A job can be proved in several ways, which trade memory against time. For example, normal mode stores the extended
 // rows (the rows of the LDE), while frugal mode recomputes them, and so fits a smaller device. A cluster's scheduler
 // must choose without knowing the prover, so Workload.Plans gives it a list of these ways with their predicted costs.
-// The grant, the message that assigns the job to a device, may then name one of them.
+// The grant, the message that assigns the job to a device, then names one of them.
 //
 // The width directive says that this file serves fields of any size, so prover/goldilocks needs no generated copy.
 
@@ -23,9 +23,6 @@ type ClusterPlan struct {
 	Key KeyKind
 	// Mode leaves LogShards and Blocks at 0, because the scheduler decides how a split proof is divided.
 	Mode Mode
-	// Implied says that a device may also choose this plan by itself, if its grant names no plan. Workers of release
-	// 0.7.0 have only such plans.
-	Implied bool
 	// HostBytes[i] is the main memory that a device with i+1 threads needs. The last entry also applies to more threads.
 	HostBytes []int64
 	GPUBytes  int64
@@ -36,7 +33,7 @@ type ClusterPlan struct {
 	//	AllBlocksBytes  for all blocks
 	//
 	// BlockBytes includes a reserve for serving more blocks than fit, such as those of a lost device (split.Overload).
-	// A participant that holds all blocks needs no such reserve, but a GPU or an older worker keeps it anyway.
+	// A participant that holds all blocks needs no such reserve, but a GPU keeps it anyway.
 	BlockBytes, AllBlocksBytes int64
 	// Slowdown is the plan's time, divided by the time in normal mode.
 	Slowdown float64

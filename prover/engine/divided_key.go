@@ -37,8 +37,8 @@ func keyOfValues(s *system.System, dev device.Device) *stark.Key {
 }
 
 // DefaultClusterKey returns the kind of key that a device makes for a circuit if the scheduler's grant names no kind.
-// (A grant is the message that assigns a job to a device.) Workers of older releases use this kind for every proof, and
-// the memory demands in the Raft log assume it. The threshold must therefore not change.
+// (A grant is the message that assigns a job to a device.) The memory demands in the Raft log assume this kind, so the
+// threshold must not change.
 func DefaultClusterKey(s *system.System) KeyKind {
 	const ordinaryBytesMax = 72 << 20
 	if definition.ValuesBytes(s) > ordinaryBytesMax {

@@ -46,21 +46,6 @@ const (
 // CPUModes lists the modes of a whole proof on a CPU, the fastest first.
 func CPUModes() []Mode { return []Mode{{}, {Frugal: true}} }
 
-// Implied reports whether a device can choose the mode by itself, so that a grant need not name it. This matters in a
-// cluster of mixed releases: an old worker ignores the mode in a grant, so the scheduler can count only on its implied
-// modes. They are those of release 0.7.0, and a mode that is added later is never implied:
-//
-//	                     built-in circuit   user's circuit
-//	normal, GPU, split   implied            implied
-//	frugal               not implied        implied
-func (m Mode) Implied(builtIn bool) bool {
-	implied := modeGPU | modeSplit
-	if !builtIn {
-		implied |= modeFrugal
-	}
-	return m.Bits()&^implied == 0
-}
-
 // Bits returns the mode without its shards and blocks.
 func (m Mode) Bits() (bits ModeBits) {
 	if m.Frugal {
@@ -77,6 +62,9 @@ func (m Mode) Bits() (bits ModeBits) {
 
 // Frugal reports whether the mode is frugal.
 func (b ModeBits) Frugal() bool { return b&modeFrugal != 0 }
+
+// HoldsPartialLDE is Mode.HoldsPartialLDE.
+func (b ModeBits) HoldsPartialLDE() bool { return b&(modeFrugal|modeSplit) != 0 }
 
 // String names the mode for people.
 func (b ModeBits) String() string {

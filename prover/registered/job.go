@@ -20,7 +20,7 @@ type Job struct {
 	ConjecturedBits float64
 	// Soundness has the terms of the bounds, and the warning for a circuit with a flaw.
 	Soundness soundness.Report
-	// FrugalBytes is the least memory in which a device with the implied key makes the proof, which takes longer then. It
+	// FrugalBytes is the least memory in which a device with the default key makes the proof, which takes longer then. It
 	// does not exceed Cost.PeakBytes. Another key may need less (see Plans).
 	FrugalBytes int64
 	// Split says how the work and the memory divide among devices.

@@ -17,11 +17,7 @@ import (
 // deviceBytes is what a device predicts for itself under a plan. It knows the statement.
 func deviceBytes(s *system.System, in *outline, p *engine.ClusterPlan, threads int) int64 {
 	shape := dimensionsOf(s, in, threads, p.Key)
-	if other := overheadOf(s, in); p.Implied {
-		shape.OtherBytes += other.impliedBytes(threads)
-	} else {
-		shape.OtherBytes += other.bytes(threads)
-	}
+	shape.OtherBytes += overheadOf(s, in).bytes(threads)
 	m := p.Mode
 	if m.Split {
 		m.LogShards = engine.MaxLogShards
@@ -78,8 +74,8 @@ func TestPlanOfAGPUHasItsExtension(t *testing.T) {
 	}
 }
 
-// A worker of 0.7.0 predicts the recorded memory. A newer worker does not count the second NTT buffer beside the FRI codewords.
-func TestMemberPlanOfANewerWorkerOmitsTheSecondBuffer(t *testing.T) {
+// Unlike the record in the log, a plan does not count the second NTT buffer beside the FRI codewords.
+func TestMemberPlanOmitsTheSecondBuffer(t *testing.T) {
 	const secondBufferBytes = 16 << 20 // 16 columns of 2^18 rows
 	c := shapetest.Copy{LogRows: 18, Width: 60, LogBlowup: 3}
 	s := c.Body(t)
@@ -87,23 +83,12 @@ func TestMemberPlanOfANewerWorkerOmitsTheSecondBuffer(t *testing.T) {
 	members := slices.DeleteFunc(Plans(s, []int{c.LogRows}, job.Record()), func(p engine.ClusterPlan) bool {
 		return p.Mode != engine.Mode{Split: true}
 	})
-	if len(members) != 2 || !members[0].Implied || members[1].Implied {
-		t.Fatalf("the plans for a member are %+v, want an implied plan and a leaner plan", members)
-	}
-	if got := members[0].BytesWith(1); got != job.Split.SeatBytes {
-		t.Errorf("the implied plan has %d bytes, but the log records %d", got, job.Split.SeatBytes)
+	if len(members) != 1 {
+		t.Fatalf("the plans for a member are %+v, want one", members)
 	}
 	// This circuit's codewords and FRI trees cover only a part of the buffer.
-	saved := members[0].BytesWith(1) - members[1].BytesWith(1)
+	saved := job.Split.SeatBytes - members[0].BytesWith(1)
 	if saved <= 0 || saved > secondBufferBytes {
-		t.Errorf("the leaner plan saves %d bytes, want a part of the buffer's %d", saved, secondBufferBytes)
-	}
-
-	c.PrepWidth = 4
-	keyed := c.Body(t)
-	for _, p := range Plans(keyed, []int{c.LogRows}, job.Record()) {
-		if p.Mode.Split && !p.Implied && p.Key == engine.DefaultClusterKey(keyed) {
-			t.Errorf("a device would build its key again for the plan %+v", p)
-		}
+		t.Errorf("the plan saves %d bytes, want a part of the buffer's %d", saved, secondBufferBytes)
 	}
 }

@@ -105,30 +105,6 @@ func TestDeviceFollowsEachPlanInExactlyItsMemory(t *testing.T) {
 	}
 }
 
-// A worker of 0.7.0 makes the ordinary key whatever its grant says, so it needs the memory that 0.7.0 has predicted.
-func TestOlderWorkerGetsOnlyImpliedPlans(t *testing.T) {
-	refused := 0
-	for _, c := range plantest.Cases(t)[:40] {
-		j := newFitJob(t, c)
-		submitTo := func(memory int64) (*internalv1.Grant, error) {
-			h := j.worker(memory).OpenSession().Hello.GetHello()
-			h.KnownPlans = nil
-			return j.submit(h)
-		}
-		if g, err := submitTo(engine.Mebibytes(j.job.FrugalBytes) << 20); err != nil || !g.Plan.Implied {
-			t.Errorf("%+v: with the recorded memory, the plan is %v (%v)", c.Copy, g.GetPlan(), err)
-		}
-		if g, err := submitTo(engine.LeastBytes(j.plans, c.Workers)); err != nil {
-			refused++
-		} else if !g.Plan.Implied {
-			t.Errorf("%+v: the plan is %v", c.Copy, g.Plan)
-		}
-	}
-	if refused == 0 {
-		t.Error("no case needs a key that an older worker lacks")
-	}
-}
-
 // fitJob is a stored job of a case. All its values and cells are zero.
 type fitJob struct {
 	plantest.Case

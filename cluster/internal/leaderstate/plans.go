@@ -115,9 +115,9 @@ func protoPlan(n scheduler.PlanName) *internalv1.Plan {
 	if n == (scheduler.PlanName{}) {
 		return nil
 	}
-	return &internalv1.Plan{Key: n.Key, Mode: n.Mode, Implied: n.Implied}
+	return &internalv1.Plan{Key: n.Key, Mode: n.Mode}
 }
 
 func planNameOf(p *internalv1.Plan) scheduler.PlanName {
-	return scheduler.PlanName{Key: p.GetKey(), Mode: p.GetMode(), Implied: p.GetImplied()}
+	return scheduler.PlanName{Key: p.GetKey(), Mode: p.GetMode()}
 }

@@ -116,9 +116,9 @@ func (s *State) predictCost(g *internalv1.Grant, sp *spec.Spec, d *Device) (cost
 			return engine.Cost{}, fault.CodeFamily, err.Error()
 		}
 	}
-	// A plan says how to make the proof (see plan.go). Config.Cost assumes the device's default plan, so for any other
-	// plan its PeakBytes is dropped.
-	if isExplicitPlan(g.Plan) {
+	// A plan says how to make the proof (see plan.go). Config.Cost assumes that the device holds all rows, so for
+	// any other plan its PeakBytes is dropped.
+	if engine.ModeBits(g.Plan.GetMode()).HoldsPartialLDE() {
 		cost.PeakBytes = 0
 	}
 	group := g.Crew

@@ -24,11 +24,11 @@ func TestWideKeyMemoryGate(t *testing.T) {
 	run := func(name string, shape shapetest.Copy, threads int, wanted func(engine.ClusterPlan) bool) {
 		t.Run(name, func(t *testing.T) { measurePlans(t, shape, threads, wanted) })
 	}
-	all := func(p engine.ClusterPlan) bool { return !p.Mode.Split || !p.Implied } // TestSplitMemory measures the others.
-	namedWhole := func(p engine.ClusterPlan) bool { return !p.Mode.Split && !p.Implied }
+	all := func(engine.ClusterPlan) bool { return true }
+	whole := func(p engine.ClusterPlan) bool { return !p.Mode.Split }
 	run("compact", shapetest.Copy{LogRows: 17, Width: 16, PrepWidth: 72, LogBlowup: 3}, 1, all)
-	run("values", shapetest.Copy{LogRows: 18, Width: 4, PrepWidth: 72, LogBlowup: 1}, 1, namedWhole)
-	run("registers", shapetest.Copy{LogRows: 11, Width: 6000, PrepWidth: 3000, LogBlowup: 1}, engine.PlannedWorkers, namedWhole)
+	run("values", shapetest.Copy{LogRows: 18, Width: 4, PrepWidth: 72, LogBlowup: 1}, 1, whole)
+	run("registers", shapetest.Copy{LogRows: 11, Width: 6000, PrepWidth: 3000, LogBlowup: 1}, engine.PlannedWorkers, whole)
 	if testenv.FullSize(t) {
 		run("wide", shapetest.WideKey, 1, all)
 	}
@@ -57,7 +57,7 @@ func measurePlans(t *testing.T, shape shapetest.Copy, threads int, wanted func(e
 	}
 }
 
-// A grant without a plan means the ordinary key, for which the device lacks the memory. A plan with another key fits.
+// The first plan has the ordinary key, for which the device lacks the memory. A plan with another key fits.
 func TestDeviceMakesTheKeyOfItsPlan(t *testing.T) {
 	j := newPlannedJob(t, shapetest.Copy{LogRows: 14, Width: 4, PrepWidth: 128, LogBlowup: 4})
 	least := j.plans[0]
@@ -139,9 +139,7 @@ func openWithin(t *testing.T, limit int64, threads int) *rig {
 func (j *plannedJob) prove(r *rig, p engine.ClusterPlan) (proof []byte, peak int64, err error) {
 	task := groupTaskInFile(j.t, j.task, device.Whole, nil) // as a worker passes a large witness
 	task.Links = nil
-	if !p.Implied {
-		task.KeyKind = p.Key
-	}
+	task.KeyKind = p.Key
 	if p.Mode.Split {
 		task.Role, task.Cut = device.Coordinates|device.AcceptsHelpers, device.Cut{LogShards: engine.MaxLogShards, Shares: []uint8{1 << engine.MaxLogShards}}
 	}

@@ -62,10 +62,10 @@ func peakBytes(s *system.System, in *outline, workers int, key engine.KeyKind) (
 	return normal + other, least + other
 }
 
-// plannedBytes is the memory that the log records, which does for the implied key with any number of threads. More threads
+// plannedBytes is the memory that the log records, which does for the default key with any number of threads. More threads
 // may need less, because the prover then extends a matrix or a codeword in another way.
 func plannedBytes(s *system.System, in *outline, o overhead) (normal, least int64) {
-	other := o.impliedBytes(engine.PlannedWorkers)
+	other := o.recordedBytes(engine.PlannedWorkers)
 	for workers := 1; workers <= engine.PlannedWorkers; workers++ {
 		n, l := proverBytes(s, in, workers, engine.DefaultClusterKey(s))
 		normal, least = max(normal, n+other), max(least, l+other)
@@ -77,7 +77,7 @@ func plannedBytes(s *system.System, in *outline, o overhead) (normal, least int6
 func splitOf(s *system.System, in *outline, o overhead) engine.Split {
 	return engine.SplitOf(s, in.statement.LogHeights, func(workers, logShards int) engine.ParticipantMemory {
 		dims := dimensionsOf(s, in, workers, engine.DefaultClusterKey(s))
-		dims.OtherBytes += o.impliedBytes(workers)
+		dims.OtherBytes += o.recordedBytes(workers)
 		return dims.ParticipantMemory(logShards)
 	})
 }
@@ -113,8 +113,10 @@ type overhead struct {
 
 func (o overhead) bytes(workers int) int64 { return o.fixed + o.registers.bytes(workers) }
 
-// impliedBytes is for the figures that a worker of any release may get.
-func (o overhead) impliedBytes(workers int) int64 { return o.fixed + o.registers.impliedBytes(workers) }
+// recordedBytes is for the figures in the log.
+func (o overhead) recordedBytes(workers int) int64 {
+	return o.fixed + o.registers.recordedBytes(workers)
+}
 
 // overheadOf reads every node of the circuit, so its callers keep the result.
 func overheadOf(s *system.System, in *outline) overhead {

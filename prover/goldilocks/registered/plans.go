@@ -24,11 +24,10 @@ func Plans(s *system.System, logHeights []int, r Record) []engine.ClusterPlan {
 			dims.OtherBytes += other.bytes(workers)
 			return dims
 		},
-		ImpliedBytes: func(workers int) int64 { return other.impliedBytes(workers) - other.bytes(workers) },
-		LoadBytes:    loading.bytes,
-		SpareBytes:   func(f stark.Footprint) int64 { return admission.KeptPeak(f) - f.Peak + previousBytes(r.WitnessBytes) },
-		GPUBytes:     gpuBytes(s, logHeights),
-		Splits:       r.BaseBytes > 0, MemberBytes: member - whole,
+		LoadBytes:  loading.bytes,
+		SpareBytes: func(f stark.Footprint) int64 { return admission.KeptPeak(f) - f.Peak + previousBytes(r.WitnessBytes) },
+		GPUBytes:   gpuBytes(s, logHeights),
+		Splits:     r.BaseBytes > 0, MemberBytes: member - whole,
 	}.Plans()
 }
 

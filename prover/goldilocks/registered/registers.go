@@ -17,7 +17,7 @@ const (
 	// The prover's threads evaluate packetRows rows at a time, and the search for a broken row checkRows.
 	// The footprint of a proof includes what longer packets add.
 	packetRows, checkRows = 64, 256
-	// wideColumns is the number of columns above which a closer prediction is worth further plans.
+	// wideColumns is the number of columns above which a closer prediction is worth the search for the live columns.
 	wideColumns = 512
 )
 
@@ -42,15 +42,16 @@ func registersOf(s *system.System) (r registers) {
 	return r
 }
 
-// impliedBytes is the prediction of release 0.7.0, whose workers decline a job unless they have that memory.
-func (r registers) impliedBytes(workers int) int64 {
+// recordedBytes is the bound that the log records, in which every thread holds every column. Plans derives the size of
+// a job's statement from the recorded figures, so this formula is part of the log's format.
+func (r registers) recordedBytes(workers int) int64 {
 	return r.checkedRow * int64(checkRows+workers*packetRows)
 }
 
 // bytes is the memory that a device needs. The search for a broken row begins only after the prover has ended.
 func (r registers) bytes(workers int) int64 {
 	if r.widest == 0 {
-		return r.impliedBytes(workers)
+		return r.recordedBytes(workers)
 	}
 	most := max(r.checkedRow*checkRows, r.provedRow*int64(workers*packetRows))
 	return max(0, most-footprint.RegisterBytes(workers, r.widest))

@@ -43,7 +43,7 @@ func (z ParticipantMemory) mappedBytes(blocks int) int64 {
 	return mapped - z.Overlap
 }
 
-// WithoutOverlap returns the larger prediction that the Raft log records, and that workers of release 0.7.0 make.
+// WithoutOverlap returns the larger prediction that the Raft log records.
 func (z ParticipantMemory) WithoutOverlap() ParticipantMemory {
 	z.Overlap = 0
 	return z

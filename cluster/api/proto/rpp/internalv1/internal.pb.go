@@ -3565,8 +3565,7 @@ type Hello struct {
 	FreesWitness bool `protobuf:"varint,13,opt,name=frees_witness,json=freesWitness,proto3" json:"frees_witness,omitempty"`
 	// The same as shares. Without it, a leader of 0.8.0 lets no device join the worker's frugal proofs.
 	GrowsFrugally bool `protobuf:"varint,14,opt,name=grows_frugally,json=growsFrugally,proto3" json:"grows_frugally,omitempty"`
-	// The bits of all kinds of key and of all modes that a Plan for this worker may name. An older worker omits this field,
-	// and gets only implied plans.
+	// The bits of all kinds of key and of all modes that a Plan for this worker may name.
 	KnownPlans    *Plan `protobuf:"bytes,15,opt,name=known_plans,json=knownPlans,proto3" json:"known_plans,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5382,7 +5381,7 @@ type Grant struct {
 	QuotientBytes uint64 `protobuf:"varint,24,opt,name=quotient_bytes,json=quotientBytes,proto3" json:"quotient_bytes,omitempty"`
 	// The longest time of a part that keeps advancing. If it is set, time_limit_ms limits only the time without progress.
 	TotalTimeLimitMs int64 `protobuf:"varint,25,opt,name=total_time_limit_ms,json=totalTimeLimitMs,proto3" json:"total_time_limit_ms,omitempty"`
-	// How the device makes its part. It is absent if the leader is older, or knows only the job's recorded memory.
+	// How the device makes its part. It is absent if the leader knows only the job's recorded memory.
 	Plan          *Plan `protobuf:"bytes,26,opt,name=plan,proto3" json:"plan,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5607,9 +5606,7 @@ type Plan struct {
 	Key uint32 `protobuf:"varint,1,opt,name=key,proto3" json:"key,omitempty"`
 	// The mode that the device's planner chooses for that key. It is 0 for normal mode on one CPU, and otherwise a sum: 1 is
 	// frugal, 2 is on a GPU, and 4 is split.
-	Mode uint32 `protobuf:"varint,2,opt,name=mode,proto3" json:"mode,omitempty"`
-	// A worker that ignores this message uses the same plan.
-	Implied       bool `protobuf:"varint,3,opt,name=implied,proto3" json:"implied,omitempty"`
+	Mode          uint32 `protobuf:"varint,2,opt,name=mode,proto3" json:"mode,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5656,13 +5653,6 @@ func (x *Plan) GetMode() uint32 {
 		return x.Mode
 	}
 	return 0
-}
-
-func (x *Plan) GetImplied() bool {
-	if x != nil {
-		return x.Implied
-	}
-	return false
 }
 
 // Crew is a proving group: the devices that share a proof, starting with the coordinator.
@@ -6568,11 +6558,10 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x14circuit_values_bytes\x18\x17 \x01(\x04R\x12circuitValuesBytes\x12%\n" +
 	"\x0equotient_bytes\x18\x18 \x01(\x04R\rquotientBytes\x12-\n" +
 	"\x13total_time_limit_ms\x18\x19 \x01(\x03R\x10totalTimeLimitMs\x12)\n" +
-	"\x04plan\x18\x1a \x01(\v2\x15.rpp.internal.v1.PlanR\x04plan\"F\n" +
+	"\x04plan\x18\x1a \x01(\v2\x15.rpp.internal.v1.PlanR\x04plan\"2\n" +
 	"\x04Plan\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\rR\x03key\x12\x12\n" +
-	"\x04mode\x18\x02 \x01(\rR\x04mode\x12\x18\n" +
-	"\aimplied\x18\x03 \x01(\bR\aimplied\"\xe4\x01\n" +
+	"\x04mode\x18\x02 \x01(\rR\x04modeJ\x04\b\x03\x10\x04\"\xe4\x01\n" +
 	"\x04Crew\x12+\n" +
 	"\x05seats\x18\x01 \x03(\v2\x15.rpp.internal.v1.SeatR\x05seats\x12\x12\n" +
 	"\x04seat\x18\x02 \x01(\rR\x04seat\x12\x18\n" +
