@@ -22,10 +22,11 @@ export async function takeShowcase(): Promise<void> {
   const page = await open((await start("console", "--no-browser", "--data", "voter-1")).said.address!);
   await page.evaluate("location.hash = 'fleet'");
   await page.locator(".figures > div", { hasText: "Workers alive" }).getByText(`${workers} of ${workers}`).waitFor();
-  // Only a proof of some seconds admits further workers, so the proofs grow until they are long enough for this machine.
+  // Only a proof of some seconds admits further workers, so the proofs grow up to the largest traces that a cluster stores.
   let began = 0;
-  for (let logRows = 18; !(await page.getByText("stole work").count()); logRows++) {
-    assert.ok(logRows < 22, "no worker has stolen shards");
+  for (let round = 0; !(await page.getByText("stole work").count()); round++) {
+    assert.ok(round < 6, "no worker has stolen shards");
+    const logRows = Math.min(18 + round, 19);
     began = Date.now();
     for (const smaller of [3, 4, 3, 5, 4]) submit(logRows - smaller, "--max-workers", "1");
     submit(logRows);
