@@ -12,6 +12,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/wait"
 )
 
 // retryInterceptor retries the unary calls of a Client, as the comment of Client describes. For streams, it only
@@ -240,20 +241,22 @@ type retryPacing struct {
 // waitBeforeRetry waits after an attempt that has failed with e, and returns nil. If a limit allows no further attempt,
 // it returns the call's final error, which it derives from cause.
 func (r *retryState) waitBeforeRetry(ctx context.Context, pacing *retryPacing, e, cause *fault.Error) error {
-	wait := max(e.RetryAfter, pacing.backoff)
-	jittered := r.client.jitter(wait)
-	if r.retryFor > 0 && time.Since(pacing.retryForStart)+wait > r.retryFor {
+	pause := max(e.RetryAfter, pacing.backoff)
+	jittered := r.client.jitter(pause)
+	if r.retryFor > 0 && time.Since(pacing.retryForStart)+pause > r.retryFor {
 		return withLimitMessage(cause, StallLimit{After: r.retryFor, Name: r.client.stallLimit.Name})
 	}
 	budgetSpent := pacing.budget.chargeWait(jittered, isBusy(e))
 	if budgetSpent {
 		return withLimitMessage(cause, pacing.budget.limit)
 	}
-	if r.deadline.endsWithin(wait) {
+	if r.deadline.endsWithin(pause) {
 		return cause
 	}
-	slept := sleep(ctx, jittered)
-	if !slept {
+	if end, ok := ctx.Deadline(); ok && time.Until(end) < jittered {
+		return cause
+	}
+	if !wait.Sleep(ctx, jittered) {
 		return cause
 	}
 	r.deadline.update()
@@ -395,19 +398,4 @@ func (c *Client) jitter(d time.Duration) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return d + time.Duration(c.rand.Int63n(int64(d)/2+1))
-}
-
-// sleep waits for d. It reports false if the context would end first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	if end, ok := ctx.Deadline(); ok && time.Until(end) < d {
-		return false
-	}
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/wait"
 )
 
 func TestClientWithOnlyAnAddress(t *testing.T) {
@@ -16,7 +17,7 @@ func TestClientWithOnlyAnAddress(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	c := NewClient(ClientConfig{Addresses: []string{server.URL}})
-	if !sleep(ctx, c.jitter(0)) {
+	if !wait.Sleep(ctx, c.jitter(0)) {
 		t.Error("the client cannot wait for a retry")
 	}
 	if _, err := c.Watch(ctx, [32]byte{}, nil); !fault.Is(err, fault.CodeField) {
