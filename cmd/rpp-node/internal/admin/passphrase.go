@@ -24,14 +24,14 @@ type PassphraseFlag struct {
 	Passphrase string `name:"passphrase-file" help:"File that contains the passphrase of the sealed root (root.sealed). Default: the value of RPP_PASSPHRASE, or else a prompt." placeholder:"FILE" type:"path"`
 }
 
-// MaxPassphraseFile is the size limit of a passphrase file. A passphrase has at most 1024 bytes,
+// maxPassphraseFile is the size limit of a passphrase file. A passphrase has at most 1024 bytes,
 // which take twice as much space in UTF-16.
-const MaxPassphraseFile = 4 << 10
+const maxPassphraseFile = 4 << 10
 
 // read returns the passphrase as it was saved or typed.
 func (f PassphraseFlag) read(of string) ([]byte, error) {
 	if f.Passphrase != "" {
-		b, err := fileio.Read(f.Passphrase, MaxPassphraseFile)
+		b, err := fileio.Read(f.Passphrase, maxPassphraseFile)
 		if err != nil {
 			return nil, fmt.Errorf("--passphrase-file: %w", err)
 		}
@@ -49,7 +49,7 @@ func (f PassphraseFlag) read(of string) ([]byte, error) {
 
 // ReadNewPassphrase returns the passphrase with which a root is to be sealed, from the file that a flag names.
 func ReadNewPassphrase(flag, file string) (string, error) {
-	b, err := fileio.Read(file, MaxPassphraseFile)
+	b, err := fileio.Read(file, maxPassphraseFile)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", flag, err)
 	}

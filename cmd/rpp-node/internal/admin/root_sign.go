@@ -14,7 +14,6 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
-	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
@@ -122,11 +121,11 @@ func (c *rootReplaceCmd) Run(e *cli.Env) error {
 		return err
 	}
 	if c.New != "" {
-		b, err := fileio.Read(c.New, MaxPassphraseFile)
+		text, err := ReadNewPassphrase("--new-passphrase-file", c.New)
 		if err != nil {
-			return fmt.Errorf("--new-passphrase-file: %w", err)
+			return err
 		}
-		passphrase = []byte(PassphraseCandidates(b)[0])
+		passphrase = []byte(text)
 	}
 	next, err := old.Succeed()
 	if err != nil {
