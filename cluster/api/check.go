@@ -1,6 +1,7 @@
 package api
 
 import (
+	"encoding/base64"
 	"net"
 	"net/netip"
 	"slices"
@@ -32,6 +33,9 @@ func firstError(errs ...error) error {
 }
 
 func checkDigest(field string, d []byte) error {
+	if len(d) == base64.StdEncoding.DecodedLen(2*digestBytes) { // JSON has read hexadecimal digits as base64.
+		return badField(field, "has %d bytes, but must have %d; JSON needs base64 here, not hexadecimal", len(d), digestBytes)
+	}
 	if len(d) != digestBytes {
 		return badField(field, "has %d bytes, but must have %d", len(d), digestBytes)
 	}

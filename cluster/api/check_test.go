@@ -11,6 +11,7 @@ import (
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/identity"
 	"rpp-node/scheduler"
 )
 
@@ -127,6 +128,14 @@ func TestGoodRequestsPass(t *testing.T) {
 		if err := checked(n.Server, m); err != nil {
 			t.Errorf("%T: %v", m, err)
 		}
+	}
+}
+
+func TestHexadecimalIDIsExplained(t *testing.T) {
+	w, n := solo(t)
+	_, _, answer := post(t, w.http(identity.Validator, "one"), n, string(identity.JobGet), `{"id":"`+strings.Repeat("0a", digestBytes)+`"}`)
+	if !strings.Contains(answer, "base64") {
+		t.Errorf("the answer is %s", answer)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/stretch"
@@ -14,7 +15,7 @@ import (
 // checkTimeout is how long CheckAccepted waits for the nodes.
 const checkTimeout = 2 * time.Second
 
-// CheckSubmitter returns an error unless the identity can submit jobs without naming a tenant.
+// CheckSubmitter returns an error unless the identity has a tenant, for which it can submit jobs.
 func (c *Caller) CheckSubmitter() error {
 	if c.Identity.Role == identity.Validator {
 		return nil
@@ -63,4 +64,22 @@ func (c *Caller) greet(ctx context.Context, address string) error {
 		return fault.New(fault.CodeRevoked, "the node at %s refuses the identity %s, which has probably been removed", address, c.Identity.ID.Short())
 	}
 	return fault.New(fault.CodeUnreachable, "%s: %w", address, err)
+}
+
+// CheckCircuit returns the error with which every job of a request's circuit and statement would be refused, and registers
+// the circuit if the cluster lacks it. It ignores the traces. The caller must have a tenant.
+func (c *Caller) CheckCircuit(ctx context.Context, r CircuitRequest) error {
+	j := &CircuitJob{caller: c, request: r}
+	j.submission = &rppv1.SubmitRequest{CircuitFingerprint: r.Circuit.fingerprint[:], Tenant: c.Identity.Tenant}
+	if err := j.prepare([32]byte{}, r.Delivery != Stored); err != nil {
+		return err
+	}
+	_, err := j.registration(ctx)
+	if fault.Is(err, fault.CodeNoCircuit) {
+		return j.register(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	return j.checkFloors(ctx)
 }

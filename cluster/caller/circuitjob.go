@@ -125,24 +125,32 @@ func (c *Caller) newCircuitJob(r CircuitRequest) (*CircuitJob, error) {
 	if err != nil {
 		return nil, err
 	}
-	var prepared registered.Job
 	if attached {
 		req.Statement, req.WitnessDigest = r.Statement, digest[:]
-		j.spec, prepared, err = s.PrepareAttached(tenant, r.Statement, digest)
-	} else {
-		j.spec, prepared, err = s.PrepareStored(tenant, r.Statement, digest)
 	}
-	if err != nil {
-		return nil, jobspec.CircuitError(err)
-	}
-	if err := jobspec.CheckLeaks(s, j.spec.LogHeights, r.AcceptWeaknesses); err != nil { // A leader of 0.8.0 does not check this.
+	if err := j.prepare(digest, attached); err != nil {
 		return nil, err
 	}
 	if err := checkBlinding(s, &r); err != nil {
 		return nil, jobspec.CircuitError(err)
 	}
-	j.soundness = prepared.Soundness
 	return j, nil
+}
+
+// prepare computes the job's spec, and makes the checks that need no traces.
+func (j *CircuitJob) prepare(witnessDigest [32]byte, attached bool) error {
+	s := j.request.Circuit.decoded
+	prepare := s.PrepareStored
+	if attached {
+		prepare = s.PrepareAttached
+	}
+	asked, prepared, err := prepare(j.submission.Tenant, j.request.Statement, witnessDigest)
+	if err != nil {
+		return jobspec.CircuitError(err)
+	}
+	j.spec = asked
+	j.soundness = prepared.Soundness
+	return jobspec.CheckLeaks(s, asked.LogHeights, j.request.AcceptWeaknesses) // A leader of 0.8.0 does not check this.
 }
 
 // checkBlinding refuses traces that leave their blinding messages at zero. No node of the cluster checks that.

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -25,7 +26,7 @@ func (c *Client) CancelAggregation(ctx context.Context, id ID) error {
 type Interrupted struct {
 	// IDs has the job, the jobs of a bundle, or the aggregation.
 	IDs []ID
-	// Cancelled says that the call has cancelled its job, as it does for a hiding circuit.
+	// Cancelled says that the call has cancelled its job, because nobody could have collected the proof.
 	Cancelled bool
 	Err       error
 }
@@ -42,18 +43,21 @@ func (e *Interrupted) Unwrap() error { return e.Err }
 
 // nameIfInterrupted adds the IDs to the error of a call whose context has ended.
 func nameIfInterrupted(ctx context.Context, err error, ids ...ID) error {
-	if err == nil || ctx.Err() == nil || len(ids) == 0 {
+	if err == nil || len(ids) == 0 {
 		return err
+	}
+	// A node gets the deadline too, and may end the call just before the context ends.
+	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < deadlineLead {
+		<-ctx.Done()
+	}
+	if ctx.Err() == nil {
+		return err
+	}
+	if !errors.Is(err, ctx.Err()) {
+		err = fmt.Errorf("%w: %w", ctx.Err(), err)
 	}
 	return &Interrupted{IDs: ids, Err: err}
 }
 
-// abandonTimeout is how long a call may outlast its context to cancel its job.
-const abandonTimeout = 10 * time.Second
-
-// abandon cancels a job after its context has ended, and reports whether that has succeeded.
-func (c *Client) abandon(ctx context.Context, id ID) bool {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), abandonTimeout)
-	defer cancel()
-	return c.Cancel(ctx, id) == nil
-}
+// deadlineLead is how much earlier than its context a call may end because of that context's deadline.
+const deadlineLead = 50 * time.Millisecond

@@ -16,23 +16,35 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/p3"
-	"rpp-node/prover/testenv"
 )
 
-// onStall, while it is set, is called in place of each proof, which then lasts until the cluster ends it.
-var onStall atomic.Pointer[context.CancelFunc]
+// beforeProof, while it is set, is called before each proof. If it returns an error, no proof is made.
+var beforeProof atomic.Pointer[func(context.Context) error]
+
+func setBeforeProof(t *testing.T, f func(context.Context) error) {
+	beforeProof.Store(&f)
+	t.Cleanup(func() { beforeProof.Store(nil) })
+}
+
+// stallProofs makes each proof call begun, and then last until the cluster ends it.
+func stallProofs(t *testing.T, begun func()) {
+	setBeforeProof(t, func(ctx context.Context) error {
+		begun()
+		<-ctx.Done()
+		return ctx.Err()
+	})
+}
 
 type stallable struct{ *child.Device }
 
 func (d stallable) Run(ctx context.Context, task *worker.Task, begin func(string)) (*worker.Result, error) {
-	stalled := onStall.Load()
-	if stalled == nil {
-		return d.Device.Run(ctx, task, begin)
+	if before := beforeProof.Load(); before != nil {
+		begin("")
+		if err := (*before)(ctx); err != nil {
+			return nil, err
+		}
 	}
-	begin("")
-	(*stalled)()
-	<-ctx.Done()
-	return nil, ctx.Err()
+	return d.Device.Run(ctx, task, begin)
 }
 
 func must[T any](v T, err error) T {
@@ -43,17 +55,14 @@ func must[T any](v T, err error) T {
 }
 
 func TestInterruptedJobIsNamedAndCancelled(t *testing.T) {
-	testenv.FullOnly(t, "needs a cluster")
-	c := must(client.Open("me"))
-	defer c.Close()
-	defer onStall.Store(nil)
+	c := open(t)
 	b := air.NewBuilder(field.KoalaBear, "zeros", 1, 0)
 	b.AssertZero(b.Main(0))
 	for _, hiding := range []bool{true, false} {
 		circuit := must(p3.Compile(p3.Config{Strict: true, Hiding: hiding}, b))
 		files := must(circuit.Export(p3.Statement{LogHeights: []int{8}}, matrix.New(256, 1)))
 		ctx, cancel := context.WithCancel(t.Context())
-		onStall.Store(&cancel)
+		stallProofs(t, cancel)
 		_, err := c.ProveCircuit(ctx, client.CircuitRequest{Circuit: must(client.NewCircuit(files.Definition)), Statement: files.Statement, Traces: files.Traces})
 		interrupted, ok := errors.AsType[*client.Interrupted](err)
 		if !ok || !errors.Is(err, context.Canceled) || interrupted.Cancelled && !hiding {
@@ -71,11 +80,8 @@ func TestInterruptedJobIsNamedAndCancelled(t *testing.T) {
 }
 
 func TestInterruptedBundleNamesItsAcceptedJobs(t *testing.T) {
-	testenv.FullOnly(t, "needs a cluster")
-	c := must(client.Open("me"))
-	defer c.Close()
-	onStall.Store(new(context.CancelFunc(func() {})))
-	defer onStall.Store(nil)
+	c := open(t)
+	stallProofs(t, func() {})
 	var witnesses [][]byte
 	for _, w := range must(must(circuit.ByName("state")).SampleChain(circuit.SampleOptions{Size: 1, Seed: 1}, 16)) {
 		witnesses = append(witnesses, w.Binary())
@@ -98,7 +104,7 @@ func TestInterruptedBundleNamesItsAcceptedJobs(t *testing.T) {
 	if !ok || len(interrupted.IDs) < len(accepted())-1 {
 		t.Errorf("%d jobs were accepted, and the error is %v", len(accepted()), err)
 	}
-	onStall.Store(nil)
+	beforeProof.Store(nil)
 	for _, job := range accepted() {
 		_ = c.Cancel(t.Context(), client.ID(job.Id)) // The job may have ended since the device resumed its work.
 	}

@@ -3,6 +3,7 @@ package client
 import (
 	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -60,12 +61,15 @@ type CircuitRequest struct {
 	// Name is an optional label for the circuit. It is used if this request has to register the circuit.
 	// The default is the name of the circuit's first table, if that name is short and plain.
 	Name string
-	// Key is an optional idempotency key, as in Request. Each request for a hiding circuit draws a new seed and is
-	// a new job, so it cannot use the key of an earlier request.
+	// Key is an optional idempotency key, as in Request. Without a key, each request for a hiding circuit is a new job.
+	// With the key and the statement of an earlier request, it gets that request's proof, or a new job if that has failed.
 	Key      string
 	Delivery Delivery
 	// Progress, if it is not nil, is called while attached traces are sent. They are sent again if a worker is lost.
 	Progress func(Feeding)
+	// Observe, if it is not nil, is called by ProveCircuit with the accepted job and with each change. The job has its ID,
+	// its state and, while it runs, its progress. Observe never runs at the same time as Progress.
+	Observe func(*rppv1.Job)
 	// Deadline, Priority and MaxWorkers are optional, as in Request.
 	Deadline   time.Time
 	Priority   int32
@@ -81,6 +85,27 @@ func (r *CircuitRequest) forCaller() caller.CircuitRequest {
 		Delivery: r.Delivery, Progress: r.Progress, Urgency: caller.Urgency{Deadline: r.Deadline, Priority: r.Priority, MaxWorkers: r.MaxWorkers},
 		AcceptWeaknesses: r.AcceptWeaknesses,
 	}
+}
+
+// Check finds the mistakes that would make every call of a service fail, and is meant for its start. It refuses an identity
+// that cannot submit jobs. It also refuses each request whose circuit and statement the cluster could not prove, such as a
+// hiding table with too few rows. Check ignores the traces, and registers the circuits that the cluster lacks.
+func (c *Client) Check(ctx context.Context, requests ...CircuitRequest) error {
+	if err := c.caller.CheckSubmitter(); err != nil {
+		return err
+	}
+	if _, err := c.caller.Jobs.List(ctx, &rppv1.ListRequest{Limit: 1}); err != nil {
+		return err
+	}
+	for _, r := range requests {
+		if err := r.Circuit.check(); err != nil {
+			return err
+		}
+		if err := c.caller.CheckCircuit(ctx, r.forCaller()); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // RegisterCircuit registers a circuit for the client's tenant, with an optional label. Calling it is optional,
@@ -125,8 +150,9 @@ func (c *Client) FetchCircuit(ctx context.Context, circuit *Circuit, id ID) ([]b
 // that is given the job. The proof file contains the statement, and the proof in Plonky3's encoding. Package container
 // reads it. If the job ends without a proof, the error is an [*Unproved].
 //
-// If the context ends first, the error is an [*Interrupted]. A repeated request for a hiding circuit would be a new
-// job, so the call then cancels such a job, which delays it by up to ten seconds if the cluster does not answer.
+// If the context ends first, the error is an [*Interrupted]. The call then cancels a job whose proof nobody could
+// collect: a hiding job without a key, or one whose attached traces no worker has yet. That delays the call by up to ten
+// seconds if the cluster does not answer.
 func (c *Client) ProveCircuit(ctx context.Context, r CircuitRequest) ([]byte, error) {
 	if err := r.Circuit.check(); err != nil {
 		return nil, err
@@ -138,29 +164,32 @@ func (c *Client) ProveCircuit(ctx context.Context, r CircuitRequest) ([]byte, er
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	file, err := c.runCircuitJob(ctx, r.Circuit, j)
-	if err == nil || ctx.Err() == nil {
-		return file, err
-	}
-	interrupted := &Interrupted{IDs: []ID{j.ID()}, Err: err}
-	if r.Circuit.circuit.Circuit().Scheme().Hides() {
-		interrupted.Cancelled = c.abandon(ctx, j.ID())
-	}
-	return nil, interrupted
-}
-
-func (c *Client) runCircuitJob(ctx context.Context, circuit *Circuit, j *caller.CircuitJob) ([]byte, error) {
-	if _, err := j.Submit(ctx); err != nil {
-		return nil, err
-	}
-	job, err := j.Wait(ctx, nil)
+	job, err := submitAndWait(ctx, j, r.Observe)
 	if err != nil {
+		cancelled := j.Abandon(ctx)
+		err = nameIfInterrupted(ctx, err, j.ID())
+		if interrupted, ok := errors.AsType[*Interrupted](err); ok {
+			interrupted.Cancelled = cancelled
+		}
 		return nil, err
 	}
 	id := j.ID()
 	if job.State != rppv1.JobState_JOB_STATE_RELEASED {
 		return nil, &Unproved{ID: id, Job: job}
 	}
-	file, err := c.caller.FetchCircuitProof(ctx, circuit.circuit, id[:], job)
-	return c.deliver(ctx, file, err, id[:])
+	file, err := c.caller.FetchCircuitProof(ctx, r.Circuit.circuit, id[:], job)
+	file, err = c.deliver(ctx, file, err, id[:])
+	return file, nameIfInterrupted(ctx, err, id)
+}
+
+func submitAndWait(ctx context.Context, j *caller.CircuitJob, observe func(*rppv1.Job)) (*rppv1.Job, error) {
+	if _, err := j.Submit(ctx); err != nil {
+		return nil, err
+	}
+	return j.Wait(ctx, func(job *rppv1.Job) error {
+		if observe != nil {
+			observe(job)
+		}
+		return nil
+	})
 }

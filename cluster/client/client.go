@@ -13,10 +13,12 @@ import (
 	"rpp-node/cluster/transport"
 )
 
-// Client calls a cluster with one user's identity. It is safe for concurrent use.
+// Client calls a cluster with one user's identity. It is safe for any number of concurrent calls, and may stay open for
+// any time.
 //
 // A call ends at the deadline of its context. Without a deadline, it ends after 30 seconds without progress, so a slow
-// upload or download continues. [api.WithStallLimit] changes that time. The wait for a proof has no such limit.
+// upload or download continues. [api.WithStallLimit] changes that time. The wait for a proof has no such limit,
+// and neither has the wait behind the client's other calls.
 type Client struct {
 	// MinVersion makes Fetch accept a stored proof of a superseded circuit version from this one on, although that
 	// version can prove a false statement. The default 0 refuses every superseded version. Set it before the first call.
@@ -27,7 +29,13 @@ type Client struct {
 
 // Open returns a client for the identity in identityDir, a directory that 'rpp-node join' created. Each
 // address is the host:port of a node. If no address is given, the client uses the addresses stored in
-// the directory. Open renews an expired certificate, which is possible for 30 days after expiry.
+// the directory.
+//
+// The client renews its certificate until Close, and follows the files if another process replaces them. The directory
+// may be read-only. Open also renews an expired certificate, which is possible for 30 days after expiry.
+//
+// Open refuses a node's directory, and an identity that the cluster refuses. It waits at most two seconds for that
+// answer, and succeeds if no node can be reached. [Client.Check] finds more mistakes.
 func Open(identityDir string, addresses ...string) (*Client, error) {
 	c, err := caller.OpenRenewed(context.Background(), caller.Options{
 		Dir: identityDir, Addresses: addresses, WaitOnOverload: true,
@@ -36,10 +44,19 @@ func Open(identityDir string, addresses ...string) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	if c.Identity.Role.Node() {
+		err = c.CheckSubmitter()
+	} else {
+		err = c.CheckAccepted(context.Background())
+	}
+	if err != nil {
+		c.Close()
+		return nil, err
+	}
 	return &Client{caller: c}, nil
 }
 
-// Close closes the client's connections.
+// Close ends the renewal of the certificate, and closes the client's connections. Call it after the last call has returned.
 func (c *Client) Close() { c.caller.Close() }
 
 // Request describes the proof to make.
@@ -89,6 +106,13 @@ func (c *Client) Submit(ctx context.Context, r Request) (ID, error) {
 		return ID{}, err
 	}
 	return ID(resp.Job.Id), nil
+}
+
+// Find returns the ID of the job that the tenant has submitted with an idempotency key, such as before a restart. If there
+// is no such job, the error has fault.CodeNoJob. Unlike Submit, Find cannot check the ID, so compare the statement in the
+// job's proof with your own.
+func (c *Client) Find(ctx context.Context, key string) (ID, error) {
+	return c.caller.Find(ctx, key)
 }
 
 // Watch calls see each time the job changes, and returns the job when it has ended: released, failed,

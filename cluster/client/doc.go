@@ -27,5 +27,7 @@
 // with proof.VerifyAggregate and its items. Errors from the cluster are *fault.Error and have a
 // stable code.
 //
-// A Client is safe for concurrent use. The goroutines of a call exit when the call ends.
+// A service keeps one Client for as long as it runs. The Client renews its certificate, and queues any number of
+// concurrent calls below the cluster's limits. The goroutines of a call exit when the call ends. docs/use/service.md
+// is the guide.
 package client

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"os/exec"
 	"testing"
 	"time"
 
@@ -23,16 +24,32 @@ func init() {
 	testenv.UseRecordedNonces()
 }
 
-// deviceEnv makes the test program act as the device process of a worker.
-const deviceEnv = "RPP_TEST_DEVICE"
+const (
+	// programEnv makes the test program act as another program, such as the device process of a worker.
+	programEnv = "RPP_TEST_PROGRAM"
+	// identityEnv names the identity of a service. The tests' isolation leaves it alone, unlike RPP_AS.
+	identityEnv = "RPP_TEST_IDENTITY"
+)
+
+// program returns a command that runs one of the programs of TestMain.
+func program(t *testing.T, name string, args ...string) *exec.Cmd {
+	cmd := testenv.Command(t, must(os.Executable()), args...)
+	cmd.Env = append(os.Environ(), programEnv+"="+name)
+	cmd.Stderr = os.Stderr
+	return cmd
+}
 
 func TestMain(m *testing.M) {
 	flag.Parse()
 	var err error
-	switch {
-	case os.Getenv(deviceEnv) != "":
+	switch name := os.Getenv(programEnv); {
+	case name == "device":
 		in, out := device.NonblockingStdio()
 		err = device.Serve(in, out, device.Options{Threads: 1, Now: time.Now, HeartbeatInterval: device.DefaultHeartbeatInterval, ReceiveFile: device.ReceiveFile})
+	case name == "service":
+		err = serve()
+	case name == "submit":
+		err = submitUntilKilled()
 	case testing.Short(): // an example cannot skip itself
 		err = flag.Set("test.skip", "^Example")
 		m.Run()
@@ -53,35 +70,36 @@ func TestExamplesHaveACluster(t *testing.T) {
 	}
 }
 
-// withCluster runs the tests in a directory that holds what the example needs: the identity "me"
-// of a running cluster, and the witness "block.json".
-func withCluster(m *testing.M) error {
-	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
-	defer cancel()
-	self, err := os.Executable()
-	if err != nil {
-		return err
-	}
-	dir, err := os.MkdirTemp("", "rpp-client-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
+// clusterOptions describes a cluster with one worker, whose device obeys beforeProof.
+func clusterOptions(dir string, voters int) local.Options {
 	quiet := slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	open := func(ctx context.Context, name string) (worker.Device, error) {
 		d, err := child.Open(ctx, child.Options{
-			Name: name, Kind: "cpu", Command: []string{self}, Env: append(os.Environ(), deviceEnv+"=1"), Threads: 1, Now: time.Now, Log: quiet,
+			Name: name, Kind: "cpu", Command: []string{must(os.Executable())}, Env: append(os.Environ(), programEnv+"=device"), Threads: 1, Now: time.Now, Log: quiet,
 		})
 		return stallable{d}, err
 	}
-	c, err := local.Start(ctx, local.Options{
-		Dir: dir, Cluster: "example", Voters: 1, Workers: 1, Version: "test", Build: "test",
+	return local.Options{
+		Dir: dir, Cluster: "example", Voters: voters, Workers: 1, Version: "test", Build: "test",
 		Reference: func(ctx context.Context) (worker.Device, error) { return open(ctx, "reference") },
 		Log:       func(string) *slog.Logger { return quiet },
 		Device: func(ctx context.Context, node string, i int) (worker.Device, error) {
 			return open(ctx, fmt.Sprintf("%s/%d", node, i))
 		},
-	})
+	}
+}
+
+// withCluster runs the tests in a directory that holds what the example needs: the identity "me"
+// of a running cluster, and the witness "block.json".
+func withCluster(m *testing.M) error {
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
+	defer cancel()
+	dir, err := os.MkdirTemp("", "rpp-client-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	c, err := local.Start(ctx, clusterOptions(dir, 1))
 	if err != nil {
 		return err
 	}

@@ -49,6 +49,8 @@ type Options struct {
 	Dial func(ctx context.Context, node, address string) (net.Conn, error)
 	// Now is the clock of all nodes and of who calls them; nil is the machine's.
 	Now func() time.Time
+	// UserLifetime is the lifetime of users' renewed certificates, as in node.Config.
+	UserLifetime time.Duration
 }
 
 // Cluster is a running cluster.
@@ -325,8 +327,9 @@ func (c *Cluster) Restart(ctx context.Context, name string) error {
 	n, err := node.Open(ctx, node.Config{
 		Config: k, Version: c.opt.Version, Build: c.opt.Build, Log: c.opt.Log(name), Now: c.opt.Now, Rand: rand.Reader,
 		Disk: identity.OS, Listen: listen, Devices: devices, Peers: c.opt.Peers, Reference: c.opt.Reference, MemoryBytes: c.opt.MemoryBytes,
-		Dial:   func(ctx context.Context, address string) (net.Conn, error) { return c.opt.Dial(ctx, name, address) },
-		Device: func(ctx context.Context, i int) (worker.Device, error) { return c.opt.Device(ctx, name, i) },
+		UserLifetime: c.opt.UserLifetime,
+		Dial:         func(ctx context.Context, address string) (net.Conn, error) { return c.opt.Dial(ctx, name, address) },
+		Device:       func(ctx context.Context, i int) (worker.Device, error) { return c.opt.Device(ctx, name, i) },
 	})
 	if err != nil {
 		return err

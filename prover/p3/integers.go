@@ -29,7 +29,7 @@ func (c *Circuit) Statement(in Integers) (Statement, error) {
 	for i, values := range in.Publics {
 		publics, err := toElements(circuit.written.Field, values)
 		if err != nil {
-			return Statement{}, fmt.Errorf("%w: table %d: %w", system.ErrPublics, i, err)
+			return Statement{}, publicValueError{i, err}
 		}
 		st.Publics = append(st.Publics, publics)
 	}
@@ -67,6 +67,19 @@ func (c *Circuit) Integers(st Statement) (Integers, error) {
 	}
 	return out, nil
 }
+
+// publicValueError reports a public value that is no element of the field. It matches system.ErrPublics, whose own text is
+// about the number of the values.
+type publicValueError struct {
+	table int
+	err   error
+}
+
+func (e publicValueError) Error() string {
+	return fmt.Sprintf("p3: the public values of table %d: %v", e.table, e.err)
+}
+
+func (publicValueError) Is(target error) bool { return target == system.ErrPublics }
 
 func toElements(f *field.Field, values []uint64) ([]field.Elem, error) {
 	elements := make([]field.Elem, len(values))

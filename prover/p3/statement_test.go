@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"rpp-node/prover/air"
@@ -82,7 +83,7 @@ func TestIntegersAreTheValuesThatAProofStates(t *testing.T) {
 		t.Errorf("the proof states %v", verified.Publics)
 	}
 	in.Publics[0][0] += uint64(f.Modulus())
-	if _, err := c.Statement(in); !errors.Is(err, system.ErrPublics) {
+	if _, err := c.Statement(in); !errors.Is(err, system.ErrPublics) || strings.Contains(err.Error(), "wrong number") {
 		t.Errorf("an integer above the modulus: %v", err)
 	}
 }

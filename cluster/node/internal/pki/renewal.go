@@ -121,7 +121,11 @@ func (auth *Authority) Renew(ctx context.Context, caller api.Caller, req *intern
 	if err := auth.mayRenew(ctx, caller.Identity); err != nil {
 		return nil, err
 	}
-	chain, err := auth.Identity.Issuer().Issue(req.Csr, caller.Renewal())
+	grant := caller.Renewal()
+	if !caller.Role.Node() {
+		grant.Lifetime = auth.Self.UserLifetime
+	}
+	chain, err := auth.Identity.Issuer().Issue(req.Csr, grant)
 	if err != nil {
 		return nil, err
 	}

@@ -40,6 +40,8 @@ type Self struct {
 	OmittedKeys []string
 	// Peers are addresses of voters from the command line. Load adds a worker's stored peers.
 	Peers []string
+	// UserLifetime is the lifetime of a user's renewed certificate, or 0 for the default.
+	UserLifetime time.Duration
 
 	// Load sets these fields.
 	Dir           datadir.Dir

@@ -141,10 +141,10 @@ func JobWithKey(ctx context.Context, from *caller.Caller, tenant, key string) (N
 	case tenant == "" && from.Identity.Tenant == "":
 		return searchKey(ctx, from, key)
 	}
-	resp, err := from.Jobs.Get(ctx, &rppv1.GetRequest{IdempotencyKey: key, Tenant: tenant})
+	job, clusterKey, err := from.JobWithKey(ctx, tenant, key)
 	switch {
 	case err == nil:
-		return NamedJob{ID: resp.Job.GetId(), Request: &rppv1.Subscription{Tenant: tenant, IdempotencyKey: key}}, nil
+		return NamedJob{ID: job.Id, Request: &rppv1.Subscription{Tenant: tenant, IdempotencyKey: clusterKey}}, nil
 	case fault.Is(api.FromError(err), fault.CodeNoJob):
 		return NamedJob{}, noSuchJob(key)
 	}

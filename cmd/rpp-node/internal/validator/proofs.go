@@ -47,27 +47,22 @@ func (j *jobFlags) check() error {
 	return nil
 }
 
-// id finds the job's ID. It is nil if --idempotency-key names the job.
-func (j *jobFlags) id(ctx context.Context, from *caller.Caller) ([]byte, error) {
-	if err := j.check(); err != nil || j.Key != "" {
+// get finds the job.
+func (j *jobFlags) get(ctx context.Context, from *caller.Caller) (*rppv1.Job, error) {
+	if err := j.check(); err != nil {
 		return nil, err
+	}
+	if j.Key != "" {
+		job, _, err := from.JobWithKey(ctx, j.Tenant, j.Key)
+		return job, err
 	}
 	ids, err := remote.JobIDs(ctx, from, j.Tenant, j.Job)
 	if err != nil {
 		return nil, err
 	}
-	return ids[0], nil
-}
-
-// get finds the job.
-func (j *jobFlags) get(ctx context.Context, from *caller.Caller) (*rppv1.Job, error) {
-	id, err := j.id(ctx, from)
-	if err != nil {
-		return nil, err
-	}
-	resp, err := from.Jobs.Get(ctx, &rppv1.GetRequest{Id: id, IdempotencyKey: j.Key, Tenant: j.Tenant})
-	if err == nil && id != nil {
-		err = caller.SameJob(id, resp.Job)
+	resp, err := from.Jobs.Get(ctx, &rppv1.GetRequest{Id: ids[0], Tenant: j.Tenant})
+	if err == nil {
+		err = caller.SameJob(ids[0], resp.Job)
 	}
 	if err != nil {
 		return nil, err
@@ -152,7 +147,8 @@ func (c *proofsCancelCmd) Run(e *cli.Env) error {
 // request keeps a key as a key, because the job's ID would also cancel the other requests for the same proof.
 func (c *proofsCancelCmd) request(ctx context.Context, from *caller.Caller) (*rppv1.CancelRequest, error) {
 	if c.Key != "" {
-		return &rppv1.CancelRequest{IdempotencyKey: c.Key, Tenant: c.Tenant}, nil
+		_, clusterKey, err := from.JobWithKey(ctx, c.Tenant, c.Key)
+		return &rppv1.CancelRequest{IdempotencyKey: clusterKey, Tenant: c.Tenant}, err
 	}
 	found, err := remote.FindJobs(ctx, from, c.Tenant, c.Job)
 	if err != nil {

@@ -77,7 +77,7 @@ func (c *ProofsSubmitCmd) runCircuit(e *cli.Env, line *kong.Context) error {
 			defer notes.Clear()
 			return job.Register(ctx)
 		}
-		return submission{register: register, submit: submit, watch: func(ctx context.Context, _ [32]byte, see func(*rppv1.Job) error) (*rppv1.Job, error) {
+		return submission{own: job, register: register, submit: submit, watch: func(ctx context.Context, _ [32]byte, see func(*rppv1.Job) error) (*rppv1.Job, error) {
 			return job.Wait(ctx, see)
 		}}, nil
 	})

@@ -131,7 +131,18 @@ type submission struct {
 	register func(context.Context) error
 	submit   func(context.Context) (*rppv1.SubmitResponse, error)
 	watch    func(ctx context.Context, id [32]byte, see func(*rppv1.Job) error) (*rppv1.Job, error)
+	// own is nil for a built-in family.
+	own *caller.CircuitJob
 }
+
+// abandon is called after an interruption. It cancels an attached job whose proof nobody could collect, and reports
+// whether it has done so. A stored job is meant to continue without the command.
+func (s submission) abandon(ctx context.Context) bool {
+	return s.own != nil && s.own.Attached() && s.own.Abandon(ctx)
+}
+
+// errAbandoned is the error of a command that has abandoned its job.
+const errAbandoned = cli.InterruptError("interrupted; the job is cancelled, because nobody else could collect its proof. Run the command again to get a proof")
 
 // open connects to the cluster, and follows the submitted job as far as the flags ask.
 func (c *ProofsSubmitCmd) open(e *cli.Env, n *terminal.Notes, prepare func(*caller.Caller) (submission, error)) error {
@@ -175,6 +186,9 @@ func (c *ProofsSubmitCmd) run(ctx context.Context, e *cli.Env, n *terminal.Notes
 	n.Doing("submitting the job")
 	resp, err := s.submit(ctx)
 	n.Clear()
+	if ctx.Err() != nil && s.abandon(ctx) {
+		return errAbandoned
+	}
 	if ctx.Err() != nil {
 		return cli.InterruptError("interrupted before the cluster answered, so it may have accepted the job; see 'rpp-node jobs list" + c.ShellArgs() + "'")
 	}
@@ -202,8 +216,15 @@ func (c *ProofsSubmitCmd) run(ctx context.Context, e *cli.Env, n *terminal.Notes
 		fmt.Fprintln(e.Err, "note: this job was submitted before, so its time counts from that submission")
 	}
 	id, attached := job.Id, job.Spec.Attached
-	if job, err = s.follow(ctx, n, to, id, c.Verbose); err == nil {
+	job, err = s.follow(ctx, n, to, id, c.Verbose)
+	if s.own != nil { // A hiding job with a key may have been replaced.
+		current := s.own.ID()
+		id = current[:]
+	}
+	if err == nil {
 		err = c.finish(ctx, e, n, to, id, job)
+	} else if ctx.Err() != nil && s.abandon(ctx) {
+		return errAbandoned
 	}
 	switch {
 	case err == nil || ctx.Err() == nil:
@@ -300,7 +321,7 @@ func outcomeUnknown(err error) bool {
 // withAdvice adds the submitter's next step to the error of a submission. err may be nil.
 func (c *ProofsSubmitCmd) withAdvice(err error) error {
 	switch {
-	case outcomeUnknown(err) && c.circuit != nil && c.circuit.Circuit().Scheme().Hides(): // A new seed makes a new job.
+	case outcomeUnknown(err) && c.Key == "" && c.circuit != nil && c.circuit.Circuit().Scheme().Hides(): // A new seed makes a new job.
 		return fmt.Errorf("%w; the cluster may have accepted the job, so check 'rpp-node jobs%s' before you submit it again", err, c.ShellArgs())
 	case outcomeUnknown(err):
 		return fmt.Errorf("%w; the cluster may have accepted the job, and running the same command again is safe, because it finds that job", err)
