@@ -90,7 +90,7 @@ func (w *world) restoresCircuitInPieces(ctx context.Context, t *testing.T, dir s
 	read := func(name string) []byte { return must(os.ReadFile(filepath.Join(dir, "circuit-in-pieces", name)))(t) }
 	file := must(backup.Open(bytes.NewReader(read("backup"))))(t)
 	onlyProof := userFile(t, dir, "main.aggregate")
-	report := must(file.Check(backup.Options{}))(t)
+	report := must(file.Check(backup.Options{WithoutProofs: true}))(t)
 	for _, item := range report.Intact {
 		blob := must(report.Read(item))(t)
 		request := &rppv1.RestoreProofRequest{Digest: item.Digest[:], ProofFile: blob, CircuitBlob: !bytes.Equal(blob, onlyProof)}
