@@ -7,6 +7,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/bundle"
@@ -18,7 +19,7 @@ var nodeKinds = map[aggregate.Kind]fsm.NodeKind{
 }
 
 // nodePlanner keeps the few lists of plans that all nodes share.
-var nodePlanner jobspec.BuiltInPlanner
+var nodePlanner jobplan.BuiltInPlanner
 
 // planTree plans an aggregation from the specs of its inputs. An error names the input that is at fault.
 func planTree(set *aggregate.Set, l *fsm.AggregationLayout, specs [][]byte) (*leaderstate.Tree, error) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/capability"
 	"rpp-node/prover/engine"
@@ -64,7 +65,7 @@ func (t *Term) splitProfileOf(j *fsm.Job) (_ scheduler.SplitProfile, needs uint6
 	kind, circuit := jobspec.KindOfJob(&j.Statement), t.circuitOf(j)
 	switch {
 	case j.SplitProfile != fsm.StoredSplitProfile{}:
-		return jobspec.SchedulerSplitProfile(j.SplitProfile), circuit.Needs
+		return jobplan.SchedulerSplitProfile(j.SplitProfile), circuit.Needs
 	// Without a recorded profile, an attached job (whose caller sends the witness directly to a worker) is not split,
 	// because its caller could not limit the number of workers.
 	case !kind.Splittable || kind.Witness == jobspec.FromCaller:

@@ -14,7 +14,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/workerstate"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
@@ -158,8 +158,8 @@ func (j *fitJob) submit(h *internalv1.Hello) (*internalv1.Grant, error) {
 	c := submission("t", "job")
 	c.VariantID = fsm.VariantID{Family: j.spec.Family, Variant: j.spec.Variant, Profile: j.spec.Profile, Hash: j.spec.Hash}
 	c.Spec, c.Fingerprint, c.WitnessDigest, c.WitnessBytes = j.spec.Encode(), j.spec.Fingerprint, j.spec.Witness, uint64(j.job.WitnessBytes)
-	c.Cells, c.MemoryBytes, c.SplitProfile = j.job.Cost.Cells, uint64(j.job.Cost.PeakBytes), jobspec.SplitProfileOf(j.job.Split)
-	r.CachePlans(c, jobspec.SchedulerPlans(j.plans))
+	c.Cells, c.MemoryBytes, c.SplitProfile = j.job.Cost.Cells, uint64(j.job.Cost.PeakBytes), jobplan.SplitProfileOf(j.job.Split)
+	r.CachePlans(c, jobplan.SchedulerPlans(j.plans))
 	r.FitMemory(c, uint64(j.job.FrugalBytes))
 	if err := r.Admit(c, false); err != nil {
 		return nil, err

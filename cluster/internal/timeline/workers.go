@@ -5,13 +5,13 @@ import (
 	"strings"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/jobplan"
 )
 
 // Workers names the workers that have taken part in the attempt that made the proof, or else in the latest attempt,
 // starting with the coordinator. It returns nil if the timeline is nil or has no attempt.
 func Workers(line *rppv1.Timeline) []string {
-	attempt := jobspec.Attempt(line.GetSpans())
+	attempt := jobplan.Attempt(line.GetSpans())
 	if attempt == nil {
 		return nil
 	}

@@ -6,7 +6,7 @@ import (
 	"math/bits"
 	"time"
 
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/scheduler"
 )
 
@@ -17,7 +17,7 @@ func choose(j *Job, whole time.Duration, workers int, bitsPerSecond float64) int
 	config.SplitBandwidth = bitsPerSecond / 8
 	job := scheduler.Job{
 		RateKey: rateKey, Cells: j.Cost.Cells, MemoryBytes: uint64(j.Cost.PeakBytes), AttachedBytes: uint64(j.WitnessBytes),
-		SplitProfile: jobspec.SchedulerSplitProfile(jobspec.SplitProfileOf(j.Split)), Hides: j.hides,
+		SplitProfile: jobplan.SchedulerSplitProfile(jobplan.SplitProfileOf(j.Split)), Hides: j.hides,
 	}
 	server := scheduler.Device{Threads: serverCores, MemoryBytes: 64 << 30, Rates: map[string]float64{rateKey: float64(job.Cells) / whole.Seconds()}}
 	f, fits := scheduler.ForecastOn(config, job, server, workers)

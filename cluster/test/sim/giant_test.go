@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/registered"
@@ -53,7 +53,7 @@ func TestGiantProofEndsUnderFaults(t *testing.T) {
 		giant.statement.WitnessBytes = uint64(job.WitnessBytes)
 		giant.demand.Cells = job.Cost.Cells
 		giant.demand.MemoryBytes = uint64(job.Cost.PeakBytes)
-		giant.demand.SplitProfile = jobspec.SplitProfileOf(job.Split)
+		giant.demand.SplitProfile = jobplan.SplitProfileOf(job.Split)
 		w.at(20*time.Second, func() { w.request(greedyName(0), giant) })
 		for i, fault := range faults {
 			w.at(time.Duration(i+1)*4*time.Minute, func() { fault(w) })

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/internal/workerstate"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/prover/engine"
 	"rpp-node/scheduler"
 	"rpp-node/scheduler/splitmodel"
@@ -111,7 +111,7 @@ func (s *spec) plans() scheduler.Plans {
 		return nil
 	}
 	const frugalSlowdown = 1.3
-	h := jobspec.SchedulerSplitProfile(s.demand.SplitProfile)
+	h := jobplan.SchedulerSplitProfile(s.demand.SplitProfile)
 	coordinator := scheduler.DevicePlan{Use: scheduler.AsFrugalCoordinator}
 	for threads := 1; threads <= engine.PlannedWorkers; threads++ {
 		coordinator.HostBytes = append(coordinator.HostBytes, h.Bytes(0, threads)+s.frugalBlocksBytes())

@@ -82,6 +82,7 @@ var serverLibraries = []string{
 	"github.com/cockroachdb/pebble",
 	"github.com/hashicorp/memberlist",
 	"github.com/hashicorp/raft",
+	"scheduler",
 }
 
 // splitFolders hold a wiring package and its parts. No package there has more than maxPartFiles

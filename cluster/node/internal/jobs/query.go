@@ -14,6 +14,7 @@ import (
 	"rpp-node/cluster/internal/lifecycle"
 	"rpp-node/cluster/internal/replica"
 	"rpp-node/cluster/internal/timeline"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/leader"
@@ -47,7 +48,7 @@ type Service struct {
 	Verifier     Verifier
 	View         *view.View
 
-	predictor jobspec.BuiltInPlanner
+	predictor jobplan.BuiltInPlanner
 }
 
 // Tenants returns the tenants that subscribe to a job, and whether the job is known.

@@ -7,6 +7,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/verify"
@@ -57,7 +58,7 @@ func (js *Service) resolveRegistered(ctx context.Context, req *rppv1.SubmitReque
 		variant: fsm.VariantID{Family: s.Family, Variant: s.Variant, Profile: s.Profile, Hash: s.Hash},
 		spec:    s, witness: witness, witnessBytes: uint64(job.WitnessBytes), frugalBytes: job.FrugalBytes, cost: job.Cost, class: keys.ClassOf(s.Family),
 		security: verify.Security{Proven: job.Cost.Bits, Conjectured: job.ConjecturedBits}, proofBytesMax: uint64(job.ProofBytesMax),
-		splitProfile: jobspec.SplitProfileOf(job.Split), plans: jobspec.SchedulerPlans(sys.ClusterPlans(s.LogHeights, job.Record())),
+		splitProfile: jobplan.SplitProfileOf(job.Split), plans: jobplan.SchedulerPlans(sys.ClusterPlans(s.LogHeights, job.Record())),
 	}
 	o.belowFloor = jobspec.CheckFloors(&job.Soundness, policy.ConjecturedBits, policy.ProvenBits)
 	return o, nil

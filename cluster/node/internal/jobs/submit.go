@@ -14,6 +14,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/tracing"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/leader"
@@ -201,7 +202,7 @@ func (js *Service) resolve(ctx context.Context, req *rppv1.SubmitRequest) (*orde
 	if err != nil {
 		return nil, err
 	}
-	o.splitProfile = jobspec.SplitProfileOf(split)
+	o.splitProfile = jobplan.SplitProfileOf(split)
 	if o.plans, err = js.predictor.Plans(o.spec); err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/worker"
@@ -30,7 +31,7 @@ type Catalog struct {
 
 	security sync.Map // from the fsm.VariantID of a built-in family to func() Security
 	flaws    flawCache
-	builtIn  jobspec.BuiltInPlanner
+	builtIn  jobplan.BuiltInPlanner
 	verifier atomic.Pointer[floorVerifier]
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
@@ -28,5 +29,5 @@ func (c *Catalog) ListPlans(ctx context.Context, j *fsm.Job) (scheduler.Plans, e
 	if err != nil {
 		return nil, err
 	}
-	return jobspec.SchedulerPlans(sys.ClusterPlans(sp.LogHeights, jobspec.RecordOf(j))), nil
+	return jobplan.SchedulerPlans(sys.ClusterPlans(sp.LogHeights, jobplan.RecordOf(j))), nil
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/cluster/load"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/registered"
@@ -105,7 +105,7 @@ func TestJobFitsOnlyAGroup(t *testing.T) {
 func TestFrugalProofIsSizedAndSimulated(t *testing.T) {
 	c := circuitOf(t, shapetest.A)
 	record := registered.Record{WitnessBytes: c.TraceBytes, MemoryBytes: int64(c.FrugalBytes), BaseBytes: int64(c.SplitProfile.BaseBytes)}
-	c.Plans = jobspec.SchedulerPlans(registered.Plans(shapetest.A.System(t), shapetest.A.Statement().LogHeights, record))
+	c.Plans = jobplan.SchedulerPlans(registered.Plans(shapetest.A.System(t), shapetest.A.Statement().LogHeights, record))
 	q := circuitQuestion(c, slowKind("x", memoryFor(c, 5)), 10e9)
 	p := must(Size(q, 100e3)).Kinds[0].Points
 	if !p[0].Frugal || !isOpenProof(p[0], 130e3) || !p[2].Frugal || p[2].Used != 3 || !p[2].Meets || p[3].Frugal {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/load"
@@ -22,7 +23,7 @@ import (
 )
 
 // costs remembers its analysis of each built-in circuit.
-var costs jobspec.BuiltInPlanner
+var costs jobplan.BuiltInPlanner
 
 // Generate makes the load of a text such as "state=40/m, pruning/block-16=1/3s": so many jobs of each,
 // at random moments.
@@ -129,5 +130,5 @@ func familySplitProfile(s jobKind) load.RecordedSplitProfile {
 
 // SplitProfileOf is the shape that a leader would give to the scheduler.
 func SplitProfileOf(split engine.Split) load.RecordedSplitProfile {
-	return load.SplitProfileOf(jobspec.SchedulerSplitProfile(jobspec.SplitProfileOf(split)))
+	return load.SplitProfileOf(jobplan.SchedulerSplitProfile(jobplan.SplitProfileOf(split)))
 }

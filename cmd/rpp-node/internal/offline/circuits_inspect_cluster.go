@@ -6,7 +6,7 @@ import (
 	"math"
 	"time"
 
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/cmd/rpp-node/internal/callercost"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/custom"
@@ -79,13 +79,13 @@ func (c inspectedCluster) String() string {
 
 // inspectSplit returns nil if a cluster would keep the job whole.
 func inspectSplit(job registered.Job, plans []engine.ClusterPlan, threads int) *inspectedSplit {
-	h := jobspec.SchedulerSplitProfile(jobspec.SplitProfileOf(job.Split))
+	h := jobplan.SchedulerSplitProfile(jobplan.SplitProfileOf(job.Split))
 	if !h.Valid() {
 		return nil
 	}
 	each := func(workers int) int64 {
 		least := uint64(math.MaxInt64)
-		for _, p := range jobspec.SchedulerPlans(plans) {
+		for _, p := range jobplan.SchedulerPlans(plans) {
 			if p.Use == scheduler.AsMember {
 				least = min(least, p.MemberSplitProfile(h, threads).ParticipantBytesOf(h.EvenCut(workers), 1))
 			}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"rpp-node/cluster/jobplan"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cmd/rpp-node/internal/callercost"
 	"rpp-node/cmd/rpp-node/internal/capacity"
@@ -90,7 +91,7 @@ func (f *circuitFlags) describe() (*capacity.Circuit, error) {
 		Cells: job.Cost.Cells, MemoryBytes: uint64(job.Cost.PeakBytes), TraceBytes: job.WitnessBytes,
 		ProvenBits: job.Cost.Bits, ConjecturedBits: job.ConjecturedBits, SecurityWarning: job.Soundness.Warning,
 		FrugalBytes: uint64(engine.LeastBytes(plans, engine.PlannedWorkers)), SplitProfile: capacity.SplitProfileOf(job.Split), Attached: attached,
-		Plans: jobspec.SchedulerPlans(plans), Hides: scheme.Hides(), Caller: new(callercost.Of(s, st, job)),
+		Plans: jobplan.SchedulerPlans(plans), Hides: scheme.Hides(), Caller: new(callercost.Of(s, st, job)),
 	}, nil
 }
 

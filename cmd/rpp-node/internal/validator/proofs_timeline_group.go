@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/cmd/rpp-node/internal/output"
 )
 
@@ -128,7 +128,7 @@ func splitGain(decision string) string {
 // printShares prints a line for each lease of a split proof. A device's share is its part of all computations of one
 // shard in one step. Until a step has ended, it is the share that the scheduler has planned. line may be nil.
 func printShares(w io.Writer, line *rppv1.Timeline) error {
-	attempt := jobspec.Attempt(line.GetSpans())
+	attempt := jobplan.Attempt(line.GetSpans())
 	if !inGroup(attempt) {
 		return nil
 	}

@@ -1,8 +1,9 @@
-package jobspec
+package jobplan
 
 import (
 	"sync"
 
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/family"
@@ -27,17 +28,17 @@ func (p *BuiltInPlanner) Plans(sp *spec.Spec) (scheduler.Plans, error) {
 		return list.(scheduler.Plans), nil
 	}
 	dimensionsOf := p.Dimensions
-	switch KindOf(sp).Key {
-	case NoKey:
+	switch jobspec.KindOf(sp).Key {
+	case jobspec.NoKey:
 		return nil, nil
-	case CompiledKey:
+	case jobspec.CompiledKey:
 		dimensionsOf = aggregate.JobDimensions
 	}
 	dims, err := dimensionsOf(sp, 1)
 	if err != nil {
 		return nil, err
 	}
-	workload := engine.Workload{Splits: KindOf(sp).Splittable, Dimensions: func(workers int, _ engine.KeyKind) engine.Dimensions {
+	workload := engine.Workload{Splits: jobspec.KindOf(sp).Splittable, Dimensions: func(workers int, _ engine.KeyKind) engine.Dimensions {
 		dims.Workers = workers
 		return dims
 	}}

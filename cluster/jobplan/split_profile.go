@@ -1,4 +1,4 @@
-package jobspec
+package jobplan
 
 import (
 	"rpp-node/cluster/fsm"

@@ -1,4 +1,4 @@
-package pipe
+package clusterjobs
 
 import (
 	"net/http"
@@ -37,7 +37,7 @@ func TestSlowRegistrationOutlastsALongerOutage(t *testing.T) {
 	}
 	silent := api.ClientConfig{HTTP: &http.Client{Transport: silentNode{}}, Addresses: []string{"a:1"}}
 	to := &caller.Caller{Client: api.NewClient(silent)}
-	for size, want := range map[int]time.Duration{1: silentTimeout, 1 << 20: outageTimeout} {
+	for size, want := range map[int]time.Duration{1: silentTimeout, 1 << 20: OutageTimeout} {
 		circuit, err := caller.CircuitWith(body, make([]byte, size))
 		if err != nil {
 			t.Fatal(err)
@@ -45,7 +45,7 @@ func TestSlowRegistrationOutlastsALongerOutage(t *testing.T) {
 		r := caller.CircuitRequest{Tenant: "t", Circuit: circuit, Statement: statement, Traces: traces, Seed: new([32]byte), Delivery: caller.Stored}
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
-			_, err := new(call).hand(t.Context(), to, r, func() {})
+			_, err := new(Cluster).hand(t.Context(), to, r, true, func() {})
 			if waited := time.Since(began); !isDown(err) || waited != checkPause+want {
 				t.Errorf("%d bytes of values: %v after %v", size, err, waited)
 			}

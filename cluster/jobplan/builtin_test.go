@@ -1,8 +1,9 @@
-package jobspec
+package jobplan
 
 import (
 	"testing"
 
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
@@ -12,7 +13,7 @@ import (
 func TestPlansOfAFamilyCoverLargeDevices(t *testing.T) {
 	var planner BuiltInPlanner
 	for family, variant := range map[string]string{"state": "block-512", "pruning": "block-16"} {
-		sp := &spec.Spec{Family: family, Variant: variant, Profile: DefaultProfile, Hash: DefaultHash}
+		sp := &spec.Spec{Family: family, Variant: variant, Profile: jobspec.DefaultProfile, Hash: jobspec.DefaultHash}
 		plans, err := planner.Plans(sp)
 		if err != nil {
 			t.Fatal(err)
