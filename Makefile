@@ -106,6 +106,9 @@ conformance: build ## compare the prover with released Plonky3 in 300 cases, and
 test-rust-full: build ## run the full comparison with Plonky3, Plonky3's own tests, and a sample user project
 	.ci/rust full
 
+test-rust-service: build ## run a Rust service through ten lifetimes of its certificate, on a cluster whose voters fail
+	.ci/rust service
+
 test-rust-arm64: build ## test the Rust crate for arm64 under qemu-user
 	.ci/rust arm64
 

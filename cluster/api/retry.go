@@ -153,7 +153,7 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 			failures--
 			continue
 		}
-		if stalled || ctx.Err() != nil || !r.shouldRetry(e, err) && !r.hasNewCertificate(e, err, sent) {
+		if stalled || ctx.Err() != nil || !r.shouldRetry(ctx, e, err) && !r.hasNewCertificate(e, err, sent) {
 			return cause
 		}
 		// r.retryFor counts from the end of the first attempt, or from its start if it was spent trying to connect.
@@ -370,7 +370,7 @@ func (c *Client) notifyRetry(e *fault.Error, failures int, elapsed time.Duration
 }
 
 // shouldRetry reports whether a retry after this error is safe and may succeed. e is FromError(err).
-func (r *retryState) shouldRetry(e *fault.Error, err error) bool {
+func (r *retryState) shouldRetry(ctx context.Context, e *fault.Error, err error) bool {
 	if r.isWatch && e.Kind == fault.Unavailable {
 		return true
 	}
@@ -381,7 +381,7 @@ func (r *retryState) shouldRetry(e *fault.Error, err error) bool {
 	case fault.CodeNoLeader, fault.CodeStarting, fault.CodeNoQuorum, fault.CodeUnreachable:
 		return r.safety != unrepeatable || !mayHaveTakenEffect(e, err)
 	}
-	return isBusy(e) && r.client.waitsOnOverload
+	return isBusy(e) && (r.client.waitsOnOverload || stallLimitOf(ctx).Patient)
 }
 
 // isBusy reports whether e is a refusal for lack of capacity, which a client retries only with ClientConfig.Patient.

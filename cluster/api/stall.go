@@ -28,6 +28,8 @@ type StallLimit struct {
 	// Busy, if it is longer than After, is how long a client with ClientConfig.Patient waits for a cluster that answers
 	// but is busy.
 	Busy time.Duration
+	// Patient has the effect of ClientConfig.Patient for the calls with this limit.
+	Patient bool
 }
 
 func (l StallLimit) String() string {

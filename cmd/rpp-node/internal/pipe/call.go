@@ -37,6 +37,8 @@ type call struct {
 	claim *claim // on the budget; nil if the call has none
 	large bool
 
+	submitted *[jobBytes]byte // the job that the cluster has accepted from this call, or nil
+
 	foundKey bool           // the cache had the key when the call last planned its memory
 	leanKey  engine.KeyKind // 0 unless the proof needs a leaner key than Server.usualKey
 
@@ -56,7 +58,10 @@ func (c *call) serve() {
 		}
 		t, answer = frameError, encodeFailure(err, c.Code(err), c.version)
 	}
-	_ = writeFrame(c.socket, t, answer) // it fails only if the client has gone
+	// The write fails only if the client has gone, and then nobody knows the job that it has submitted.
+	if err := writeFrame(c.socket, t, answer); err != nil && c.submitted != nil {
+		c.Cluster.Abandon(context.Background(), *c.submitted)
+	}
 }
 
 func (c *call) close() {
@@ -89,7 +94,7 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 	if err != nil {
 		return 0, nil, err
 	}
-	if (q.submits() || q.action == actionCollect) && c.Cluster == nil {
+	if q.needsCluster() && c.Cluster == nil {
 		return 0, nil, fmt.Errorf("%w: this engine was started without the identity of a cluster", errProtocol)
 	}
 	c.report(stageSetUp)
@@ -97,8 +102,13 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 	case actionSubmit, actionSubmitRegistered:
 		answer, err = c.submit(q)
 		return frameJob, answer, err
-	case actionCollect:
-		answer, err = c.collect([jobBytes]byte(q.job))
+	case actionCollect, actionFind, actionProgress, actionCancel, actionAbandon, actionCheckIdentity:
+		return c.askCluster(q)
+	case actionFollow:
+		err = c.follow()
+	case actionCheckCircuit:
+		defer c.budget.leaveGarbage()
+		err = c.checkCircuit(q)
 	case actionConvert:
 		defer c.budget.leaveGarbage()
 		answer, err = convert(q)

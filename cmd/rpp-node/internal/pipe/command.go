@@ -11,11 +11,13 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"rpp-node/cluster/api"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
 	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/clusterjobs"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/remote"
@@ -57,7 +59,7 @@ func (c *Cmd) Run(e *cli.Env, ctx *kong.Context) error {
 	parent := os.Getppid()
 	server.Orphaned = func() bool { return os.Getppid() != parent }
 	if c.As != "" {
-		server.Cluster = &Cluster{Open: c.openCluster, MaxWorkers: uint32(c.MaxWorkers)}
+		server.Cluster = &clusterjobs.Cluster{Open: c.openCluster, MaxWorkers: uint32(c.MaxWorkers), AttachedBytes: server.attachedBudget()}
 	}
 	if name := e.CircuitGPU(ctx); name != "" {
 		server.GPU = NewGPU(func() (GPUDevice, error) { return gpus.OpenChecked(name, host.AvailableMemory) })
@@ -80,6 +82,7 @@ func (c *Cmd) openCluster(ctx context.Context) (*caller.Caller, error) {
 	if err != nil {
 		return nil, err
 	}
+	options.StallLimit = api.StallLimit{After: clusterjobs.OutageTimeout}
 	to, err := caller.OpenRenewed(ctx, options)
 	if errors.Is(err, datadir.ErrNotMember) {
 		return nil, fmt.Errorf("%s: %w", c.As, identity.ErrNotJoined)

@@ -3,7 +3,7 @@
 //
 // Serve reads the control socket and starts one goroutine for each call. A call has a second
 // goroutine, which notices that the client has gone, and a third goroutine after an outline. Calls share only the memory
-// budget with its keys (see ledger), and the connection to the cluster. An attached job has a goroutine that outlives its
-// call, and sends the traces to workers until the job has ended. Traces leave the machine only after a request to submit.
+// budget with its keys (see ledger), and the jobs of the cluster (see package clusterjobs). A call that follows jobs has a
+// goroutine for each of them. Traces leave the machine only after a request to submit.
 // No trace is written to a file, and no message contains the value of a trace's cell, a seed or a mask.
 package pipe

@@ -1,11 +1,12 @@
 package pipe
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
-	"math"
 	"slices"
 
+	"rpp-node/cmd/rpp-node/internal/clusterjobs"
 	"rpp-node/prover/air"
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/definition"
@@ -31,7 +32,17 @@ const (
 	classUnavailable
 	classRefused
 	classWeakness
+	classIdentity
+	classNoJob
+	classCancelled
+	classTracesLost
 )
+
+// previousClasses replaces the classes that the previous release's crate does not know.
+var previousClasses = map[class]class{
+	classWeakness: classUnsupported, classIdentity: classUnavailable,
+	classNoJob: classRefused, classCancelled: classRefused, classTracesLost: classRefused,
+}
 
 // classes gives errors their class and their remedy. The first entry that matches counts.
 var classes = []struct {
@@ -57,7 +68,7 @@ const (
 	unsatisfiedRemedy = "Correct the trace, the public values or the AIR."
 	internalRemedy    = "Check that the machine has enough memory. If it has, report the failure with the files that RPP_DUMP writes."
 	// unknown stands for a table, row or constraint that an error does not name.
-	unknown = math.MaxUint32
+	unknown = clusterjobs.UnknownTable
 	// maxMessageBytes bounds a message, which may repeat the names in a definition.
 	maxMessageBytes = 4 << 10
 )
@@ -79,9 +90,9 @@ func encodeFailure(err error, code string, version byte) []byte {
 	if e, ok := errors.AsType[*weakness.Error](err); ok {
 		name, message = e.Name, e.Description()
 		class, remedy = classWeakness, sentence(e.Advice("RPP_ACCEPT_WEAKNESS="+string(name)))
-		if version < weaknessVersion {
-			class = classUnsupported
-		}
+	}
+	if version < highestVersion {
+		class = cmp.Or(previousClasses[class], class)
 	}
 	place, bus := []int{unknown, unknown, unknown, 0}, ""
 	if e, ok := errors.AsType[*air.ConstraintError](err); ok {
@@ -98,7 +109,7 @@ func encodeFailure(err error, code string, version byte) []byte {
 		b = binary.LittleEndian.AppendUint32(b, uint32(n))
 	}
 	b = appendString(b, bus)
-	if version >= weaknessVersion {
+	if version == highestVersion {
 		b = appendString(b, string(name))
 	}
 	return b

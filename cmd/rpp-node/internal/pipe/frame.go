@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strings"
 	"time"
 
@@ -38,6 +39,10 @@ const (
 	frameWeights
 	frameNeedSample
 	frameSample
+	frameProgress
+	frameFollow
+	frameUnfollow
+	frameEnded
 )
 
 const (
@@ -45,9 +50,9 @@ const (
 	seedBytes    = 32
 	jobBytes     = 32
 	urgencyBytes = 16
-	// maxRequestBytes bounds a request: its numbers, the seed, the job's ID, the definition's body, the statement, a proof and the
-	// accepted weaknesses.
-	maxRequestBytes = 56 + maxNamesBytes + seedBytes + jobBytes + definition.MaxBodyBytes + definition.MaxStatementBytes + definition.MaxProofBytes
+	// maxRequestBytes bounds a request: its numbers, the seed, the job's ID, the definition's body, the statement, a proof, the
+	// accepted weaknesses and the idempotency key.
+	maxRequestBytes = 64 + 2*maxNamesBytes + seedBytes + jobBytes + definition.MaxBodyBytes + definition.MaxStatementBytes + definition.MaxProofBytes
 	maxNamesBytes   = 1 << 10
 	// maxThreads is far above any machine's cores.
 	maxThreads = 4096
@@ -125,6 +130,13 @@ const (
 	actionCommit
 	actionCommitLightly
 	actionSubmitRegistered
+	actionFind
+	actionProgress
+	actionCancel
+	actionAbandon
+	actionFollow
+	actionCheckIdentity
+	actionCheckCircuit
 )
 
 // request is the first frame of a call, unless an outline precedes it.
@@ -133,18 +145,32 @@ type request struct {
 	threads          int // 0 for all cores
 	body, statement  []byte
 	seed             *[seedBytes]byte // of the masks; nil if the request has none
-	job              []byte           // the ID of the job to collect
+	job              []byte           // the ID of the job that the request is about
 	deferred         bool             // the client fills the shared memory only when the engine asks for the traces
 	urgency          caller.Urgency   // of the job to submit
 	proof            []byte           // to convert
 	valuesChecksum   uint64           // of the preprocessed values, by any function that the client chooses
 	acceptWeaknesses []string
 	accepted         weakness.Set // the request's names and the engine's
+	idempotencyKey   string       // of the job to submit or to find
+	hasFallback      bool         // the client proves on this machine if the cluster is down
 }
 
 // submits reports whether the request hands a job to the cluster.
 func (q *request) submits() bool {
 	return q.action == actionSubmit || q.action == actionSubmitRegistered
+}
+
+// namesJob reports whether the request must have the ID of a job.
+func (q *request) namesJob() bool {
+	return slices.Contains([]uint32{actionCollect, actionProgress, actionCancel, actionAbandon}, q.action)
+}
+
+func (q *request) jobID() [jobBytes]byte { return [jobBytes]byte(q.job) }
+
+// needsCluster reports whether only the engine of an identity can serve the request.
+func (q *request) needsCluster() bool {
+	return q.submits() || q.namesJob() || slices.Contains([]uint32{actionFind, actionFollow, actionCheckIdentity}, q.action)
 }
 
 // commits reports whether the request is a set-up.
@@ -195,20 +221,37 @@ func decodeRequest(b []byte, version byte) (*request, error) {
 	}
 	q.valuesChecksum = binary.LittleEndian.Uint64(b)
 	b = b[8:]
-	if version >= weaknessVersion {
-		var names []byte
-		if names, b, ok = cutBytes(b); !ok || len(names) > maxNamesBytes {
-			return nil, malformed
-		}
-		q.acceptWeaknesses = strings.Split(string(names), ",")
+	lastAction := uint32(actionCheckCircuit)
+	if version < highestVersion {
+		lastAction = actionSubmitRegistered
+		q.hasFallback = true
+		ok = len(b) == 0
+	} else {
+		ok = q.decodeLastFields(b)
 	}
-	if len(b) > 0 || q.action > actionSubmitRegistered || q.action == actionCollect && len(q.job) != jobBytes || len(seed) != 0 && len(seed) != seedBytes {
+	if !ok || q.action > lastAction || q.namesJob() && len(q.job) != jobBytes || len(seed) != 0 && len(seed) != seedBytes {
 		return nil, malformed
 	}
 	if len(seed) != 0 {
 		q.seed = (*[seedBytes]byte)(seed)
 	}
 	return q, nil
+}
+
+// decodeLastFields reads the fields that the request of the previous release lacks. It reports whether b is just these fields.
+func (q *request) decodeLastFields(b []byte) bool {
+	names, b, ok := cutBytes(b)
+	if !ok || len(names) > maxNamesBytes {
+		return false
+	}
+	key, b, ok := cutBytes(b)
+	if !ok || len(key) > maxNamesBytes || len(b) != 4 || binary.LittleEndian.Uint32(b) > 1 {
+		return false
+	}
+	q.acceptWeaknesses = strings.Split(string(names), ",")
+	q.idempotencyKey = string(key)
+	q.hasFallback = b[0] == 1
+	return true
 }
 
 // decodeUrgency reads the first urgencyBytes of b.

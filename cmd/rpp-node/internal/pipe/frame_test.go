@@ -18,6 +18,8 @@ import (
 type fields struct {
 	action, deferred    uint32
 	seed, proof, accept string
+	key                 string
+	hasFallback         uint32
 	leftMs              uint64
 	priority            int32
 	maxWorkers          uint32
@@ -35,11 +37,11 @@ func (j *job) requestWith(f fields) []byte {
 	b = le.AppendUint64(le.AppendUint32(b, f.deferred), f.leftMs)
 	b = le.AppendUint32(le.AppendUint32(b, uint32(f.priority)), f.maxWorkers)
 	b = le.AppendUint64(appendString(b, f.proof), uint64(crc32.ChecksumIEEE(j.values)))
-	return appendString(b, f.accept)
+	return le.AppendUint32(appendString(appendString(b, f.accept), f.key), f.hasFallback)
 }
 
-// inLowestVersion drops the empty list of weaknesses from a request.
-func inLowestVersion(request []byte) []byte { return request[:len(request)-4] }
+// inLowestVersion drops the last three fields from a request in which they are empty.
+func inLowestVersion(request []byte) []byte { return request[:len(request)-12] }
 
 func TestFieldsOfARequest(t *testing.T) {
 	j := newJob(4, 3, 0)
@@ -50,6 +52,13 @@ func TestFieldsOfARequest(t *testing.T) {
 	q = must(decodeRequest(j.requestWith(fields{action: actionConvert, proof: "proof"}), highestVersion))
 	if string(q.proof) != "proof" || q.urgency != (caller.Urgency{}) || q.valuesChecksum != uint64(crc32.ChecksumIEEE(j.values)) {
 		t.Errorf("the proof is %q, the urgency %+v and the checksum %x", q.proof, q.urgency, q.valuesChecksum)
+	}
+	q = must(decodeRequest(j.requestWith(fields{action: actionFind, key: "block 7"}), highestVersion))
+	if q.idempotencyKey != "block 7" || q.hasFallback {
+		t.Errorf("the key is %q, and the fallback is %v", q.idempotencyKey, q.hasFallback)
+	}
+	if q = must(decodeRequest(inLowestVersion(j.request(actionSubmit)), lowestVersion)); !q.hasFallback {
+		t.Error("the previous release's crate would wait for a cluster that is down")
 	}
 }
 
@@ -64,10 +73,13 @@ func TestMalformedRequestsAreRefused(t *testing.T) {
 	}
 	for name, request := range map[string][]byte{
 		"a further byte":      append(good, 0),
-		"an unknown action":   j.request(actionSubmitRegistered + 1),
+		"an unknown action":   j.request(actionCheckCircuit + 1),
 		"an unknown deferral": j.requestWith(fields{deferred: 2}),
 		"a deferred job":      j.requestWith(fields{action: actionSubmit, deferred: 1}),
 		"no job to collect":   j.request(actionCollect),
+		"no job to cancel":    j.request(actionCancel),
+		"an unknown fallback": j.requestWith(fields{hasFallback: 2}),
+		"too long a key":      j.requestWith(fields{key: strings.Repeat("k", maxNamesBytes+1)}),
 		"too many weaknesses": j.requestWith(fields{accept: strings.Repeat(",", maxNamesBytes+1)}),
 	} {
 		if _, err := decodeRequest(request, highestVersion); !errors.Is(err, errProtocol) {

@@ -7,18 +7,20 @@ import (
 	"testing"
 )
 
-func TestKeyGuideShowsTheCratesExample(t *testing.T) {
+func TestGuidesShowTheCratesExamples(t *testing.T) {
 	const root = "../../../../"
 	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
-	example := words(string(must(os.ReadFile(root + "prover/rust/examples/key.rs"))))
-	steps, _, _ := strings.Cut(string(must(os.ReadFile(root+"docs/use/heavy-circuit.md"))), "## When the circuit changes")
-	blocks := regexp.MustCompile("(?s)```rust\n(.*?)```").FindAllStringSubmatch(steps, -1)
-	if len(blocks) == 0 {
-		t.Fatal("the guide shows no code")
-	}
-	for _, block := range blocks {
-		if !strings.Contains(example, words(block[1])) {
-			t.Errorf("the example lacks this code:\n%s", block[1])
+	for guide, name := range map[string]string{"heavy-circuit.md": "key.rs", "service.md": "service.rs"} {
+		example := words(string(must(os.ReadFile(root + "prover/rust/examples/" + name))))
+		steps, _, _ := strings.Cut(string(must(os.ReadFile(root+"docs/use/"+guide))), "## When the circuit changes")
+		blocks := regexp.MustCompile("(?s)```rust\n(.*?)```").FindAllStringSubmatch(steps, -1)
+		if len(blocks) == 0 {
+			t.Errorf("%s shows no code", guide)
+		}
+		for _, block := range blocks {
+			if !strings.Contains(example, words(block[1])) {
+				t.Errorf("%s lacks this code of %s:\n%s", name, guide, block[1])
+			}
 		}
 	}
 }

@@ -7,12 +7,14 @@ import (
 	"slices"
 	"strings"
 
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/weakness"
 )
 
 // compactBytes is the least saving for which the engine prefers a compact key, which makes each proof slower.
@@ -77,6 +79,29 @@ func (c *call) reserve(q *request, want engine.Mode) (r reservation, err error) 
 	// The plan's statement is not kept, because its circuit may have been evicted while the call waited.
 	r.statement, err = decode.Statement(q.statement, r.key.Circuit())
 	return r, err
+}
+
+// checkCircuit refuses a circuit and heights for which no traces would get a proof from this engine or its cluster.
+// It needs neither the preprocessed values nor their commitment.
+func (c *call) checkCircuit(q *request) error {
+	s, err := decode.Body(q.body)
+	if err != nil {
+		return err
+	}
+	if c.Cluster == nil {
+		s.Accept(weakness.Masks) // The statement's weaknesses are refused below, by their names.
+	}
+	st, err := decode.Statement(q.statement, s)
+	if err != nil {
+		return err
+	}
+	if err := st.Weaknesses(q.refusedLeaks()).Refusal(); err != nil || c.Cluster == nil {
+		return err
+	}
+	if _, err := s.Estimate(q.statement); err != nil {
+		return jobspec.CircuitError(err)
+	}
+	return nil
 }
 
 // plan returns the plans among which the ledger chooses when it admits the call, and their demand. They all have the

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"rpp-node/cluster/ballast"
+	"rpp-node/cmd/rpp-node/internal/clusterjobs"
 	"rpp-node/prover/memory"
 )
 
@@ -21,8 +22,6 @@ import (
 const (
 	lowestVersion  = 11
 	highestVersion = 12
-	// weaknessVersion adds the accepted weaknesses to a request, and the refused weakness to an error.
-	weaknessVersion = 12
 )
 
 // ErrNoSocket is returned when the control connection is not a Unix socket.
@@ -40,7 +39,7 @@ type Server struct {
 	// holds, or 0 if that is not known.
 	Available func() int64
 	// Cluster proves the jobs that the client submits. If it is nil, nothing leaves this machine.
-	Cluster *Cluster
+	Cluster *clusterjobs.Cluster
 	// GPU makes the proofs on this machine that it supports. It is nil if the user has chosen none.
 	GPU *GPU
 	// AcceptWeaknesses has the names of the weaknesses that every request accepts besides its own.

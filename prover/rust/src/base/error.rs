@@ -27,6 +27,26 @@ pub enum Error {
         /// What the user can do.
         remedy: String,
     },
+    /// A saved key belongs to another circuit. Make the set-up again, and update the verifiers.
+    #[non_exhaustive]
+    StaleKey {
+        /// What has changed.
+        reason: String,
+    },
+    /// The bytes are not a saved key that this crate can read.
+    #[non_exhaustive]
+    DamagedKey {
+        /// What is wrong with them.
+        reason: String,
+    },
+    /// The verifier of a key refuses a proof that the program has given or named.
+    #[non_exhaustive]
+    InvalidProof {
+        /// The verifier's complaint.
+        reason: String,
+        /// What the user can do.
+        remedy: String,
+    },
     /// The traces break a constraint or leave a bus unbalanced.
     #[non_exhaustive]
     Unsatisfied {
@@ -70,6 +90,26 @@ pub enum Error {
         /// What the user can do.
         remedy: String,
     },
+    /// The identity cannot submit jobs: it is missing, damaged, expired or removed, or it has another role.
+    #[non_exhaustive]
+    Identity {
+        /// Why the identity cannot be used.
+        reason: String,
+        /// What the user can do.
+        remedy: String,
+    },
+    /// The cluster has no such job for this identity, or has deleted it.
+    #[non_exhaustive]
+    NoJob {
+        /// The job that is missing.
+        reason: String,
+    },
+    /// The job has failed because its traces are gone, for example with the program that was to send them.
+    #[non_exhaustive]
+    TracesLost {
+        /// The cause, with the cluster's error code.
+        reason: String,
+    },
     /// The cluster does not prove this job, for example because of its security floor or a limit.
     #[non_exhaustive]
     Refused {
@@ -96,7 +136,7 @@ pub enum Error {
         /// A sentence that names the limit.
         reason: String,
     },
-    /// A [`Cancellation`](crate::Cancellation) or [`stop_engine`](crate::stop_engine) ended the call.
+    /// A [`Cancellation`](crate::Cancellation) or [`stop_engine`](crate::stop_engine) ended the call, or the job was cancelled.
     #[non_exhaustive]
     Cancelled {
         /// How the call was ended.
@@ -107,16 +147,22 @@ pub enum Error {
 impl Error {
     /// Returns a code for the kind of error, which stays the same in all versions of the crate.
     ///
-    /// The codes are `unsupported`, `invalid`, `unsatisfied`, `weak`, `too-large`, `unavailable`,
-    /// `refused`, `engine`, `rejected`, `timed-out` and `cancelled`.
+    /// The codes are `unsupported`, `invalid`, `stale-key`, `damaged-key`, `invalid-proof`, `unsatisfied`, `weak`,
+    /// `too-large`, `unavailable`, `identity`, `no-job`, `traces-lost`, `refused`, `engine`, `rejected`, `timed-out` and `cancelled`.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Unsupported { .. } => "unsupported",
             Self::Invalid { .. } => "invalid",
+            Self::StaleKey { .. } => "stale-key",
+            Self::DamagedKey { .. } => "damaged-key",
+            Self::InvalidProof { .. } => "invalid-proof",
             Self::Unsatisfied { .. } => "unsatisfied",
             Self::Weak { .. } => "weak",
             Self::TooLarge { .. } => "too-large",
             Self::Unavailable { .. } => "unavailable",
+            Self::Identity { .. } => "identity",
+            Self::NoJob { .. } => "no-job",
+            Self::TracesLost { .. } => "traces-lost",
             Self::Refused { .. } => "refused",
             Self::Engine { .. } => "engine",
             Self::Rejected { .. } => "rejected",
@@ -134,7 +180,13 @@ impl Error {
             | Self::Weak { remedy, .. }
             | Self::TooLarge { remedy, .. }
             | Self::Unavailable { remedy, .. }
+            | Self::InvalidProof { remedy, .. }
+            | Self::Identity { remedy, .. }
             | Self::Refused { remedy, .. } => remedy,
+            Self::StaleKey { .. } => "Make the set-up again, and give verifiers its key.",
+            Self::DamagedKey { .. } => "Make the set-up again, and save its bytes unchanged.",
+            Self::TracesLost { .. } => "Submit the job again.",
+            Self::NoJob { .. } => "Check the ID and the identity, or submit the job again.",
             Self::TimedOut { .. } => "Raise the time limit, or prove a smaller circuit.",
             Self::Cancelled { .. } => "Repeat the call if you still need the proof.",
             Self::Engine { .. } => {
@@ -236,6 +288,12 @@ impl fmt::Display for Error {
         | Self::TooLarge { reason, .. }
         | Self::Unavailable { reason, .. }
         | Self::Refused { reason, .. }
+        | Self::InvalidProof { reason, .. }
+        | Self::Identity { reason, .. }
+        | Self::StaleKey { reason }
+        | Self::DamagedKey { reason }
+        | Self::NoJob { reason }
+        | Self::TracesLost { reason }
         | Self::Engine { reason }
         | Self::Rejected { reason }
         | Self::TimedOut { reason }

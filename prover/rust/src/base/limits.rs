@@ -53,6 +53,8 @@ pub(crate) struct Limits {
     pub max_workers: u8,
     /// The weaknesses that the program has accepted.
     pub accepted: Accepted,
+    /// Whether this machine makes the proof if the cluster is down, so that the call should not wait for the cluster.
+    pub has_fallback: bool,
 }
 
 impl Limits {
@@ -90,6 +92,11 @@ impl Deadline {
         let limits = [self.limits.max_workers, settings::max_workers()];
         let workers = limits.into_iter().filter(|&limit| limit != 0).min();
         (left, self.limits.priority, workers.unwrap_or(0).into())
+    }
+
+    #[allow(dead_code, reason = "not every platform has an engine")]
+    pub(crate) fn has_fallback(&self) -> bool {
+        self.limits.has_fallback
     }
 
     /// Returns the weaknesses despite which this call makes a proof, including those of `RPP_ACCEPT_WEAKNESS`.

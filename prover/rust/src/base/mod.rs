@@ -16,6 +16,7 @@ pub(crate) mod host;
 pub(crate) mod limits;
 pub(crate) mod list_lengths;
 pub(crate) mod panics;
+pub(crate) mod progress;
 pub(crate) mod settings;
 pub(crate) mod statistics;
 pub(crate) mod tolerant;

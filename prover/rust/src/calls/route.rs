@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use serde::de::DeserializeOwned;
 
-use super::ticket::{Source, Ticket};
+use super::job::Job;
+use super::ticket::{OwnedVerifier, Source, Ticket};
 use super::weaknesses::{self, checked_outline};
 use crate::Error;
 use crate::base::limits::{Deadline, Limits};
@@ -17,9 +18,9 @@ use crate::export::dump::Dump;
 use crate::export::key;
 use crate::export::reading::Accuracy;
 use crate::format::definition::Encoded;
-use crate::transport::engine;
 use crate::transport::replay::Replay;
 use crate::transport::verdict::{Verifier, accept};
+use crate::transport::{JobId, engine};
 
 /// Where proofs are made.
 #[derive(Clone, Debug, PartialEq)]
@@ -82,26 +83,76 @@ impl Route {
     }
 
     /// Hands the call of a key to the cluster. Without a cluster, the engine proves it at once.
-    pub(crate) fn submit<P>(&self, call: &dyn Call) -> Result<Ticket<P>, Error> {
+    pub(crate) fn submit<P>(
+        &self,
+        call: &dyn Call,
+        idempotency_key: Option<&str>,
+        verify: OwnedVerifier<P>,
+    ) -> Result<Job<P>, Error> {
         let _span = tracing::info_span!("submit to rpp-node").entered();
         self.check_destination(call)?;
+        idempotency_key.map(check_idempotency_key).transpose()?;
         let deadline = &self.limits.begin();
         let dump = Dump::write(call);
         let outline = checked_outline(call, deadline.accepted())?;
         let threads = engine_threads(call);
         let submitted = match self.identity() {
             Some(identity) => {
-                engine::submit(identity, call, &outline, threads, deadline).map(|(id, encoded)| {
-                    let identity = identity.to_owned();
-                    (Source::Job { identity, id }, encoded)
-                })
+                let key = idempotency_key.unwrap_or_default();
+                engine::submit(identity, call, &outline, threads, key, deadline).map(
+                    |(id, encoded)| {
+                        let identity = identity.to_owned();
+                        (Source::Job { identity, id }, encoded)
+                    },
+                )
             }
             None => engine::prove(call, &outline, threads, None, deadline)
                 .map(|(proof, encoded)| (Source::Proof(proof), encoded)),
         };
         let (source, encoded) = submitted.map_err(|error| self.explain(call, error))?;
-        let conversion = call.converts().then_some(encoded);
-        Ok(Ticket::new(source, conversion, dump, self.limits.clone()))
+        Ok(Job::new(Ticket {
+            source,
+            conversion: call.converts().then_some(encoded),
+            dump: dump.into(),
+            limits: self.limits.clone(),
+            verify,
+            is_resumed: false,
+            abandons: idempotency_key.is_none().into(),
+        }))
+    }
+
+    /// Returns the ID of the job that has an idempotency key. Only a cluster keeps jobs.
+    pub(crate) fn find(&self, idempotency_key: &str) -> Result<Option<JobId>, Error> {
+        check_idempotency_key(idempotency_key)?;
+        let deadline = &self.limits.begin();
+        let find = |identity| engine::find(identity, idempotency_key, deadline);
+        match self.identity().map(find) {
+            Some(Err(Error::NoJob { .. })) => Ok(None),
+            found => found.transpose(),
+        }
+    }
+
+    /// Returns a job that the cluster has accepted earlier. `conversion` is the export of a call for Plonky3 0.6.
+    pub(crate) fn resume<P>(
+        &self,
+        id: JobId,
+        conversion: Option<Encoded>,
+        verify: OwnedVerifier<P>,
+    ) -> Result<Job<P>, Error> {
+        let identity = self.identity().ok_or_else(|| Error::Invalid {
+            reason: "only a cluster keeps jobs, but this key has no cluster".into(),
+            remedy: "Set RPP_AS for Prover::from_env, or use Prover::cluster.".into(),
+        })?;
+        let identity = identity.to_owned();
+        Ok(Job::new(Ticket {
+            source: Source::Job { identity, id },
+            conversion,
+            dump: None.into(),
+            limits: self.limits.clone(),
+            verify,
+            is_resumed: true,
+            abandons: false.into(),
+        }))
     }
 
     /// Is `prove` for a call whose warnings and dump have been written.
@@ -161,10 +212,22 @@ impl Route {
         // A prover that has the old values finds a correct trace of the new circuit invalid.
         let values = || preprocessed_rows(call, &call.outline()?);
         match guarded(|| state.check_values(key::words_checksum(&values()?))) {
-            Ok(Err(cause)) if key::is_stale(&cause) => cause,
+            Ok(Err(cause @ Error::StaleKey { .. })) => cause,
             _ => error,
         }
     }
+}
+
+/// Refuses a key of a length that no cluster accepts, also for a local proof.
+fn check_idempotency_key(key: &str) -> Result<(), Error> {
+    const MAX_BYTES: usize = 128;
+    if !(1..=MAX_BYTES).contains(&key.len()) {
+        return Err(Error::invalid(format!(
+            "the idempotency key has {} bytes, but must have 1 to {MAX_BYTES}",
+            key.len()
+        )));
+    }
+    Ok(())
 }
 
 /// Runs an attempt that ends with upstream's verifier. If the attempt fails and has used a stale

@@ -14,8 +14,6 @@ use crate::format::definition::Table;
 use crate::format::handle::{Record, lasting_checksum};
 use crate::format::scheme::{Hashing, Parameters};
 
-const STALE: &str = "the key is stale: ";
-
 /// The generator of a key's salts. Each call starts it again.
 pub(crate) trait Salts: Send + Sync {
     /// Returns the words of so many elements for each matrix.
@@ -86,14 +84,8 @@ pub(crate) fn words_checksum(lists: &[Vec<u32>]) -> u64 {
 
 /// Says that a saved key belongs to another circuit.
 pub(crate) fn stale(difference: impl Display) -> Error {
-    Error::Invalid {
-        reason: format!("{STALE}{difference}"),
-        remedy: "Make the set-up again, and give verifiers its key.".into(),
-    }
-}
-
-pub(crate) fn is_stale(error: &Error) -> bool {
-    matches!(error, Error::Invalid { reason, .. } if reason.starts_with(STALE))
+    let reason = format!("the key is stale: {difference}");
+    Error::StaleKey { reason }
 }
 
 /// Says that the commitment of a key is not the commitment to its values and salts.

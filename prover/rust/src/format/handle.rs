@@ -6,9 +6,10 @@ use super::{Cursor, Put};
 use crate::Error;
 
 const MAGIC: &[u8] = b"RPPHNDL";
-const VERSION: u8 = 1;
+/// Version 2 adds the checksum of the periodic values. A key without such values has version 1.
+const MAX_VERSION: u8 = 2;
 
-/// What a light set-up keeps. The last four fields are checksums of its inputs.
+/// What a light set-up keeps. The last five fields are checksums of its inputs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Record {
     /// 6, 7 or 8, for the encoding of the commitment. Plonky3 0.9 has that of 0.8.
@@ -21,6 +22,8 @@ pub(crate) struct Record {
     pub circuit: u64,
     pub salts: u64,
     pub values: u64,
+    /// This is `None` if the circuit has no periodic columns, or if version 1 has not recorded them.
+    pub periodic: Option<u64>,
 }
 
 /// Returns a number that tells lists of byte strings apart in every process, unless an adversary chose them.
@@ -35,25 +38,26 @@ pub(crate) fn lasting_checksum(parts: impl IntoIterator<Item = impl AsRef<[u8]>>
 
 impl Record {
     pub(crate) fn encode(&self) -> Vec<u8> {
-        let mut out = [MAGIC, &[VERSION]].concat();
+        let version = if self.periodic.is_some() { 2 } else { 1 };
+        let mut out = [MAGIC, &[version]].concat();
         out.word(self.release);
         out.list(&self.degree_bits, |out, &bits| out.size(bits));
         out.bytes(&self.commitment);
         let checksums = [self.scheme, self.circuit, self.salts, self.values];
-        out.extend(checksums.into_iter().flat_map(u64::to_le_bytes));
+        let checksums = checksums.into_iter().chain(self.periodic);
+        out.extend(checksums.flat_map(u64::to_le_bytes));
         out.extend(lasting_checksum([&out]).to_le_bytes());
         out
     }
 
     pub(crate) fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        let refusal = |reason: &str| Error::Invalid {
+        let refusal = |reason: &str| Error::DamagedKey {
             reason: reason.into(),
-            remedy: "Make the set-up again, and save its bytes unchanged.".into(),
         };
         match bytes.strip_prefix(MAGIC) {
             None => Err(refusal("these bytes are not a saved key")),
-            Some([version, ..]) if *version != VERSION => Err(refusal(&format!(
-                "the saved key has version {version}, but this crate reads version {VERSION}"
+            Some([version, ..]) if !(1..=MAX_VERSION).contains(version) => Err(refusal(&format!(
+                "the saved key has version {version}, but this crate reads versions 1 to {MAX_VERSION}"
             ))),
             Some(_) => Self::read(bytes).ok_or_else(|| refusal("the saved key is damaged")),
         }
@@ -62,7 +66,8 @@ impl Record {
     fn read(bytes: &[u8]) -> Option<Self> {
         let (contents, checksum) = bytes.split_last_chunk()?;
         (lasting_checksum([contents]) == u64::from_le_bytes(*checksum)).then_some(())?;
-        let mut cursor = Cursor(contents.get(MAGIC.len() + 1..)?);
+        let (&version, fields) = contents.get(MAGIC.len()..)?.split_first()?;
+        let mut cursor = Cursor(fields);
         let (release, tables) = (cursor.word()?, cursor.word()?);
         let degree_bits = (0..tables).map(|_| Some(cursor.word()? as usize));
         let record = Self {
@@ -73,6 +78,10 @@ impl Record {
             circuit: cursor.long()?,
             salts: cursor.long()?,
             values: cursor.long()?,
+            periodic: match version {
+                1 => None,
+                _ => Some(cursor.long()?),
+            },
         };
         cursor.0.is_empty().then_some(record)
     }

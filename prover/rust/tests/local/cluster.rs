@@ -3,7 +3,7 @@
 use std::fs;
 use std::io::{BufRead, BufReader};
 use std::os::unix::process::CommandExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
 use p3_field_08::PrimeCharacteristicRing;
@@ -71,6 +71,17 @@ pub fn remove_floor(data: &Path) {
     let mut lower = rpp_node();
     lower.args(["cluster", "circuits", "enable", "--floor", "0", "--data"]);
     assert!(lower.arg(data.join("voter-1")).status().unwrap().success());
+}
+
+/// Returns a prover whose identity has gone since its start, so that every call that reaches the engine gets `Error::Identity`.
+pub fn without_identity<P>(open: impl FnOnce(PathBuf) -> Result<P, Error>) -> P {
+    let data = scratch().join("gone");
+    let dev = Dev::start(&data);
+    let prover = open(data.join("validator-dev")).unwrap();
+    rpp_p3::stop_engine();
+    drop(dev);
+    fs::remove_dir_all(data).unwrap();
+    prover
 }
 
 fn bytes(proof: impl Serialize) -> Vec<u8> {

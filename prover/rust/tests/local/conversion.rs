@@ -22,9 +22,11 @@ fn every_way_to_a_proof_gives_upstreams_bytes() {
     ] {
         let prover = prover.unwrap().with_security_floor(0);
         let key = prover.setup_uni(self::config(), PREPROCESSED, ROWS.ilog2() as usize);
-        let job = key.unwrap().submit(&trace(), &publics);
+        let key = key.unwrap();
+        let job = key.submit(&trace(), &publics).unwrap();
+        let resumed = job.id().map(|id| key.job(&id, &publics).unwrap().wait());
         let direct = prover.prove_with_preprocessed(&config, air, trace(), &publics, data);
-        for proof in [direct, job.unwrap().wait()] {
+        for proof in [direct, job.wait()].into_iter().chain(resumed) {
             assert_eq!(
                 postcard::to_allocvec(&proof.unwrap()),
                 postcard::to_allocvec(&expected)

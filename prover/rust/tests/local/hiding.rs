@@ -30,7 +30,7 @@ type Leaves = SerializingHasher<Keccak256Hash>;
 type Nodes = CompressionFunctionFromHasher<Keccak256Hash, 2, 32>;
 type SaltedTrees = MerkleTreeHidingMmcs<F, u8, Leaves, Nodes, StdRng, 2, 32, 5>;
 type Pcs<T> = HidingFriPcs<F, Radix2Bowers, T, ExtensionMmcs<F, Challenge, T>, StdRng>;
-type Config = StarkConfig<Pcs<SaltedTrees>, Challenge, Challenger>;
+pub type Config = StarkConfig<Pcs<SaltedTrees>, Challenge, Challenger>;
 
 fn pcs<T: Clone>(trees: T, random_codewords: usize, queries: usize, log_blowup: usize) -> Pcs<T> {
     let mut fri = FriParameters::new_testing(ExtensionMmcs::new(trees.clone()), 0);

@@ -69,7 +69,7 @@ fn a_hiding_table_has_upstreams_key() {
         assert!(describe_uni(key.verifier_key()) == describe_uni(theirs.as_ref()));
         let proof = key.prove(&Counter::trace(), &[F::ZERO]).unwrap();
         uni_stark::verify_with_preprocessed(&config(1, 5), key.air(), &proof, &[F::ZERO], theirs.as_ref()).unwrap();
-        assert_eq!(key.verify(&proof, &[F::ONE]).unwrap_err().code(), "invalid");
+        assert_eq!(key.verify(&proof, &[F::ONE]).unwrap_err().code(), "invalid-proof");
     }
 }
 

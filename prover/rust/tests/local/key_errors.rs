@@ -162,8 +162,11 @@ fn a_saved_handle_is_loaded_as_the_key_of_its_own_circuit() {
     let (local, config) = (local(), || hiding::config(4, 2));
     let prover = local.clone().with_salts(|| StdRng::seed_from_u64(2));
     let made = prover.setup_uni(config(), PREPROCESSED, LOG_ROWS).unwrap();
-    assert!(made.to_bytes() == golden);
     let key = prover.load_uni(config(), PREPROCESSED, &golden).unwrap();
+    // Version 2 differs only in its number, and in the checksums of the periodic values and of the whole.
+    let (saved, fields) = (key.to_bytes(), 8..golden.len() - 8);
+    assert!(saved == made.to_bytes() && saved[fields.clone()] == golden[fields]);
+    assert_eq!((saved[7], saved.len()), (2, golden.len() + 8));
     let (proof, theirs) = (
         key.prove(&Counter::trace(), PUBLICS).unwrap(),
         hiding::key_with_seed(2),
@@ -172,32 +175,32 @@ fn a_saved_handle_is_loaded_as_the_key_of_its_own_circuit() {
 
     assert_error(
         prover.load_uni(config(), PREPROCESSED, b"text"),
-        "invalid",
+        "damaged-key",
         "not a saved key",
     );
     assert_error(
         prover.load_uni(config(), PREPROCESSED, &golden[..40]),
-        "invalid",
+        "damaged-key",
         "damaged",
     );
     assert_error(
         local.load_uni(config(), PREPROCESSED, &golden),
-        "invalid",
+        "stale-key",
         "the key is stale: the generator",
     );
     assert_error(
         prover.load_uni(config(), PLAIN, &golden),
-        "invalid",
+        "stale-key",
         "the key is stale: the columns",
     );
     assert_error(
         prover.load_uni(circuits::config(), PREPROCESSED, &golden),
-        "invalid",
+        "stale-key",
         "the key is stale",
     );
     assert_error(
         prover.load(config(), PORTS, &golden),
-        "invalid",
+        "stale-key",
         "the number of tables",
     );
 }

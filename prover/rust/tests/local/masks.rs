@@ -96,19 +96,19 @@ fn the_least_height_is_that_of_the_engine() {
 // The proofs of the releases list their salts differently.
 #[test]
 fn a_trial_opening_shows_the_salts_of_fri() {
-    fn code<const SALT: usize>() -> &'static str {
+    fn code<const SALT: usize>(nowhere: rpp::Prover) -> &'static str {
         // The name of a reference is not that of Plonky3's trees.
         let concealed = trees::<SALT>();
         let fri = FriParameters::new_testing(ExtensionMmcs::<F, Challenge, _>::new(&concealed), 0);
         let pcs = HidingFriPcs::<F, _, _, _, _>::new(Radix2Bowers, trees::<4>(), fri, 4, rng(1));
         let challenger = Challenger::from_hasher(Vec::new(), Keccak256Hash);
         let own = StarkConfig::<_, Challenge, _>::new(pcs, challenger);
-        let nowhere = rpp::Prover::cluster("no-such-identity").unwrap();
         let (like, air) = (nowhere.like(&config(0, 1)), power(32));
         let result = like.prove(&own, &air, air.trace(), &[]);
         result.err().expect("there is no cluster").code()
     }
     Isolated::new().warns(&[], || {
-        assert_eq!([code::<4>(), code::<5>()], ["unavailable", "invalid"]);
+        let nowhere = crate::cluster::without_identity(rpp::Prover::cluster);
+        assert_eq!([code::<4>(nowhere.clone()), code::<5>(nowhere)], ["identity", "invalid"]);
     });
 }

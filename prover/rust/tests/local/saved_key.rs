@@ -9,12 +9,12 @@ use p3_matrix_08::dense::RowMajorMatrix;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 use rpp_p3::v08::Prover;
-use rpp_p3::{Cancellation, Error, stop_engine};
+use rpp_p3::{Cancellation, Error, Weakness, stop_engine};
 
 use crate::cluster::{Dev, remove_floor, rpp_node};
 use crate::hiding;
 use crate::isolation::{Isolated, scratch};
-use crate::v08::circuits::{self, Counter, EVALUATIONS, F, PLAIN, ROWS, local};
+use crate::v08::circuits::{self, Counter, EVALUATIONS, F, PLAIN, ROWS, local, verifier};
 use crate::v08::power::{COMPUTED, Power, power};
 
 const BITS: usize = ROWS.ilog2() as usize;
@@ -32,10 +32,10 @@ fn fixed(first: usize) -> Power<false> {
 }
 
 #[track_caller]
-fn assert_invalid<T>(result: Result<T, Error>, words: &str) {
+fn assert_stale<T>(result: Result<T, Error>, words: &str) {
     let error = result.err().unwrap();
     assert!(
-        error.code() == "invalid" && error.to_string().contains(words),
+        error.code() == "stale-key" && error.to_string().contains(words),
         "{error:?}"
     );
 }
@@ -52,11 +52,11 @@ fn loading_names_what_has_changed() {
     assert_eq!(COMPUTED.take(), 1);
 
     let other = hiding::config_with_blowup(4, 2, 3);
-    assert_invalid(
+    assert_stale(
         prover.load_uni(other, fixed(0), &saved),
         "stale: the configuration",
     );
-    assert_invalid(
+    assert_stale(
         salted(3).load_uni(config(), fixed(0), &saved),
         "stale: the generator",
     );
@@ -78,8 +78,51 @@ fn loading_names_what_has_changed() {
             "stale: the AIR",
         ),
     ] {
-        assert_invalid(prover.load_uni(config(), air, &saved), words);
+        assert_stale(prover.load_uni(config(), air, &saved), words);
     }
+}
+
+#[test]
+fn a_saved_key_has_the_checksum_of_its_periodic_values() {
+    let golden = std::fs::read("tests/data/v2.handle").unwrap();
+    let load = |air| verifier().load_uni(circuits::config(), air, &golden);
+    let made = local()
+        .setup_uni(circuits::config(), fixed(0), BITS)
+        .unwrap();
+    assert_eq!(made.to_bytes(), golden);
+    let proof = made.prove(&fixed(0).trace(), &[]).unwrap();
+    load(fixed(0)).unwrap().verify(&proof, &[]).unwrap();
+    let changed = Power {
+        period: ROWS / 2,
+        ..fixed(0)
+    };
+    assert_stale(load(changed), "the periodic columns have changed");
+}
+
+#[test]
+fn a_key_without_periodic_columns_keeps_version_1() {
+    let key = local().setup(circuits::config(), circuits::PORTS, &[BITS; 2]);
+    assert!(key.unwrap().to_bytes().starts_with(b"RPPHNDL\x01"));
+}
+
+#[test]
+fn a_table_that_cannot_be_proved_gets_no_key() {
+    for period in [2 * ROWS, 3] {
+        let air = Power { period, ..fixed(0) };
+        let error = local()
+            .setup_uni(circuits::config(), air, BITS)
+            .unwrap_err();
+        assert!(
+            error.code() == "invalid" && error.to_string().contains("period"),
+            "{error:?}"
+        );
+    }
+    // Plonky3 0.8 has no proof of so short a table, whatever the program accepts.
+    let prover = local().accept_weakness(Weakness::ShortTable);
+    let error = prover
+        .setup_uni(hiding::config(4, 40), PLAIN, BITS)
+        .unwrap_err();
+    assert_eq!(error.code(), "weak", "{error:?}");
 }
 
 /// Breaks the rule that an AIR stays the same while a key owns it.
@@ -117,11 +160,11 @@ fn values_that_change_under_a_key_are_noticed() {
             .unwrap();
         // The engine first lacks the values, and then has the old values.
         air.0.store(1, Relaxed);
-        assert_invalid(key.prove(&fixed(0).trace(), &[]), CHANGED);
+        assert_stale(key.prove(&fixed(0).trace(), &[]), CHANGED);
         air.0.store(0, Relaxed);
         key.prove(&fixed(0).trace(), &[]).unwrap();
         air.0.store(1, Relaxed);
-        assert_invalid(key.prove(&fixed(1).trace(), &[]), CHANGED);
+        assert_stale(key.prove(&fixed(1).trace(), &[]), CHANGED);
     });
 }
 
@@ -130,9 +173,10 @@ fn wrong_settings_end_the_set_up() {
     let set_up = |prover: Prover, bits| prover.setup_uni(hiding::config(4, 2), fixed(0), bits);
     let calls = AtomicU64::new(0);
     let changing = move || StdRng::seed_from_u64(calls.fetch_add(1, Relaxed));
-    assert_invalid(
-        set_up(local().with_salts(changing), BITS),
-        "does not repeat",
+    let error = set_up(local().with_salts(changing), BITS).unwrap_err();
+    assert!(
+        error.code() == "invalid" && error.to_string().contains("does not repeat"),
+        "{error:?}"
     );
     assert_eq!(set_up(local(), 23).unwrap_err().code(), "too-large");
 
@@ -202,6 +246,6 @@ fn a_cluster_gets_the_values_only_while_it_lacks_them() {
         let air = Changing::default();
         let key = prover.setup_uni(config(), air.clone(), BITS).unwrap();
         air.0.store(1, Relaxed);
-        assert_invalid(key.prove(&trace, &[]), CHANGED);
+        assert_stale(key.prove(&trace, &[]), CHANGED);
     });
 }

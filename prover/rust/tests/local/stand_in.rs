@@ -189,8 +189,8 @@ fn a_wrong_stand_in_is_refused() {
 #[test]
 fn a_stand_in_that_hides_less_is_refused_before_the_traces_are_sent() {
     Isolated::new().warns(&[], || {
-        // This identity does not exist, so a call that reached the engine would have another error.
-        let nowhere = Prover::cluster("no-such-identity").unwrap();
+        // A call that reached the engine would have another error.
+        let nowhere = crate::cluster::without_identity(Prover::cluster);
         let (prover, own) = (|| nowhere.clone(), uniform::<Own<StdRng>, 16>(6, 2));
         let plain = || Trees::<F>::new(Leaves::new(Keccak256Hash), Nodes::new(Keccak256Hash), 0);
         let unsalted = hiding_config::<_, _, StdRng>((plain(), plain()), 6, 2);

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 use p3::air::BaseAir;
 use p3::challenger::GrindingChallenger;
+use p3::field::PrimeCharacteristicRing;
 use p3::matrix::dense::RowMajorMatrix;
 use p3::uni_stark::{StarkGenericConfig, Val};
 
@@ -47,7 +48,7 @@ pub(super) fn reporting<T>(call: impl FnOnce() -> Result<T, Error>) -> Result<T,
 pub(super) fn verdict(verify: impl FnOnce() -> Result<(), String>) -> Result<(), Error> {
     guarded(verify)
         .and_then(|verdict| verdict)
-        .map_err(|complaint| Error::Invalid {
+        .map_err(|complaint| Error::InvalidProof {
             reason: format!("the verifier refuses the proof: {complaint}"),
             remedy: "Do not accept the proof. It must belong to this key and these public values."
                 .into(),
@@ -129,6 +130,14 @@ where
             self.is_admitted.store(true, Relaxed);
         }
         Ok(Reading::of(&self.state))
+    }
+
+    /// Returns traces of the key's sizes. Nothing reads their cells, so the system need not provide the memory.
+    pub(super) fn blank_traces(&self) -> Vec<RowMajorMatrix<Val<SC>>> {
+        let blank = |(air, log_rows): (&A, &usize)| {
+            RowMajorMatrix::new(Val::<SC>::zero_vec(air.width() << log_rows), air.width())
+        };
+        self.airs.iter().zip(&self.log_rows).map(blank).collect()
     }
 
     /// Refuses a proof of other heights. Upstream's verifier fixes only the heights of preprocessed columns,

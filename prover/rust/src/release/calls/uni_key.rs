@@ -17,8 +17,11 @@ use super::owned::{Owned, heights, reporting, verdict};
 use super::p3;
 use super::prover::Prover;
 use super::set_up::light::{self, Origin};
+use super::symbolic::IS_06;
 use crate::calls::route::Route;
-use crate::export::call::Call;
+use crate::calls::ticket::{OwnedVerifier, parse_id};
+use crate::export::call::{Call, export};
+use crate::transport::JobId;
 use crate::{Error, Job};
 
 /// The [key](crate#keys) of a uni-stark circuit, which [`Prover::setup_uni`] or [`Prover::load_uni`] returns.
@@ -36,7 +39,7 @@ impl Prover {
     /// # Errors
     ///
     /// Returns the reason if the arguments do not fit together, if the configuration or an AIR is not
-    /// supported, if the circuit has a [weakness](crate#weaknesses), or if the engine makes no correct commitment.
+    /// supported, if a table cannot be proved at its height, if the circuit has a [weakness](crate#weaknesses), or if the engine makes no correct commitment.
     pub fn setup_uni<SC, A>(
         &self,
         config: SC,
@@ -58,8 +61,8 @@ impl Prover {
     ///
     /// # Errors
     ///
-    /// Returns [`Error::Invalid`] if the bytes are damaged, or if the key is stale: the configuration, an
-    /// AIR, the salts or the preprocessed values have changed. Returns [`Error::Weak`] as the set-up does.
+    /// Returns [`Error::DamagedKey`] if the bytes are damaged, and [`Error::StaleKey`] if the configuration, an AIR,
+    /// the salts, or the preprocessed or periodic values have changed. Returns [`Error::Weak`] as the set-up does.
     pub fn load_uni<SC, A>(&self, config: SC, air: A, bytes: &[u8]) -> Result<UniKey<SC, A>, Error>
     where
         SC: StarkGenericConfig<Challenger: GrindingChallenger<Witness = Val<SC>>>,
@@ -118,17 +121,93 @@ where
     where
         Self: Send + Sync + 'static,
     {
-        let ticket = self.with_call(trace, public_values, |call| self.route.submit(call))?;
+        let verify = self.owned_verifier(public_values);
+        self.with_call(trace, public_values, |call| {
+            self.route.submit(call, None, verify)
+        })
+    }
+
+    /// Is like [`submit`](Self::submit), and gives the job an idempotency key, by which [`find_job`](Self::find_job) returns it.
+    ///
+    /// The idempotency key has 1 to 128 bytes, and names one job of the tenant. A local key ignores it.
+    /// A repeated submission returns the earlier job, even if the circuit hides. If that job has no proof and cannot
+    /// get one any more, a new job replaces it.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Error::Refused`] if a job of another statement has the idempotency key.
+    pub fn submit_as(
+        &self,
+        idempotency_key: &str,
+        trace: &RowMajorMatrix<Val<SC>>,
+        public_values: &[Val<SC>],
+    ) -> Result<Job<Proof<SC>>, Error>
+    where
+        Self: Send + Sync + 'static,
+    {
+        let verify = self.owned_verifier(public_values);
+        self.with_call(trace, public_values, |call| {
+            self.route.submit(call, Some(idempotency_key), verify)
+        })
+    }
+
+    /// Returns the cluster's job with this [ID](Job::id), which another process may have submitted.
+    ///
+    /// This does not call the cluster. The job's proof is verified with this key and these public values.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Error::Invalid`] if the text is not an ID, or if the key has no cluster.
+    pub fn job(&self, id: &str, public_values: &[Val<SC>]) -> Result<Job<Proof<SC>>, Error>
+    where
+        Self: Send + Sync + 'static,
+    {
+        self.resume(parse_id(id)?, public_values)
+    }
+
+    /// Returns the job that [`submit_as`](Self::submit_as) has given this idempotency key, if the cluster has it.
+    ///
+    /// A local key finds no job.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the cluster does not answer.
+    pub fn find_job(
+        &self,
+        idempotency_key: &str,
+        public_values: &[Val<SC>],
+    ) -> Result<Option<Job<Proof<SC>>>, Error>
+    where
+        Self: Send + Sync + 'static,
+    {
+        let id = self.route.find(idempotency_key)?;
+        id.map(|id| self.resume(id, public_values)).transpose()
+    }
+
+    fn resume(&self, id: JobId, public_values: &[Val<SC>]) -> Result<Job<Proof<SC>>, Error>
+    where
+        Self: Send + Sync + 'static,
+    {
+        let export = |call: &dyn Call| export(call, &call.outline()?);
+        let conversion =
+            IS_06.then(|| self.with_call(&self.owned.blank_traces()[0], public_values, export));
+        let verify = self.owned_verifier(public_values);
+        self.route.resume(id, conversion.transpose()?, verify)
+    }
+
+    fn owned_verifier(&self, public_values: &[Val<SC>]) -> OwnedVerifier<Proof<SC>>
+    where
+        Self: Send + Sync + 'static,
+    {
         let (key, public_values) = (self.clone(), public_values.to_vec());
-        let verify = move |proof: &_| key.run_verifier(proof, &public_values);
-        Ok(Job::new(ticket, Box::new(verify)))
+        Box::new(move |proof| key.run_verifier(proof, &public_values))
     }
 
     /// Runs upstream's verifier with this key, in this process.
     ///
     /// # Errors
     ///
-    /// Returns [`Error::Invalid`] if the verifier refuses the proof, or if its table has another height than the key's.
+    /// Returns [`Error::InvalidProof`] if the verifier refuses the proof, or if its table has another height than the key's.
     pub fn verify(&self, proof: &Proof<SC>, public_values: &[Val<SC>]) -> Result<(), Error> {
         verdict(|| self.run_verifier(proof, public_values))
     }

@@ -1,5 +1,6 @@
 //! Makes and loads the state of a key: its commitment and its export, without the extension of the preprocessed columns.
 
+use std::cell::LazyCell;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
@@ -25,9 +26,11 @@ use crate::export::call::return_freed_columns;
 use crate::export::key::{KeySpec, KeyState, Salts, Size, stale};
 use crate::export::reading::Reading;
 use crate::export::stand_in::StandIn;
-use crate::format::definition::{Circuit, Outline, Periodic, encode, encode_body};
+use crate::format::as_bytes;
+use crate::format::definition::{Circuit, Outline, Periodic, Table, encode, encode_body};
 use crate::format::handle::{Record, lasting_checksum};
 use crate::format::scheme::{Kind, Parameters};
+use crate::transport::engine;
 use crate::weakness::{Tolerance, leaks, refuse};
 
 const RELEASE: u32 = if IS_06 { 6 } else { FORMAT };
@@ -158,17 +161,26 @@ fn open<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
         circuit: body_checksum(&outline, &tables),
         salts: spec.salts_checksum(),
         values: 0,
+        periodic: periodic_checksum(&tables),
     };
-    let prime = outline.parameters.prime;
     if let Origin::Saved(saved) = origin {
         compare(saved, &record)?;
-        record = saved.clone();
+    }
+    let encoded = LazyCell::new(|| encode(&outline, &circuit, &tables, 0));
+    if committer.uses_engine {
+        engine::check_circuit(committer.identity.as_deref(), &encoded, &committer.deadline)?;
+    }
+
+    let prime = outline.parameters.prime;
+    if let Origin::Saved(saved) = origin {
+        record.commitment = saved.commitment.clone();
+        record.values = saved.values;
     } else if spec.sizes.is_empty() {
         record.values = values_checksum(&set_up.values()?, prime)?;
     } else {
-        let encoded = encode(&outline, &circuit, &tables, 0);
         (record.commitment, record.values) = commit(set_up, &spec, &encoded, committer)?;
     }
+    drop(encoded);
     let key = KeyState {
         spec,
         record,
@@ -191,6 +203,13 @@ fn open<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
     Ok(Arc::new(key))
 }
 
+/// Returns the checksum of all periodic values, unless there are none.
+fn periodic_checksum(tables: &[Table]) -> Option<u64> {
+    let mut columns = tables.iter().flat_map(|table| &table.periodic).peekable();
+    columns.peek()?;
+    Some(lasting_checksum(columns.map(|column| as_bytes(column))))
+}
+
 /// Names the first difference between a saved key and the present circuit, apart from its values.
 fn compare(saved: &Record, present: &Record) -> Result<(), Error> {
     let differences = [
@@ -201,6 +220,10 @@ fn compare(saved: &Record, present: &Record) -> Result<(), Error> {
         (
             saved.circuit != present.circuit,
             "the columns, the constraints or the lookups have changed",
+        ),
+        (
+            saved.periodic.is_some() && saved.periodic != present.periodic,
+            "the values of the periodic columns have changed",
         ),
         (
             saved.salts != present.salts,

@@ -2,13 +2,13 @@
 
 use std::path::Path;
 
-use crate::Error;
 use crate::base::limits::Deadline;
 use crate::export::call::Call;
 use crate::format::definition::{Encoded, Outline};
 use crate::format::parts::{Answer, ReadPiece};
-use crate::transport::JobId;
 use crate::transport::replay::Replay;
+use crate::transport::{JobId, Waiter};
+use crate::{Error, Progress};
 
 pub(crate) fn running(_: Option<&Path>, _: &Deadline) -> Result<Vec<u8>, Error> {
     absent()
@@ -46,12 +46,39 @@ pub(crate) fn submit(
     _: &dyn Call,
     _: &Outline<'_>,
     _: usize,
+    _: &str,
     _: &Deadline,
 ) -> Result<(JobId, Encoded), Error> {
     absent()
 }
 
 pub(crate) fn collect(_: &Path, _: &JobId, _: &Deadline) -> Result<Vec<u8>, Error> {
+    absent()
+}
+
+pub(crate) fn find(_: &Path, _: &str, _: &Deadline) -> Result<JobId, Error> {
+    absent()
+}
+
+pub(crate) fn progress(_: &Path, _: &JobId, _: &Deadline) -> Result<Progress, Error> {
+    absent()
+}
+
+pub(crate) fn cancel(_: &Path, _: &JobId) -> Result<(), Error> {
+    absent()
+}
+
+pub(crate) fn abandon(_: &Path, _: &JobId) {}
+
+pub(crate) fn follow(_: &Path, _: &JobId, waiter: Box<dyn Waiter>) {
+    waiter.end(absent());
+}
+
+pub(crate) fn check_identity(_: &Path) -> Result<(), Error> {
+    absent()
+}
+
+pub(crate) fn check_circuit(_: Option<&Path>, _: &Encoded, _: &Deadline) -> Result<(), Error> {
     absent()
 }
 

@@ -43,6 +43,16 @@ impl<'a> Connection<'a> {
         Ok(connection)
     }
 
+    /// Returns a second handle to the call. Dropping either handle ends the call.
+    pub(super) fn try_clone(&self) -> io::Result<Self> {
+        Ok(Self {
+            engine: self.engine,
+            deadline: self.deadline,
+            stream: self.stream.try_clone()?,
+            in_transit: None,
+        })
+    }
+
     /// Repeats an operation on a socket until it ends without a timeout.
     fn retry<T>(
         &mut self,

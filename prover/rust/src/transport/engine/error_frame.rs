@@ -46,6 +46,10 @@ pub(super) fn decode_error(frame: &[u8]) -> Option<Error> {
             },
             None => Error::Refused { reason, remedy },
         },
+        9 => Error::Identity { reason, remedy },
+        10 => Error::NoJob { reason },
+        11 => Error::Cancelled { reason },
+        12 => Error::TracesLost { reason },
         _ => Error::engine(reason),
     })
 }

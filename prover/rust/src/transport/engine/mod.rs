@@ -5,12 +5,15 @@ mod cluster;
 mod connection;
 mod error_frame;
 mod exchange;
+mod follow;
+mod jobs;
 mod local;
 #[cfg_attr(target_os = "linux", path = "memory_linux.rs")]
 #[cfg_attr(target_os = "macos", path = "memory_macos.rs")]
 mod memory;
 mod outline;
 mod process;
+mod request;
 mod seed;
 mod socket;
 mod spare;
@@ -19,6 +22,8 @@ mod stopwatch;
 mod supervisor;
 mod transfer;
 
-pub(crate) use cluster::{collect, convert, prove_in_cluster, submit};
-pub(crate) use local::{commit, commit_lightly, prove};
+pub(crate) use cluster::{convert, prove_in_cluster, submit};
+pub(crate) use follow::follow;
+pub(crate) use jobs::{abandon, cancel, check_identity, collect, find, progress};
+pub(crate) use local::{check_circuit, commit, commit_lightly, prove};
 pub(crate) use supervisor::{running, stop};

@@ -54,6 +54,12 @@ pub(super) fn launched(identity: Option<&Path>, deadline: &Deadline) -> Result<A
     engine.wait_for_launch(deadline).map(|()| engine)
 }
 
+/// Reports whether an identity has an engine that serves calls.
+pub(super) fn is_running(identity: &Path) -> bool {
+    let identity = Some(identity.to_owned());
+    (engines().get(&identity)).is_some_and(|(engine, _)| !engine.needs_replacement(false))
+}
+
 /// Stops all engines. `cancel_calls` runs under the lock, so that no running call starts a new engine.
 pub(crate) fn stop(cancel_calls: impl FnOnce()) {
     let mut engines = engines();

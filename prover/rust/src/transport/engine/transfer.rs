@@ -10,6 +10,7 @@ use super::connection::Connection;
 use super::memory::SharedMemory;
 use super::spare::Spare;
 use crate::Error;
+use crate::format::prime::Prime;
 use crate::format::traces::Traces;
 
 /// A thread copies this many bytes at a time. It is a multiple of the size of a huge page.
@@ -43,6 +44,11 @@ fn refused(len: usize, error: &io::Error) -> Error {
     Error::too_large(format!(
         "{len} bytes of shared memory cannot be allocated: {error}"
     ))
+}
+
+/// Returns the shared memory of a request that has no traces.
+pub(super) fn without_traces() -> Result<OwnedFd, Error> {
+    Transfer::new(&Traces::new(Prime::KoalaBear, &[]), 1)?.copy()
 }
 
 impl<'a> Transfer<'a> {
