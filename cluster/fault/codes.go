@@ -308,7 +308,7 @@ var codes = map[Code]struct {
 	CodeTwin:         {Conflict, "stop one of the two processes; to add a node on the copied disk, join with a token and a new data directory"},
 	CodeFilesMissing: {Conflict, "keep all voters running until the files are copied; if a voter's disk is lost, add --force, which gives up the files that only that voter had"},
 	CodeCannotLead:   {Conflict, "repair that voter as 'rpp-node status' advises, or choose another voter; --force transfers the leadership anyway"},
-	CodeOldRelease:   {Conflict, "upgrade every node to 0.8.0 first, or stop all nodes, upgrade them, and start them again"},
+	CodeOldRelease:   {Conflict, "upgrade that node; if the upgrade skips a release, stop all nodes, upgrade them, and start them again"},
 	CodeCircuitsOff:  {Conflict, "ask an operator to run 'rpp-node circuits enable'"},
 
 	CodeNotFound:   {NotFound, "check the digest or ID; old data is deleted after its retention period"},

@@ -21,7 +21,7 @@ func CheckPeerVersion(node string, announced uint32) error {
 	if announced >= PeerVersionMin {
 		return nil
 	}
-	return fault.New(fault.CodeOldRelease, "%s supports log versions up to %d, but this cluster needs version %d", node, announced, PeerVersionMin)
+	return fault.New(fault.CodeOldRelease, "%s supports log versions up to %d, but needs version %d, as in 0.8.0", node, announced, PeerVersionMin)
 }
 
 // LogVersion returns the enabled log version. It determines which commands may be proposed, the rules by which they are

@@ -23,7 +23,7 @@ func (w *world) instance() []byte {
 
 func wantOldRelease(t *testing.T, what string, err error) {
 	t.Helper()
-	if e := api.FromError(err); e == nil || e.Code != fault.CodeOldRelease || !strings.Contains(e.Remedy, "0.8.0") {
+	if e := api.FromError(err); e == nil || e.Code != fault.CodeOldRelease || !strings.Contains(e.Remedy, "upgrade that node") {
 		t.Errorf("%s: %v, want %s with its remedy", what, err, fault.CodeOldRelease)
 	}
 }

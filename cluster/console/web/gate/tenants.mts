@@ -7,7 +7,7 @@ import { nodes, operator, run, witness } from "./cluster.mjs";
 const legend = async (page: Page) => (await page.locator(".legend > span:has(svg)").allTextContents()).map((text) => text.trim());
 const submit = (seed: number, ...flags: string[]) => run("validator", "proofs", "submit", "--as", "rival", "--family", "pruning", "--witness", witness("pruning", seed), ...flags);
 
-/** Checks 40 tenants with a month of usage, and the messages of older clusters. The simulated cluster has them. */
+/** Checks 40 tenants with a month of usage. The simulated cluster has them. */
 export async function checkManyTenants(address: string) {
   const page = await open(address);
   await go(page, "Tenants");
@@ -28,12 +28,6 @@ export async function checkManyTenants(address: string) {
   await page.getByLabel("Quantity").selectOption("bytes");
   await page.getByLabel("Name").fill("");
   await shot(page, "tenants-40-days");
-
-  for (const [name, code, text] of [["Usage", "C513-not-finalised", "until its upgrade is finalised"], ["List", "C506-version", "runs an older version"]] as const) {
-    await page.route(`**/call/Tenant/${name}`, (route) => route.fulfill({ status: 422, json: { code, message: "refused", remedy: "" } }));
-    await page.reload();
-    await sees(page, text);
-  }
 
   await go(page, "Aggregations");
   await page.getByText("Earlier heads").first().press("Enter");

@@ -19,7 +19,7 @@ export const may = (live: Live, name: keyof Calls) => live.viewer.calls.includes
 /** Whether the status has the scheduler's figures. Without them the queue is unknown, not empty. */
 export const led = (status: StatusResponse) => !!status.queue?.classes.length;
 
-/** Says why a field of the status is not known. It is empty if the field is known. A node of an older version gives no reason. */
+/** Says why a field of the status is not known. It is empty if the field is known. */
 export function whyUnknown({ status, stale }: Live, field: "members" | "queue" | "decisions" | "keys" | "capacity"): string {
   if (stale) return "Unknown, because this page gets no updates.";
   if (status.unknown[field]) return `Unknown: ${status.unknown[field]}.`;

@@ -43,9 +43,9 @@ func TestHealthWaitRequiresWorkers(t *testing.T) {
 	s := &rppv1.StatusResponse{
 		Health: "healthy",
 		Members: []*rppv1.Member{
-			{Name: "voter", Liveness: "alive"},
-			{Name: "working", Liveness: "alive", Devices: devices},
-			{Name: "draining", Liveness: "alive", Devices: devices, Draining: true},
+			{Name: "voter", Liveness: "alive", Health: "healthy"},
+			{Name: "working", Liveness: "alive", Health: "healthy", Devices: devices},
+			{Name: "draining", Liveness: "alive", Health: "healthy", Devices: devices, Draining: true},
 			{Name: "stopped", Liveness: "left", Devices: devices},
 		},
 		Capacity: &rppv1.Capacity{Workers: []*rppv1.WorkerCapacity{{Name: "working"}}},
@@ -53,7 +53,7 @@ func TestHealthWaitRequiresWorkers(t *testing.T) {
 	if remote.RequireWorkers(s); s.Health != "healthy" || len(s.Reasons) > 0 {
 		t.Errorf("%s: %q, want healthy", s.Health, s.Reasons)
 	}
-	s.Members = append(s.Members, &rppv1.Member{Name: "starting", Liveness: "alive", Devices: devices})
+	s.Members = append(s.Members, &rppv1.Member{Name: "starting", Liveness: "alive", Health: "healthy", Devices: devices})
 	if remote.RequireWorkers(s); s.Health != "degraded" || !slices.Equal(s.Reasons, []string{"starting does not accept work yet"}) {
 		t.Errorf("%s: %q, want degraded by the worker that is starting", s.Health, s.Reasons)
 	}

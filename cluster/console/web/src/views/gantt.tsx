@@ -41,7 +41,7 @@ function look(a: Activity, dense: boolean): [style: string, label: string] {
   return ["", dense ? wordFor(a.name) : what(a)];
 }
 
-/** Says what each device has stolen. An older coordinator names no shards before it ends, so only their number is known then. */
+/** Says what each device has stolen. Until a joiner has ended a step, only the number of its planned shards is known. */
 function stealsOf(all: Activity[]): string[] {
   const stolen = new Map<string, number[]>();
   for (const a of all.filter(isSteal)) stolen.set(a.device, [...(stolen.get(a.device) ?? []), ...a.shards]);

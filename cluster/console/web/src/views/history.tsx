@@ -106,7 +106,6 @@ export function LastHour({ nowMs }: { nowMs: string }) {
   const { answer, problem } = useCall("Console/History", {}, Math.floor(+nowMs / askEveryMs));
   const plots = useMemo(() => {
     if (!answer) return <p class="quiet">Unknown until the cluster responds.</p>;
-    if (!+answer.everyMs) return <p class="quiet">This node runs an older version, which keeps no history.</p>;
     if (!answer.samples.length) return <p class="quiet">There is no data yet. The leader records a sample every {+answer.everyMs / 1e3} seconds.</p>;
     return <div class="plots">{chartsOf(answer, +nowMs / 1e3).map((chart) => <Figure chart={chart} />)}</div>;
   }, [answer]);

@@ -87,8 +87,7 @@ export function JobList({ live, id, brief }: JobListProps): VNode {
     </search>
   ), [JSON.stringify(filter), labels, sorting, live.viewer]);
   const table = useMemo(() => (
-    // A leader of an older version ignores the period in the request.
-    <JobTable jobs={shown?.jobs.filter((j) => +j.acceptedMs >= since && (!until || +j.acceptedMs < until))} nowMs={live.status.nowMs} sorting={sorting}
+    <JobTable jobs={shown?.jobs} nowMs={live.status.nowMs} sorting={sorting}
       none={shown?.nextPage ? "No job on this page matches. Choose Older to search further." : "No job matches."} />
   ), [shown, sorting, shown?.jobs.some((j) => unfinished(j.state)) && Math.floor(+live.status.nowMs / 5e3)]);
   const title = !newestFirst ? `Jobs by ${order.column.toLowerCase()}` : pages.length ? "Jobs, newest first (newer jobs exist)" : "Jobs, newest first";
@@ -96,7 +95,6 @@ export function JobList({ live, id, brief }: JobListProps): VNode {
     <Card title={title} wide>
       {filters}
       <Trouble problem={problem} />
-      {!newestFirst && !!answer?.jobs.length && !answer.sorted && <p>The leader runs an older version, which cannot sort jobs. The newest jobs come first.</p>}
       {answer?.olderLeftOut && <p>Only the newest {answer.sorted.toLocaleString("en")} matching jobs are sorted. Use the filters to reach older jobs.</p>}
       {table}
       <JobPages pages={pages} next={answer?.nextPage} set={setPages} sorted={!newestFirst} />

@@ -5,7 +5,7 @@ import { usePageTokens } from "../address";
 import { useCall } from "../client";
 import type { NodeUpdate } from "../contracts";
 import { moment, size, timeLeft, unknown, visible } from "../format";
-import { JobPages, JobTable, workersOf } from "../jobtable";
+import { JobPages, JobTable } from "../jobtable";
 import { type Live, may, slowJobStamp, whyUnknown } from "../live";
 import { Card, Facts, JobLink, Mark, Trouble } from "../parts";
 import { Table } from "../table";
@@ -39,9 +39,8 @@ function Devices({ live, of: n }: NodeProps): VNode {
 function RecentJobs({ live, of: { name } }: NodeProps): VNode {
   const [pages, setPages] = usePageTokens();
   const { answer, problem } = useCall("Job/List", { worker: name, limit, page: pages.at(-1) }, slowJobStamp(live));
-  // A leader of an older version ignores the worker in the request.
   const table = useMemo(() => (
-    <JobTable jobs={answer?.jobs.filter((j) => workersOf(j).includes(name))} nowMs={live.status.nowMs}
+    <JobTable jobs={answer?.jobs} nowMs={live.status.nowMs}
       none={answer?.nextPage ? "No job on this page ran here. Choose Older to search further." : "No job that you may see has run here."} />
   ), [answer]);
   return (

@@ -2,21 +2,12 @@ import { useMemo, useState } from "preact/hooks";
 import { Act } from "../act";
 import { useIndex, useText } from "../address";
 import { useCall } from "../client";
-import type { Problem, Tenant as TenantState, User } from "../contracts";
+import type { Tenant as TenantState, User } from "../contracts";
 import { moment, person, size, visible } from "../format";
 import { jobStamp, type Live, may } from "../live";
 import { Card, Facts, Field, Mark, Pages, pageRows, TenantLink, Trouble } from "../parts";
 import { Table } from "../table";
 import { Usage } from "./usage";
-
-const tooOld = (problem?: Problem) => problem?.code === "C506-version";
-
-const ListTrouble = ({ problem }: { problem?: Problem }) => (
-  <Trouble problem={problem && tooOld(problem) ? {
-    code: problem.code, message: "This cluster runs an older version, which does not report its tenants.",
-    remedy: "upgrade every voter, then run 'rpp-node cluster finalise'",
-  } : problem} />
-);
 
 /** Shows how much of a limit is used. A limit of 0 means that there is no limit. */
 const Use = ({ used, limit = 0, unit = String }: { used: number; limit?: number; unit?: (value: number) => string }) => (
@@ -67,12 +58,12 @@ function Actions({ live, of: { name: tenant, suspended } }: { live: Live; of: Te
 export function Tenant({ live, id }: { live: Live; id: string }) {
   const { answer, problem } = useCall("Tenant/List", { tenant: id }, jobStamp(live));
   const t = answer?.tenants.find((one) => one.name === id);
-  if (!answer || !t) return <ListTrouble problem={problem} />;
+  if (!answer || !t) return <Trouble problem={problem} />;
   const bytes = { Witnesses: t.witnessBytes, Proofs: t.proofBytes, Circuits: t.circuitBytes, Reserved: t.reservedBytes };
   return (
     <>
       <Facts large of={[["Name", t.name], ...figuresOf(t).map((figure, i): [string, typeof figure] => [figureNames[i]!, figure])]} />
-      <ListTrouble problem={problem} />
+      <Trouble problem={problem} />
       {t.suspended && <p class="trouble wide">Suspended at {moment(t.suspendedMs)} by {visible(person(t.suspendedBy))}. The reason is: {visible(t.suspendedReason)}</p>}
       <Actions live={live} of={t} />
       <Usage tenant={id} nowMs={live.status.nowMs} />
@@ -93,7 +84,6 @@ function AllTenants({ live }: { live: Live }) {
       rows={found?.slice(first, first + pageRows).map((t) => [<TenantLink name={t.name} />, ...figuresOf(t), t.users])} />
   ), [found, first]);
   const users = useMemo(() => answer && <Users title="Operators and auditors" users={answer.users.filter((u) => !u.tenant)} />, [answer]);
-  if (tooOld(problem)) return <ListTrouble problem={problem} />;
   return (
     <>
       <Card title="Tenants and their limits" wide>

@@ -111,14 +111,13 @@ function UsageAt({ tenant, nowMs }: { tenant: string; nowMs: number }) {
       </>
     );
   }, [answer, problem, shown]);
-  const unfinalised = problem?.code === "C513-not-finalised";
   return (
     <Card title="Usage" wide>
       <div class="row filters">
         <Field label="Quantity" value={shown} set={setShown} options={Object.keys(quantities)} />
         <Field label="Period" value={per} set={setPer} options={Object.keys(periods)} />
       </div>
-      <Trouble problem={unfinalised ? { ...problem, message: "The cluster records no usage until its upgrade is finalised." } : problem} />
+      <Trouble problem={problem} />
       {content}
     </Card>
   );
