@@ -136,9 +136,6 @@ func TestIndexListsEveryPage(t *testing.T) {
 		if err != nil || path.Ext(page) != ".md" || page == "README.md" {
 			return err
 		}
-		if forwardingText.MatchString(readPage(t, "docs/"+page)) {
-			return nil
-		}
 		pages++
 		index, link := "README.md", page
 		local := path.Join(path.Dir(page), "README.md")

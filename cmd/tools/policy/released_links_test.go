@@ -33,7 +33,6 @@ var releasedLinks = []string{
 	"docs/operate/monitoring.md",
 	"docs/operate/pools.md",
 	"docs/operate/upgrading.md",
-	"docs/protocol-0.8.md", // named in the source of a GPU kernel, whose digest is in the compiled kernels
 	"docs/reference/circuit-checks.md",
 	"docs/reference/environment.md#the-rust-crate",
 	"docs/reference/planner.md",
@@ -71,11 +70,10 @@ var releasedLinks = []string{
 }
 
 var (
-	codeBlock      = regexp.MustCompile("(?ms)^```.*?^```$")
-	headingLine    = regexp.MustCompile(`(?m)^#+ (.*)$`)
-	notInAnchor    = regexp.MustCompile(`[^\pL\pN_ -]`)
-	localLink      = regexp.MustCompile(`\]\(([^):#\s]*)(?:#([^)\s]+))?\)`)
-	forwardingText = regexp.MustCompile(`\A# .*\n\nThis page has moved to .*\n\z`)
+	codeBlock   = regexp.MustCompile("(?ms)^```.*?^```$")
+	headingLine = regexp.MustCompile(`(?m)^#+ (.*)$`)
+	notInAnchor = regexp.MustCompile(`[^\pL\pN_ -]`)
+	localLink   = regexp.MustCompile(`\]\(([^):#\s]*)(?:#([^)\s]+))?\)`)
 )
 
 // anchors returns the anchors that GitHub gives to the headings of a page.
@@ -117,9 +115,9 @@ func manualPages(t *testing.T) []string {
 	return pages
 }
 
-// Every link to a section names a heading that exists, and no link leads to a forwarding page.
+// Every link to a section names a heading that exists.
 func TestLinksLeadToTheirSections(t *testing.T) {
-	sections, moved := map[string]map[string]bool{}, map[string]bool{}
+	sections := map[string]map[string]bool{}
 	for _, name := range manualPages(t) {
 		for _, link := range localLink.FindAllStringSubmatch(codeBlock.ReplaceAllString(readPage(t, name), ""), -1) {
 			target, anchor := name, link[2]
@@ -130,13 +128,9 @@ func TestLinksLeadToTheirSections(t *testing.T) {
 				continue
 			}
 			if sections[target] == nil {
-				page := readPage(t, target)
-				sections[target], moved[target] = anchors(page), forwardingText.MatchString(page)
+				sections[target] = anchors(readPage(t, target))
 			}
-			switch {
-			case moved[target]:
-				t.Errorf("%s links to %s, which has moved", name, target)
-			case anchor != "" && !sections[target][anchor]:
+			if anchor != "" && !sections[target][anchor] {
 				t.Errorf("%s links to %s#%s, but the page has no such heading", name, target, anchor)
 			}
 		}

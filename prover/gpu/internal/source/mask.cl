@@ -1,4 +1,4 @@
-// The masks of a hiding proof's quotient (docs/protocol-0.8.md, "Hiding").
+// The masks of a hiding proof's quotient (docs/internals/protocol.md, "Hiding").
 
 // subtractTwice adds a mask t to a chunk m, on the coset where the chunk's vanishing polynomial is -2.
 KERNEL subtractTwice(uint items, VIEW(m), VIEW(t)) {
