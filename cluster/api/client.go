@@ -34,9 +34,9 @@ type ClientConfig struct {
 	// creates a generator.
 	Rand *rand.Rand
 
-	// Patient makes the client wait and retry when the cluster is overloaded, a queue or quota is full, or no device is
+	// WaitOnOverload makes the client wait and retry when the cluster is overloaded, a queue or quota is full, or no device is
 	// available. Otherwise the call fails with that error.
-	Patient bool
+	WaitOnOverload bool
 
 	// Once disables retries, for a caller that tries other nodes or repeats calls itself. Watch still reconnects.
 	Once bool
@@ -95,7 +95,7 @@ type Client struct {
 	Health     *grpchealth.Client
 
 	http            *http.Client
-	waitsOnOverload bool // ClientConfig.Patient
+	waitsOnOverload bool // ClientConfig.WaitOnOverload
 	noRetry         bool // ClientConfig.Once
 
 	onRetry  func(*fault.Error) // ClientConfig.Retrying
@@ -119,7 +119,7 @@ func NewClient(c ClientConfig) *Client {
 	if c.Rand == nil {
 		c.Rand = rand.New(rand.NewSource(rand.Int63()))
 	}
-	client := &Client{http: c.HTTP, waitsOnOverload: c.Patient, noRetry: c.Once, onRetry: c.Retrying, retryFor: c.RetryFor, rand: c.Rand}
+	client := &Client{http: c.HTTP, waitsOnOverload: c.WaitOnOverload, noRetry: c.Once, onRetry: c.Retrying, retryFor: c.RetryFor, rand: c.Rand}
 	client.stallLimit = c.StallLimit
 	if c.StallLimit.After <= 0 {
 		client.stallLimit = StallLimit{After: stallLimitDefault}

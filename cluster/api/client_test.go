@@ -59,7 +59,7 @@ func virtual(t *testing.T, a *answers, waitsOnOverload bool, test func(c *Client
 	synctest.Test(t, func(t *testing.T) {
 		test(NewClient(ClientConfig{
 			HTTP: &http.Client{Transport: a}, Addresses: []string{"a:1", "b:1", "c:1"},
-			Rand: mathrand.New(mathrand.NewSource(1)), Patient: waitsOnOverload,
+			Rand: mathrand.New(mathrand.NewSource(1)), WaitOnOverload: waitsOnOverload,
 		}))
 	})
 }

@@ -191,8 +191,8 @@ const (
 // after it has answered, and because the caller may have other streams and processes.
 const (
 	queuedSmallSlots    = smallSlotsPerCaller / 4
-	queuedUploadSlots   = largeSlotsPerCaller - 2
-	queuedDownloadSlots = largeSlotsPerCaller
+	queuedUploadSlots   = largeSlotsPerCaller / 2
+	queuedDownloadSlots = largeSlotsPerCaller / 2 // Large proofs share the slots of uploads.
 	queuedWatchSlots    = streamSlotsPerCaller - 16
 
 	// ownLimitWaitMax is how long a call waits for the other processes of its caller or tenant, before that wait begins to

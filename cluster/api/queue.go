@@ -81,10 +81,14 @@ func (q *callQueue) enter(ctx context.Context, budget *stallBudget) *fault.Error
 }
 
 // leave returns the slot of an attempt that has ended with err.
-func (q *callQueue) leave(ctx context.Context, err error) {
+func (q *callQueue) leave(ctx context.Context, err error, traffic *attemptTraffic) {
+	_, _, lastProgress := traffic.snapshot()
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	<-q.slots
+	if lastProgress.After(q.failingSince) { // The cluster was available while this transfer advanced.
+		q.failingSince = lastProgress
+	}
 	switch e := FromError(err); {
 	case ctx.Err() != nil: // An abandoned attempt says nothing about the cluster.
 	case e == nil || e.Kind != fault.Unavailable:

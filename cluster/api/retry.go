@@ -199,7 +199,7 @@ func (r *retryState) awaitTurn(ctx context.Context, pacing *retryPacing) *fault.
 func (r *retryState) attempt(ctx context.Context, a attempt, try func(context.Context) error) (err error) {
 	ctx = context.WithValue(ctx, attemptKey{}, a)
 	if r.queue != nil {
-		defer func() { r.queue.leave(ctx, err) }()
+		defer func() { r.queue.leave(ctx, err, a.traffic) }()
 	}
 	if r.movable && r.client.checks != nil {
 		return r.client.tryWithFailover(ctx, a.address, try)
@@ -381,10 +381,10 @@ func (r *retryState) shouldRetry(ctx context.Context, e *fault.Error, err error)
 	case fault.CodeNoLeader, fault.CodeStarting, fault.CodeNoQuorum, fault.CodeUnreachable:
 		return r.safety != unrepeatable || !mayHaveTakenEffect(e, err)
 	}
-	return isBusy(e) && (r.client.waitsOnOverload || stallLimitOf(ctx).Patient)
+	return isBusy(e) && (r.client.waitsOnOverload || stallLimitOf(ctx).WaitOnOverload)
 }
 
-// isBusy reports whether e is a refusal for lack of capacity, which a client retries only with ClientConfig.Patient.
+// isBusy reports whether e is a refusal for lack of capacity, which a client retries only with ClientConfig.WaitOnOverload.
 func isBusy(e *fault.Error) bool {
 	switch e.Code {
 	case fault.CodeQueueFull, fault.CodeOverload, fault.CodeTenantQuota, fault.CodeStorageQuota, fault.CodeNoDevice:

@@ -25,11 +25,11 @@ type StallLimit struct {
 	After time.Duration
 	// Name is the flag or setting that errors name, such as "--timeout". It is empty for a fixed limit.
 	Name string
-	// Busy, if it is longer than After, is how long a client with ClientConfig.Patient waits for a cluster that answers
+	// Busy, if it is longer than After, is how long a client with ClientConfig.WaitOnOverload waits for a cluster that answers
 	// but is busy.
 	Busy time.Duration
-	// Patient has the effect of ClientConfig.Patient for the calls with this limit.
-	Patient bool
+	// WaitOnOverload has the effect of ClientConfig.WaitOnOverload for the calls with this limit.
+	WaitOnOverload bool
 }
 
 func (l StallLimit) String() string {

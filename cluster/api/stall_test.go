@@ -107,7 +107,7 @@ func (c *slowCluster) clientAt(at *node, rate int, waitsOnOverload bool) *Client
 	})
 	client := dialer.HTTPClient(nil)
 	c.t.Cleanup(client.CloseIdleConnections)
-	return NewClient(ClientConfig{HTTP: client, Addresses: []string{at.address}, StallLimit: testLimit, Patient: waitsOnOverload})
+	return NewClient(ClientConfig{HTTP: client, Addresses: []string{at.address}, StallLimit: testLimit, WaitOnOverload: waitsOnOverload})
 }
 
 func submitBytes(c *Client, size int) error {

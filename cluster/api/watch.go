@@ -130,7 +130,7 @@ func (w *jobWatch) poll(ctx context.Context) error {
 		return e
 	}
 	resp, err := w.client.Jobs.Get(context.WithValue(ctx, singleAttemptKey{}, true), &rppv1.GetRequest{Id: w.id[:]})
-	queue.leave(ctx, err)
+	queue.leave(ctx, err, new(attemptTraffic))
 	if err != nil {
 		return err
 	}

@@ -142,7 +142,7 @@ func open(o Options, forRenewal bool) (*Caller, error) {
 	voters := dialer.HTTPClient(nil)
 	voters.Transport = learning
 	client := api.NewClient(api.ClientConfig{
-		HTTP: voters, Addresses: addresses, Rand: jitter.New(o.Rand), Patient: o.WaitOnOverload, Retrying: o.Retrying, RetryFor: o.RetryFor,
+		HTTP: voters, Addresses: addresses, Rand: jitter.New(o.Rand), WaitOnOverload: o.WaitOnOverload, Retrying: o.Retrying, RetryFor: o.RetryFor,
 		StallLimit: o.StallLimit, Queue: true, Failover: true, Reauthenticate: renewal.mayPassNow,
 	})
 	learning.changed = func(list []string) {

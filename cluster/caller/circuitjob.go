@@ -245,9 +245,11 @@ func (j *CircuitJob) follow(ctx context.Context, see func(*rppv1.Job) error) (*r
 	return j.caller.Watch(ctx, j.ID(), see)
 }
 
-// canRevive reports whether a job has failed only because the process with its traces was absent or has ended.
+// canRevive reports whether a job has ended only because the process with its traces was absent or has ended. Such a
+// process cancels its job when it shuts down, for example in a rolling restart.
 func (j *CircuitJob) canRevive(job *rppv1.Job) bool {
-	return MissedCaller(job) || j.earlier.Load() != nil && fault.Code(job.GetCode()) == fault.CodeFeedStalled
+	givenUp := fault.Code(job.GetCode()) == fault.CodeFeedStalled || job.GetState() == rppv1.JobState_JOB_STATE_CANCELLED
+	return MissedCaller(job) || j.earlier.Load() != nil && givenUp
 }
 
 // MissedCaller reports whether an attached job has failed only because its caller was absent.

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zeebo/blake3"
+
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -15,7 +17,7 @@ import (
 // A hiding job's ID covers its random seed, so a repeated request is another job, but an idempotency key names one job for
 // good. A request whose key is taken by a job of the same circuit and statement therefore follows that job. If that job has
 // ended without a proof, nobody has the seed to revive it, and the request takes the next of the keys KEY, KEY#2, KEY#3
-// and so on.
+// and so on. A key that leaves no space for the number is replaced by its digest.
 
 // keyGenerationsMax is how many jobs one key of a hiding request can name in turn.
 const keyGenerationsMax = 100
@@ -24,7 +26,10 @@ func keyGeneration(key string, n int) string {
 	if n == 1 {
 		return key
 	}
-	return fmt.Sprintf("%s#%d", key, n)
+	if next := fmt.Sprintf("%s#%d", key, n); len(next) <= api.IdempotencyKeyBytesMax {
+		return next
+	}
+	return fmt.Sprintf("%x#%d", blake3.Sum256([]byte(key)), n)
 }
 
 // Find returns the ID of the job that the caller's tenant has submitted with an idempotency key. If there is none, the
@@ -90,7 +95,7 @@ func (j *CircuitJob) resume(ctx context.Context, taken error) (*rppv1.Job, error
 	}
 	if endedUnproved(earlier) {
 		next := keyGeneration(key, generation+1)
-		if generation == keyGenerationsMax || len(next) > api.IdempotencyKeyBytesMax || next == j.submission.IdempotencyKey {
+		if generation == keyGenerationsMax || next == j.submission.IdempotencyKey {
 			return nil, taken
 		}
 		j.submission.IdempotencyKey = next

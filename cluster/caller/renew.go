@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/certs"
 	"rpp-node/cluster/internal/jitter"
+	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/transport"
 )
 
@@ -98,7 +99,16 @@ func asVoter(data string, o Options) (*datadir.Membership, *identity.Credential,
 }
 
 // OpenRenewed is like Open, but first renews a certificate that has expired.
-func OpenRenewed(ctx context.Context, o Options) (*Caller, error) {
+func OpenRenewed(ctx context.Context, o Options) (*Caller, error) { return openRenewed(ctx, o, false) }
+
+// OpenForService is like OpenRenewed, but waits only two seconds for a cluster that is down. The first call then renews
+// the certificate. The stored certificate of a read-only identity has usually expired, and must not prevent a start.
+func OpenForService(ctx context.Context, o Options) (*Caller, error) {
+	limit := api.StallLimit{After: stretch.Timeout(checkTimeout)}
+	return openRenewed(api.WithStallLimit(ctx, limit), o, true)
+}
+
+func openRenewed(ctx context.Context, o Options, allowsOutage bool) (*Caller, error) {
 	c, expired := Open(o)
 	if !errors.Is(expired, ErrExpired) {
 		return c, expired
@@ -108,11 +118,13 @@ func OpenRenewed(ctx context.Context, o Options) (*Caller, error) {
 		return nil, err
 	}
 	renewed, err := c.renewal.renew(ctx, false)
-	if err != nil {
+	switch {
+	case err == nil:
+		c.Identity, c.Roots = renewed.Identity(), identity.RootKeys(renewed.Roots())
+	case !allowsOutage || fault.Of(err).Kind != fault.Unavailable:
 		c.Close()
 		return nil, fmt.Errorf("%w: %w", expired, err)
 	}
-	c.Identity, c.Roots = renewed.Identity(), identity.RootKeys(renewed.Roots())
 	c.renewal.start()
 	return c, nil
 }

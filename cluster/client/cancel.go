@@ -9,7 +9,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
-// Cancel withdraws the tenant's request for a job. The job ends, unless another tenant has requested the same proof.
+// Cancel withdraws all of the tenant's requests for a job, including equal requests with other keys.
+// The job ends, unless another tenant has requested the same proof.
 func (c *Client) Cancel(ctx context.Context, id ID) error {
 	_, err := c.caller.Jobs.Cancel(ctx, &rppv1.CancelRequest{Id: id[:]})
 	return err

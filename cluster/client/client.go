@@ -34,10 +34,10 @@ type Client struct {
 // The client renews its certificate until Close, and follows the files if another process replaces them. The directory
 // may be read-only. Open also renews an expired certificate, which is possible for 30 days after expiry.
 //
-// Open refuses a node's directory, and an identity that the cluster refuses. It waits at most two seconds for that
+// Open refuses a node's directory, and an identity that the cluster refuses. It waits a few seconds for that
 // answer, and succeeds if no node can be reached. [Client.Check] finds more mistakes.
 func Open(identityDir string, addresses ...string) (*Client, error) {
-	c, err := caller.OpenRenewed(context.Background(), caller.Options{
+	c, err := caller.OpenForService(context.Background(), caller.Options{
 		Dir: identityDir, Addresses: addresses, WaitOnOverload: true,
 		Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP,
 	})
@@ -76,7 +76,7 @@ type Request struct {
 	// submitted under its key changes neither Deadline nor Priority.
 	Priority int32
 	// MaxWorkers limits the workers that share the proof, each of which sees the witness. 1 forbids a split, and 0 is no
-	// limit. It is sent and refused like Priority.
+	// limit.
 	MaxWorkers uint32
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"sync"
 	"testing"
@@ -127,7 +128,7 @@ func TestSecondProcessCollectsAHidingProof(t *testing.T) {
 func TestKeyOfAHidingJobOutlastsFailedAttempts(t *testing.T) {
 	c, circuit := open(t), newRoots(true)
 	r := circuit.request(13)
-	r.Key = "retried-" + time.Now().String()
+	r.Key = fmt.Sprintf("%0128d", time.Now().UnixNano()) // The longest key leaves no space for a number.
 	stallProofs(t, func() {})
 	for range 2 {
 		var cancelled sync.Once
@@ -141,6 +142,35 @@ func TestKeyOfAHidingJobOutlastsFailedAttempts(t *testing.T) {
 	proof := must(c.ProveCircuit(t.Context(), r))
 	if !bytes.Equal(must(c.FetchCircuit(t.Context(), circuit.remote, must(c.Find(t.Context(), r.Key)))), proof) {
 		t.Error("the key does not lead to the proof")
+	}
+}
+
+// In a rolling restart, the new process repeats a request before the old process cancels that request's job.
+func TestRepeatedRequestOutlastsTheCancellationOfTheEarlierJob(t *testing.T) {
+	c, circuit := open(t), newRoots(true)
+	r := circuit.request(14)
+	r.Key = "rolling-" + time.Now().String()
+	stallProofs(t, func() {})
+	submitted, earlierEnded := make(chan struct{}), make(chan error)
+	earlier := r
+	announce := sync.OnceFunc(func() { close(submitted) })
+	earlier.Observe = func(*rppv1.Job) { announce() }
+	go func() {
+		_, err := c.ProveCircuit(t.Context(), earlier)
+		earlierEnded <- err
+	}()
+	<-submitted
+	var cancelled sync.Once
+	r.Observe = func(job *rppv1.Job) {
+		cancelled.Do(func() {
+			must(0, c.Cancel(t.Context(), client.ID(job.Id)))
+			beforeProof.Store(nil)
+		})
+	}
+	proof := must(c.ProveCircuit(t.Context(), r))
+	must(0, circuit.Verify(circuit.statement(14), proof))
+	if err := <-earlierEnded; !errors.As(err, new(*client.Unproved)) {
+		t.Errorf("the earlier call: %v", err)
 	}
 }
 

@@ -58,7 +58,7 @@ func registrationOf(body []byte, s custom.Circuit) fsm.CircuitBlobs {
 }
 
 // splitsWithoutProfile reports whether a circuit's jobs from before log version 6 can be split. The record's shards apply only to jobs
-// that were accepted without a shape, and a leader of that release may still read them.
+// that were accepted without a shape.
 func splitsWithoutProfile(s custom.Circuit) bool {
 	return s.Needs()&(capability.Hiding|capability.Degree8|capability.WideQuotient|^capability.Original) == 0
 }

@@ -85,6 +85,27 @@ func TestOpenCallerOutlivesItsCertificates(t *testing.T) {
 	}
 }
 
+func TestServiceStartsWithAnExpiredCertificateDuringAnOutage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLife(t, 1, 0)
+		o := caller.Options{Dir: l.tenantDir(), Disk: readOnlyDisk{identity.OS}, Now: l.now, Rand: rand.Reader, Dial: l.dialer()}
+		l.jump(10 * day)
+		l.settled()
+		var frozen atomic.Bool
+		freezing(func(string) bool { return frozen.Load() })(&o)
+		frozen.Store(true)
+		began := time.Now()
+		c, err := caller.OpenForService(l.ctx, o)
+		check(t, err)
+		defer c.Close()
+		if took := time.Since(began); took > 10*time.Second {
+			t.Errorf("the start took %s", took)
+		}
+		frozen.Store(false)
+		check(t, listJobs(l.ctx, c))
+	})
+}
+
 func TestCallerRenewsWithoutCallsAndBeforeItCloses(t *testing.T) {
 	testenv.Long(t)
 	synctest.Test(t, func(t *testing.T) {

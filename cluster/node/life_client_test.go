@@ -50,7 +50,7 @@ func (l *life) lossyClient(dir string, lose func(route string) bool) (_ *api.Cli
 	dialing.Verifier = identity.NewVerifier(identity.Trust{Cluster: "test", Roots: roots, Now: l.now})
 	h := transport.NewDialer(dialing).HTTPClient(nil)
 	lossy := &http.Client{Transport: lossyLink{h.Transport, lose}}
-	return api.NewClient(api.ClientConfig{HTTP: lossy, Addresses: l.calling("").Addresses, Patient: true}), h.CloseIdleConnections
+	return api.NewClient(api.ClientConfig{HTTP: lossy, Addresses: l.calling("").Addresses, WaitOnOverload: true}), h.CloseIdleConnections
 }
 
 // user lets a user join, and returns the user's directory and member name.

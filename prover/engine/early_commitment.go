@@ -198,7 +198,7 @@ func proveEarly[T field.Element](e *EarlyCommitment, participant shard.Participa
 		return callerStop()
 	}
 	o.Consume = false // The participant has the traces.
-	p, err := stark.ConductOf(k, w, o, participant, nil)
+	p, err := stark.CoordinateOf(k, w, o, participant, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -26,7 +26,7 @@ func (f FileTraces) Supply(m Mode) (AttemptTraces, error) {
 
 // read returns a new copy of the traces. reserveExtension asks for buffers with capacity for the LDE.
 func (f FileTraces) read(reserveExtension bool) ([]matrix.Matrix, error) {
-	f.Source.NoRoom = !reserveExtension
+	f.Source.NoSpareCapacity = !reserveExtension
 	traces, err := f.Source.Read(f.Sys, f.LogHeights, f.Each)
 	if err != nil {
 		return nil, &TracesError{Err: err}

@@ -39,7 +39,7 @@ func (p *participant[T]) extendsWhole(k system.RoundKind) bool {
 // because it extends a masked copy instead.
 func (p *participant[T]) rowCapacity(log int) int {
 	if p.mode == Alone {
-		log += p.job.Sys.LogRoom()
+		log += p.job.Sys.LogInPlaceExtension()
 	}
 	return 1 << log
 }

@@ -58,12 +58,12 @@ func ProveOf[T field.Element](k *Key, w *Witness, o Options) (*codec.ProofOf[T],
 	if runner == nil {
 		own = nil
 	}
-	return ConductOf(k, w, o, own, runner)
+	return CoordinateOf(k, w, o, own, runner)
 }
 
-// ConductOf coordinates a proof. It is ProveOf with arguments of any element type in place of Options.Own and
+// CoordinateOf coordinates a proof. It is ProveOf with arguments of any element type in place of Options.Own and
 // Options.Runner. If own is given without a runner, it does all steps, and its plan must be the one that the options lead to.
-func ConductOf[T field.Element](
+func CoordinateOf[T field.Element](
 	k *Key, w *Witness, o Options, own shard.ParticipantOf[T], runner func(*shard.Job, shard.ParticipantOf[T]) shard.RunnerOf[T],
 ) (*codec.ProofOf[T], error) {
 	return coordinateFor(field.Stride[T]()).(coordinateFunc[T])(k, w, o, own, runner)
@@ -74,7 +74,7 @@ type coordinateFunc[T field.Element] func(
 ) (*codec.ProofOf[T], error)
 
 // coordinateFor instantiates coordinate in this package alone, for the element type with this stride.
-// Otherwise every package that calls ConductOf would compile the whole coordinator again.
+// Otherwise every package that calls CoordinateOf would compile the whole coordinator again.
 //
 //go:noinline
 func coordinateFor(stride int) any {

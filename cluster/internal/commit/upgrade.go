@@ -32,8 +32,8 @@ func (l *Log) Upgraded(ctx context.Context) error {
 		return err
 	}
 	// Clients retry this code, because the voters of a cluster that has just started announce their versions within seconds.
-	refusal := fault.New(fault.CodeStarting, "the cluster's data has log version %d, and the cluster accepts no change until every voter has announced version %d",
-		former, fsm.PeerVersionMin)
-	refusal.Remedy = "an operator must start every voter with 0.8.0 or later, or remove a voter that will not return; 'rpp-node status' names the voters"
+	refusal := fault.New(fault.CodeStarting, "the cluster's data has log version %d, and the cluster accepts no change until every voter has announced version %d: %s",
+		former, fsm.PeerVersionMin, fault.Of(err).Message)
+	refusal.Remedy = "an operator must start every voter with 0.8.0 or later, or remove a voter that will not return"
 	return refusal.After(time.Second)
 }

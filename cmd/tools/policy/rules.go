@@ -271,12 +271,9 @@ var replacedWords = []struct {
 // frozenNames lists, by folder, the names that keep a replaced word. Most follow a field of a message, or implement the
 // API call Conduct.
 var frozenNames = map[string][]string{
-	"cluster/api":                   {"Conduct", "Patient"},
+	"cluster/api":                   {"Conduct"},
 	"cluster/identity":              {"ShardConduct"},
 	"cluster/node/internal/devices": {"Conduct"},
-	"prover/definition":             {"NoRoom"},
 	"prover/engine":                 {"SeatBytes"},
 	"prover/split":                  {"Conducted"},
-	"prover/stark":                  {"ConductOf"},
-	"prover/system":                 {"LogRoom"},
 }

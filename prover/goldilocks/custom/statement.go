@@ -89,7 +89,7 @@ func (t *statement) OpenTraces(file TraceFile, cpu *CPU) Traces {
 }
 
 func (t *statement) CommitEarly(file TraceFile, hasLookups bool, cpu *CPU) (Early, error) {
-	file.NoRoom = hasLookups
+	file.NoSpareCapacity = hasLookups
 	tables, err := definition.TraceFile(file).Read(t.s, t.st.LogHeights, cpu.For)
 	if err != nil {
 		return nil, err

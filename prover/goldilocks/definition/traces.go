@@ -90,8 +90,8 @@ type TraceFile struct {
 	// Read does not check that mapped words are below the modulus, because that would be one more
 	// pass over the memory. Other words give an invalid proof, and cause no other harm.
 	Map func(offset int64, words, capacity int) []uint32
-	// NoRoom omits the spare capacity for the extension, for a prover that holds only a part of it.
-	NoRoom bool
+	// NoSpareCapacity omits the spare capacity for the extension, for a prover that holds only a part of it.
+	NoSpareCapacity bool
 }
 
 // Read returns the traces of a statement with the given heights, which have been checked. Their
@@ -106,8 +106,8 @@ func (f TraceFile) Read(s *system.System, logHeights []int, each func(n int, bod
 	if err != nil {
 		return nil, err
 	}
-	logExtension := s.LogRoom()
-	if f.NoRoom || s.Circuit.HasLookups() { // the lookup columns are made from the traces after their extension
+	logExtension := s.LogInPlaceExtension()
+	if f.NoSpareCapacity || s.Circuit.HasLookups() { // the lookup columns are made from the traces after their extension
 		logExtension = 0
 	}
 	var traces []matrix.Matrix

@@ -92,7 +92,7 @@ func proveKeepingTraces[T field.Element](owner *witnessOwner, k *stark.Key, w *s
 	o.Consume = false // Only the participant may overwrite the traces.
 	participant := shard.NewParticipantOf[T](shardJob(k, w, o), w.Traces, o.Device, part)
 	owner.setHolder(participant)
-	proof, err := stark.ConductOf(k, w, o, participant, nil)
+	proof, err := stark.CoordinateOf(k, w, o, participant, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -42,9 +42,9 @@ func (s *System) LogMasking() int { return bit(s.Hides()) }
 // LogCosets is the log of the number of committed rows for each row of a trace.
 func (s *System) LogCosets() int { return s.FRI.LogBlowup + s.LogMasking() }
 
-// LogRoom is the log of the factor by which the prover extends a matrix in place. It is 0 if the
+// LogInPlaceExtension is the log of the factor by which the prover extends a matrix in place. It is 0 if the
 // system hides, because the prover then extends a masked copy.
-func (s *System) LogRoom() int { return s.FRI.LogBlowup * bit(!s.Hides()) }
+func (s *System) LogInPlaceExtension() int { return s.FRI.LogBlowup * bit(!s.Hides()) }
 
 // RandomColumns is the number of random columns at the end of each matrix of a commitment.
 func (s *System) RandomColumns(k RoundKind) int {

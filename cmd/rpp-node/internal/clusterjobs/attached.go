@@ -31,7 +31,7 @@ type attachment struct {
 	job        [32]byte
 	submission *caller.CircuitJob // nil once the attachment is removed
 	bytes      int64
-	hasKey     bool // a program can collect the job by its idempotency key
+	key        string // the idempotency key by which a program can collect the job, or empty
 
 	ctx    context.Context // ends when the engine gives the job up
 	cancel context.CancelFunc
@@ -100,12 +100,12 @@ func (a *attachments) remove(gone *attachment) {
 	}
 }
 
-// stop gives up every submission of a job.
-func (a *attachments) stop(job [32]byte) {
+// stop gives up the submissions of a job that have an idempotency key, or all of them if key is empty.
+func (a *attachments) stop(job [32]byte, key string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for _, h := range a.held {
-		if h.job == job {
+		if h.job == job && (key == "" || h.key == key) {
 			h.cancel()
 		}
 	}
@@ -116,7 +116,7 @@ func (a *attachments) stopOneWithoutKey(job [32]byte) *caller.CircuitJob {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for _, h := range a.held {
-		if h.job == job && !h.hasKey && h.ctx.Err() == nil {
+		if h.job == job && h.key == "" && h.ctx.Err() == nil {
 			h.cancel()
 			return h.submission
 		}

@@ -21,7 +21,8 @@ func TestAttachedTracesStayWithinTheBudget(t *testing.T) {
 		added, ended := false, false
 		go func() { added = a.add(t.Context(), &attachment{job: [32]byte{2}, bytes: 1}, budget) == nil }()
 		go func() { failure, _ := a.wait(t.Context(), large.job); ended = failure == io.EOF }()
-		a.stop([32]byte{2})
+		a.stop([32]byte{2}, "")
+		a.stop(large.job, "another key")
 		if synctest.Wait(); added || ended || large.ctx.Err() != nil {
 			t.Fatal("the first job does not hold up the second")
 		}
@@ -30,7 +31,7 @@ func TestAttachedTracesStayWithinTheBudget(t *testing.T) {
 		if err := a.add(cancelled, &attachment{bytes: 1}, budget); !errors.Is(err, context.Canceled) {
 			t.Errorf("a cancelled call: %v", err)
 		}
-		if a.stop(large.job); large.ctx.Err() == nil {
+		if a.stop(large.job, ""); large.ctx.Err() == nil {
 			t.Error("the abandoned job goes on")
 		}
 		large.failure = io.EOF
@@ -54,7 +55,7 @@ func TestAttachedTracesStayWithinTheBudget(t *testing.T) {
 func TestAbandoningStopsOneSubmissionWithoutAKey(t *testing.T) {
 	var a attachments
 	job := [32]byte{1}
-	named, first, second := &attachment{job: job, hasKey: true}, &attachment{job: job}, &attachment{job: job}
+	named, first, second := &attachment{job: job, key: "k"}, &attachment{job: job}, &attachment{job: job}
 	for _, h := range []*attachment{named, first, second} {
 		h.submission = new(caller.CircuitJob)
 		if err := a.add(t.Context(), h, 1); err != nil {

@@ -62,10 +62,7 @@ func (c *Cluster) connect(ctx context.Context) (*caller.Caller, error) {
 	if c.client != nil {
 		return c.client, nil
 	}
-	client, err := c.Open(api.WithStallLimit(ctx, api.StallLimit{After: silentTimeout}))
-	if isDown(err) { // The cluster could not renew an expired certificate.
-		return nil, err
-	}
+	client, err := c.Open(ctx)
 	if err != nil {
 		return nil, IdentityError{Err: err}
 	}
@@ -83,9 +80,6 @@ func (e IdentityError) Unwrap() error { return e.Err }
 // CheckIdentity refuses an identity that cannot submit jobs. A cluster that is down is no error.
 func (c *Cluster) CheckIdentity(ctx context.Context) error {
 	to, err := c.connect(ctx)
-	if isDown(err) {
-		return nil
-	}
 	if err != nil {
 		return err
 	}

@@ -33,7 +33,7 @@ func (c *Cluster) Collect(ctx context.Context, id [32]byte, hasFallback bool, se
 		return err
 	})
 	if isDown(err) && hasFallback {
-		c.attached.stop(id) // the client may need that memory for a local proof
+		c.attached.stop(id, "") // the client may need that memory for a local proof
 	}
 	if err != nil {
 		return nil, err
@@ -65,7 +65,7 @@ func (c *Cluster) AwaitEnd(ctx context.Context, id [32]byte) error {
 // await returns a job when it has ended. The function see may be nil.
 func (c *Cluster) await(ctx context.Context, to *caller.Caller, id [32]byte, see func(*rppv1.Job) error) (*rppv1.Job, error) {
 	job, err := to.Watch(ctx, c.attached.current(id), see)
-	if err != nil || !wasNotFed(job) {
+	if err != nil || !wasNotFed(job) && job.State != rppv1.JobState_JOB_STATE_CANCELLED {
 		return job, err
 	}
 	// If the engine still has the traces, it may revive or replace the job. Otherwise it may know the cause.
@@ -105,18 +105,26 @@ func (c *Cluster) Get(ctx context.Context, id [32]byte) (*rppv1.Job, error) {
 	return resp.GetJob(), err
 }
 
-// Cancel stops sending the traces of a job, and ends the job unless it has ended.
-func (c *Cluster) Cancel(ctx context.Context, id [32]byte) error {
+// Cancel stops sending the traces of a job, and ends the job unless it has ended. With an idempotency key, it withdraws
+// only that request, because equal requests with other keys share the job.
+func (c *Cluster) Cancel(ctx context.Context, id [32]byte, key string) error {
 	to, err := c.connect(ctx)
 	if err != nil {
 		return err
 	}
-	c.attached.stop(id)
-	if _, err := c.attached.wait(ctx, id); err != nil { // The job may be replaced until its submission has stopped.
+	c.attached.stop(id, key)
+	req := new(rppv1.CancelRequest)
+	if key != "" {
+		_, req.IdempotencyKey, err = to.JobWithKey(ctx, "", key)
+	} else {
+		_, err = c.attached.wait(ctx, id) // The job may be replaced until its submission has stopped.
+		id = c.attached.current(id)
+		req.Id = id[:]
+	}
+	if err != nil {
 		return err
 	}
-	id = c.attached.current(id)
-	_, err = to.Jobs.Cancel(ctx, &rppv1.CancelRequest{Id: id[:]})
+	_, err = to.Jobs.Cancel(ctx, req)
 	if fault.Is(err, fault.CodeFinal) {
 		return nil
 	}

@@ -10,6 +10,9 @@ import (
 	"rpp-node/cluster/fault"
 )
 
+// busyLimit makes a submission wait for a cluster that is down or full.
+var busyLimit = api.StallLimit{After: OutageTimeout, WaitOnOverload: true}
+
 // Submit submits a request, and returns the ID of its job. It calls free as soon as the traces and the seed are not
 // needed any more, which for an attached job is later. hasFallback says that the program can prove without the cluster.
 func (c *Cluster) Submit(ctx context.Context, r caller.CircuitRequest, hasFallback bool, free func()) ([32]byte, error) {
@@ -59,7 +62,7 @@ func (c *Cluster) hand(ctx context.Context, to *caller.Caller, r caller.CircuitR
 			return err
 		}
 		if !hasFallback { // Such a client waits for a busy cluster, as the Go client does.
-			ctx = api.WithStallLimit(ctx, api.StallLimit{After: OutageTimeout, Patient: true})
+			ctx = api.WithStallLimit(ctx, busyLimit)
 		}
 		_, err := job.Submit(ctx)
 		return err
@@ -68,7 +71,7 @@ func (c *Cluster) hand(ctx context.Context, to *caller.Caller, r caller.CircuitR
 		defer free()
 		return id, c.whileUp(ctx, to, timeout, submit)
 	}
-	held := &attachment{job: id, bytes: int64(len(r.Traces)), submission: job, hasKey: r.IdempotencyKey != ""}
+	held := &attachment{job: id, bytes: int64(len(r.Traces)), submission: job, key: r.IdempotencyKey}
 	err = c.whileUp(ctx, to, timeout, func(ctx context.Context) error {
 		return c.attached.add(ctx, held, c.AttachedBytes)
 	})
@@ -90,7 +93,7 @@ func (c *Cluster) hand(ctx context.Context, to *caller.Caller, r caller.CircuitR
 
 // feed serves an attached job until it has ended or is given up.
 func (c *Cluster) feed(to *caller.Caller, held *attachment, job *caller.CircuitJob, free func()) {
-	end, err := job.Wait(held.ctx, func(*rppv1.Job) error {
+	end, err := job.Wait(api.WithStallLimit(held.ctx, busyLimit), func(*rppv1.Job) error {
 		c.attached.follows(held, job.ID())
 		return nil
 	})

@@ -83,7 +83,7 @@ func (c *Cmd) openCluster(ctx context.Context) (*caller.Caller, error) {
 		return nil, err
 	}
 	options.StallLimit = api.StallLimit{After: clusterjobs.OutageTimeout}
-	to, err := caller.OpenRenewed(ctx, options)
+	to, err := caller.OpenForService(ctx, options)
 	if errors.Is(err, datadir.ErrNotMember) {
 		return nil, fmt.Errorf("%s: %w", c.As, identity.ErrNotJoined)
 	}

@@ -152,7 +152,7 @@ type request struct {
 	valuesChecksum   uint64           // of the preprocessed values, by any function that the client chooses
 	acceptWeaknesses []string
 	accepted         weakness.Set // the request's names and the engine's
-	idempotencyKey   string       // of the job to submit or to find
+	idempotencyKey   string       // of the job to submit, find or cancel
 	hasFallback      bool         // the client proves on this machine if the cluster is down
 }
 

@@ -26,7 +26,7 @@ func (c *call) askCluster(q *request) (frameType, []byte, error) {
 		job, err := c.Cluster.Get(ctx, q.jobID())
 		return frameProgress, encodeProgress(job), err
 	case actionCancel:
-		return frameProof, nil, c.Cluster.Cancel(ctx, q.jobID())
+		return frameProof, nil, c.Cluster.Cancel(ctx, q.jobID(), q.idempotencyKey)
 	case actionAbandon:
 		c.Cluster.Abandon(ctx, q.jobID())
 		return frameProof, nil, nil

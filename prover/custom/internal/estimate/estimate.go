@@ -82,7 +82,7 @@ func trial(s *system.System, logHeights []int, dev device.Device, now func() tim
 		if t.PrepWidth > 0 {
 			t.Prep = make([]field.Elem, t.PrepWidth<<h)
 		}
-		trace := matrix.GetWithin(1<<h, 1<<(h+s.LogRoom()), t.Width)
+		trace := matrix.GetWithin(1<<h, 1<<(h+s.LogInPlaceExtension()), t.Width)
 		clear(trace.Values)
 		traces, st.Publics = append(traces, trace), append(st.Publics, make([]field.Elem, t.Publics))
 		st.Periodic = append(st.Periodic, slices.Repeat([][]field.Elem{{0}}, t.Periodic))

@@ -5,56 +5,69 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use crate::base::panics::guarded;
 
-/// The steps download and verify proofs, so they wait for the network as well as for a CPU.
 const MAX_THREADS: usize = 8;
 
-struct Pool {
+/// Downloads and verifies proofs, which waits for the network as well as for a CPU.
+pub(super) static PROOFS: Pool = Pool::new();
+
+/// Makes the short requests that begin a wait or abandon a job. They must not wait behind downloads.
+pub(super) static REQUESTS: Pool = Pool::new();
+
+/// A queue of steps, whose threads exist only while it has work.
+pub(super) struct Pool(Mutex<State>);
+
+struct State {
     /// A forked process inherits the queue and the count, but none of the threads.
     owner: u32,
     threads: usize,
     queue: VecDeque<Box<dyn FnOnce() + Send>>,
 }
 
-fn pool() -> MutexGuard<'static, Pool> {
-    static POOL: Mutex<Pool> = Mutex::new(Pool {
-        owner: 0,
-        threads: 0,
-        queue: VecDeque::new(),
-    });
-    let mut pool = POOL.lock().unwrap_or_else(PoisonError::into_inner);
-    if pool.owner != std::process::id() {
-        pool.owner = std::process::id();
-        pool.threads = 0;
-        std::mem::forget(std::mem::take(&mut pool.queue));
+impl Pool {
+    const fn new() -> Self {
+        Self(Mutex::new(State {
+            owner: 0,
+            threads: 0,
+            queue: VecDeque::new(),
+        }))
     }
-    pool
-}
 
-/// Runs a step on another thread, or on this thread if the system refuses another.
-pub(super) fn run(step: impl FnOnce() + Send + 'static) {
-    let mut pool = pool();
-    pool.queue.push_back(Box::new(step));
-    if pool.threads == MAX_THREADS {
-        return;
+    fn state(&self) -> MutexGuard<'_, State> {
+        let mut state = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if state.owner != std::process::id() {
+            state.owner = std::process::id();
+            state.threads = 0;
+            std::mem::forget(std::mem::take(&mut state.queue));
+        }
+        state
     }
-    pool.threads += 1;
-    drop(pool);
-    let thread = std::thread::Builder::new().name("rpp-p3 jobs".into());
-    if thread.spawn(work).is_err() {
-        work();
-    }
-}
 
-/// Runs steps until the queue is empty.
-fn work() {
-    loop {
-        let mut pool = pool();
-        let Some(step) = pool.queue.pop_front() else {
-            pool.threads -= 1;
+    /// Runs a step on another thread, or on this thread if the system refuses another.
+    pub(super) fn run(&'static self, step: impl FnOnce() + Send + 'static) {
+        let mut state = self.state();
+        state.queue.push_back(Box::new(step));
+        if state.threads == MAX_THREADS {
             return;
-        };
-        drop(pool);
-        // The program's waker may panic, and the other jobs still need this thread.
-        let _ = guarded(step);
+        }
+        state.threads += 1;
+        drop(state);
+        let thread = std::thread::Builder::new().name("rpp-p3 jobs".into());
+        if thread.spawn(|| self.work()).is_err() {
+            self.work();
+        }
+    }
+
+    /// Runs steps until the queue is empty.
+    fn work(&self) {
+        loop {
+            let mut state = self.state();
+            let Some(step) = state.queue.pop_front() else {
+                state.threads -= 1;
+                return;
+            };
+            drop(state);
+            // The program's waker may panic, and the other jobs still need this thread.
+            let _ = guarded(step);
+        }
     }
 }

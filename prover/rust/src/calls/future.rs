@@ -80,7 +80,7 @@ impl<P: DeserializeOwned + Send + 'static> Waiter for Awaiting<P> {
 
     fn end(self: Box<Self>, result: Result<(), Error>) {
         match result {
-            Ok(()) => background::run(move || {
+            Ok(()) => background::PROOFS.run(move || {
                 if let Some(shared) = self.shared.upgrade() {
                     shared.finish(shared.ticket.collect(&self.deadline));
                 }
@@ -106,7 +106,7 @@ impl<P: DeserializeOwned + Send + 'static> Future for JobFuture<P> {
                 deadline: ticket.begin(),
             });
             // Following a job may have to start the engine.
-            background::run(move || ticket.follow(waiter));
+            background::REQUESTS.run(move || ticket.follow(waiter));
         }
         let mut outcome = self.shared.outcome();
         outcome.waker = Some(context.waker().clone());

@@ -32,6 +32,8 @@ impl<P> Job<P> {
     }
 
     /// Returns the ID that `rpp-node jobs` shows and a key's `job` method takes, or `None` for a local proof.
+    ///
+    /// A repeated hiding submission may replace its job later, so resume such a job by its idempotency key.
     pub fn id(&self) -> Option<String> {
         self.ticket.keep();
         self.ticket.job_id()
@@ -62,6 +64,9 @@ impl<P> Job<P> {
     }
 
     /// Cancels the job, and sends no more of its traces. Waiting for it then returns [`Error::Cancelled`].
+    ///
+    /// Equal requests that do not hide share one job. With an idempotency key, this withdraws only its own request,
+    /// and the job continues for the other keys.
     ///
     /// A job that has ended stays as it is. This blocks for one request, and ignores the limits
     /// of the key's `Prover`, so it also works after a `Cancellation`.

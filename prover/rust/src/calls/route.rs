@@ -116,6 +116,7 @@ impl Route {
             dump: dump.into(),
             limits: self.limits.clone(),
             verify,
+            idempotency_key: idempotency_key.unwrap_or_default().into(),
             is_resumed: false,
             abandons: idempotency_key.is_none().into(),
         }))
@@ -136,6 +137,7 @@ impl Route {
     pub(crate) fn resume<P>(
         &self,
         id: JobId,
+        idempotency_key: &str,
         conversion: Option<Encoded>,
         verify: OwnedVerifier<P>,
     ) -> Result<Job<P>, Error> {
@@ -150,6 +152,7 @@ impl Route {
             dump: None.into(),
             limits: self.limits.clone(),
             verify,
+            idempotency_key: idempotency_key.into(),
             is_resumed: true,
             abandons: false.into(),
         }))

@@ -34,6 +34,8 @@ pub(crate) struct Ticket<P> {
     pub dump: Mutex<Option<Dump>>,
     pub limits: Limits,
     pub verify: OwnedVerifier<P>,
+    /// The idempotency key of the job, or nothing.
+    pub idempotency_key: String,
     /// Whether the program has named the job, which may then belong to another circuit.
     pub is_resumed: bool,
     /// Whether dropping the ticket abandons the job, because nobody else knows of it.
@@ -89,7 +91,7 @@ impl<P> Ticket<P> {
     pub(super) fn cancel(&self) -> Result<(), Error> {
         match self.job() {
             None => Ok(()),
-            Some((identity, id)) => engine::cancel(identity, id),
+            Some((identity, id)) => engine::cancel(identity, id, &self.idempotency_key),
         }
     }
 
@@ -148,7 +150,7 @@ impl<P> Drop for Ticket<P> {
             && self.abandons.load(Relaxed)
         {
             let identity = identity.to_owned();
-            background::run(move || engine::abandon(&identity, &id));
+            background::REQUESTS.run(move || engine::abandon(&identity, &id));
         }
     }
 }

@@ -16,7 +16,7 @@ use tokio::time::timeout;
 use crate::cluster::{Dev, remove_floor, rpp_node};
 use crate::hiding;
 use crate::isolation::{Isolated, engine, eventually, is_inside, kill, numbered, scratch};
-use crate::v08::circuits::{Counter, F, PLAIN, ROWS, local};
+use crate::v08::circuits::{Counter, F, PLAIN, ROWS, config, local};
 
 type Key = UniKey<hiding::Config, Counter>;
 type HidingJob = Job<Proof<hiding::Config>>;
@@ -197,6 +197,22 @@ fn a_job_has_a_state_and_can_be_cancelled() {
 }
 
 #[test]
+fn cancelling_one_request_keeps_an_equal_request() {
+    with_cluster(|data, _| {
+        hold_jobs(data);
+        let key = cluster(data)
+            .setup_uni(config(), PLAIN, ROWS.ilog2() as usize)
+            .unwrap();
+        let [first, second] = ["first", "second"]
+            .map(|name| key.submit_as(name, &Counter::trace(), PUBLICS).unwrap());
+        assert_eq!(first.id(), second.id());
+        first.cancel().unwrap();
+        operate(data, "cluster drain worker-1 --undo");
+        second.wait().unwrap();
+    });
+}
+
+#[test]
 fn awaited_jobs_need_neither_threads_nor_files() {
     const JOBS: usize = 150;
     with_cluster(|data, key| {
@@ -315,7 +331,7 @@ fn a_second_process_collects_the_hiding_proof_of_a_killed_process() {
 }
 
 #[test]
-fn a_repeated_submission_replaces_a_job_whose_traces_are_gone() {
+fn a_repeated_submission_replaces_a_job_that_has_ended_without_a_proof() {
     with_cluster(|data, key| {
         hold_jobs(data);
         let submit = || {
@@ -325,15 +341,16 @@ fn a_repeated_submission_replaces_a_job_whose_traces_are_gone() {
         let first = submit();
         rpp_p3::stop_engine();
         let second = submit();
+        operate(
+            data,
+            &format!("jobs cancel {} --tenant dev", first.id().unwrap()),
+        );
         operate(data, "cluster drain worker-1 --undo");
         runtime().block_on((&second).into_future()).unwrap();
         assert_eq!(state(&second), JobState::Proved);
         let found = key.find_job("block 7", PUBLICS).unwrap().unwrap();
         assert_ne!(found.id(), first.id());
         found.wait().unwrap();
-
-        rpp_p3::stop_engine();
-        assert_eq!(code(first.wait()), "traces-lost");
     });
 }
 

@@ -98,7 +98,7 @@ type StatusResponse struct {
 	Findings []*HealthFinding `protobuf:"bytes,20,rep,name=findings,proto3" json:"findings,omitempty"`
 	// When each frozen family was frozen.
 	FrozenSinceMs map[string]int64 `protobuf:"bytes,21,rep,name=frozen_since_ms,json=frozenSinceMs,proto3" json:"frozen_since_ms,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
-	// Absent while no leader responds, and if the leader's version does not report it.
+	// Absent while no leader responds.
 	Admission *Admission `protobuf:"bytes,22,opt,name=admission,proto3" json:"admission,omitempty"`
 	// Present only if the request asked for it and the node's version keeps a history.
 	History *History `protobuf:"bytes,23,opt,name=history,proto3" json:"history,omitempty"`
@@ -113,7 +113,7 @@ type StatusResponse struct {
 	Unknown map[string]string `protobuf:"bytes,26,rep,name=unknown,proto3" json:"unknown,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// Absent if the node does not know the voters.
 	Quorum *Quorum `protobuf:"bytes,27,opt,name=quorum,proto3" json:"quorum,omitempty"`
-	// Empty while no leader responds, and if the leader's version does not report them.
+	// Empty while no leader responds.
 	Settings      []*Setting `protobuf:"bytes,28,rep,name=settings,proto3" json:"settings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

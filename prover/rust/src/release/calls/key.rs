@@ -183,7 +183,7 @@ where
     where
         Self: Send + Sync + 'static,
     {
-        self.resume(parse_id(id)?, public_values)
+        self.resume(parse_id(id)?, "", public_values)
     }
 
     /// Returns the job that [`submit_as`](Self::submit_as) has given this idempotency key, if the cluster has it.
@@ -202,12 +202,14 @@ where
         Self: Send + Sync + 'static,
     {
         let id = self.route.find(idempotency_key)?;
-        id.map(|id| self.resume(id, public_values)).transpose()
+        id.map(|id| self.resume(id, idempotency_key, public_values))
+            .transpose()
     }
 
     fn resume(
         &self,
         id: JobId,
+        idempotency_key: &str,
         public_values: &[Vec<Val<SC>>],
     ) -> Result<Job<BatchProof<SC>>, Error>
     where
@@ -217,7 +219,8 @@ where
         let conversion =
             IS_06.then(|| self.with_call(&self.owned.blank_traces(), public_values, export));
         let verify = self.owned_verifier(public_values);
-        self.route.resume(id, conversion.transpose()?, verify)
+        self.route
+            .resume(id, idempotency_key, conversion.transpose()?, verify)
     }
 
     fn owned_verifier(&self, public_values: &[Vec<Val<SC>>]) -> OwnedVerifier<BatchProof<SC>>

@@ -162,7 +162,7 @@ where
     where
         Self: Send + Sync + 'static,
     {
-        self.resume(parse_id(id)?, public_values)
+        self.resume(parse_id(id)?, "", public_values)
     }
 
     /// Returns the job that [`submit_as`](Self::submit_as) has given this idempotency key, if the cluster has it.
@@ -181,10 +181,16 @@ where
         Self: Send + Sync + 'static,
     {
         let id = self.route.find(idempotency_key)?;
-        id.map(|id| self.resume(id, public_values)).transpose()
+        id.map(|id| self.resume(id, idempotency_key, public_values))
+            .transpose()
     }
 
-    fn resume(&self, id: JobId, public_values: &[Val<SC>]) -> Result<Job<Proof<SC>>, Error>
+    fn resume(
+        &self,
+        id: JobId,
+        idempotency_key: &str,
+        public_values: &[Val<SC>],
+    ) -> Result<Job<Proof<SC>>, Error>
     where
         Self: Send + Sync + 'static,
     {
@@ -192,7 +198,8 @@ where
         let conversion =
             IS_06.then(|| self.with_call(&self.owned.blank_traces()[0], public_values, export));
         let verify = self.owned_verifier(public_values);
-        self.route.resume(id, conversion.transpose()?, verify)
+        self.route
+            .resume(id, idempotency_key, conversion.transpose()?, verify)
     }
 
     fn owned_verifier(&self, public_values: &[Val<SC>]) -> OwnedVerifier<Proof<SC>>

@@ -64,7 +64,7 @@ pub(crate) fn progress(_: &Path, _: &JobId, _: &Deadline) -> Result<Progress, Er
     absent()
 }
 
-pub(crate) fn cancel(_: &Path, _: &JobId) -> Result<(), Error> {
+pub(crate) fn cancel(_: &Path, _: &JobId, _: &str) -> Result<(), Error> {
     absent()
 }
 

@@ -70,12 +70,13 @@ fn decode_progress(frame: &[u8]) -> Option<Progress> {
     })
 }
 
-pub(crate) fn cancel(identity: &Path, job: &JobId) -> Result<(), Error> {
-    ask(
-        identity,
-        &about(Action::Cancel, job, &Deadline::unlimited()),
-    )
-    .map(drop)
+pub(crate) fn cancel(identity: &Path, job: &JobId, idempotency_key: &str) -> Result<(), Error> {
+    let deadline = &Deadline::unlimited();
+    let request = Request {
+        idempotency_key,
+        ..about(Action::Cancel, job, deadline)
+    };
+    ask(identity, &request).map(drop)
 }
 
 /// Tells the engine that nobody will collect a job. Only the engine that has submitted the job holds its traces,

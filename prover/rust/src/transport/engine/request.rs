@@ -49,7 +49,7 @@ pub(super) struct Request<'a> {
     pub seed: Option<&'a [u8; 32]>,
     /// The job that the request is about.
     pub job: Option<&'a JobId>,
-    /// The idempotency key of the job to submit or to find, or nothing.
+    /// The idempotency key of the job to submit, find or cancel, or nothing.
     pub idempotency_key: &'a str,
     /// The proof that is converted.
     pub proof: &'a [u8],
