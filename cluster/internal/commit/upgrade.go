@@ -3,6 +3,7 @@ package commit
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"rpp-node/cluster/fault"
@@ -32,8 +33,20 @@ func (l *Log) Upgraded(ctx context.Context) error {
 		return err
 	}
 	// Clients retry this code, because the voters of a cluster that has just started announce their versions within seconds.
-	refusal := fault.New(fault.CodeStarting, "the cluster's data has log version %d, and the cluster accepts no change until every voter has announced version %d: %s",
-		former, fsm.PeerVersionMin, fault.Of(err).Message)
+	refusal := fault.New(fault.CodeStarting, "the cluster's data has log version %d, and the cluster accepts no change until every voter has announced version %d; it waits for %s",
+		former, fsm.PeerVersionMin, strings.Join(l.unannouncedVoters(), ", "))
 	refusal.Remedy = "an operator must start every voter with 0.8.0 or later, or remove a voter that will not return"
 	return refusal.After(time.Second)
+}
+
+// unannouncedVoters names the voters that have not announced fsm.PeerVersionMin.
+func (l *Log) unannouncedVoters() (names []string) {
+	l.Machine.View(func(s *fsm.State) {
+		for _, m := range s.Members() {
+			if m.Role == fsm.RoleVoter && m.CommandVersion < fsm.PeerVersionMin {
+				names = append(names, m.Name)
+			}
+		}
+	})
+	return names
 }
