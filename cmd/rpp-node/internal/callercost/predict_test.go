@@ -79,7 +79,7 @@ func TestMemoryAgreesWithMeasurements(t *testing.T) {
 }
 
 // The benchmarks of the caller give 374 MiB for this light set-up, and 0.72 of the CPU time of Plonky3's set-up.
-func TestLightSetUpAgreesWithMeasurements(t *testing.T) {
+func TestLightCommitmentAgreesWithMeasurements(t *testing.T) {
 	c, m := shapeH(t, 15, 200), Machine{Threads: 1}
 	light, plonky3 := c.ownPart(Light, m), c.ownPart(Plonky3, m)
 	if memory, time := float64(light.setUpBytes>>20)/374, light.first.MS/plonky3.first.MS/0.72; min(memory, time) < 0.9 || max(memory, time) > 1.1 {

@@ -165,7 +165,7 @@ func wantedLightParts(j *job) [][]byte {
 	return append(parts, sums)
 }
 
-func TestLightSetUpSendsTheCommitmentAndKeepsNoKey(t *testing.T) {
+func TestLightCommitmentSendsTheCommitmentAndKeepsNoKey(t *testing.T) {
 	c := start(t)
 	for name, j := range map[string]*job{
 		"one row":       newJob(0, 3, 0),
@@ -192,7 +192,7 @@ func TestLightSetUpSendsTheCommitmentAndKeepsNoKey(t *testing.T) {
 	}
 }
 
-func TestLightSetUpRefusesInvalidAnswers(t *testing.T) {
+func TestLightCommitmentRefusesInvalidAnswers(t *testing.T) {
 	c := start(t)
 	numbers := func(n ...uint64) []byte { return must(binary.Append(nil, binary.LittleEndian, n)) }
 	// The first question for a sample is about the leaves 8 to 15.
@@ -226,7 +226,7 @@ func TestLightSetUpRefusesInvalidAnswers(t *testing.T) {
 	c.awaitStates()
 }
 
-func TestLightSetUpNeedsTheMemoryOfOneCoset(t *testing.T) {
+func TestLightCommitmentNeedsTheMemoryOfOneCoset(t *testing.T) {
 	testenv.Long(t)
 	j := newJobWithKey(12, 3, 32, 0, 6, system.Hiding{}) // the LDE has 32 MiB
 	for limit, want := range map[int64]frameType{24 << 20: frameProof, baseBytes + 1<<20: frameError} {
@@ -277,7 +277,7 @@ func TestSetUpIsRefused(t *testing.T) {
 	}
 }
 
-func TestLightSetUpRefusesALeakBeforeItTakesTheValues(t *testing.T) {
+func TestLightCommitmentRefusesALeakBeforeItTakesTheValues(t *testing.T) {
 	c := serveWith(t, &Server{AcceptWeaknesses: []string{}, Available: func() int64 { return 0 }})
 	j := newJobWith(6, 3, 0, 2, system.Hiding{RandomCodewords: 4})
 	accepting := func(names string) []byte {
