@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/worker"
 )
 
@@ -38,7 +39,7 @@ func (w *Worker) start() error {
 	}
 	chance := rand.New(rand.NewPCG(w.c.draw(), 0))
 	k, err := worker.New(worker.Config{
-		Version: "1", Build: buildName, Leader: l, Keys: keys{}, Witnesses: nowhere{}, Devices: devices,
+		Version: "1", CommandVersion: fsm.CommandVersion, Build: buildName, Leader: l, Keys: keys{}, Witnesses: nowhere{}, Devices: devices,
 		Cost: cost, Log: w.c.conf.Log, Now: func() time.Time { return time.Now().Add(w.skew) }, Jitter: chance.Float64,
 	})
 	if err != nil {
