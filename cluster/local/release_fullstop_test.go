@@ -98,6 +98,7 @@ func (w *world) awaitLogVersion(ctx context.Context, t *testing.T, want uint32) 
 		}
 		reported := slices.ContainsFunc(s.Findings, func(f *rppv1.HealthFinding) bool { return f.Cause == string(health.OldRelease) })
 		if s.LogVersion != want || reported != (want < fsm.PeerVersionMin) {
+			w.op.Avoid(w.op.Address(), "") // The answer may come from the voter that is cut off.
 			return fmt.Errorf("version %d, with the findings %v", s.LogVersion, s.Findings)
 		}
 		return nil
