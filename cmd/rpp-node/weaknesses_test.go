@@ -310,6 +310,7 @@ func (e engineCall) frame(c *weakCircuit) ([]byte, error) {
 	request = append(request, make([]byte, 4+16+4+8)...)
 	if e.version >= 12 {
 		request = appendField(request, []byte(strings.Join(e.accept, ",")))
+		request = append(request, make([]byte, 4+4)...) // The request has no idempotency key and no fallback.
 	}
 	return append(binary.LittleEndian.AppendUint64([]byte{1, 0, 0, 0}, uint64(len(request))), request...), err
 }

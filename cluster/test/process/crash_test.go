@@ -143,7 +143,7 @@ func (g *crashGate) writeCircuit() {
 	for _, b := range [][]byte{definition.EncodeBody(s), statement, bytes.Repeat([]byte{7}, seedBytes)} {
 		body = append(le.AppendUint32(body, uint32(len(b))), b...)
 	}
-	body = append(body, make([]byte, 4+4+16+4+8+4)...) // the fields after the seed are empty or zero
+	body = append(body, make([]byte, 4+4+16+4+8+4+4+4)...) // the fields after the seed are empty or zero
 	g.request = append(le.AppendUint64(le.AppendUint32(nil, requestFrame), uint64(len(body))), body...)
 }
 
