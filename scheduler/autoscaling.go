@@ -24,10 +24,10 @@ func (s *Scheduler) waitingWork() time.Duration {
 		}
 	}
 	var total time.Duration
-	for _, j := range s.jobs { // a sum: any order
+	for j, totals := range s.cohorts.representatives() { // a sum: any order
 		waitsForDevice := j.state == JobQueued && !j.caller.absent && !j.parked
 		if waitsForDevice && j.tenant.remainingDevices() > 0 {
-			total = min(total+s.clusterTimeFor(j), durationMax)
+			total = min(total+s.clusterTime(totals.cells, j.rateIndex), durationMax)
 		}
 	}
 	if total == 0 {
@@ -90,18 +90,14 @@ func (p *groups) neededMembers(l *lease) []*device {
 // A job that was refused for lack of workers is in no queue, so the result is also at least what such a job has recently
 // needed (see refusedGroups).
 func (p *groups) neededWorkers(busy int) int {
-	shortfall, needs := 0, map[requirements]Need{} // needs is a cache for jobs with equal requirements
-	for _, j := range p.s.jobs {                   // a maximum: any order
+	shortfall := 0
+	needs := needCache{}
+	for j := range p.s.cohorts.representatives() { // a maximum: any order
 		waitsForClient := j.state == JobQueued && j.caller.absent
 		if !j.state.isUnproved() || waitsForClient {
 			continue
 		}
-		key := p.s.requirementsOf(j)
-		n, known := needs[key]
-		if !known {
-			n = p.need(&j.Job)
-			needs[key] = n
-		}
+		n := p.cachedNeed(needs, j)
 		if j.state == JobQueued && j.tenant.remainingDevices() >= n.Devices {
 			shortfall = max(shortfall, n.Workers)
 		}

@@ -22,8 +22,7 @@ import (
 //
 // The state for each job is in jobBlame. vanished.go handles workers that disappear without a report.
 type blame struct {
-	s              *Scheduler
-	anyLostWorkers bool // some job has had an entry in lostWorkers
+	s *Scheduler
 }
 
 // jobBlame is the blame policy's state for one job. It is not replicated, so it lasts for one Raft term.

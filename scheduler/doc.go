@@ -84,9 +84,8 @@
 //     stolen or given to a voter for a reference proof. The helpers of its group get the witness from each other. It
 //     has two attempts only if a worker that was cut off returns with the witness of a long proof.
 //   - A device holds at most Config.QueueDepth leases.
-//   - A step costs O(devices + log jobs) for each flow of similar jobs (queue.go) that it tries to place. Iteration
-//     over all jobs is kept for infrequent work, such as View, a worker's joining, and the check every few seconds for
-//     jobs that no device can run (stranded.go).
+//   - A step costs O(devices + log jobs) for each flow of similar jobs (queue.go) that it tries to place. View and
+//     the check for jobs that no device can run (stranded.go) examine one job of each cohort of equal jobs (cohort.go).
 //   - Leases are needed for efficiency, not for safety. Work that runs twice gives the same bytes, and only the voters
 //     release proofs.
 package scheduler

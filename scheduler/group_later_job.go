@@ -58,12 +58,12 @@ func (p *groups) chooseLaterJobs(f *flow, first *job, idle []*device) (earliest,
 	// Jobs with equal requirements have the same feasibility, so it is computed once for all of them.
 	type feasibility struct{ onlyAsGroup, oversized bool }
 	byRequirements := map[requirements]feasibility{}
-	for _, j := range f.jobs.items {
+	for _, j := range f.searchWindow(p.s.placementPass) {
 		indivisible := j.SplitProfile.Blocks < 2 || j.DevicesMax == 1
 		if j == first || indivisible {
 			continue
 		}
-		key := p.s.requirementsOf(j)
+		key := requirementsOf(j)
 		fit, known := byRequirements[key]
 		if !known {
 			fit.onlyAsGroup = p.fitsOnlyAsGroup(j, idle)
@@ -75,7 +75,7 @@ func (p *groups) chooseLaterJobs(f *flow, first *job, idle []*device) (earliest,
 		if !isCandidate {
 			continue
 		}
-		if (earliest == nil || j.precedes(earliest)) && key != p.s.requirementsOf(first) {
+		if (earliest == nil || j.precedes(earliest)) && key != requirementsOf(first) {
 			earliest = j
 		}
 		if !fit.oversized && (shortest == nil || j.shorterThan(shortest)) {

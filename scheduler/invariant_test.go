@@ -25,10 +25,18 @@ func checkAll(s *Scheduler) {
 		work[i] = map[int]uint64{}
 	}
 	tenants := map[string]int{}
+	cohortCells := map[*cohort]uint64{}
 	leases, hedges, parked := 0, 0, 0
 	for id, j := range s.jobs {
 		must(j.ID == id, "job %s lies under %s", j.ID, id)
 		tenants[j.Tenant]++
+		must((j.cohort == nil) == s.cohorts.singles[j], "job %s is both single and in a cohort, or neither", id)
+		if c := j.cohort; c != nil {
+			cohortCells[c] += j.Cells
+			must(c == s.cohorts.byKey[cohortKeyOf(j)] && c.jobs.items[j.cohortIndex] == j, "job %s is in the wrong cohort", id)
+			isUntouched := j.state == JobQueued && j.grantCount == 0 && len(j.groupState.helpers)+len(j.groupState.takeoverCandidates) == 0
+			must(isUntouched && !j.strandedSince.Before(c.strandedSince), "job %s cannot be in a cohort", id)
+		}
 		leases += len(j.leases)
 		for _, l := range j.groupState.helpers {
 			must(l.job == j && l.isHelper() && s.leases[l.fence] == l, "job %s has a foreign helper", id)
@@ -77,6 +85,12 @@ func checkAll(s *Scheduler) {
 			}
 		}
 	}
+	represented := 0
+	for j, totals := range s.cohorts.representatives() {
+		represented += totals.count
+		must(j.cohort == nil || totals.cells == cohortCells[j.cohort], "the cohort of job %s has %d cells", j.ID, totals.cells)
+	}
+	must(represented == len(s.jobs), "%d jobs, counted %d", len(s.jobs), represented)
 	must(parked == s.parkedCount, "%d parked jobs, counted %d", parked, s.parkedCount)
 	must(hedges == s.hedgeCount, "%d hedges, counted %d", hedges, s.hedgeCount)
 	weights := 0

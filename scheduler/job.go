@@ -35,6 +35,9 @@ type job struct {
 	rateIndex int   // the index of RateKey in the tables of rates
 	state     JobState
 
+	cohort      *cohort // nil if it is in no cohort (cohort.go)
+	cohortIndex int
+
 	queued        bool
 	queuePosition queuePosition // valid while it is queued
 	// promoted is set once the job has been overtaken for so long that it goes before jobs of any priority.
@@ -46,7 +49,8 @@ type job struct {
 	pastHolders []leaseHolder
 	// strandedSince is the time since which no device or group has been able to hold the job. It is zero otherwise.
 	strandedSince time.Time
-	parked        bool // No device can hold it, so it is out of the queue and of the unproved work (setParked).
+	strandedFor   string // the reason that the latest check has found, or ""
+	parked        bool   // No device can hold it, so it is out of the queue and of the unproved work (setParked).
 	// orphanedSince is the time since which a worker without a lease may be proving the job, or zero. A long job waits
 	// a while for that worker to reconnect.
 	orphanedSince time.Time
@@ -137,6 +141,7 @@ func (s JobState) isUnproved() bool { return s == JobQueued || s == JobLeased }
 func (s *Scheduler) setState(j *job, state JobState) {
 	if state != JobQueued {
 		s.setParked(j, false)
+		s.cohorts.separate(j)
 	}
 	if !state.isUnproved() {
 		s.groups.stopFormingGroup(j)
@@ -161,7 +166,7 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 	spec := e.Job
 	spec.Class = min(spec.Class, classCount-1)
 	spec.Cells = min(max(spec.Cells, 1), cellsMax)
-	spec.normalize()
+	spec.SplitProfile = spec.SplitProfile.validOrZero()
 	if old := s.jobs[spec.ID]; old != nil {
 		if spec.Revived <= old.Revived {
 			return // The event is a replay: Revived counts the job's revivals.
@@ -190,6 +195,7 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 		s.attachments.awaitCaller(j)
 	}
 	s.jobs[spec.ID] = j
+	s.cohorts.add(j)
 	s.lastArrivalAt = s.now
 	s.fairness.addJob(j)
 	s.suspicion.track(j)
@@ -223,5 +229,6 @@ func (s *Scheduler) removeJobByID(id JobID, reason string) {
 func (s *Scheduler) removeJob(j *job, reason string) {
 	s.endJob(j, reason)
 	delete(s.jobs, j.ID)
+	s.cohorts.remove(j)
 	s.fairness.removeJob(j)
 }

@@ -27,6 +27,7 @@ const (
 	reasonBytesMax      = 256  // length of a reason that a worker or voter sends
 	waitSamplesMax      = 512  // queue waits per job class from which quantiles are computed
 	strandedFailuresMax = 1024 // jobs without a suitable device that one check fails; each failure is a Raft command
+	searchedJobsMax     = 256  // jobs of one flow that one step searches for a job that suits an idle device
 	flowsTriedMax       = 64   // flows (queues of similar jobs) that one step fails to place before it stops, if no device is idle
 
 	wallSlack   = 2 * time.Second      // tolerance between a worker's and the leader's measurement of a run time

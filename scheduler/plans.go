@@ -133,6 +133,9 @@ func RecordedPlans(memoryBytes uint64, h SplitProfile) Plans {
 func (j *Job) normalize() {
 	j.SplitProfile = j.SplitProfile.validOrZero()
 	j.effectivePlans = j.Plans
+	if j.Plans.first(OnCPU) != nil && j.Plans.first(AsMember) != nil {
+		return
+	}
 	for _, recorded := range RecordedPlans(j.MemoryBytes, j.SplitProfile) {
 		if j.effectivePlans.first(recorded.Use) == nil {
 			j.effectivePlans = append(slices.Clip(j.effectivePlans), recorded)
@@ -153,7 +156,10 @@ func (s *Scheduler) handlePlansKnown(e PlansKnown) {
 			s.dequeue(j)
 		}
 		j.Plans, j.PlansPending = e.Plans, false
-		j.normalize()
+		if j.cohort == nil {
+			j.normalize()
+		}
+		s.cohorts.update(j)
 		if queued {
 			s.enqueue(j, j.decision)
 		}

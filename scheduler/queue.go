@@ -68,6 +68,22 @@ type flow struct {
 	jobs          heap[*job]
 	cells         uint64 // the total size of the jobs, in trace elements
 	blockedInPass uint64 // the latest pass over the queue that has found no device for a job of this flow
+	// mixed is false if a device suits either all jobs of the flow or none, and all jobs are equally long.
+	mixed bool
+}
+
+// isInterchangeableWith reports whether two jobs can use the same devices, and take the same time there.
+func (j *job) isInterchangeableWith(k *job) bool {
+	neverLeased := j.cohort != nil && k.cohort != nil
+	return neverLeased && j.Cells == k.Cells && j.Key == k.Key && requirementsOf(j) == requirementsOf(k)
+}
+
+// searchWindow returns the jobs among which a placement pass seeks one that can go before the flow's first job. In a long
+// flow, the window moves on with each pass.
+func (f *flow) searchWindow(pass uint64) []*job {
+	windows := (f.jobs.len() + searchedJobsMax - 1) / searchedJobsMax
+	start := int(pass%uint64(windows)) * searchedJobsMax
+	return f.jobs.items[start:min(start+searchedJobsMax, f.jobs.len())]
 }
 
 // virtualTime returns the tenant's clock for fair queueing (fair_queueing.go), which advances as the tenant is charged
@@ -134,6 +150,9 @@ func (s *Scheduler) enqueue(j *job, reason explanation) {
 	}
 	f := q.flowFor(j)
 	j.queued, j.queuePosition.flow = true, f
+	if f.jobs.len() > 0 && !j.isInterchangeableWith(f.jobs.first()) {
+		f.mixed = true
+	}
 	f.jobs.push(j)
 	c.jobs.push(j)
 	s.accountQueued(j, true)

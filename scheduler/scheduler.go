@@ -31,6 +31,7 @@ type Scheduler struct {
 	resumedAt time.Time
 
 	jobs        map[JobID]*job
+	cohorts     cohorts
 	classes     [classCount]*classQueue
 	parkedCount int // the jobs that are kept out of the queue because no device can hold them
 
@@ -92,6 +93,7 @@ func New(c Config, term uint64, now time.Time) *Scheduler {
 		holdOffUntil:   now.Add(c.HoldOff),
 		joinGraceUntil: now.Add(max(c.HoldOff, c.JoinGrace)),
 		jobs:           map[JobID]*job{},
+		cohorts:        newCohorts(),
 		workers:        map[WorkerID]*worker{},
 		hadSession:     map[WorkerID]bool{},
 		deviceByID:     map[DeviceID]*device{},

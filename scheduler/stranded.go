@@ -23,7 +23,7 @@ import (
 const strandedCheckInterval = 5 * time.Second
 
 // checkStranded marks, parks, requeues and fails jobs according to whether they are stranded. Step calls it for every
-// event, but a check visits all jobs, so it returns at once unless a check is due.
+// event, but it returns at once unless a check is due.
 func (s *Scheduler) checkStranded(e Event) {
 	if !s.isStrandedCheckDue(e) {
 		return
@@ -34,10 +34,11 @@ func (s *Scheduler) checkStranded(e Event) {
 	}
 	s.strandedCheckAt = s.now.Add(interval)
 	anyDevice := s.HasDeviceFor(0, 0) // for a job without any requirements
-	affected, reasons := s.strandedJobs()
+	needs := needCache{}
 	failed := 0
-	for _, j := range affected {
-		reason := reasons[s.requirementsOf(j)]
+	for _, j := range s.strandedJobs(needs, anyDevice) {
+		reason := s.whyStranded(needs, j)
+		j.strandedFor = reason
 		devicesInadequate := reason != "" && anyDevice
 		// Partial work is a proof that awaits comparison with a second proof, or the helpers of an earlier attempt at a
 		// split proof. Nor is a job parked while devices are held for it to replace a lost coordinator.
@@ -46,11 +47,13 @@ func (s *Scheduler) checkStranded(e Event) {
 		s.setParked(j, shouldPark)
 		if reason == "" { // The job is no longer stranded.
 			j.strandedSince = time.Time{}
+			s.cohorts.update(j)
 			s.enqueue(j, waitingFor(WaitTurn))
 			continue
 		}
 		s.enqueue(j, explanation{wait: WaitWorker, detail: reason}) // A parked job gets the text, but stays out of the queue.
 		j.strandedSince = cmp.Or(j.strandedSince, s.now)
+		s.cohorts.update(j)
 		wait, code := s.strandedLimit(j)
 		waitedTooLong := wait > 0 && s.now.Sub(j.strandedSince) >= wait
 		if waitedTooLong && failed < strandedFailuresMax {
@@ -83,8 +86,8 @@ func (s *Scheduler) strandedLimit(j *job) (wait time.Duration, code string) {
 	return s.config.DeviceWait, CodeNoDevice
 }
 
-// requirements holds the properties of a job that decide whether a device or a group can prove it. strandedJobs uses it
-// as a cache key, so that a thousand jobs with equal requirements are compared with the devices only once.
+// requirements holds the properties of a job that decide whether a device or a group can prove it. A thousand jobs
+// with equal requirements are compared with the devices only once.
 type requirements struct {
 	memory       uint64
 	plans        *DevicePlan // &Job.Plans[0]; it stands for the slice, which jobs share but a map key cannot contain
@@ -97,7 +100,7 @@ type requirements struct {
 	suspects     *Suspects
 }
 
-func (s *Scheduler) requirementsOf(j *job) requirements {
+func requirementsOf(j *job) requirements {
 	var plans *DevicePlan
 	if len(j.Plans) > 0 {
 		plans = &j.Plans[0]
@@ -115,23 +118,60 @@ func (s *Scheduler) requirementsOf(j *job) requirements {
 	}
 }
 
-// strandedJobs returns the queued jobs that are stranded, or were at the last check, oldest first. reasons maps the
-// requirements of each queued job to the reason why they cannot be met, or to "" if they can.
-func (s *Scheduler) strandedJobs() (affected []*job, reasons map[requirements]string) {
-	reasons = map[requirements]string{}
-	for _, j := range s.jobs {
-		if j.state != JobQueued {
-			continue
+// needCache holds the Need of the jobs with each set of requirements, while the devices do not change.
+type needCache map[requirements]Need
+
+func (p *groups) cachedNeed(cache needCache, j *job) Need {
+	key := requirementsOf(j)
+	n, known := cache[key]
+	if !known {
+		n = p.need(&j.Job)
+		cache[key] = n
+	}
+	return n
+}
+
+// whyStranded returns the reason why the job's requirements cannot be met, or "" if they can.
+func (s *Scheduler) whyStranded(needs needCache, j *job) string {
+	if n := s.groups.cachedNeed(needs, j); n.isStranded() {
+		return n.Reason
+	}
+	return ""
+}
+
+// overdueJobs returns the jobs that were stranded at the given time or earlier.
+func (c *cohort) overdueJobs(latest time.Time) (overdue []*job) {
+	if c.strandedSince.After(latest) {
+		return nil
+	}
+	c.strandedSince = c.jobs.first().strandedSince
+	for _, j := range c.jobs.items {
+		if !j.strandedSince.After(latest) {
+			overdue = append(overdue, j)
 		}
-		reason, known := reasons[s.requirementsOf(j)]
-		if !known {
-			if n := s.groups.need(&j.Job); n.isStranded() {
-				reason = n.Reason
-			}
-			reasons[s.requirementsOf(j)] = reason
+		if j.strandedSince.Before(c.strandedSince) {
+			c.strandedSince = j.strandedSince
 		}
-		if reason != "" || !j.strandedSince.IsZero() {
+	}
+	return overdue
+}
+
+// strandedJobs returns the queued jobs that are stranded, or were at the last check, oldest first. It omits the jobs of a
+// cohort for which the check would change nothing.
+func (s *Scheduler) strandedJobs(needs needCache, anyDevice bool) (affected []*job) {
+	for j := range s.cohorts.singles {
+		if j.state == JobQueued && (s.whyStranded(needs, j) != "" || !j.strandedSince.IsZero()) {
 			affected = append(affected, j)
+		}
+	}
+	for _, c := range s.cohorts.byKey {
+		reason := s.whyStranded(needs, c.jobs.first())
+		shouldPark := reason != "" && anyDevice
+		switch {
+		case reason != c.strandedFor || shouldPark != c.parked:
+			affected = append(affected, c.jobs.items...)
+		case reason != "" && s.config.DeviceWait > 0:
+			affected = append(affected, c.overdueJobs(s.now.Add(-s.config.DeviceWait))...)
 		}
 	}
 	slices.SortFunc(affected, func(a, b *job) int {
@@ -140,7 +180,7 @@ func (s *Scheduler) strandedJobs() (affected []*job, reasons map[requirements]st
 		}
 		return 1
 	})
-	return affected, reasons
+	return affected
 }
 
 // setParked parks or unparks a queued job. After unparking, the caller must put the job back in the queue.
@@ -168,12 +208,12 @@ func (s *Scheduler) viewParked(v *View) {
 		return
 	}
 	var oldest *job
-	for _, j := range s.jobs {
+	for j, totals := range s.cohorts.representatives() {
 		if !j.parked {
 			continue
 		}
 		if !j.caller.absent {
-			v.Classes[j.Class].Queued++
+			v.Classes[j.Class].Queued += totals.count
 		}
 		if oldest == nil || j.isOlderThan(oldest) {
 			oldest = j

@@ -101,7 +101,7 @@ func (p *groups) holdTakeoverCandidates(j *job, holdTime time.Duration) {
 // could take over.
 func (p *groups) removeTakeoverCandidatesOn(w *worker) {
 	for _, d := range w.devices { // A worker that is new to this leader has no devices yet.
-		for _, j := range p.s.jobs { // any order
+		for j := range p.s.cohorts.singles { // any order; no other job has had a helper
 			j.groupState.removeTakeoverCandidate(d.id)
 		}
 		// A hold for a takeover is now useless. A hold for formingJob, which is collecting devices for a new group,

@@ -162,7 +162,11 @@ func (p *fairness) handleJobChanged(e JobChanged) {
 	if j == nil {
 		return
 	}
+	defer p.s.cohorts.update(j)
 	j.DevicesMax = e.DevicesMax
+	if j.queued {
+		j.queuePosition.flow.mixed = true
+	}
 	if j.Tenant == e.Tenant && j.Priority == e.Priority {
 		return
 	}
@@ -203,12 +207,12 @@ func (p *fairness) view() []TenantView {
 		list = append(list, TenantView{Name: name, Devices: len(t.devices)})
 		indexOf[t] = i
 	}
-	for _, j := range p.s.jobs { // sums: any order
+	for j, totals := range p.s.cohorts.representatives() { // sums: any order
 		switch j.state {
 		case JobQueued:
-			list[indexOf[j.tenant]].Queued++
+			list[indexOf[j.tenant]].Queued += totals.count
 		case JobLeased:
-			list[indexOf[j.tenant]].Running++
+			list[indexOf[j.tenant]].Running += totals.count
 		}
 	}
 	return list

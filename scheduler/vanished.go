@@ -71,7 +71,6 @@ func (p *blame) blameJobForVanishing(l *lease) {
 // countLostWorker counts a worker that has vanished against the job, and fails the job if too many have.
 func (p *blame) countLostWorker(j *job, process workerProcess) {
 	j.blame.lostWorkers = append(j.blame.lostWorkers, process)
-	p.anyLostWorkers = true
 	lost := len(j.blame.lostWorkers)
 	limit := max(p.s.config.AttemptsMax, isolateAfter+1) // The job must get a chance to run alone.
 	mayYetSucceed := len(j.leases) > 0
@@ -100,10 +99,7 @@ type workerProcess struct {
 
 // handleWorkerReappeared takes back the counts of a process that reconnects, because that process was only cut off.
 func (p *blame) handleWorkerReappeared(process workerProcess) {
-	if !p.anyLostWorkers { // This saves a new leader a scan of all jobs for each worker that joins.
-		return
-	}
-	for _, j := range p.s.jobs { // any order
+	for j := range p.s.cohorts.singles { // any order; no other job has had a lease
 		j.blame.lostWorkers = slices.DeleteFunc(j.blame.lostWorkers, func(lost workerProcess) bool { return lost == process })
 	}
 }

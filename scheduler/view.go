@@ -140,7 +140,7 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 	return v, true
 }
 
-// View copies the present state, as of the last step. It walks over all jobs.
+// View copies the present state, as of the last step.
 func (s *Scheduler) View() View {
 	v := View{
 		Term:      s.term,
@@ -173,21 +173,21 @@ func (s *Scheduler) View() View {
 // viewJobs adds to a view the number of jobs in each state, and the ages of the oldest unproved and unserved jobs.
 func (s *Scheduler) viewJobs(v *View) {
 	oldest, unserved := s.now, s.now
-	for _, j := range s.jobs { // Sums and minima do not depend on the map's order.
+	for j, totals := range s.cohorts.representatives() { // Sums and minima do not depend on the map's order.
 		switch j.state {
 		case JobQueued:
-			v.Queued++
+			v.Queued += totals.count
 			if j.caller.absent {
-				v.CallerAbsent++
+				v.CallerAbsent += totals.count
 			}
 		case JobLeased:
-			v.Leased++
+			v.Leased += totals.count
 		case JobAssembled:
-			v.Assembled++
+			v.Assembled += totals.count
 		case JobDisputed:
-			v.Disputed++
+			v.Disputed += totals.count
 		case JobEnded:
-			v.Ended++
+			v.Ended += totals.count
 		}
 		if !j.state.isUnproved() || j.waitsForCaller() {
 			continue
