@@ -3,7 +3,9 @@ package circuit
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
+	"sync"
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/circuit/gadget"
@@ -157,23 +159,40 @@ const MaxWitnessBytes = 64 << 20
 // ErrUnknown is wrapped where a name is no family's or variant's.
 var ErrUnknown = errors.New("no such circuit")
 
-// Families lists the families, in the order in which they are shown.
-func Families() []Family {
+// builtFamilies builds the families once, because a voter looks one up for every job that it describes.
+var builtFamilies = sync.OnceValue(func() []Family {
 	families := make([]Family, len(registry))
 	for i, e := range registry {
 		families[i] = e.family()
+	}
+	return families
+})
+
+// clone returns a copy with its own lists of variants. The variants still share their Heights.
+func (f Family) clone() Family {
+	f.Variants = slices.Clone(f.Variants)
+	f.Former = slices.Clone(f.Former)
+	return f
+}
+
+// Families lists the families, in the order in which they are shown.
+func Families() []Family {
+	families := make([]Family, len(registry))
+	for i, f := range builtFamilies() {
+		families[i] = f.clone()
 	}
 	return families
 }
 
 // ByName returns the family of that name.
 func ByName(name string) (*Family, error) {
-	var names []string
-	for _, f := range Families() {
-		if f.Name == name {
-			return &f, nil
-		}
-		names = append(names, f.Name)
+	families := builtFamilies()
+	if i := slices.IndexFunc(families, func(f Family) bool { return f.Name == name }); i >= 0 {
+		return new(families[i].clone()), nil
+	}
+	names := make([]string, len(families))
+	for i := range families {
+		names[i] = families[i].Name
 	}
 	return nil, fmt.Errorf("%w: family %s; available: %s", ErrUnknown, plaintext.Quote(name), strings.Join(names, ", "))
 }
