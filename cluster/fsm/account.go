@@ -60,11 +60,8 @@ func (s *State) AccountOf(tenant string, nowMS int64, keepWitnesses time.Duratio
 	if u := s.spaceByTenant[tenant]; u != nil {
 		a.Space = u.Space
 		// Add the witnesses of recently finished jobs, which the state totals by the minute in which they ended.
-		for minute, bytes := range u.witnessBytesByEndMinute { // Map order does not affect a sum.
-			if minute*minuteMS > a.keptAfterMS {
-				a.Witnesses += bytes
-			}
-		}
+		firstMinute := (max(keptAfterMS, -1) + minuteMS) / minuteMS
+		a.Witnesses += u.witnessBytesEndedIn(firstMinute, s.latestMS()/minuteMS)
 	}
 	// An aggregation is a tree of jobs that combine proofs, and its nodes become jobs gradually. Reserve space for the
 	// proofs of those that are still to come.
@@ -73,10 +70,8 @@ func (s *State) AccountOf(tenant string, nowMS int64, keepWitnesses time.Duratio
 		a.Proofs += d.proofBytes
 		a.Witnesses += d.witnessBytes
 	}
-	for key, c := range s.circuits { // Map order does not affect a sum.
-		if key.tenant == tenant {
-			a.addCircuit(c)
-		}
+	for _, c := range s.circuitsByTenant[tenant] { // Map order does not affect a sum.
+		a.addCircuit(c)
 	}
 	return a
 }
@@ -96,6 +91,9 @@ func (a *Account) addCircuit(c *Circuit) {
 // yielded record has no witness.
 func (a *Account) discarded() iter.Seq[Discarded] {
 	return func(yield func(Discarded) bool) {
+		if a.state.discardedCounts[a.tenant] == 0 {
+			return
+		}
 		for _, d := range a.state.discarded {
 			if d.tenant != a.tenant || d.AtMS+discardDelayMS <= a.nowMS {
 				continue

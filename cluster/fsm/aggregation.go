@@ -109,6 +109,15 @@ func (s *State) Aggregations(tenant string) []*Aggregation {
 	return list
 }
 
+// AggregationCounts returns the number of aggregations in each state that an aggregation can have.
+func (s *State) AggregationCounts() map[JobState]int {
+	counts := map[JobState]int{Accepted: 0, Released: 0, Failed: 0, Cancelled: 0}
+	for _, a := range s.aggregations {
+		counts[a.State]++
+	}
+	return counts
+}
+
 // LiveAggregations lists the live aggregations, oldest first.
 func (s *State) LiveAggregations() []*Aggregation { return s.aggregationsWhere((*Aggregation).IsLive) }
 

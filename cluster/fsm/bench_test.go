@@ -104,7 +104,7 @@ func BenchmarkLiveJobs100k(b *testing.B) {
 // 100,000 jobs are made and written.
 func BenchmarkApplyDuringSnapshot(b *testing.B) {
 	l := crowd(b, 100_000)
-	m := &Machine{state: l.s, onFatal: func(err error) { b.Error(err) }, subscribers: map[*Subscriber]struct{}{}}
+	m := &Machine{state: l.s, onFatal: func(err error) { b.Error(err) }, subscribers: map[JobID]map[*Subscriber]bool{}}
 	entry, _ := Encode(&Expire{Header{NowMS: l.nowMS}})
 	index := l.index
 	var all []time.Duration

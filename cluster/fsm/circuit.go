@@ -131,6 +131,23 @@ type circuitKey struct {
 
 func (c *Circuit) key() circuitKey { return circuitKey{c.Tenant, c.Fingerprint} }
 
+// setCircuit stores a registration, in place of any other with the same key.
+func (s *State) setCircuit(c *Circuit) {
+	s.circuits[c.key()] = c
+	if s.circuitsByTenant[c.Tenant] == nil {
+		s.circuitsByTenant[c.Tenant] = map[Digest]*Circuit{}
+	}
+	s.circuitsByTenant[c.Tenant][c.Fingerprint] = c
+}
+
+func (s *State) deleteCircuit(key circuitKey) {
+	delete(s.circuits, key)
+	delete(s.circuitsByTenant[key.tenant], key.fingerprint)
+	if len(s.circuitsByTenant[key.tenant]) == 0 {
+		delete(s.circuitsByTenant, key.tenant)
+	}
+}
+
 func compareCircuits(a, b *Circuit) int {
 	return cmp.Or(cmp.Compare(a.Tenant, b.Tenant), bytes.Compare(a.Fingerprint[:], b.Fingerprint[:]))
 }

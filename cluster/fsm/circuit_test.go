@@ -242,7 +242,7 @@ func TestQuotaOfTheCluster(t *testing.T) {
 	l.accept(t, putCircuit("small", 0))
 	for i := range MaxCircuits - 1 { // 64 tenants with up to 64 circuits
 		c := &Circuit{Tenant: fmt.Sprint("tenant-", i%64), CircuitBlobs: putCircuit("", i).CircuitBlobs, RegisteredMS: l.nowMS, LastUsedMS: l.nowMS, Index: l.index}
-		l.s.circuits[c.key()] = c
+		l.s.setCircuit(c)
 	}
 	for c := range 100 {
 		l.accept(t, putCircuit("greedy", c))

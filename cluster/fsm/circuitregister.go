@@ -86,7 +86,7 @@ func (c *PutCircuit) apply(t *transition) *fault.Error {
 	old := t.circuits[key]
 	t.result.Existing = old != nil && old.CircuitBlobs == c.CircuitBlobs
 	if !t.result.Existing {
-		t.circuits[key] = &Circuit{Tenant: c.Tenant, Name: c.Name, CircuitBlobs: c.CircuitBlobs, RegisteredMS: t.nowMS, LastUsedMS: t.nowMS, Index: t.applied}
+		t.setCircuit(&Circuit{Tenant: c.Tenant, Name: c.Name, CircuitBlobs: c.CircuitBlobs, RegisteredMS: t.nowMS, LastUsedMS: t.nowMS, Index: t.applied})
 		t.emit(Event{Kind: CircuitsChanged})
 	}
 	registered := *t.circuits[key]
@@ -117,7 +117,7 @@ func (c *RenameCircuit) apply(t *transition) *fault.Error {
 	if next.Name != c.Name {
 		next.Name = c.Name
 		stored := next
-		t.circuits[next.key()] = &stored
+		t.setCircuit(&stored)
 		t.emit(Event{Kind: CircuitsChanged})
 	}
 	t.result.Circuit, t.result.Existing = &next, true
@@ -223,7 +223,7 @@ func (t *transition) removeCircuits(circuits ...*Circuit) bool {
 		return false
 	}
 	for key := range keys {
-		delete(t.circuits, key)
+		t.deleteCircuit(key)
 	}
 	return true
 }
@@ -240,7 +240,7 @@ func (s *State) checkCircuitIdle(key circuitKey) *fault.Error {
 func (t *transition) markCircuitUsed(tenant string, fingerprint Digest) {
 	next := *t.circuits[circuitKey{tenant, fingerprint}]
 	next.LastUsedMS = max(next.LastUsedMS, t.nowMS)
-	t.circuits[next.key()] = &next
+	t.setCircuit(&next)
 }
 
 // expireCircuits forgets the circuits that have no jobs and were not used for CircuitLifetime.
@@ -248,7 +248,7 @@ func (t *transition) expireCircuits() {
 	before := len(t.circuits)
 	for key, c := range t.circuits {
 		if c.LastUsedMS+CircuitLifetime.Milliseconds() <= t.nowMS && t.jobsByCircuit[key].isEmpty() {
-			delete(t.circuits, key)
+			t.deleteCircuit(key)
 		}
 	}
 	if n := before - len(t.circuits); n > 0 {

@@ -57,12 +57,29 @@ func (s *State) RotatedMS() (ms int64) {
 }
 
 // JobsOfEndedEpochs returns copies of up to limit live jobs whose epochs have ended. Their proofs cannot be released.
-func (s *State) JobsOfEndedEpochs(limit int) (jobs []*Job) {
+func (s *State) JobsOfEndedEpochs(limit int) []*Job {
+	return s.liveJobsWithKeys(limit, func(k keyEpoch) bool { return s.IsEpochOver(k.VariantID, k.epoch) })
+}
+
+// LiveJobsOfVariants returns copies of the live jobs whose circuits match.
+func (s *State) LiveJobsOfVariants(match func(VariantID) bool) []*Job {
+	return s.liveJobsWithKeys(len(s.jobs), func(k keyEpoch) bool { return match(k.VariantID) })
+}
+
+// liveJobsWithKeys returns copies of up to limit live jobs whose keys match. It reads no job unless there is such a job.
+func (s *State) liveJobsWithKeys(limit int, match func(keyEpoch) bool) (jobs []*Job) {
+	matching := 0
+	for k, count := range s.liveCountByEpoch { // A sum does not depend on the map's order.
+		if match(k) {
+			matching += count
+		}
+	}
+	limit = min(limit, matching)
 	for j := range s.liveJobs.jobs() {
 		if len(jobs) == limit {
 			break
 		}
-		if s.IsEpochOver(j.VariantID, j.Epoch) {
+		if match(keyEpoch{j.VariantID, j.Epoch}) {
 			jobs = append(jobs, j.clone())
 		}
 	}

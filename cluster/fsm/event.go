@@ -64,7 +64,10 @@ func (m *Machine) subscribe(buffer int, jobFilter JobID) *Subscriber {
 	s := &Subscriber{C: c, machine: m, c: c, jobFilter: jobFilter}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.subscribers[s] = struct{}{}
+	if m.subscribers[jobFilter] == nil {
+		m.subscribers[jobFilter] = map[*Subscriber]bool{}
+	}
+	m.subscribers[jobFilter][s] = true
 	return s
 }
 
@@ -72,26 +75,41 @@ func (m *Machine) subscribe(buffer int, jobFilter JobID) *Subscriber {
 func (s *Subscriber) Close() {
 	s.machine.mu.Lock()
 	defer s.machine.mu.Unlock()
-	if _, open := s.machine.subscribers[s]; open {
-		delete(s.machine.subscribers, s)
-		close(s.c)
+	peers := s.machine.subscribers[s.jobFilter]
+	if !peers[s] {
+		return
+	}
+	delete(peers, s)
+	if len(peers) == 0 {
+		delete(s.machine.subscribers, s.jobFilter)
+	}
+	close(s.c)
+}
+
+// publish sends events to their subscribers. The caller must hold m.mu for writing, so there is only one sender.
+func (m *Machine) publish(events []Event) {
+	for _, e := range events {
+		if e.Kind == Resync {
+			for filter := range m.subscribers {
+				m.sendTo(filter, e)
+			}
+			continue
+		}
+		m.sendTo(JobID{}, e)
+		if e.Job != (JobID{}) {
+			m.sendTo(e.Job, e)
+		}
 	}
 }
 
-// publish sends events to every subscriber. The caller must hold m.mu for writing, so there is only one sender.
-func (m *Machine) publish(events []Event) {
-	for s := range m.subscribers {
-		for _, e := range events {
-			s.send(e)
-		}
+func (m *Machine) sendTo(jobFilter JobID, e Event) {
+	for s := range m.subscribers[jobFilter] {
+		s.send(e)
 	}
 }
 
 // send queues an event, or a Resync if only the reserved slot is free. It never blocks.
 func (s *Subscriber) send(e Event) {
-	if s.jobFilter != (JobID{}) && e.Job != s.jobFilter && e.Kind != Resync {
-		return
-	}
 	// If missed is set, a Resync is last in the queue, so a queue that is not empty still contains it. The event can
 	// then be dropped, because the subscriber will read a state that includes this change after it receives the Resync.
 	if s.missed && len(s.c) > 0 {

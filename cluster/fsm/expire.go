@@ -23,6 +23,7 @@ func (c *Expire) apply(t *transition) *fault.Error {
 	t.expireJobs()
 	t.expireKeys()
 	t.expireCircuits()
+	t.expireDiscarded()
 	return nil
 }
 

@@ -53,9 +53,10 @@ func (s *State) unpinnedFinishedCount() int {
 	return len(s.jobs) - s.countByState[Accepted] - len(s.pins)
 }
 
-// oldestFinished returns up to count of the oldest finished jobs that match and are not pinned.
-func (s *State) oldestFinished(count int, match func(*Job) bool) (oldest []*Job) {
-	for j := range s.finishedJobs.jobs() {
+// oldestFinished returns up to count of the oldest finished jobs that match and are not pinned. It begins with the
+// jobs that finished at the log index from.
+func (s *State) oldestFinished(from uint64, count int, match func(*Job) bool) (oldest []*Job) {
+	for j := range s.finishedJobs.jobsFrom(from) {
 		if len(oldest) >= count {
 			break
 		}
@@ -69,7 +70,10 @@ func (s *State) oldestFinished(count int, match func(*Job) bool) (oldest []*Job)
 // forgetOldest forgets the oldest finished jobs that match and may be forgotten, and returns their number. That number
 // is at most count, and at most maxJobsPerCommand.
 func (t *transition) forgetOldest(count int, match func(*Job) bool) int {
-	oldest := t.oldestFinished(min(count, maxJobsPerCommand), func(j *Job) bool {
+	if count <= 0 {
+		return 0
+	}
+	oldest := t.oldestFinished(t.skipUnfetched(), min(count, maxJobsPerCommand), func(j *Job) bool {
 		// The end of one job can cancel many nodes of aggregations, each of which calls trimFinished, and the
 		// command's result still needs that job.
 		hasJustEnded := j.FinishIndex == t.applied && t.logVersion() >= AggregatesVersion
@@ -80,6 +84,21 @@ func (t *transition) forgetOldest(count int, match func(*Job) bool) int {
 		t.forgetJob(j)
 	}
 	return len(oldest)
+}
+
+// skipUnfetched returns the log index at which a search for jobs to forget may begin. It passes each of the oldest
+// unfetched proofs only once.
+func (t *transition) skipUnfetched() uint64 {
+	if t.logVersion() < FetchesVersion {
+		return 0
+	}
+	for j := range t.finishedJobs.jobsFrom(t.unfetchedBefore) {
+		t.unfetchedBefore = j.FinishIndex
+		if !j.AwaitsFetch() {
+			break
+		}
+	}
+	return t.unfetchedBefore
 }
 
 // freePlaces returns how many more proofs the limit has room for, after the unfetched proofs and those of the live jobs.
@@ -114,12 +133,12 @@ func (s *State) checkPlace(tenant string) *fault.Error {
 // whether a proof was fetched. No command's outcome may depend on this check.
 func (s *State) checkNoProofDisplaced(count int) *fault.Error {
 	excess := s.unpinnedFinishedCount() + s.countByState[Accepted] + count - int(s.config.FinishedJobsMax)
-	if s.LogVersion() >= FetchesVersion || excess <= 0 || len(s.jobsByCircuit) == 0 {
+	if s.LogVersion() >= FetchesVersion || excess <= 0 || s.unfetchedRegistered == 0 {
 		return nil
 	}
-	displaced := s.oldestFinished(excess+s.trimBatch(), s.isBeyondShare)
+	displaced := s.oldestFinished(0, excess+s.trimBatch(), s.isBeyondShare)
 	if len(displaced) < excess || s.LogVersion() < TenantsVersion {
-		displaced = append(displaced, s.oldestFinished(excess, anyJob)...)
+		displaced = append(displaced, s.oldestFinished(0, excess, anyJob)...)
 	}
 	if !slices.ContainsFunc(displaced, func(j *Job) bool { return j.IsRegistered() && j.AwaitsFetch() }) {
 		return nil

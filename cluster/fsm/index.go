@@ -8,16 +8,37 @@ package fsm
 type jobIndex struct {
 	bySubscription         map[subscriptionKey]JobID  // includes withdrawn subscriptions
 	liveCountByTenant      map[string]int             // live jobs to which the tenant has an active subscription
+	liveCountByEpoch       map[keyEpoch]int           // live jobs by their circuit and the epoch of its key
 	liveCountByFingerprint map[Digest]int             // live jobs by the fingerprint of their verifying key
 	jobsByCircuit          map[circuitKey]circuitJobs // the jobs of each registered circuit
 	spaceByTenant          map[string]*jobSpace       // the disk space of each tenant's jobs
 	reservedBytes          uint64                     // disk space reserved for the proofs of live jobs
 	unfetchedCount         int                        // the jobs for which AwaitsFetch is true
+	unfetchedRegistered    int                        // those of them that belong to registered circuits
 	deadlines              map[JobID]int64            // the earliest deadline of each live job that has one, in Unix ms
 	countByState           [Quarantined + 1]int       // Quarantined is the last state
 	allJobs                jobList                    // in the order in which they were accepted or last revived
 	liveJobs               jobList                    // in the same order as allJobs
 	finishedJobs           jobList                    // in the order in which they finished
+
+	// These are lower bounds, which let a scan be skipped or begin late. The scans raise them.
+	noDeadlineBeforeMS int64  // no entry of deadlines is earlier
+	unfetchedBefore    uint64 // AwaitsFetch is true for every finished job with a lower FinishIndex
+}
+
+// keyEpoch identifies one generation of the keys of a circuit.
+type keyEpoch struct {
+	VariantID
+	epoch uint64
+}
+
+// addCount adds delta to a count. The map has no entries that are zero.
+func addCount[K comparable](counts map[K]int, key K, delta int) {
+	if count := counts[key] + delta; count == 0 {
+		delete(counts, key)
+	} else {
+		counts[key] = count
+	}
 }
 
 // subscriptionKey identifies a Subscription by its tenant and the idempotency key that the tenant chose.
@@ -27,6 +48,7 @@ func newJobIndex() jobIndex {
 	return jobIndex{
 		bySubscription:         map[subscriptionKey]JobID{},
 		liveCountByTenant:      map[string]int{},
+		liveCountByEpoch:       map[keyEpoch]int{},
 		liveCountByFingerprint: map[Digest]int{},
 		jobsByCircuit:          map[circuitKey]circuitJobs{},
 		spaceByTenant:          map[string]*jobSpace{},
@@ -59,6 +81,8 @@ func (s *State) replaceJob(old, new *Job) {
 		s.jobs[new.ID] = new
 		s.addToIndex(new)
 	}
+	s.dropped.note(old, new)
+	s.recordSum.replaceJob(old, new)
 	s.allJobs.update(ref, old, new)
 	s.liveJobs.update(ref, old, new)
 	s.finishedJobs.update(ref, old, new)
@@ -70,16 +94,15 @@ func (s *State) addToIndex(j *Job) {
 	s.countSpace(j, 1)
 	if ms := j.firstDeadline(); ms != 0 {
 		s.deadlines[j.ID] = ms
+		s.noDeadlineBeforeMS = min(s.noDeadlineBeforeMS, ms)
+	}
+	if !j.IsLive() && j.FinishIndex < s.unfetchedBefore && !j.AwaitsFetch() {
+		s.unfetchedBefore = j.FinishIndex
 	}
 	for _, sub := range j.Subscriptions {
 		s.bySubscription[subscriptionKey{sub.Tenant, sub.Key}] = j.ID
 	}
-	if j.IsLive() {
-		s.liveCountByFingerprint[j.Fingerprint]++
-		for _, t := range j.activeTenants() {
-			s.liveCountByTenant[t]++
-		}
-	}
+	s.countLive(j, 1)
 }
 
 func (s *State) removeFromIndex(j *Job) {
@@ -90,16 +113,16 @@ func (s *State) removeFromIndex(j *Job) {
 	for _, sub := range j.Subscriptions {
 		delete(s.bySubscription, subscriptionKey{sub.Tenant, sub.Key})
 	}
-	if j.IsLive() {
-		s.liveCountByFingerprint[j.Fingerprint]--
-		if s.liveCountByFingerprint[j.Fingerprint] == 0 {
-			delete(s.liveCountByFingerprint, j.Fingerprint)
-		}
-		for _, t := range j.activeTenants() {
-			s.liveCountByTenant[t]--
-			if s.liveCountByTenant[t] == 0 {
-				delete(s.liveCountByTenant, t)
-			}
-		}
+	s.countLive(j, -1)
+}
+
+func (s *State) countLive(j *Job, delta int) {
+	if !j.IsLive() {
+		return
+	}
+	addCount(s.liveCountByFingerprint, j.Fingerprint, delta)
+	addCount(s.liveCountByEpoch, keyEpoch{j.VariantID, j.Epoch}, delta)
+	for _, t := range j.activeTenants() {
+		addCount(s.liveCountByTenant, t, delta)
 	}
 }

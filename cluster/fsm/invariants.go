@@ -22,6 +22,9 @@ func CheckInvariants(s *State) error {
 	if err := s.checkIndex(); err != nil {
 		return err
 	}
+	if err := s.checkShortcuts(); err != nil {
+		return err
+	}
 	if err := s.checkCircuitJobs(); err != nil {
 		return err
 	}
@@ -195,13 +198,13 @@ func (s *State) checkIndex() error {
 		return fmt.Errorf("index: idempotency keys")
 	case !maps.Equal(fresh.liveCountByTenant, s.liveCountByTenant):
 		return fmt.Errorf("index: jobs of tenants")
-	case !maps.Equal(fresh.liveCountByFingerprint, s.liveCountByFingerprint):
+	case !maps.Equal(fresh.liveCountByFingerprint, s.liveCountByFingerprint) || !maps.Equal(fresh.liveCountByEpoch, s.liveCountByEpoch):
 		return fmt.Errorf("index: keys in use")
 	case !maps.EqualFunc(fresh.jobsByCircuit, s.jobsByCircuit, circuitJobs.equal):
 		return fmt.Errorf("index: jobs of circuits")
 	case !maps.EqualFunc(fresh.spaceByTenant, s.spaceByTenant, (*jobSpace).equal) || fresh.reservedBytes != s.reservedBytes:
 		return fmt.Errorf("index: disk space of tenants")
-	case fresh.unfetchedCount != s.unfetchedCount:
+	case fresh.unfetchedCount != s.unfetchedCount || fresh.unfetchedRegistered != s.unfetchedRegistered:
 		return fmt.Errorf("index: unfetched proofs")
 	case !maps.Equal(fresh.deadlines, s.deadlines):
 		return fmt.Errorf("index: deadlines")

@@ -236,7 +236,7 @@ func (j *Job) clone() *Job {
 	return &c
 }
 
-// serialize writes or reads the job in a snapshot of the given log version. Snapshot.serializeJobs adds the remaining
+// serialize writes or reads the job in a snapshot of the given log version. serializeRecord adds the remaining
 // fields, such as Epoch and Families.
 func (j *Job) serialize(w *wire.Coder, version uint32) {
 	lastStatus := WithdrawnByQuarantine // the highest SubscriptionStatus that this version allows

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"iter"
 	"slices"
+	"sort"
 )
 
 // jobList keeps jobs in the order of a log index, such as the index at which each job was accepted. Log indexes only
@@ -43,9 +44,13 @@ func (l *jobList) jobAt(e jobListEntry) *Job {
 }
 
 // jobs yields the jobs in order. It yields the state's own records, not copies.
-func (l *jobList) jobs() iter.Seq[*Job] {
+func (l *jobList) jobs() iter.Seq[*Job] { return l.jobsFrom(0) }
+
+// jobsFrom is like jobs, but omits the jobs before a log index.
+func (l *jobList) jobsFrom(index uint64) iter.Seq[*Job] {
 	return func(yield func(*Job) bool) {
-		for _, e := range l.entries {
+		start := sort.Search(len(l.entries), func(i int) bool { return l.entries[i].index >= index })
+		for _, e := range l.entries[start:] {
 			if j := l.jobAt(e); j != nil && !yield(j) {
 				return
 			}

@@ -23,14 +23,14 @@ type Machine struct {
 
 	mu          sync.RWMutex // guards the fields below
 	state       *State
-	fatal       error // the error that stopped the machine; nil while it runs
-	subscribers map[*Subscriber]struct{}
+	fatal       error                          // the error that stopped the machine; nil while it runs
+	subscribers map[JobID]map[*Subscriber]bool // by jobFilter
 }
 
 // NewMachine returns a machine for a cluster whose log is empty. If the machine stops, Apply calls onFatal once,
 // without holding the machine's lock. The node must then shut down, because it cannot follow the log.
 func NewMachine(cluster string, onFatal func(error)) *Machine {
-	return &Machine{onFatal: onFatal, state: New(cluster), subscribers: map[*Subscriber]struct{}{}}
+	return &Machine{onFatal: onFatal, state: New(cluster), subscribers: map[JobID]map[*Subscriber]bool{}}
 }
 
 // Apply applies the log entry at index, and returns a Result. Indexes must increase. They have gaps where Raft's log

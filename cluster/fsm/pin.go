@@ -40,11 +40,13 @@ func (a *Aggregation) pinJobs(s *State, delta int) {
 func (s *State) replaceAggregation(id AggregationID, next *Aggregation) {
 	if old := s.aggregations[id]; old != nil {
 		delete(s.aggregations, id)
+		s.recordSum.toggleAggregation(old)
 		old.pinJobs(s, -1)
 		s.countUnsubmittedNodes(old, -1)
 	}
 	if next != nil {
 		s.aggregations[id] = next
+		s.recordSum.toggleAggregation(next)
 		next.pinJobs(s, 1)
 		s.countUnsubmittedNodes(next, 1)
 	}

@@ -166,6 +166,7 @@ func (w *witness) see(s *State) error {
 func TestRandomLogs(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := circuitLab()
+		l.s.recordSum = newRecordSum(l.s) // CheckInvariants compares it with a new sum.
 		w := &witness{state: map[JobID]JobState{}, released: map[JobID]Digest{}}
 		count := rapid.IntRange(1, 60).Draw(t, "count")
 		cut := rapid.IntRange(0, count).Draw(t, "cut")

@@ -144,6 +144,10 @@ func (m *Machine) LiveJobs() []*Job {
 	return cloneJobs(live)
 }
 
+// SharedLiveJobs is like LiveJobs, but returns the state's own records, which must not be modified. They stay valid after
+// View has returned.
+func (s *State) SharedLiveJobs() []*Job { return s.liveRecords() }
+
 // liveRecords returns the state's own records of the live jobs, which must not be modified.
 func (s *State) liveRecords() []*Job {
 	return slices.AppendSeq(make([]*Job, 0, s.countByState[Accepted]), s.liveJobs.jobs())

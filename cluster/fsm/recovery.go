@@ -157,7 +157,7 @@ func (s *State) dropIncompleteCircuits(isStored func(ArtifactKind, Digest) bool)
 		// A released job needs its circuit's registration, so the registration stays while any proof is stored. The
 		// tenant restores the blobs by registering the circuit again.
 		if !s.hasStoredProof(c, isStored) {
-			delete(s.circuits, c.key())
+			s.deleteCircuit(c.key())
 			dropped = append(dropped, c)
 		}
 	}

@@ -47,7 +47,7 @@ func (j *Job) reference() (Reference, bool) {
 	case j == nil:
 	case j.IsLive() && j.HasWitness():
 		return Reference{WitnessArtifact, j.WitnessDigest, j.AcceptedMS}, true
-	case j.State == Released:
+	case j.Release != nil:
 		return Reference{ProofArtifact, j.Release.ProofDigest, j.FinishedMS}, true
 	}
 	return Reference{}, false

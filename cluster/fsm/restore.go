@@ -89,6 +89,9 @@ func (s *State) mergeIncidents(present *State) {
 func (s *State) mergeTenants(present *State) {
 	settings, usage, used := s.TenantSettings(), s.Usage(""), present.UsageTotals()
 	s.tenantSettings, s.usage, s.usageBatch = maps.Clone(present.tenantSettings), maps.Clone(present.usage), present.usageBatch
+	s.usageTotals = present.UsageTotals()
+	s.usageMergedDay = 0
+	s.recordSum = nil
 	for _, v := range settings {
 		if s.tenantSettings[v.Name] == nil && len(s.tenantSettings) < maxTenantSettings {
 			s.tenantSettings[v.Name] = &v

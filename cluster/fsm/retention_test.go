@@ -176,7 +176,7 @@ func fullLab() *lab {
 	for i := 1; i < MaxCircuits; i++ {
 		c := &Circuit{Tenant: fmt.Sprint(i / MaxTenantCircuits), CircuitBlobs: putCircuit("", i).CircuitBlobs, Index: l.index}
 		c.LastUsedMS = int64(i)
-		l.s.circuits[c.key()] = c
+		l.s.setCircuit(c)
 	}
 	return l
 }

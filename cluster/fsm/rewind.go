@@ -122,11 +122,11 @@ func (r clockRewind) rewindRequests() {
 
 // rewindCircuits ensures that no registered circuit has a time of registration or of last use after toMS.
 func (r clockRewind) rewindCircuits() {
-	for key, c := range r.State.circuits {
+	for _, c := range r.State.circuits {
 		if c.LastUsedMS > r.toMS {
 			next := *c
 			next.RegisteredMS, next.LastUsedMS = min(c.RegisteredMS, r.toMS), r.toMS
-			r.State.circuits[key] = &next
+			r.setCircuit(&next)
 		}
 	}
 }

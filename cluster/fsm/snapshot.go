@@ -70,6 +70,15 @@ type Snapshot struct {
 // Snapshot captures the current state. It is cheap, because it copies only pointers to the records and does not sort
 // them.
 func (s *State) Snapshot() *Snapshot {
+	snap := s.snapshotWithoutBulk()
+	snap.jobs = mapValues(s.jobs)
+	snap.aggregations = mapValues(s.aggregations)
+	snap.usage = mapValues(s.usage)
+	return snap
+}
+
+// snapshotWithoutBulk omits the records that accumulate over time, which recordSum covers.
+func (s *State) snapshotWithoutBulk() *Snapshot {
 	snap := &Snapshot{
 		cluster:           s.cluster,
 		applied:           s.applied,
@@ -84,7 +93,6 @@ func (s *State) Snapshot() *Snapshot {
 		dualControl:       s.dualControl,
 		recovery:          s.recovery,
 		minCircuitVersion: s.minCircuitVersion,
-		jobs:              mapValues(s.jobs),
 		families:          mapValues(s.families),
 		validators:        mapValues(s.validators),
 		tokens:            mapValues(s.tokens),
@@ -94,11 +102,9 @@ func (s *State) Snapshot() *Snapshot {
 		circuits:          mapValues(s.circuits),
 		circuitPolicy:     s.circuitPolicy,
 
-		aggregations: mapValues(s.aggregations),
-		histories:    mapValues(s.histories),
+		histories: mapValues(s.histories),
 
 		tenantSettings: mapValues(s.tenantSettings),
-		usage:          mapValues(s.usage),
 		usageBatch:     s.usageBatch,
 
 		issuer:   s.issuer,
@@ -309,22 +315,27 @@ func (snap *Snapshot) serializeValidators(c *wire.Coder) {
 	})
 }
 
-// serializeJobs writes or reads the jobs, with the fields that later log versions added.
+// serializeJobs writes or reads the jobs.
 func (snap *Snapshot) serializeJobs(c *wire.Coder) {
 	serializeRecords(c, &snap.jobs, maxLiveJobs+MaxFinishedJobs+2*maxPinned, "jobs", func(j *Job, c *wire.Coder) {
-		j.serialize(c, snap.version)
-		if snap.version >= keyEpochsVersion {
-			c.U64(&j.Epoch, "epoch")
-		}
-		if snap.version >= CircuitsVersion && j.IsRegistered() {
-			j.serializeSecurity(c)
-			c.Bool(&j.Attached, "attached")
-			c.Bool(&j.Fetched, "fetched")
-		}
-		if snap.version >= AggregatesVersion && j.IsAggregate() {
-			serializeFamilies(c, &j.Families)
-		}
+		j.serializeRecord(c, snap.version)
 	})
+}
+
+// serializeRecord writes or reads a job in a snapshot, with the fields that later log versions added.
+func (j *Job) serializeRecord(c *wire.Coder, version uint32) {
+	j.serialize(c, version)
+	if version >= keyEpochsVersion {
+		c.U64(&j.Epoch, "epoch")
+	}
+	if version >= CircuitsVersion && j.IsRegistered() {
+		j.serializeSecurity(c)
+		c.Bool(&j.Attached, "attached")
+		c.Bool(&j.Fetched, "fetched")
+	}
+	if version >= AggregatesVersion && j.IsAggregate() {
+		serializeFamilies(c, &j.Families)
+	}
 }
 
 // serializeCircuits writes or reads the registered circuits.

@@ -53,9 +53,13 @@ func (snap *Snapshot) stateWithPlainRecords() *State {
 	addToMap(s.quarantine, snap.quarantine, (*Quarantine).key)
 	addToMap(s.quarantine, snap.quarantinedWitnesses, (*Quarantine).key)
 	addToMap(s.incidents, snap.incidents, func(v *Incident) string { return v.ID })
-	addToMap(s.circuits, snap.circuits, (*Circuit).key)
+	for _, c := range snap.circuits {
+		s.setCircuit(c)
+	}
 	addToMap(s.tenantSettings, snap.tenantSettings, func(v *Tenant) string { return v.Name })
-	addToMap(s.usage, snap.usage, (*Usage).key)
+	for _, u := range snap.usage {
+		s.setUsage(u)
+	}
 	s.circuitPolicy, s.usageBatch = snap.circuitPolicy, snap.usageBatch
 	s.issuer = snap.issuer
 	s.outcomes = snap.outcomes

@@ -35,6 +35,22 @@ type jobSpace struct {
 	witnessBytesByEndMinute map[int64]uint64
 }
 
+// witnessBytesEndedIn sums the entries of witnessBytesByEndMinute from one minute to another, both included.
+func (u *jobSpace) witnessBytesEndedIn(first, last int64) (sum uint64) {
+	if last-first < int64(len(u.witnessBytesByEndMinute)) {
+		for minute := first; minute <= last; minute++ {
+			sum += u.witnessBytesByEndMinute[minute]
+		}
+		return sum
+	}
+	for minute, bytes := range u.witnessBytesByEndMinute { // Map order does not affect a sum.
+		if first <= minute && minute <= last {
+			sum += bytes
+		}
+	}
+	return sum
+}
+
 const minuteMS = int64(time.Minute / time.Millisecond)
 
 // ReservedBytes returns the disk space that the voters keep free for the proof of a live job. If the job states no bound,
@@ -66,6 +82,9 @@ func (s *State) countSpace(j *Job, sign int) {
 	}
 	if j.AwaitsFetch() {
 		s.unfetchedCount += sign
+		if j.IsRegistered() {
+			s.unfetchedRegistered += sign
+		}
 	}
 	var knownTo []string
 	for _, sub := range j.Subscriptions {
@@ -158,13 +177,10 @@ func (s *State) Discarded() []Discarded {
 	return slices.DeleteFunc(slices.Clone(s.discarded), func(d Discarded) bool { return d.AtMS+discardDelayMS <= s.nowMS })
 }
 
-// discardJob removes a finished job before its retention period ends, and records it as Discarded for the tenant. It
-// also drops the records that are too old or too many.
+// discardJob removes a finished job before its retention period ends, and records it as Discarded for the tenant.
 func (t *transition) discardJob(j *Job, tenant string) {
 	t.forgetJob(j)
-	for len(t.discarded) > 0 && (t.discarded[0].AtMS+discardDelayMS <= t.nowMS || len(t.discarded) >= MaxFinishedJobs) {
-		t.discarded = t.discarded[1:]
-	}
+	t.expireDiscarded()
 	d := Discarded{AtMS: t.nowMS, tenant: tenant, endedMS: j.FinishedMS}
 	if j.HasWitness() {
 		d.Witness, d.witnessBytes = j.WitnessDigest, j.WitnessBytes
@@ -173,6 +189,18 @@ func (t *transition) discardJob(j *Job, tenant string) {
 		d.Proof, d.proofBytes = j.Release.ProofDigest, j.Release.ProofBytes
 	}
 	t.discarded = append(t.discarded, d)
+	addCount(t.discardedCounts, tenant, 1)
+}
+
+// expireDiscarded drops the records of discarded jobs that are too old, and leaves room for another record.
+func (t *transition) expireDiscarded() {
+	for len(t.discarded) > 0 && (t.discarded[0].AtMS+discardDelayMS <= t.nowMS || len(t.discarded) >= MaxFinishedJobs) {
+		addCount(t.discardedCounts, t.discarded[0].tenant, -1)
+		t.discarded = t.discarded[1:]
+	}
+	if len(t.discarded) == 0 {
+		t.discarded = nil // This frees the array.
+	}
 }
 
 // DeleteJobs removes a tenant's subscriptions from jobs that have finished or that the tenant no longer wants. That

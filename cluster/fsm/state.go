@@ -55,6 +55,14 @@ type State struct {
 	overrides       []Override // the settings that an operator has set; also sorted, and never modified
 
 	jobIndex // derived from jobs; not in snapshots
+
+	// The remaining fields save scans of the records above. They are not in snapshots, and affect no command's outcome.
+	circuitsByTenant map[string]map[Digest]*Circuit // by fingerprint; see setCircuit
+	usageTotals      map[string]Amounts             // by tenant; see setUsage
+	usageMergedDay   int64                          // the day, counted from 1970, on which expireUsage last ran
+	discardedCounts  map[string]int                 // the entries of discarded, by tenant
+	dropped          droppedReferences
+	recordSum        *recordSum // nil until the first call of Machine.Checksum
 }
 
 // New returns the state of a cluster whose log is empty.
@@ -85,6 +93,11 @@ func New(cluster string) *State {
 		unsubmittedNodes: map[string]int{},
 		tenantSettings:   map[string]*Tenant{},
 		usage:            map[usageKey]*Usage{},
+
+		circuitsByTenant: map[string]map[Digest]*Circuit{},
+		usageTotals:      map[string]Amounts{},
+		discardedCounts:  map[string]int{},
+		dropped:          droppedReferences{identity: new(byte)},
 	}
 }
 

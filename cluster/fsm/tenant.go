@@ -114,8 +114,8 @@ func (s *State) TenantNames() (names []string) {
 	for name := range s.spaceByTenant {
 		names = append(names, name)
 	}
-	for key := range s.circuits {
-		names = append(names, key.tenant)
+	for name := range s.circuitsByTenant {
+		names = append(names, name)
 	}
 	slices.Sort(names)
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" || name == DefaultTenant })

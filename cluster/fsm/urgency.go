@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"rpp-node/cluster/fault"
@@ -110,6 +111,9 @@ func (j *Job) firstDeadline() (ms int64) {
 
 // DeadlinePassed reports whether an Expire command at nowMS would end a subscription.
 func (s *State) DeadlinePassed(nowMS int64) bool {
+	if nowMS < s.noDeadlineBeforeMS {
+		return false
+	}
 	for _, ms := range s.deadlines { // The result does not depend on the map's order.
 		if ms <= nowMS {
 			return true
@@ -120,8 +124,13 @@ func (s *State) DeadlinePassed(nowMS int64) bool {
 
 // expireDeadlines ends the subscriptions whose deadline has passed, for a bounded number of jobs.
 func (t *transition) expireDeadlines() {
+	if t.nowMS < t.noDeadlineBeforeMS {
+		return
+	}
+	t.noDeadlineBeforeMS = math.MaxInt64
 	var due []*Job
 	for id, ms := range t.deadlines {
+		t.noDeadlineBeforeMS = min(t.noDeadlineBeforeMS, ms)
 		if ms <= t.nowMS {
 			due = append(due, t.jobs[id])
 		}

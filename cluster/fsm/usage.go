@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -43,6 +44,14 @@ func (a *Amounts) Add(more Amounts) {
 	a.ProofBytes += more.ProofBytes
 }
 
+func (a *Amounts) subtract(less Amounts) {
+	a.Jobs -= less.Jobs
+	a.Proofs -= less.Proofs
+	a.DeviceMS -= less.DeviceMS
+	a.WitnessBytes -= less.WitnessBytes
+	a.ProofBytes -= less.ProofBytes
+}
+
 type usageKey struct {
 	tenant  string
 	startMS int64
@@ -74,14 +83,27 @@ func (s *State) Usage(tenant string) (list []Usage) {
 }
 
 // UsageTotals returns the sum of each tenant's records.
-func (s *State) UsageTotals() map[string]Amounts {
-	totals := map[string]Amounts{}
-	for _, u := range s.usage { // A sum does not depend on the map's order.
-		sum := totals[u.Tenant]
-		sum.Add(u.Amounts)
-		totals[u.Tenant] = sum
+func (s *State) UsageTotals() map[string]Amounts { return maps.Clone(s.usageTotals) }
+
+// setUsage stores a record, in place of any other with the same key.
+func (s *State) setUsage(u *Usage) {
+	if old := s.usage[u.key()]; old != nil {
+		s.deleteUsage(old)
 	}
-	return totals
+	s.usage[u.key()] = u
+	total := s.usageTotals[u.Tenant]
+	total.Add(u.Amounts)
+	s.usageTotals[u.Tenant] = total
+	s.recordSum.toggleUsage(u)
+}
+
+// deleteUsage removes a record. The tenant stays in usageTotals, because the amounts always go to another record.
+func (s *State) deleteUsage(u *Usage) {
+	delete(s.usage, u.key())
+	total := s.usageTotals[u.Tenant]
+	total.subtract(u.Amounts)
+	s.usageTotals[u.Tenant] = total
+	s.recordSum.toggleUsage(u)
 }
 
 // recordUsage adds to what a tenant has used in the present hour.
@@ -105,11 +127,16 @@ func (s *State) addUsage(key usageKey, more Amounts) {
 		return
 	}
 	next.Add(more)
-	s.usage[key] = &next
+	s.setUsage(&next)
 }
 
 // expireUsage merges old hours into days, and old days into the catch-all records.
 func (t *transition) expireUsage() {
+	today := t.nowMS / dayMS
+	if today == t.usageMergedDay { // Records become old only at midnight.
+		return
+	}
+	t.usageMergedDay = today
 	mergedStart := func(startMS int64) int64 {
 		switch day := startMS - startMS%dayMS; {
 		case day+dayMS+DailyUsage.Milliseconds() <= t.nowMS:
@@ -128,7 +155,7 @@ func (t *transition) expireUsage() {
 	// Near the limit on records, the result of addUsage depends on the order, which must be equal on every voter.
 	slices.SortFunc(old, compareUsage)
 	for _, u := range old {
-		delete(t.usage, u.key())
+		t.deleteUsage(u)
 		t.addUsage(usageKey{u.Tenant, mergedStart(u.StartMS)}, u.Amounts)
 	}
 	if len(old) > 0 {

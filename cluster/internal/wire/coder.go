@@ -66,6 +66,9 @@ func (c *Coder) Err() error { return c.err }
 // Written is what a writer to memory has written.
 func (c *Coder) Written() []byte { return c.buf }
 
+// Reset empties a Coder from NewWriter, and keeps its buffer.
+func (c *Coder) Reset() { *c = Coder{buf: c.buf[:0]} }
+
 // Count is how many bytes a stream has written.
 func (c *Coder) Count() int64 { return c.count }
 

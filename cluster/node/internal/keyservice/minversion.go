@@ -49,16 +49,12 @@ func (ks *Service) failSupersededJobs(ctx context.Context) {
 				refusals[k.VariantID] = err
 			}
 		}
-		if len(refusals) > 0 { // Most clusters have no such key, and need no copy of their jobs.
-			live = s.LiveJobs()
-		}
+		live = s.LiveJobsOfVariants(func(id fsm.VariantID) bool { return refusals[id] != nil })
 	})
 	for _, j := range live {
-		if refusal := refusals[j.VariantID]; refusal != nil {
-			failure := &fsm.FailJob{Job: j.ID, AcceptIndex: j.AcceptIndex, Code: fault.CodeMinVersion, Reason: refusal.Error()}
-			if ks.Commit.Try(ctx, failure) == nil { // The next round tries again.
-				return
-			}
+		failure := &fsm.FailJob{Job: j.ID, AcceptIndex: j.AcceptIndex, Code: fault.CodeMinVersion, Reason: refusals[j.VariantID].Error()}
+		if ks.Commit.Try(ctx, failure) == nil { // The next round tries again.
+			return
 		}
 	}
 }

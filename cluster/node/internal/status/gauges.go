@@ -41,7 +41,7 @@ func (cl *Cluster) setStateGauges(m *metrics.Metrics) {
 		return
 	}
 	var jobs fsm.Totals
-	aggregations := map[fsm.JobState]int{fsm.Accepted: 0, fsm.Released: 0, fsm.Failed: 0, fsm.Cancelled: 0}
+	var aggregations map[fsm.JobState]int
 	quarantined, frozen := map[fsm.QuarantineKind]int{}, map[string]bool{}
 	cl.Machine.View(func(s *fsm.State) {
 		for _, q := range s.Quarantine() {
@@ -52,9 +52,7 @@ func (cl *Cluster) setStateGauges(m *metrics.Metrics) {
 		}
 		jobs = s.Counters().Totals
 		m.SetBackupAge(s.BackupAges(cl.Self.Now().UnixMilli()))
-		for _, a := range s.Aggregations("") {
-			aggregations[a.State]++
-		}
+		aggregations = s.AggregationCounts()
 	})
 	for _, family := range append(Families(), fsm.RegisteredFamily, fsm.AggregateFamily) {
 		m.SetFrozen(family, frozen[family])

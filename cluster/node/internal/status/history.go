@@ -22,8 +22,8 @@ func (cl *Cluster) KeepHistory(ctx context.Context) {
 			cl.copyLeadersHistory(ctx)
 			continue
 		}
-		if s, err := cl.ClusterStatus(ctx); err == nil && s.Leader == cl.Self.Name && len(s.Queue.GetClasses()) > 0 {
-			cl.History.Sample(cl.Self.Now(), s.Queue)
+		if v, err := cl.Leader.View(ctx); err == nil {
+			cl.History.Sample(cl.Self.Now(), cl.assessed(&v, cl.voters()).Queue)
 		}
 		if !led { // This voter may have started too recently to have a copy.
 			for _, address := range cl.View.VoterAddresses() {

@@ -1,0 +1,84 @@
+package fsm
+
+import (
+	"bytes"
+	"fmt"
+	"testing"
+	"time"
+)
+
+// upgraded makes the voters announce that they run this release, and returns a machine with the lab's state.
+func upgraded(t testing.TB, l *lab) *Machine {
+	for i := range 3 {
+		l.must(t, &AnnounceVersion{NodeID: n(i), CommandVersion: CommandVersion})
+	}
+	return &Machine{state: l.s}
+}
+
+func checksumOf(m *Machine) Digest {
+	_, checksum := m.Checksum()
+	return checksum
+}
+
+func TestChecksumIsEqualExactlyForEqualStates(t *testing.T) {
+	l := newLab()
+	running := upgraded(t, l)
+	for _, c := range []Command{submit(0, "a", "0"), submit(1, "b", "1"), releaseOf(job(0)), cancel("b", "1"), &DeleteJobs{Tenant: "b", Jobs: []JobID{job(1)}}} {
+		l.must(t, c)
+		loaded, err := ReadSnapshot(bytes.NewReader(snapshotOf(t, l.s)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		restarted := &Machine{state: loaded}
+		if checksumOf(restarted) != checksumOf(running) {
+			t.Fatalf("after %T, a restarted voter has another checksum", c)
+		}
+		changed := *loaded.jobs[job(0)]
+		changed.Cells++
+		loaded.replaceJob(loaded.jobs[job(0)], &changed)
+		if checksumOf(restarted) == checksumOf(running) {
+			t.Fatalf("after %T, a voter with a wrong job has the same checksum", c)
+		}
+	}
+}
+
+func TestChecksumIsTheSnapshotsDigestBesideAnEarlierRelease(t *testing.T) {
+	l := labOf(checksumVersion - 1)
+	m := upgraded(t, l)
+	l.accept(t, submit(0, "a", "0"), &AnnounceVersion{NodeID: n(2), CommandVersion: checksumVersion - 1})
+	if checksumOf(m) != l.s.Digest() {
+		t.Error("the voters would show different values for the same state")
+	}
+}
+
+func TestChecksumReadsNoUnchangedJob(t *testing.T) {
+	m := upgraded(t, crowd(t, 100))
+	before := checksumOf(m)
+	m.state.liveJobs.first().Cells++ // No command changes a record in place.
+	if checksumOf(m) != before {
+		t.Error("the checksum has read the job again")
+	}
+}
+
+// BenchmarkPeriodicReads measures what a leader asks of the state while nothing happens.
+func BenchmarkPeriodicReads(b *testing.B) {
+	for _, jobs := range []int{1_000, 100_000} {
+		l := crowd(b, jobs)
+		m := upgraded(b, l)
+		run := func(name string, step func()) {
+			b.Run(fmt.Sprintf("%s/jobs=%d", name, jobs), func(b *testing.B) {
+				for b.Loop() {
+					step()
+				}
+			})
+		}
+		run("first checksum", func() { l.s.recordSum = newRecordSum(l.s) })
+		run("checksum", func() { m.Checksum() })
+		run("account", func() { l.s.AccountOf("tenant-1", l.nowMS, time.Hour) })
+		run("expire", func() {
+			l.must(b, &Expire{})
+			l.s.JobsOfEndedEpochs(1)
+			l.s.DeadlinePassed(l.nowMS)
+		})
+	}
+}
