@@ -145,7 +145,7 @@ func (n *Node) Lose(ctx context.Context, d fsm.Digest) error {
 	if err := store.Unpin(info); err != nil {
 		return err
 	}
-	plans, err := store.Plans(n.self.Now(), func(other artifact.Info) bool { return other.Digest == info.Digest })
+	plans, err := store.Plans(n.self.Now(), []artifact.Info{info})
 	if len(plans) > 0 {
 		_, err = store.Execute(ctx, plans[0], func(artifact.Digest) bool { return false })
 	}

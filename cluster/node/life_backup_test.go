@@ -99,9 +99,13 @@ func restoreFile(ctx context.Context, operator *caller.Caller, file []byte, o ba
 func (w *world) eraseFiles(voter string, digests ...artifact.Digest) {
 	w.t.Helper()
 	store := w.node(voter).stores.Artifacts
-	plans, err := store.Plans(w.now(), func(info artifact.Info) bool {
-		return slices.Contains(digests, info.Digest) && store.Unpin(info) == nil
-	})
+	var due []artifact.Info
+	for _, d := range digests {
+		if info, err := store.Stat(d); err == nil && store.Unpin(info) == nil {
+			due = append(due, info)
+		}
+	}
+	plans, err := store.Plans(w.now(), due)
 	check(w.t, err)
 	for _, plan := range plans {
 		_, err := store.Execute(w.t.Context(), plan, func(artifact.Digest) bool { return false })

@@ -37,6 +37,7 @@ func (s *Store) setAside(d Digest, found *record, why *damage) (changed bool, er
 		batch.Set(tableAside.instanceKey(d, instance), evidence{s.nowMS(), why.chunk, raw}.encode(d))
 	}
 	batch.Delete(tableRecord.key(d))
+	s.known.setRecorded(d, false)
 	if err := batch.Commit(true); err != nil {
 		return false, errors.Join(corrupt, err)
 	}

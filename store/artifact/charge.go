@@ -76,7 +76,17 @@ func (s *Store) DeleteCharge(c Charge) error {
 
 // Charges calls visit for every charge. It skips damaged charges.
 func (s *Store) Charges(visit func(Charge)) error {
-	return s.scan(tableCharge, func(d Digest, _ uint64, value []byte) error {
+	return s.chargesUnder([]byte(tableCharge), visit)
+}
+
+// ChargesOf is like Charges, for one artifact.
+func (s *Store) ChargesOf(d Digest, visit func(Charge)) error {
+	return s.chargesUnder(tableCharge.key(d), visit)
+}
+
+func (s *Store) chargesUnder(prefix []byte, visit func(Charge)) error {
+	return s.db.Scan(prefix, store.PrefixEnd(prefix), func(key, value []byte) error {
+		d, _ := tableCharge.split(key)
 		if c, err := decodeCharge(d, value); err == nil {
 			visit(c)
 		}

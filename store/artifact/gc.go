@@ -15,19 +15,27 @@ import (
 // from this call only. Nothing is changed.
 func (s *Store) Plan(now time.Time, referenced func(Digest) bool) (CollectionPlan, error) {
 	old := now.Add(-s.opt.Grace).UnixMilli()
-	plans, err := s.Plans(now, func(info Info) bool {
-		return info.Created.UnixMilli() <= old && info.PinnedUntil.Before(now) && !referenced(info.Digest)
+	var due []Info
+	err := s.List(func(info Info) error {
+		if info.Created.UnixMilli() <= old && info.PinnedUntil.Before(now) && !referenced(info.Digest) {
+			due = append(due, info)
+		}
+		return nil
 	})
+	if err != nil {
+		return CollectionPlan{}, fmt.Errorf("artifact: planning garbage collection: %w", err)
+	}
+	plans, err := s.Plans(now, due)
 	if len(plans) == 0 {
 		return CollectionPlan{CreatedMS: now.UnixMilli()}, err
 	}
 	return plans[0], nil
 }
 
-// Plans reads the store once and returns as many plans as it takes to delete the artifacts for
-// which due returns true, incomplete ones, and damaged witnesses, and other damaged ones whose grace is
+// Plans returns as many plans as it takes to delete the artifacts in
+// due, incomplete ones, and damaged witnesses, and other damaged ones whose grace is
 // over. Nothing is changed. Execute skips an artifact that is still pinned: see Unpin.
-func (s *Store) Plans(now time.Time, due func(Info) bool) ([]CollectionPlan, error) {
+func (s *Store) Plans(now time.Time, due []Info) ([]CollectionPlan, error) {
 	var p CollectionPlan
 	old := now.Add(-s.opt.Grace).UnixMilli()
 	items, err := s.incomplete()
@@ -48,15 +56,10 @@ func (s *Store) Plans(now time.Time, due func(Info) bool) ([]CollectionPlan, err
 			return nil
 		})
 	}
-	if err == nil {
-		err = s.List(func(info Info) error {
-			if due(info) {
-				p.Items = append(p.Items, Item{
-					Digest: info.Digest, Instance: info.instance, Kind: info.Kind,
-					Reason: Unreferenced, SizeBytes: info.SizeBytes,
-				})
-			}
-			return nil
+	for _, info := range due {
+		p.Items = append(p.Items, Item{
+			Digest: info.Digest, Instance: info.instance, Kind: info.Kind,
+			Reason: Unreferenced, SizeBytes: info.SizeBytes,
 		})
 	}
 	if err != nil {
@@ -113,6 +116,9 @@ func (s *Store) Execute(ctx context.Context, p CollectionPlan, referenced func(D
 		}
 		done.DeletedCount++
 		done.DeletedBytes += item.SizeBytes
+		if !inFile(item.SizeBytes) {
+			s.uncompactedBytes += item.SizeBytes
+		}
 	}
 	if err := s.removeFiles(p, files); err != nil {
 		return done, err
@@ -130,7 +136,21 @@ func (s *Store) Execute(ctx context.Context, p CollectionPlan, referenced func(D
 	if err := batch.Commit(true); err != nil {
 		return done, fmt.Errorf("artifact: completing the garbage collection plan: %w", err)
 	}
-	return done, nil
+	return done, s.reclaimSpace(ctx)
+}
+
+// reclaimSpace compacts the chunks if many of them have been deleted. Pebble frees their space only in a compaction, and
+// starts none in a store that gets few writes.
+func (s *Store) reclaimSpace(ctx context.Context) error {
+	if s.uncompactedBytes < max(uncompactedBytesMin, s.Usage().HeldBytes/uncompactedParts) {
+		return nil
+	}
+	s.uncompactedBytes = 0
+	lower, upper := tableChunk.bounds()
+	if err := s.db.Erase(ctx, lower, upper); err != nil {
+		return fmt.Errorf("artifact: reclaiming the space of deleted artifacts: %w", err)
+	}
+	return nil
 }
 
 func (s *Store) writePlan(p CollectionPlan) error {

@@ -5,11 +5,11 @@ import "maps"
 // checkKnown compares what a store believes to have with what the disk has.
 func (n *node) checkKnown() {
 	n.t.Helper()
-	want := map[[16]byte]struct{}{}
-	for _, t := range []table{tableRecord, tablePin} {
+	want := map[[16]byte]bool{}
+	for _, t := range []table{tablePin, tableRecord} {
 		for _, v := range n.values(t) {
 			d, _ := t.split(v.key)
-			want[[16]byte(d[:16])] = struct{}{}
+			want[[16]byte(d[:16])] = t == tableRecord
 		}
 	}
 	if !maps.Equal(n.known.set, want) {

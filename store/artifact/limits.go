@@ -25,6 +25,11 @@ const (
 	// comes in the next one.
 	MaxPlanItems = 1024
 
+	// The space of deleted small artifacts is reclaimed once it exceeds both uncompactedBytesMin and one part in
+	// uncompactedParts of what the store holds. The cost of rewriting the rest thus follows the deletions.
+	uncompactedBytesMin = 8 << 20
+	uncompactedParts    = 4
+
 	// DefaultPin protects what was just put, until something refers to it.
 	DefaultPin = time.Hour
 	// DefaultGrace protects what lost its last reference, and keeps evidence.

@@ -69,6 +69,7 @@ func (s *Store) extendPin(d Digest, untilMS int64) error {
 	}
 	batch := s.db.NewBatch()
 	batch.Set(tablePin.key(d), encodePin(untilMS))
+	defer s.known.notePut(d)
 	if err := batch.Commit(true); err != nil {
 		return fmt.Errorf("artifact: %w", err)
 	}

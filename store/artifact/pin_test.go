@@ -24,7 +24,12 @@ func (n *node) info(d Digest) Info {
 // sweep plans to delete everything, and returns how many artifacts the plan has deleted.
 func (n *node) sweep() (deleted int) {
 	n.t.Helper()
-	plans, err := n.Plans(n.now, func(Info) bool { return true })
+	var all []Info
+	n.must(n.List(func(info Info) error {
+		all = append(all, info)
+		return nil
+	}))
+	plans, err := n.Plans(n.now, all)
 	n.must(err)
 	for _, p := range plans {
 		done, err := n.Execute(n.t.Context(), p, nothing)

@@ -292,6 +292,14 @@ func (s *Store) Has(d Digest) (bool, error) {
 	}
 }
 
+// Digests calls visit for every artifact. Unlike List, it reads no pins, and includes the artifacts with damaged records.
+func (s *Store) Digests(visit func(Digest)) error {
+	return s.scan(tableRecord, func(d Digest, _ uint64, _ []byte) error {
+		visit(d)
+		return nil
+	})
+}
+
 // List describes every artifact, in the order of digests, until fn fails. It passes over
 // records that are damaged.
 func (s *Store) List(fn func(Info) error) error {

@@ -35,6 +35,8 @@ type Store struct {
 	claims    claims        // of digests: who changes an artifact has claimed it
 	known     known         // changes with the disk: added to before, removed from after
 	executing chan struct{} // of one: taken by whoever executes a plan
+	// uncompactedBytes is what plans have deleted from the tables since the last compaction. It is guarded by executing.
+	uncompactedBytes int64
 
 	mu           sync.Mutex // guards what follows
 	nextInstance uint64
@@ -54,7 +56,7 @@ func New(db *store.DB, opt Options) (*Store, error) {
 	s := &Store{
 		db: db, opt: opt,
 		claims:       claims{held: map[Digest]chan struct{}{}},
-		known:        known{set: map[[16]byte]struct{}{}},
+		known:        known{set: map[[16]byte]bool{}},
 		executing:    make(chan struct{}, 1),
 		nextInstance: 1,
 		live:         map[uint64]*Writer{},
@@ -92,8 +94,8 @@ func (r *Reader) Get(d Digest) ([]byte, error) { return r.store.Get(d) }
 func (s *Store) recount() (spokenOf, error) {
 	spoken := spokenOf{}
 	err := s.scan(tableRecord, func(d Digest, _ uint64, value []byte) error {
-		s.known.add(d)
 		r, err := decodeRecord(d, value)
+		s.known.setRecorded(d, err == nil)
 		if errors.Is(err, ErrVersion) {
 			return fmt.Errorf("artifact: %v: %w", d, err)
 		}

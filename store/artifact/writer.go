@@ -276,12 +276,14 @@ func (w *Writer) publish(only []byte, replaced *record) error {
 	batch.Delete(tableIntent.instanceKey(d, w.instance))
 	w.s.known.add(d)
 	err = batch.Commit(true)
+	w.s.known.notePut(d)
 	w.forget()
 	if err != nil {
 		// Its chunks and its intent stay as they are: either there is a record now, or
 		// ClearIncomplete takes them away.
 		return fmt.Errorf("artifact: %w", err)
 	}
+	w.s.known.setRecorded(d, true)
 	w.s.account(w.kind, w.sizeBytes)
 	if replaced != nil {
 		w.s.account(replaced.kind, -replaced.sizeBytes)

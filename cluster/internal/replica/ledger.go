@@ -21,13 +21,17 @@ type ledger struct {
 	loaded  sync.Once
 	mu      sync.Mutex // guards tenants, and all that they refer to; it is taken before the state's lock
 	tenants map[string]*tenantLedger
+	dropped fsm.DropCursor // also guarded by mu
 }
 
 type tenantLedger struct {
 	charges map[fsm.Digest]*charge
 	// open lacks the charges that were included for their jobs when they were last examined, which are most charges of a
 	// busy tenant. Only a review examines those again.
-	open         map[fsm.Digest]*charge
+	open map[fsm.Digest]*charge
+	// unsettled has the charges that the next review examines. It lacks the witnesses of live jobs, whose charges cannot
+	// change until the job drops its reference.
+	unsettled    map[fsm.Digest]*charge
 	reservations map[*reservation]bool
 }
 
@@ -44,12 +48,52 @@ func (c *charge) record(tenant string) artifact.Charge {
 
 func (l *ledger) of(tenant string) *tenantLedger {
 	if l.tenants[tenant] == nil {
-		l.tenants[tenant] = &tenantLedger{charges: map[fsm.Digest]*charge{}, open: map[fsm.Digest]*charge{}, reservations: map[*reservation]bool{}}
+		l.tenants[tenant] = &tenantLedger{
+			charges: map[fsm.Digest]*charge{}, open: map[fsm.Digest]*charge{}, unsettled: map[fsm.Digest]*charge{},
+			reservations: map[*reservation]bool{},
+		}
 	}
 	return l.tenants[tenant]
 }
 
-func (t *tenantLedger) add(c *charge) { t.charges[c.Digest], t.open[c.Digest] = c, c }
+func (t *tenantLedger) add(c *charge) {
+	t.charges[c.Digest] = c
+	t.open[c.Digest] = c
+	t.unsettled[c.Digest] = c
+}
+
+// unsettle marks the charges whose jobs have dropped their references for a review, and returns the tenants that have
+// charges to review.
+func (l *ledger) unsettle(state fsm.Viewer) (tenants []string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	var dropped []fsm.DroppedReference
+	var complete bool
+	state.View(func(s *fsm.State) { dropped, complete = s.DroppedSince(&l.dropped) })
+	for _, d := range dropped {
+		for _, sub := range d.Subscriptions {
+			if t := l.tenants[sub.Tenant]; t != nil && t.charges[d.Digest] != nil {
+				t.unsettled[d.Digest] = t.charges[d.Digest]
+			}
+		}
+	}
+	for name, t := range l.tenants {
+		if !complete {
+			maps.Copy(t.unsettled, t.charges)
+		}
+		if len(t.unsettled) > 0 {
+			tenants = append(tenants, name)
+		}
+	}
+	return tenants
+}
+
+// shrink frees the space of the entries that have left open and unsettled. A map keeps its largest size, and a loop over
+// it takes that long.
+func (t *tenantLedger) shrink() {
+	t.open = maps.Collect(maps.All(t.open))
+	t.unsettled = maps.Collect(maps.All(t.unsettled))
+}
 
 // loadLedger returns the ledger, which it reads from the disk on its first call.
 func (rep *Replica) loadLedger() *ledger {
@@ -111,6 +155,7 @@ func (rep *Replica) dropCharge(tenant string, c *charge) error {
 		if t.charges[c.Digest] == c {
 			delete(t.charges, c.Digest)
 			delete(t.open, c.Digest)
+			delete(t.unsettled, c.Digest)
 		}
 	})
 	return rep.Artifacts.DeleteCharge(c.record(tenant))
@@ -143,27 +188,50 @@ func (t *tenantLedger) unused(account *fsm.Account) (sum fsm.Space) {
 // ReviewCharges brings the charges into line with the store and the replicated state.
 func (rep *Replica) ReviewCharges() error {
 	err := rep.chargeCircuits()
-	l := rep.loadLedger()
-	l.mu.Lock()
-	tenants := slices.Collect(maps.Keys(l.tenants))
-	l.mu.Unlock()
-	referenced := sync.OnceValue(rep.Referenced)
+	var overdue []tenantCharge
 	lifetime := max(artifact.DefaultPin, rep.Policy().KeepWitnesses)
-	for _, tenant := range tenants {
+	for _, tenant := range rep.loadLedger().unsettle(rep.Machine) {
 		var charges []*charge
-		rep.withLedger(tenant, func(t *tenantLedger) { charges = slices.Collect(maps.Values(t.charges)) })
+		rep.withLedger(tenant, func(t *tenantLedger) { charges = slices.Collect(maps.Values(t.unsettled)) })
 		for batch := range slices.Chunk(charges, reviewBatch) {
 			ended, unused := rep.examine(tenant, batch)
 			for _, c := range unused {
-				// A file that another tenant needs would never be deleted. Its charge ends when the file would have expired.
-				expired := rep.age(c) > lifetime
-				if !rep.Has(c.Digest) || expired && referenced()[artifact.Digest(c.Digest)] != 0 {
+				if !rep.Has(c.Digest) {
 					ended = append(ended, c)
+				} else if rep.age(c) > lifetime {
+					overdue = append(overdue, tenantCharge{tenant, c})
 				}
 			}
 			for _, c := range ended {
 				err = errors.Join(err, rep.dropCharge(tenant, c))
 			}
+		}
+		rep.withLedger(tenant, (*tenantLedger).shrink)
+	}
+	return errors.Join(err, rep.dropReferenced(overdue))
+}
+
+type tenantCharge struct {
+	tenant string
+	*charge
+}
+
+// dropReferenced ends those charges whose files the state refers to. A file that another tenant needs would never be
+// deleted, so its charge ends when the file would have expired.
+func (rep *Replica) dropReferenced(overdue []tenantCharge) (err error) {
+	if len(overdue) == 0 {
+		return nil
+	}
+	unreferenced := map[fsm.Digest]bool{}
+	for _, c := range overdue {
+		unreferenced[c.Digest] = true
+	}
+	rep.Machine.View(func(s *fsm.State) {
+		s.References(func(_ fsm.ArtifactKind, d fsm.Digest) { delete(unreferenced, d) })
+	})
+	for _, c := range overdue {
+		if !unreferenced[c.Digest] {
+			err = errors.Join(err, rep.dropCharge(c.tenant, c.charge))
 		}
 	}
 	return err
@@ -172,13 +240,16 @@ func (rep *Replica) ReviewCharges() error {
 // examine reopens and returns the charges that the tenant's account does not include. It also returns the charges that are no longer
 // needed: a proof without a pin is deleted together with its job.
 func (rep *Replica) examine(tenant string, charges []*charge) (needless, unused []*charge) {
-	rep.withAccount(tenant, func(t *tenantLedger, _ *fsm.State, account *fsm.Account) {
+	rep.withAccount(tenant, func(t *tenantLedger, s *fsm.State, account *fsm.Account) {
 		for _, c := range charges {
 			if c.writing || t.charges[c.Digest] != c {
 				continue
 			}
 			if !account.IncludesForJob(c.File) {
 				t.open[c.Digest] = c
+			} else if r, _ := s.JobReference(c.Job); c.Kind != fsm.ProofArtifact && r.Kind == fsm.WitnessArtifact {
+				delete(t.open, c.Digest)
+				delete(t.unsettled, c.Digest)
 			}
 			if !account.Includes(c.File) {
 				unused = append(unused, c)

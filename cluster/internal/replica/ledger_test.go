@@ -144,3 +144,21 @@ func TestFollowerRefusesWhatANewLeaderCannotKnow(t *testing.T) {
 	}
 	v.check(send('y'))
 }
+
+func TestReviewSkipsTheWitnessOfAWaitingJobUntilItEnds(t *testing.T) {
+	v := finalised(t, 1<<30)
+	d, witness := blob('w', 100)
+	id := fsm.JobIDOf(d[:])
+	v.check(v.storeFor("a", id, d, witness))
+	v.commit(&fsm.SubmitJob{
+		Tenant: "a", IdempotencyKey: "key", Statement: fsm.Statement{Spec: d[:], VariantID: variant, WitnessDigest: d, WitnessBytes: 100},
+	})
+	v.check(v.ReviewCharges())
+	if tenants := v.ledger.unsettle(v.Machine); len(tenants) != 0 {
+		t.Errorf("the next review examines the charges of %v", tenants)
+	}
+	v.commit(&fsm.CancelJob{Tenant: "a", Job: id})
+	v.Now = func() time.Time { return time.Now().Add(24 * time.Hour) }
+	v.check(v.ReviewCharges())
+	v.want("a day after the end, and still on the disk", "a", fsm.Space{Witnesses: 100})
+}

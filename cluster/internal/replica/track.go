@@ -43,7 +43,7 @@ type tracker struct {
 func (tr *tracker) run(ctx context.Context) {
 	events := tr.Machine.Subscribe(eventBuffer)
 	defer events.Close()
-	tr.scanAll()
+	tr.scanAll(tr.Artifacts.Recorded)
 	for tick := time.Tick(repairPause); ; {
 		select {
 		case <-ctx.Done():
@@ -68,7 +68,7 @@ func (tr *tracker) apply(e fsm.Event) {
 	switch e.Kind {
 	case fsm.Resync:
 		tr.Inventory.reconsider()
-		tr.scanAll()
+		tr.scanAll(tr.Artifacts.Recorded)
 		tr.KeysChanged()
 	case fsm.KeysChanged:
 		tr.sharedChanged = true
@@ -93,16 +93,22 @@ func (tr *tracker) startRepair() {
 
 func (tr *tracker) scanIfStale() {
 	if tr.Inventory.swapStale(false) {
-		tr.scanAll()
+		tr.scanAll(func(artifact.Digest) bool { return false }) // Only the disk shows which records are damaged.
 	} else if tr.sharedChanged {
 		tr.Inventory.setShared(tr.unmet(tr.addShared))
 	}
 	tr.sharedChanged = false
 }
 
-func (tr *tracker) scanAll() {
+// scanAll compares the whole state with the store. It does not read the records of the jobs' artifacts for which isStored
+// is true.
+func (tr *tracker) scanAll(isStored func(artifact.Digest) bool) {
 	tr.Inventory.setAll(tr.unmet(func(s *fsm.State, needs map[owner]need) {
-		s.JobReferences(func(job fsm.JobID, r fsm.Reference) { needs[owner{job: job}] = needOf(r) })
+		s.JobReferences(func(job fsm.JobID, r fsm.Reference) {
+			if !isStored(artifact.Digest(r.Digest)) {
+				needs[owner{job: job}] = needOf(r)
+			}
+		})
 		tr.addShared(s, needs)
 	}))
 }

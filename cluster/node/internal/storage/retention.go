@@ -1,7 +1,11 @@
 package storage
 
 import (
+	"bytes"
+	"cmp"
 	"context"
+	"maps"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -40,7 +44,8 @@ type Round struct {
 // Retention remembers what the state has forgotten about recent jobs. The zero value is ready.
 type Retention struct {
 	heldUntilMS atomic.Int64
-	uses        map[artifact.Digest]use
+	candidates  unreferenced
+	uses        map[artifact.Digest]use // only of the candidates
 	// dueSoon says that a witness without a job is about to become due, so the next round must come early.
 	dueSoon atomic.Bool
 }
@@ -71,16 +76,17 @@ func (c *Retention) held(now time.Time) bool {
 
 // Collect deletes everything that is due.
 func (c *Retention) Collect(ctx context.Context, r Round) (total artifact.Collected, err error) {
-	c.observe(r)
-	needed, uses := r.needed(), c.uses
-	spared := func(d artifact.Digest) bool { return needed[d] || c.held(r.Now) && !uses[d].discarded }
-	plans, err := c.plan(r, spared)
+	shared, err := c.observe(r)
+	if err != nil {
+		return total, err
+	}
+	uses := c.uses
+	isHeld := func(d artifact.Digest) bool { return c.held(r.Now) && !uses[d].discarded }
+	plans, err := c.plan(r, shared, isHeld)
 	for i := 0; err == nil && i < len(plans); i++ {
-		if i > 0 {
-			needed = r.needed() // a long round must not go by an old state
-		}
+		needed := r.neededAmong(plans[i].Items) // a long round must not go by an old state
 		var done artifact.Collected
-		done, err = r.Store.Execute(ctx, plans[i], spared)
+		done, err = r.Store.Execute(ctx, plans[i], func(d artifact.Digest) bool { return needed[d] || isHeld(d) })
 		total.DeletedCount += done.DeletedCount
 		total.DeletedBytes += done.DeletedBytes
 		total.SkippedCount += done.SkippedCount
@@ -88,110 +94,162 @@ func (c *Retention) Collect(ctx context.Context, r Round) (total artifact.Collec
 	return total, err
 }
 
-// needed returns the artifacts that the state or the key cache refers to.
-func (r Round) needed() map[artifact.Digest]bool {
-	set := make(map[artifact.Digest]bool, len(r.Cached))
-	for d := range r.Cached {
-		set[d] = true
+// neededAmong says for each item whether the state or the key cache refers to it.
+func (r Round) neededAmong(items []artifact.Item) map[artifact.Digest]bool {
+	needed := make(map[artifact.Digest]bool, len(items))
+	for _, item := range items {
+		needed[item.Digest] = r.Cached[item.Digest]
 	}
 	r.View(func(s *fsm.State) {
-		s.References(func(_ fsm.ArtifactKind, d fsm.Digest) { set[artifact.Digest(d)] = true })
+		s.References(func(_ fsm.ArtifactKind, d fsm.Digest) {
+			if _, listed := needed[artifact.Digest(d)]; listed {
+				needed[artifact.Digest(d)] = true
+			}
+		})
+	})
+	return needed
+}
+
+// sharedArtifacts returns the keys and the circuits that the state or the key cache refers to.
+func (r Round) sharedArtifacts() map[artifact.Digest]bool {
+	set := map[artifact.Digest]bool{}
+	maps.Copy(set, r.Cached)
+	r.View(func(s *fsm.State) {
+		s.SharedReferences(func(_ fsm.ArtifactKind, d fsm.Digest) { set[artifact.Digest(d)] = true })
 	})
 	return set
 }
 
-// circuitBlobs returns the artifacts that were stored as parts of circuits. The store knows them as witnesses, but their
+// isCircuitBlob reports whether an artifact was stored as a part of a circuit. The store knows it as a witness, but its
 // upload can take much longer than a submission.
-func (r Round) circuitBlobs() (map[artifact.Digest]bool, error) {
-	set := map[artifact.Digest]bool{}
-	err := r.Store.Charges(func(c artifact.Charge) {
-		if fsm.ArtifactKind(c.Purpose) == fsm.CircuitArtifact {
-			set[c.Digest] = true
-		}
+func (r Round) isCircuitBlob(d artifact.Digest) (found bool, err error) {
+	err = r.Store.ChargesOf(d, func(c artifact.Charge) {
+		found = found || fsm.ArtifactKind(c.Purpose) == fsm.CircuitArtifact
 	})
-	return set, err
+	return found, err
 }
 
-// observe notes the artifacts of the jobs that ended recently enough to affect a decision.
-func (c *Retention) observe(r Round) {
+// observe updates the candidates, and notes their jobs. It returns the result of sharedArtifacts.
+func (c *Retention) observe(r Round) (map[artifact.Digest]bool, error) {
 	if c.uses == nil {
 		c.uses = map[artifact.Digest]use{}
 	}
-	nowMS := r.Now.UnixMilli()
-	futureMS := r.Now.Add(artifact.DefaultPin).UnixMilli()
-	sinceMS := r.Now.Add(-r.KeepWitnesses).Add(-artifact.DefaultPin).UnixMilli()
+	previousRound := c.candidates.updatedAt
+	dropped, err := c.candidates.update(r)
+	if err != nil {
+		return nil, err
+	}
+	for _, d := range dropped { // Only a put before the previous round is known to be accounted for by that job.
+		c.noteUse(r, artifact.Digest(d.Digest), d.EndedMS, previousRound)
+	}
+	shared := r.sharedArtifacts()
+	if !c.candidates.hasOthersThan(shared) {
+		return shared, nil
+	}
 	r.View(func(s *fsm.State) {
+		c.candidates.removeReferenced(s)
 		for _, d := range s.Discarded() { // A job below replaces the record of an artifact that it shares.
 			gone := use{seenMS: d.AtMS, discarded: true}
 			c.uses[artifact.Digest(d.Witness)], c.uses[artifact.Digest(d.Proof)] = gone, use{seenMS: d.AtMS}
 		}
 		s.JobArtifacts(func(d fsm.Digest, endedMS int64) {
-			if endedMS == 0 { // the job is live
-				endedMS = nowMS
+			if _, isCandidate := c.candidates.infos[artifact.Digest(d)]; isCandidate {
+				c.noteUse(r, artifact.Digest(d), endedMS, r.Now)
 			}
-			if endedMS < sinceMS {
-				return
-			}
-			if endedMS > futureMS { // the date is of a clock that was ahead
-				endedMS = 0
-			}
-			c.uses[artifact.Digest(d)] = use{endedMS: max(endedMS, c.uses[artifact.Digest(d)].endedMS), seenMS: nowMS}
 		})
 	})
+	return shared, nil
+}
+
+// noteUse records that the state had a job of an artifact at the time seen, if the job ended recently enough to affect a
+// decision. endedMS is 0 if the job was live.
+func (c *Retention) noteUse(r Round, d artifact.Digest, endedMS int64, seen time.Time) {
+	endedMS = cmp.Or(endedMS, seen.UnixMilli())
+	if endedMS < r.Now.Add(-r.KeepWitnesses).Add(-artifact.DefaultPin).UnixMilli() {
+		return
+	}
+	if endedMS > r.Now.Add(artifact.DefaultPin).UnixMilli() { // the date is of a clock that was ahead
+		endedMS = 0
+	}
+	c.uses[d] = use{endedMS: max(endedMS, c.uses[d].endedMS), seenMS: seen.UnixMilli()}
 }
 
 // plan returns the plan that was interrupted, if any, and plans for everything that is due. It
 // removes the pins of those artifacts, and forgets the uses that no longer matter.
-func (c *Retention) plan(r Round, spared func(artifact.Digest) bool) ([]artifact.CollectionPlan, error) {
-	circuits, err := r.circuitBlobs()
-	if err != nil {
-		return nil, err
-	}
+func (c *Retention) plan(r Round, shared map[artifact.Digest]bool, isHeld func(artifact.Digest) bool) ([]artifact.CollectionPlan, error) {
 	var keepJobs time.Duration
 	r.View(func(s *fsm.State) { keepJobs = time.Duration(s.Configuration().RetentionMS) * time.Millisecond })
 	c.dueSoon.Store(false)
-	var pinned, postdated []artifact.Info
+	var doomed []artifact.Info
 	kept := map[artifact.Digest]use{}
-	plans, err := r.Store.Plans(r.Now, func(info artifact.Info) bool {
-		u, put := c.uses[info.Digest], r.Store.LastPut(info)
-		if future := r.Now.Add(artifact.DefaultPin); put.After(future) { // the clock was ahead
-			postdated = append(postdated, info)
-			return false
-		} else if u.endedMS > future.UnixMilli() {
-			u = use{endedMS: r.Now.UnixMilli(), seenMS: r.Now.UnixMilli()}
+	for d := range c.candidates.infos {
+		if shared[d] {
+			continue
 		}
-		isPinned := !info.PinnedUntil.Before(r.Now)
-		isDue := due(r, info.Kind, put, isPinned, u)
-		if !isDue && info.Kind == artifact.Witness && !circuits[info.Digest] && u.hasLostJob(r.Now, put, keepJobs) {
-			isDue = r.Now.Sub(put) >= jobWait
-			if !isDue && r.Now.Sub(put) >= jobWait-pauseMax && !spared(info.Digest) {
-				c.dueSoon.Store(true)
-			}
+		info, err := c.candidates.describe(r.Store, d)
+		if err != nil {
+			return nil, err
+		} else if info == nil {
+			continue
 		}
-		if spared(info.Digest) || !isDue {
-			if u.seenMS != 0 && (isPinned || time.UnixMilli(u.endedMS).Sub(put) > settle) {
-				kept[info.Digest] = u
-			}
-			return false
-		}
-		if isPinned {
-			pinned = append(pinned, info)
-		}
-		return true
-	})
-	if err != nil {
-		return nil, err
-	}
-	c.uses = kept
-	for _, info := range postdated {
-		if err := r.Store.Repin(info.Digest); err != nil {
+		isDue, err := c.judge(r, info, keepJobs, isHeld(d), kept)
+		if err != nil {
 			return nil, err
 		}
+		if isDue {
+			doomed = append(doomed, *info)
+			c.candidates.infos[d] = nil // The plan may skip it, and its pin changes.
+		}
 	}
-	for _, info := range pinned {
+	c.uses = kept
+	return r.planDeletion(doomed)
+}
+
+// judge reports whether a candidate is to be deleted now. Otherwise it adds the candidate's use to kept, if that still
+// matters.
+func (c *Retention) judge(r Round, info *artifact.Info, keepJobs time.Duration, isHeld bool, kept map[artifact.Digest]use) (bool, error) {
+	u, put := c.uses[info.Digest], r.Store.LastPut(*info)
+	if future := r.Now.Add(artifact.DefaultPin); put.After(future) { // the clock was ahead
+		c.candidates.infos[info.Digest] = nil
+		return false, r.Store.Repin(info.Digest)
+	} else if u.endedMS > future.UnixMilli() {
+		u = use{endedMS: r.Now.UnixMilli(), seenMS: r.Now.UnixMilli()}
+	}
+	isPinned := !info.PinnedUntil.Before(r.Now)
+	isDue := due(r, info.Kind, put, isPinned, u)
+	if !isDue && info.Kind == artifact.Witness && u.hasLostJob(r.Now, put, keepJobs) {
+		isCircuit, err := r.isCircuitBlob(info.Digest)
+		if err != nil {
+			return false, err
+		}
+		isDue = !isCircuit && r.Now.Sub(put) >= jobWait
+		if !isCircuit && !isDue && r.Now.Sub(put) >= jobWait-pauseMax && !isHeld {
+			c.dueSoon.Store(true)
+		}
+	}
+	if isDue && !isHeld {
+		return true, nil
+	}
+	if u.seenMS != 0 && (isPinned || time.UnixMilli(u.endedMS).Sub(put) > settle) {
+		kept[info.Digest] = u
+	}
+	return false, nil
+}
+
+// planDeletion removes the pins of artifacts, and returns the plan that was interrupted, if any, and plans that delete them.
+func (r Round) planDeletion(doomed []artifact.Info) ([]artifact.CollectionPlan, error) {
+	slices.SortFunc(doomed, func(a, b artifact.Info) int { return bytes.Compare(a.Digest[:], b.Digest[:]) })
+	for _, info := range doomed {
+		if info.PinnedUntil.Before(r.Now) {
+			continue
+		}
 		if err := r.Store.Unpin(info); err != nil {
 			return nil, err
 		}
+	}
+	plans, err := r.Store.Plans(r.Now, doomed)
+	if err != nil {
+		return nil, err
 	}
 	interrupted, found, err := r.Store.PendingPlan()
 	if found {
