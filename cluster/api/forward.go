@@ -223,33 +223,6 @@ func redirectToLeader(why, address string) error {
 	return e
 }
 
-// errLeaderChanged is the cause with which a forwarded call is cancelled when the leader changes.
-var errLeaderChanged = errors.New("another node is now the leader")
-
-// cancelOnLeaderChange returns a context that ends once another node has replaced the leader at address and grace has
-// passed. A paused leader keeps its connections open, so a call would otherwise wait until its deadline.
-func (s *Server) cancelOnLeaderChange(ctx context.Context, address string, grace time.Duration) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	go func() {
-		ticker := time.NewTicker(leaderCheckInterval)
-		defer ticker.Stop()
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-ticker.C:
-			}
-			current, local := s.Leader()
-			movedElsewhere := current != "" && current != address
-			if local || movedElsewhere {
-				time.AfterFunc(grace, func() { cancel(errLeaderChanged) })
-				return
-			}
-		}
-	}()
-	return ctx, func() { cancel(nil) }
-}
-
 // forwardingError converts a proxy's error to a code that tells the client whether the leader may have acted.
 // CodeNoLeader means that the call was never sent, so a retry is always safe. CodeUnreachable means that the outcome is
 // unknown.

@@ -115,6 +115,8 @@ type Server struct {
 	mux          *http.ServeMux
 	errorWriter  *connect.ErrorWriter
 	httpLog      *log.Logger
+
+	leaderWatches leaderWatches
 }
 
 // New returns a Server, or an error if the configuration lacks a required function or backend.

@@ -19,7 +19,10 @@ func (l *Leader) View(ctx context.Context) (v leaderstate.View, err error) {
 
 // Job tells what the scheduler knows of a job; false if it has none of that name.
 func (l *Leader) Job(ctx context.Context, id fsm.JobID) (v scheduler.JobView, ok bool, err error) {
-	err = l.do(ctx, func(t *term) { v, ok = t.Job(id) })
+	err = l.do(ctx, func(t *term) {
+		v, ok = t.Job(id)
+		l.watches.observe(id, v)
+	})
 	return v, ok, err
 }
 

@@ -15,6 +15,7 @@ import (
 type Leader struct {
 	cfg     Config
 	current atomic.Pointer[term] // nil while another node leads
+	watches watches
 }
 
 // New makes a leader that does nothing until it runs.
@@ -81,6 +82,7 @@ func (l *Leader) lead(parent context.Context, changes *fsm.Subscriber) bool {
 			t.Tick()
 		}
 		timer.Reset(t.perform())
+		t.reviewWatches(&l.watches)
 	}
 }
 

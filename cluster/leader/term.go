@@ -12,11 +12,13 @@ import (
 	"rpp-node/prover/aggregate"
 )
 
-// term is one node's time as the leader. Term, streams and usage belong to the loop.
+// term is one node's time as the leader. Term, streams, usage and reviewedAt belong to the loop.
 type term struct {
 	*leaderstate.Term
 	streams map[*leaderstate.Session]*session
 	usage   *usage.Recorder
+	// reviewedAt is the time of the latest review of the watched jobs.
+	reviewedAt time.Time
 
 	cfg      *Config
 	began    time.Time
@@ -39,6 +41,7 @@ func newTerm(ctx context.Context, l *Leader, number uint64) *term {
 		Name: c.Name, Version: c.Version, Now: c.Now, Log: c.Log, State: c.Machine, Voters: c.Raft.Voters,
 		Scheduler: c.Scheduler, Heartbeat: c.Heartbeat, Observer: c.Observer, VariantVersion: c.VariantVersion, OutboundOnly: c.OutboundOnly,
 		AggregateSet: aggregate.SetOf(c.ChainID).ID(), Seams: leaderstate.Seams{Scheduler: t.record}, ListsPlans: c.ListPlans != nil,
+		Decided: l.watches.wake,
 	}, number)
 	return t
 }

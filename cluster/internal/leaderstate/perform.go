@@ -46,6 +46,9 @@ func (t *Term) step(e scheduler.Event) {
 // observeDecisions passes the scheduler's new decisions and counts to the observer.
 func (t *Term) observeDecisions() {
 	decisions, counters := t.scheduler.TakeDecisions()
+	for _, d := range decisions {
+		t.cfg.Decided(fsm.JobID(d.Job))
+	}
 	if len(decisions) > 0 || counters != t.observedCounters {
 		t.cfg.Observer.Decided(decisions, t.observedCounters, counters)
 		t.observedCounters = counters
@@ -59,6 +62,7 @@ func (t *Term) perform(a scheduler.Action) {
 		t.schedulerTickAt = a.At
 	case scheduler.Grant:
 		t.sendGrant(a)
+		t.cfg.Decided(fsm.JobID(a.Job)) // One step can make more grants than TakeDecisions returns.
 	case scheduler.Regroup:
 		t.sendRegroup(a)
 	case scheduler.Revoke:

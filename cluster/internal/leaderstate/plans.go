@@ -97,12 +97,10 @@ func (t *Term) PlansListed(e ListPlans, plans scheduler.Plans, err error) {
 	}
 	known := scheduler.PlansKnown{Plans: plans}
 	for _, id := range waiting {
-		switch j := t.replicatedJob(id); {
-		case j == nil:
-		case err != nil:
-			t.requestPlans(j)
-		default:
+		if err == nil {
 			known.Jobs = append(known.Jobs, scheduler.JobID(id))
+		} else if j := t.replicatedJob(id); j != nil {
+			t.requestPlans(j)
 		}
 	}
 	if known.Jobs != nil {

@@ -95,12 +95,17 @@ func (t *Term) isEpochOver(j *fsm.Job, epoch uint64) (over bool) {
 func (t *Term) syncJobs() {
 	var jobs []*fsm.Job
 	t.cfg.State.View(func(s *fsm.State) {
-		jobs = slices.DeleteFunc(s.LiveJobs(), func(j *fsm.Job) bool { return s.CheckJobRunnable(j) != nil && !t.hasStarted(j.ID) })
+		jobs = slices.DeleteFunc(s.SharedLiveJobs(), func(j *fsm.Job) bool { return s.CheckJobRunnable(j) != nil && !t.hasStarted(j.ID) })
 	})
-	live := map[fsm.JobID]bool{}
+	for _, j := range jobs {
+		t.addJob(j)
+	}
+	if len(t.acceptIndexes) == len(jobs) { // The scheduler has no other job.
+		return
+	}
+	live := make(map[fsm.JobID]bool, len(jobs))
 	for _, j := range jobs {
 		live[j.ID] = true
-		t.addJob(j)
 	}
 	for _, id := range sortedJobIDs(t.acceptIndexes) {
 		if !live[id] {

@@ -35,6 +35,8 @@ type Config struct {
 	// ListsPlans is set if the Term's owner can perform the effect ListPlans, which computes the ways (plans) in which a
 	// job can be proved.
 	ListsPlans bool
+	// Decided, which may be nil, is called for each job about which the scheduler has made a decision.
+	Decided func(fsm.JobID)
 }
 
 // Term is the in-memory state of the leader during one Raft term. It connects the scheduler to the workers and to the
@@ -109,6 +111,9 @@ type Term struct {
 func New(cfg Config, number uint64) *Term {
 	if cfg.Observer == nil {
 		cfg.Observer = noopObserver{}
+	}
+	if cfg.Decided == nil {
+		cfg.Decided = func(fsm.JobID) {}
 	}
 	t := &Term{
 		cfg: cfg, number: number, scheduler: cfg.Seams.scheduler(scheduler.New(cfg.Scheduler, number, cfg.Now())),

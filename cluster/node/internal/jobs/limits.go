@@ -3,7 +3,7 @@ package jobs
 import "time"
 
 const (
-	// watchPause is the time between two checks of a state that a caller waits for.
+	// watchPause is the time between two looks at a running job that a caller watches.
 	watchPause = 250 * time.Millisecond
 	// progressPause is the least time before a message of Watch in which only the progress has changed.
 	progressPause = 2 * time.Second

@@ -242,6 +242,10 @@ func (js *Service) releasedFile(ctx context.Context, job *fsm.Job) ([]byte, erro
 func (js *Service) Watch(ctx context.Context, caller api.Caller, req *rppv1.WatchRequest, send func(*rppv1.WatchResponse) error) error {
 	events := js.Machine.SubscribeJob(fsm.JobID(req.Id))
 	defer events.Close()
+	scheduled, stop := js.Leader.Watch(fsm.JobID(req.Id))
+	defer stop()
+	leading, done := js.Leader.While(ctx)
+	defer done()
 	var job *fsm.Job
 	js.Machine.View(func(s *fsm.State) { job, _ = s.Job(fsm.JobID(req.Id)) })
 	if job == nil || !job.ViewFor(caller.Tenant).IsLive() {
@@ -266,15 +270,22 @@ func (js *Service) Watch(ctx context.Context, caller api.Caller, req *rppv1.Watc
 		if api.Final(m.State) {
 			return nil
 		}
-		if !js.Leader.Leading() { // a follower lacks the scheduler's information
+		if ctx.Err() == nil && leading.Err() != nil { // a follower lacks the scheduler's information
 			return fault.New(fault.CodeNoLeader, "this node is no longer the leader; watch the job again")
 		}
+		var progressDue <-chan time.Time // A waiting job has no progress, so only an event wakes its stream.
+		if m.State != rppv1.JobState(fsm.Accepted) {
+			progressDue = js.Tasks.Next(watchPause)
+		}
 		select {
-		case <-ctx.Done():
-			return ctx.Err()
+		case <-leading.Done():
+			if ctx.Err() != nil {
+				return ctx.Err()
+			}
 		case <-js.Tasks.Context().Done():
 			return fault.New(fault.CodeStarting, "the node is shutting down")
-		case <-js.Tasks.Next(watchPause):
+		case <-progressDue:
+		case <-scheduled:
 		case <-events.C:
 		}
 		found := true
