@@ -109,8 +109,8 @@ func TestReservations(t *testing.T) {
 			}
 		}
 		checkAll(s)
-		if len(s.fairness.tenants) > 0 || len(s.jobs) > 0 || len(s.quarantine.jobs) > 0 || s.backlog(classCount-1) > 0 {
-			t.Fatalf("left: %d tenants, %d jobs, %d specs, %v", len(s.fairness.tenants), len(s.jobs), len(s.quarantine.jobs), s.backlog(classCount-1))
+		if len(s.fairness.tenants) > 0 || len(s.jobs) > 0 || len(s.cohorts.byKey)+len(s.cohorts.singles) > 0 || s.backlog(classCount-1) > 0 {
+			t.Fatalf("left: %d tenants, %d jobs, %d cohorts, %v", len(s.fairness.tenants), len(s.jobs), len(s.cohorts.byKey)+len(s.cohorts.singles), s.backlog(classCount-1))
 		}
 	})
 }

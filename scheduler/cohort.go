@@ -1,8 +1,8 @@
 package scheduler
 
 import (
-	"bytes"
 	"iter"
+	"slices"
 	"time"
 )
 
@@ -35,29 +35,27 @@ type cohort struct {
 type cohorts struct {
 	byKey   map[cohortKey]*cohort
 	singles map[*job]bool
+	blank   *jobActivity // that of every job in a cohort
 }
 
 func newCohorts() cohorts {
-	return cohorts{byKey: map[cohortKey]*cohort{}, singles: map[*job]bool{}}
+	return cohorts{byKey: map[cohortKey]*cohort{}, singles: map[*job]bool{}, blank: newJobActivity()}
 }
 
 func cohortKeyOf(j *job) cohortKey {
 	return cohortKey{requirements: requirementsOf(j), class: j.Class, rate: j.rateIndex, parked: j.parked, strandedFor: j.strandedFor}
 }
 
-func (j *job) wasAcceptedBefore(k *job) bool {
-	if !j.Accepted.Equal(k.Accepted) {
-		return j.Accepted.Before(k.Accepted)
-	}
-	return bytes.Compare(j.ID[:], k.ID[:]) < 0
-}
+func (j *job) wasAcceptedBefore(k *job) bool { return j.Accepted.Before(k.Accepted) }
 
-// add enters a new job, and sets its effectivePlans.
+// add enters a new job, and sets its effectivePlans and its jobActivity.
 func (p *cohorts) add(j *job) {
 	if j.isAttached() || j.Suspects != nil {
 		j.normalize()
+		j.jobActivity = newJobActivity()
 		p.singles[j] = true
 	} else {
+		j.jobActivity = p.blank
 		p.join(j)
 	}
 }
@@ -101,10 +99,17 @@ func (p *cohorts) remove(j *job) {
 	}
 }
 
-// update must follow every change of a field that is in the job's cohortKey.
-func (p *cohorts) update(j *job) {
-	if j.cohort != nil && j.cohort.cohortKey != cohortKeyOf(j) {
-		p.remove(j)
+// update must follow every change of a field that is in the jobs' cohortKey. It is fastest if the jobs are in the order of
+// their acceptance, because they then leave the ends of heaps and join the ends of others.
+func (p *cohorts) update(jobs ...*job) {
+	var moving []*job
+	for _, j := range slices.Backward(jobs) {
+		if j.cohort != nil && j.cohort.cohortKey != cohortKeyOf(j) {
+			p.remove(j)
+			moving = append(moving, j)
+		}
+	}
+	for _, j := range slices.Backward(moving) {
 		p.join(j)
 	}
 }
@@ -113,6 +118,7 @@ func (p *cohorts) update(j *job) {
 func (p *cohorts) separate(j *job) {
 	if j.cohort != nil {
 		p.remove(j)
+		j.jobActivity = newJobActivity()
 		p.singles[j] = true
 	}
 }

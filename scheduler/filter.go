@@ -90,5 +90,5 @@ func (s *Scheduler) candidateJob(j *Job) *job {
 	if t == nil {
 		t = &tenant{name: j.Tenant, limits: s.fairness.limitsOf(j.Tenant)}
 	}
-	return &job{Job: *j, tenant: t}
+	return &job{Job: *j, tenant: t, jobActivity: s.cohorts.blank}
 }

@@ -3,6 +3,7 @@ package scheduler
 import (
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"time"
 )
@@ -31,6 +32,7 @@ func checkAll(s *Scheduler) {
 		must(j.ID == id, "job %s lies under %s", j.ID, id)
 		tenants[j.Tenant]++
 		must((j.cohort == nil) == s.cohorts.singles[j], "job %s is both single and in a cohort, or neither", id)
+		must((j.cohort != nil) == (j.jobActivity == s.cohorts.blank), "job %s has the wrong activity", id)
 		if c := j.cohort; c != nil {
 			cohortCells[c] += j.Cells
 			must(c == s.cohorts.byKey[cohortKeyOf(j)] && c.jobs.items[j.cohortIndex] == j, "job %s is in the wrong cohort", id)
@@ -85,6 +87,7 @@ func checkAll(s *Scheduler) {
 			}
 		}
 	}
+	must(reflect.DeepEqual(s.cohorts.blank, newJobActivity()), "a job in a cohort has changed the shared activity: %+v", s.cohorts.blank)
 	represented := 0
 	for j, totals := range s.cohorts.representatives() {
 		represented += totals.count

@@ -43,10 +43,6 @@ type job struct {
 	// promoted is set once the job has been overtaken for so long that it goes before jobs of any priority.
 	promoted bool
 
-	// leases are the job's live attempts: whole proofs and coordinators of groups. Helpers are in groupState.
-	leases []*lease
-	// pastHolders are the latest holdersMax devices that have had an attempt of the job in this term, oldest first.
-	pastHolders []leaseHolder
 	// strandedSince is the time since which no device or group has been able to hold the job. It is zero otherwise.
 	strandedSince time.Time
 	strandedFor   string // the reason that the latest check has found, or ""
@@ -60,23 +56,39 @@ type job struct {
 	// there.
 	waitBegan time.Time
 
-	grantCount     int               // the number of attempts that were leased in this term
-	reservedDevice *device           // the device that is being emptied so that the job can run alone, or nil
-	allotment      jobAllotment      // see allot.go
-	waitCounted    bool              // Its queue wait has been added to the statistics.
-	decision       explanation       // why it waits, or the latest decision about it
+	grantCount     int          // the number of attempts that were leased in this term
+	reservedDevice *device      // the device that is being emptied so that the job can run alone, or nil
+	allotment      jobAllotment // see allot.go
+	waitCounted    bool         // Its queue wait has been added to the statistics.
+	decision       explanation  // why it waits, or the latest decision about it
+
+	groupState jobGroupState
+
+	// All jobs in cohorts share cohorts.blank, which must not be modified. That halves the memory of a waiting job.
+	*jobActivity
+}
+
+// jobActivity is the part of a job that changes only after the job has left its cohort (cohort.go).
+type jobActivity struct {
+	// leases are the job's live attempts: whole proofs and coordinators of groups. Helpers are in groupState.
+	leases []*lease
+	// pastHolders are the latest holdersMax devices that have had an attempt of the job in this term, oldest first.
+	pastHolders    []leaseHolder
 	groupEstimator progressEstimator // the progress of its latest coordinator, for a coordinator that takes over
 
-	// The remaining fields belong to the scheduler's policies, such as forming groups and comparing proofs.
-	groupState jobGroupState
-	checks     jobChecks
-	blame      jobBlame
-	caller     callerState // only for an attached job, whose caller sends the witness to the worker
+	// The remaining fields belong to the scheduler's policies, such as comparing proofs.
+	checks jobChecks
+	blame  jobBlame
+	caller callerState // only for an attached job, whose caller sends the witness to the worker
 	// progressLost is the proving time that the job has lost when its attempts were ended to free devices for
 	// jobs of the class Consensus. It only grows.
 	progressLost time.Duration
 	// cancelling is true while cancelJobLeases ends its leases, each of which may end others.
 	cancelling bool
+}
+
+func newJobActivity() *jobActivity {
+	return &jobActivity{checks: jobChecks{proofsWanted: 1}, caller: callerState{heapIndex: -1}}
 }
 
 // leaseHolder identifies a device. The identity distinguishes its worker from a later worker with the same name.
@@ -182,8 +194,6 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 		rateIndex:     s.rates.index(spec.RateKey),
 		queuePosition: queuePosition{flowIndex: -1, classIndex: -1},
 		groupState:    jobGroupState{moreComing: reservation != nil && reservation.moreComing},
-		checks:        jobChecks{proofsWanted: 1},
-		caller:        callerState{heapIndex: -1},
 	}
 	j.waitBegan = spec.Accepted
 	// A job without a reservation at the start of the term comes from an earlier leader, which may have leased it.
@@ -191,11 +201,11 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 		j.orphanedSince, j.inherited = s.now, true
 		j.waitBegan = s.now
 	}
+	s.cohorts.add(j)
 	if j.isAttached() {
 		s.attachments.awaitCaller(j)
 	}
 	s.jobs[spec.ID] = j
-	s.cohorts.add(j)
 	s.lastArrivalAt = s.now
 	s.fairness.addJob(j)
 	s.suspicion.track(j)

@@ -87,7 +87,7 @@ func TestLimits(t *testing.T) {
 	t.Run("disputes, results", func(t *testing.T) {
 		s := quiet()
 		for i := range disputesMax + 1 {
-			j := &job{Job: jobNumber(i)}
+			j := &job{Job: jobNumber(i), jobActivity: newJobActivity()}
 			for n := range resultsMax + 1 {
 				s.checks.compareWithEarlier(j, result{digest: [32]byte{byte(n)}})
 			}

@@ -146,21 +146,22 @@ func (j *Job) normalize() {
 // handlePlansKnown replaces the recorded plans of jobs with their own plans. A queued job is queued anew, because its
 // memory determines its flow, the sub-queue in which it waits (queue.go).
 func (s *Scheduler) handlePlansKnown(e PlansKnown) {
+	var planned []*job
 	for _, id := range e.Jobs {
 		j := s.jobs[id]
 		if j == nil || !j.PlansPending {
 			continue
 		}
-		queued := j.queued
-		if queued {
-			s.dequeue(j)
-		}
 		j.Plans, j.PlansPending = e.Plans, false
-		if j.cohort == nil {
+		if j.cohort == nil { // Any other job gets the effectivePlans of its new cohort.
 			j.normalize()
 		}
-		s.cohorts.update(j)
-		if queued {
+		planned = append(planned, j)
+	}
+	s.cohorts.update(planned...)
+	for _, j := range planned {
+		if j.queued {
+			s.dequeue(j)
 			s.enqueue(j, j.decision)
 		}
 	}

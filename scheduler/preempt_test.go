@@ -48,7 +48,7 @@ func TestKillsStarveNoJob(t *testing.T) {
 }
 
 func TestAttachedJobIsKilledAtMostTwice(t *testing.T) {
-	l := &lease{job: &job{Job: Job{AttachedBytes: 1}}, device: &device{}, leaseClock: leaseClock{start: start, predicted: time.Minute + 1}, attemptLimit: attemptLimit{timeLimit: time.Hour}}
+	l := &lease{job: &job{Job: Job{AttachedBytes: 1}, jobActivity: newJobActivity()}, device: &device{}, leaseClock: leaseClock{start: start, predicted: time.Minute + 1}, attemptLimit: attemptLimit{timeLimit: time.Hour}}
 	for kills := range 3 {
 		if got := l.isKillable(start); got != (kills < 2) {
 			t.Errorf("after %d kills, killable is %v", kills, got)

@@ -29,8 +29,6 @@ type quarantine struct {
 	devices map[DeviceID]bool
 	workers map[WorkerID]bool
 	specs   map[specKey]time.Time
-	// jobs has all jobs, by the key under which their spec would be quarantined.
-	jobs map[specKey][]*job
 	// recentSpecs has, by tenant, the times at which its latest specs were quarantined. intakeClosedUntil has the time
 	// at which the tenant's intake opens again.
 	recentSpecs       map[string][]time.Time
@@ -40,20 +38,7 @@ type quarantine struct {
 func newQuarantine(s *Scheduler) quarantine {
 	return quarantine{
 		s: s, devices: map[DeviceID]bool{}, workers: map[WorkerID]bool{}, specs: map[specKey]time.Time{},
-		jobs: map[specKey][]*job{}, recentSpecs: map[string][]time.Time{}, intakeClosedUntil: map[string]time.Time{},
-	}
-}
-
-func (p *quarantine) track(j *job) {
-	key := specKey{j.Tenant, j.Spec}
-	p.jobs[key] = append(p.jobs[key], j)
-}
-
-func (p *quarantine) untrack(j *job) {
-	key := specKey{j.Tenant, j.Spec}
-	p.jobs[key] = slices.DeleteFunc(p.jobs[key], func(x *job) bool { return x == j })
-	if len(p.jobs[key]) == 0 {
-		delete(p.jobs, key)
+		recentSpecs: map[string][]time.Time{}, intakeClosedUntil: map[string]time.Time{},
 	}
 }
 
@@ -208,10 +193,15 @@ func (p *quarantine) addSpec(e SpecQuarantined) {
 		p.specs[key] = at
 		p.countSpec(e.Tenant, at)
 	}
-	for _, j := range p.jobs[key] {
-		if j.state != JobEnded {
-			p.s.failJob(j, CodeQuarantined, "its spec was quarantined for this tenant")
+	var affected []*job
+	for _, j := range p.s.jobs { // A quarantine is too rare to justify the memory of an index.
+		if j.Spec == e.Spec && j.Tenant == e.Tenant && j.state != JobEnded {
+			affected = append(affected, j)
 		}
+	}
+	sortByAge(affected)
+	for _, j := range affected {
+		p.s.failJob(j, CodeQuarantined, "its spec was quarantined for this tenant")
 	}
 }
 

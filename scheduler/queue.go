@@ -102,6 +102,15 @@ func (j *job) isOlderThan(k *job) bool {
 	return bytes.Compare(j.ID[:], k.ID[:]) < 0
 }
 
+func sortByAge(jobs []*job) {
+	slices.SortFunc(jobs, func(a, b *job) int {
+		if a.isOlderThan(b) {
+			return -1
+		}
+		return 1
+	})
+}
+
 func newClassQueue() *classQueue {
 	return &classQueue{
 		jobs: heap[*job]{less: (*job).isOlderThan, indexOf: func(j *job) *int { return &j.queuePosition.classIndex }},

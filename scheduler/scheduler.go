@@ -234,6 +234,7 @@ func (s *Scheduler) failJob(j *job, code, reason string) {
 // endJob removes the job from the queue and cancels its leases. It leaves the job in s.jobs, where an ended job waits
 // for JobFinished, for JobCancelled, or to be accepted again.
 func (s *Scheduler) endJob(j *job, reason string) {
+	s.cohorts.separate(j)
 	s.dequeue(j)
 	s.cancelJobLeases(j, reason)
 	s.groups.cancelHelpers(j, reason)

@@ -3,7 +3,6 @@ package scheduler
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 )
 
@@ -36,7 +35,8 @@ func (s *Scheduler) checkStranded(e Event) {
 	anyDevice := s.HasDeviceFor(0, 0) // for a job without any requirements
 	needs := needCache{}
 	failed := 0
-	for _, j := range s.strandedJobs(needs, anyDevice) {
+	affected := s.strandedJobs(needs, anyDevice)
+	for _, j := range affected {
 		reason := s.whyStranded(needs, j)
 		j.strandedFor = reason
 		devicesInadequate := reason != "" && anyDevice
@@ -47,13 +47,11 @@ func (s *Scheduler) checkStranded(e Event) {
 		s.setParked(j, shouldPark)
 		if reason == "" { // The job is no longer stranded.
 			j.strandedSince = time.Time{}
-			s.cohorts.update(j)
 			s.enqueue(j, waitingFor(WaitTurn))
 			continue
 		}
 		s.enqueue(j, explanation{wait: WaitWorker, detail: reason}) // A parked job gets the text, but stays out of the queue.
 		j.strandedSince = cmp.Or(j.strandedSince, s.now)
-		s.cohorts.update(j)
 		wait, code := s.strandedLimit(j)
 		waitedTooLong := wait > 0 && s.now.Sub(j.strandedSince) >= wait
 		if waitedTooLong && failed < strandedFailuresMax {
@@ -61,6 +59,7 @@ func (s *Scheduler) checkStranded(e Event) {
 			s.failJob(j, code, fmt.Sprintf("the job has waited %s for a worker: %s", wait, reason))
 		}
 	}
+	s.cohorts.update(affected...)
 }
 
 // isStrandedCheckDue reports whether it is time for a check, or the event may have brought a device for a parked job.
@@ -174,12 +173,7 @@ func (s *Scheduler) strandedJobs(needs needCache, anyDevice bool) (affected []*j
 			affected = append(affected, c.overdueJobs(s.now.Add(-s.config.DeviceWait))...)
 		}
 	}
-	slices.SortFunc(affected, func(a, b *job) int {
-		if a.isOlderThan(b) {
-			return -1
-		}
-		return 1
-	})
+	sortByAge(affected)
 	return affected
 }
 

@@ -184,6 +184,7 @@ func (p *suspicion) setSuspects(j *job, workers []WorkerID, report Fence, reason
 	if j.Suspects != nil {
 		next.Revision += j.Suspects.Revision
 	}
+	p.s.cohorts.separate(j)
 	j.Suspects = next
 	p.s.strandedCheckAt = p.s.now // The change may leave the job without a usable device, or give it one.
 	p.s.recordDecision(Decision{Kind: "suspect", Job: j.ID, Reason: reason})

@@ -125,17 +125,14 @@ func (t *tenant) countLease(d *device, n int) {
 	}
 }
 
-// addJob makes the job count against its tenant. It also registers the job with the quarantine policy, because a spec is
-// quarantined per tenant.
+// addJob makes the job count against its tenant.
 func (p *fairness) addJob(j *job) {
 	j.tenant = p.ensureTenant(j.Tenant)
-	p.s.quarantine.track(j)
 	p.countJob(j, 1)
 }
 
 // removeJob undoes addJob.
 func (p *fairness) removeJob(j *job) {
-	p.s.quarantine.untrack(j)
 	p.countJob(j, -1)
 	p.removeTenantIfUnused(j.tenant)
 }

@@ -140,6 +140,14 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 	return v, true
 }
 
+// AcceptedJob returns the description of a job, and reports whether the job is known.
+func (s *Scheduler) AcceptedJob(id JobID) (Job, bool) {
+	if j := s.jobs[id]; j != nil {
+		return j.Job, true
+	}
+	return Job{}, false
+}
+
 // View copies the present state, as of the last step.
 func (s *Scheduler) View() View {
 	v := View{
