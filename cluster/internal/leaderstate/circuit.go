@@ -36,9 +36,11 @@ func rateKey(p *fsm.Statement) string {
 }
 
 // circuitOf returns the registration of a job's circuit, or the zero value if the job has none.
-func (t *Term) circuitOf(j *fsm.Job) (c fsm.Circuit) {
-	if jobspec.KindOfJob(&j.Statement).Key == jobspec.RegisteredKey {
-		t.cfg.State.View(func(s *fsm.State) { c, _ = s.CircuitOf(j) })
+func (t *Term) circuitOf(j *fsm.Job) fsm.Circuit {
+	if jobspec.KindOfJob(&j.Statement).Key != jobspec.RegisteredKey {
+		return fsm.Circuit{}
 	}
+	var c fsm.Circuit
+	t.cfg.State.View(func(s *fsm.State) { c, _ = s.CircuitOf(j) })
 	return c
 }

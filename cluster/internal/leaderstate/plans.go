@@ -1,7 +1,7 @@
 package leaderstate
 
 import (
-	"fmt"
+	"encoding/binary"
 	"reflect"
 	"slices"
 
@@ -43,14 +43,20 @@ func plansKey(j *fsm.Job) (fsm.JobID, bool) {
 		return fsm.JobID{}, false
 	case jobspec.DerivedKey, jobspec.CompiledKey: // a built-in circuit or an aggregation program
 		// The variant alone determines the plans.
-		return blake3.Sum256(fmt.Append(nil, j.VariantID)), true
+		return blake3.Sum256([]byte(j.VariantID.String())), true
 	}
 	// The circuit is one that a tenant has registered. Its jobs share plans if they have the same sizes.
 	sp, err := spec.Decode(j.Spec)
 	if err != nil {
 		return fsm.JobID{}, false
 	}
-	return blake3.Sum256(fmt.Append(j.Fingerprint[:], sp.LogHeights, j.WitnessBytes, j.SplitProfile.BaseBytes)), true
+	sizes := append(make([]byte, 0, 128), j.Fingerprint[:]...)
+	sizes = binary.AppendUvarint(sizes, j.WitnessBytes)
+	sizes = binary.AppendUvarint(sizes, j.SplitProfile.BaseBytes)
+	for _, height := range sp.LogHeights {
+		sizes = binary.AppendUvarint(sizes, uint64(height))
+	}
+	return blake3.Sum256(sizes), true
 }
 
 // CachePlans caches the plans of a job that is about to be admitted.

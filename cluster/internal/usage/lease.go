@@ -30,7 +30,7 @@ func (r *Recorder) adopted(now time.Time, a scheduler.Directive, resident []sche
 	if i < 0 {
 		return
 	}
-	if j, d := r.jobs[resident[i].Job], r.devices[resident[i].Device]; j != nil && d != nil {
+	if j, d := r.jobOf(resident[i].Job), r.devices[resident[i].Device]; j != nil && d != nil {
 		r.add(a.Renewed, &lease{job: j, device: d, granted: now, earlier: max(min(now.Sub(j.accepted), now.Sub(d.freed)), 0)})
 	}
 }
@@ -38,7 +38,7 @@ func (r *Recorder) adopted(now time.Time, a scheduler.Directive, resident []sche
 func (r *Recorder) decided(now time.Time, e scheduler.Event, a scheduler.Action) {
 	switch a := a.(type) {
 	case scheduler.Grant:
-		if j, d := r.jobs[a.Job], r.devices[a.Device]; j != nil && d != nil {
+		if j, d := r.jobOf(a.Job), r.devices[a.Device]; j != nil && d != nil {
 			r.add(a.Fence, &lease{job: j, device: d, granted: now, first: len(d.queue) == 0 && j.Split.AttachedBytes == 0})
 		}
 	case scheduler.Directive:
@@ -59,7 +59,7 @@ func (r *Recorder) decided(now time.Time, e scheduler.Event, a scheduler.Action)
 	case scheduler.Lost:
 		r.cut(now, a.Fence, load.Failed)
 	case scheduler.Assembled:
-		if j := r.jobs[a.Job]; j != nil {
+		if j := r.jobOf(a.Job); j != nil {
 			j.assembled = now
 		}
 	}

@@ -25,19 +25,28 @@ type Recorder struct {
 	began  time.Time
 
 	pending map[scheduler.JobID]*pendingRequest
-	jobs    map[scheduler.JobID]*job
-	leases  map[scheduler.Fence]*lease
-	devices map[scheduler.DeviceID]*device
-	shed    uint32
-	fleet   *load.Fleet // the last that was written
-	lines   []load.Line
-	recent  window
+	// A job gets its entry in jobs with its first lease or its end. Until then it has at most an arrival, which is small.
+	arrivals map[scheduler.JobID]arrival
+	jobs     map[scheduler.JobID]*job
+	leases   map[scheduler.Fence]*lease
+	devices  map[scheduler.DeviceID]*device
+	shed     uint32
+	fleet    *load.Fleet // the last that was written
+	lines    []load.Line
+	recent   window
 }
 
 // pendingRequest is a job that is not accepted yet.
 type pendingRequest struct {
 	load.Job
 	until time.Time
+}
+
+// arrival is what the scheduler does not know about the admission of a job.
+type arrival struct {
+	atMS            int64
+	commit, retried load.MS
+	more            bool
 }
 
 type job struct {
@@ -50,7 +59,7 @@ type job struct {
 func NewRecorder(s *scheduler.Scheduler, c scheduler.Config, now time.Time) *Recorder {
 	return &Recorder{
 		Scheduler: s, limits: load.LimitsOf(c), began: now,
-		pending: map[scheduler.JobID]*pendingRequest{}, jobs: map[scheduler.JobID]*job{},
+		pending: map[scheduler.JobID]*pendingRequest{}, arrivals: map[scheduler.JobID]arrival{}, jobs: map[scheduler.JobID]*job{},
 		leases: map[scheduler.Fence]*lease{}, devices: map[scheduler.DeviceID]*device{},
 	}
 }
@@ -135,20 +144,41 @@ func (r *Recorder) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 }
 
 func (r *Recorder) accepted(now time.Time, a scheduler.Job) {
+	delete(r.jobs, a.ID) // The job may have been started again.
+	k := r.pending[a.Spec]
+	if k == nil { // It comes from an earlier term, or was held.
+		return
+	}
+	came := arrival{atMS: a.Accepted.UnixMilli(), commit: load.Millis(now.Sub(a.Accepted)), more: k.More}
+	if k.Outcome == load.Refused {
+		came.atMS, came.retried = k.AtMS, load.Millis(a.Accepted.Sub(time.UnixMilli(k.AtMS)))
+	}
+	delete(r.pending, a.Spec)
+	r.arrivals[a.ID] = came
+}
+
+// jobOf returns the line of a job, which it begins if necessary. It returns nil if the scheduler does not have the job.
+func (r *Recorder) jobOf(id scheduler.JobID) *job {
+	if j := r.jobs[id]; j != nil {
+		return j
+	}
+	a, known := r.AcceptedJob(id)
+	if !known {
+		return nil
+	}
 	j := &job{accepted: a.Accepted, Job: r.demand(a.Accepted, a.AdmissionRequest())}
 	j.Split.StoredBytes, j.Split.AttachedBytes = a.InputBytes, a.AttachedBytes
-	if k := r.pending[a.Spec]; k != nil { // others come from an earlier term, or were held
-		j.More, j.Commit = k.More, load.Millis(now.Sub(a.Accepted))
-		if k.Outcome == load.Refused {
-			j.AtMS, j.Retried = k.AtMS, load.Millis(a.Accepted.Sub(time.UnixMilli(k.AtMS)))
-		}
-		delete(r.pending, a.Spec)
+	if came, ok := r.arrivals[id]; ok {
+		j.AtMS, j.More = came.atMS, came.more
+		j.Commit, j.Retried = came.commit, came.retried
+		delete(r.arrivals, id)
 	}
-	r.jobs[a.ID] = j
+	r.jobs[id] = j
+	return j
 }
 
 func (r *Recorder) ended(now time.Time, id scheduler.JobID, outcome string) {
-	j := r.jobs[id]
+	j := r.jobOf(id)
 	if j == nil {
 		return
 	}

@@ -97,7 +97,7 @@ func TestNothingStaysOfWhatIsLost(t *testing.T) {
 	if jobs, _ := r.taken(); !reflect.DeepEqual(jobs[0].Attempts, want) {
 		t.Errorf("%+v", jobs)
 	}
-	if len(r.jobs)+len(r.leases)+len(r.pending)+len(r.recent.total(r.now)) > 0 || len(r.devices) != 1 {
+	if len(r.arrivals)+len(r.jobs)+len(r.leases)+len(r.pending)+len(r.recent.total(r.now)) > 0 || len(r.devices) != 1 {
 		t.Errorf("%+v", r.Recorder)
 	}
 }
