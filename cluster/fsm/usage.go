@@ -176,6 +176,9 @@ type RecordUsage struct {
 	Times []DeviceTime
 }
 
+// UsageBatch returns the Batch of the last RecordUsage.
+func (s *State) UsageBatch() uint64 { return s.usageBatch }
+
 func (*RecordUsage) kind() kind { return kindRecordUsage }
 
 func (c *RecordUsage) serialize(w *wire.Coder) {

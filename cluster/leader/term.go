@@ -12,11 +12,12 @@ import (
 	"rpp-node/prover/aggregate"
 )
 
-// term is one node's time as the leader. Term, streams, usage and reviewedAt belong to the loop.
+// term is one node's time as the leader. Term, streams, usage, flushes and reviewedAt belong to the loop.
 type term struct {
 	*leaderstate.Term
 	streams map[*leaderstate.Session]*session
 	usage   *usage.Recorder
+	flushes []chan struct{} // closed when the tenants' device time is in the log
 	// reviewedAt is the time of the latest review of the watched jobs.
 	reviewedAt time.Time
 
@@ -79,6 +80,7 @@ func (t *term) do(ctx context.Context, f func(*term)) error {
 // perform does what was decided, and says how long the loop may sleep.
 func (t *term) perform() time.Duration {
 	effects, tick := t.Effects()
+	t.answerFlushes()
 	for _, e := range effects {
 		switch e := e.(type) {
 		case leaderstate.Send:

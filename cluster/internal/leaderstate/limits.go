@@ -39,6 +39,8 @@ const (
 	releaseRetryDelay = time.Second
 	// usageInterval is how often the tenants' device time is proposed to the log.
 	usageInterval = 10 * time.Second
+	// usageIntervalMin replaces usageInterval when a job has ended.
+	usageIntervalMin = time.Second
 	// tickIntervalMax is the longest delay that Term.Effects allows before the next Tick.
 	tickIntervalMax = time.Second
 )

@@ -197,6 +197,7 @@ func (t *Term) removeJob(id fsm.JobID, j *fsm.Job) {
 		t.traceSpan(id, SpanJob, time.UnixMilli(j.AcceptedMS), "family", j.Family, "state", j.State.String())
 	}
 	t.storeTimeline(id, j)
+	t.usage.jobEnded()
 	delete(t.callers, id)
 	delete(t.audits, id)
 	delete(t.pendingReleases, id)

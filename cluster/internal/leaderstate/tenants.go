@@ -42,10 +42,26 @@ func (t *Term) syncSubscriptions(j *fsm.Job) {
 // used. At most one command is in flight, because the state machine recognises a retried batch only if no other batch
 // came in between.
 type usageProposals struct {
-	dueAt      time.Time        // when to collect device time from the scheduler again
-	batchCount uint64           // the number of batches proposed in this term
-	inFlight   bool             // a batch is unanswered; ProposeDone clears this
-	remaining  []fsm.DeviceTime // collected times that did not fit into the last batch
+	collectedAt time.Time        // when device time was last collected from the scheduler
+	dueAt       time.Time        // when to collect it again; zero means at once
+	inFlight    bool             // a batch is unanswered; ProposeDone clears this
+	remaining   []fsm.DeviceTime // collected times that did not fit into the last batch
+}
+
+// jobEnded brings the next batch forward. Device time that is not in the log is lost if the leader fails.
+func (u *usageProposals) jobEnded() {
+	if soon := u.collectedAt.Add(usageIntervalMin); soon.Before(u.dueAt) {
+		u.dueAt = soon
+	}
+}
+
+// FlushUsage makes all device time so far due for the log. UsageFlushed tells when it has arrived there.
+func (t *Term) FlushUsage() { t.usage.dueAt = time.Time{} }
+
+// UsageFlushed reports whether the device time until the last call of FlushUsage is in the log.
+func (t *Term) UsageFlushed() bool {
+	u := &t.usage
+	return !u.dueAt.IsZero() && !u.inFlight && len(u.remaining) == 0
 }
 
 // proposeUsage proposes the next batch of the tenants' device time, if a batch is due. The batch is dropped if the
@@ -56,20 +72,24 @@ func (t *Term) proposeUsage() {
 		return
 	}
 	if len(u.remaining) == 0 {
-		if t.cfg.Now().Before(u.dueAt) {
+		now := t.cfg.Now()
+		if now.Before(u.dueAt) {
 			return
 		}
-		u.dueAt = t.cfg.Now().Add(usageInterval)
+		u.collectedAt = now
+		u.dueAt = now.Add(usageInterval)
 		for _, d := range t.scheduler.TakeDeviceTime() {
 			u.remaining = append(u.remaining, fsm.DeviceTime{Tenant: d.Tenant, MS: uint64(d.Time.Milliseconds())})
 		}
 	}
 	c := &fsm.RecordUsage{Times: slices.Clip(u.remaining[:min(len(u.remaining), fsm.MaxUsageTimes)])}
 	u.remaining = u.remaining[len(c.Times):]
-	t.cfg.State.View(func(s *fsm.State) { u.inFlight = len(c.Times) > 0 && s.CheckLogVersion(c) == nil })
+	t.cfg.State.View(func(s *fsm.State) {
+		// The state has every earlier batch. A number from the Raft term could repeat the last batch of a backup.
+		c.Batch = s.UsageBatch() + 1
+		u.inFlight = len(c.Times) > 0 && s.CheckLogVersion(c) == nil
+	})
 	if u.inFlight {
-		u.batchCount++
-		c.Batch = t.number<<32 + u.batchCount // The Raft term in the high half makes it unique across terms.
 		t.propose(c)
 	}
 }

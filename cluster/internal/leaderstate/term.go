@@ -131,20 +131,21 @@ func New(cfg Config, number uint64) *Term {
 	return t
 }
 
-// Tick runs the time-driven work: the scheduler's timeouts and the periodic record of device usage.
+// Tick runs the scheduler's timeouts.
 func (t *Term) Tick() {
 	if !t.schedulerTickAt.After(t.cfg.Now()) {
 		t.schedulerTickAt = time.Time{} // the scheduler sets the next time with a WakeAt action
 	}
 	t.step(scheduler.Tick{})
-	t.proposeUsage()
 }
 
 // Effects returns and clears the queued effects, which the owner must start in order. The owner must call Tick after
-// the returned duration.
+// the returned duration, unless another input comes first. Frequent inputs can thus put Tick off for ever, so periodic
+// work belongs here.
 func (t *Term) Effects() (list []Effect, tick time.Duration) {
 	t.advanceAggregations()
 	t.requestReceipts()
+	t.proposeUsage()
 	list, t.effects = t.effects, nil
 	tick = tickIntervalMax
 	for _, at := range []time.Time{t.schedulerTickAt, t.receiptRetryAt} {

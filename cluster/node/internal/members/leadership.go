@@ -41,6 +41,7 @@ func (mgr *Manager) TransferLeadership(ctx context.Context, caller api.Caller, r
 	if err != nil {
 		return nil, err
 	}
+	mgr.Leader.FlushUsage(ctx)
 	// Raft continues a transfer when the caller leaves, so the audit record must not depend on the caller.
 	transfer, cancel := context.WithTimeout(mgr.Tasks.Context(), stretch.Timeout(applyTimeout))
 	defer cancel()
@@ -101,7 +102,11 @@ const handOverTimeout = 3 * time.Second
 // HandOver transfers leadership to another voter before this node shuts down. Otherwise the other voters would
 // wait for the heartbeat timeout, and the cluster would release no proofs during that time.
 func (mgr *Manager) HandOver() {
-	if mgr.Raft == nil || mgr.Raft.State() != raft.Leader || len(mgr.Commit.Voters()) < 2 {
+	if mgr.Raft == nil || mgr.Raft.State() != raft.Leader {
+		return
+	}
+	mgr.Leader.FlushUsage(context.Background())
+	if len(mgr.Commit.Voters()) < 2 {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), handOverTimeout)
