@@ -162,7 +162,7 @@ func (t *transition) endAggregation(a Aggregation, state JobState) *Aggregation 
 func (t *transition) withdrawFromNode(j *Job, tenant string) {
 	others := t.aggregationsWhere(func(a *Aggregation) bool { return a.IsLive() && slices.Contains(a.Jobs, j.ID) })
 	if !slices.ContainsFunc(others, func(a *Aggregation) bool { return a.Tenant == tenant }) {
-		t.withdrawSubscriptions(j, WithdrawnByCancel, "", func(s Subscription) bool { return s.Tenant == tenant || len(others) == 0 })
+		t.withdrawSubscriptions(j, WithdrawnByCancel, cancelledByAggregation, func(s Subscription) bool { return s.Tenant == tenant || len(others) == 0 })
 	}
 }
 

@@ -42,7 +42,7 @@ func (c *CancelJob) apply(t *transition) *fault.Error {
 	if j.State == Released {
 		return fault.New(fault.CodeFinal, "job %s is already released", id)
 	}
-	t.withdrawSubscriptions(j, WithdrawnByCancel, "", func(s Subscription) bool {
+	t.withdrawSubscriptions(j, WithdrawnByCancel, t.canceller(), func(s Subscription) bool {
 		return s.Tenant == c.Tenant && (c.IdempotencyKey == "" || s.Key == c.IdempotencyKey)
 	})
 	t.result.Job = t.jobs[id].clone()
@@ -98,7 +98,7 @@ func (c *FailJob) fail(t *transition, v *Violation) *fault.Error {
 
 // withdrawSubscriptions sets the status of each active subscription of j for which match returns true. If a live job
 // then has no active subscription left, the job ends as cancelled, quarantined or failed, according to the status.
-// reason is used only for a quarantine.
+// reason is the cause of a quarantine, or names who has cancelled.
 func (t *transition) withdrawSubscriptions(j *Job, status SubscriptionStatus, reason string, match func(Subscription) bool) {
 	next := *j
 	next.Subscriptions = slices.Clone(j.Subscriptions)
@@ -109,6 +109,9 @@ func (t *transition) withdrawSubscriptions(j *Job, status SubscriptionStatus, re
 			changed = true
 			if t.logVersion() >= TenantsVersion {
 				next.Subscriptions[i].EndedMS = max(t.nowMS, j.AcceptedMS)
+			}
+			if status == WithdrawnByCancel && t.logVersion() >= FetchesVersion {
+				next.Subscriptions[i].CancelledBy = reason
 			}
 		}
 	}

@@ -191,6 +191,8 @@ type Subscription struct {
 	// Fetched is true if the tenant has downloaded the proof, or does not wait for it because it is an inner node of an
 	// aggregation. It is false for a registered circuit (see Job.Fetched), and in log versions before FetchesVersion.
 	Fetched bool
+	// CancelledBy names who has withdrawn it, if the status is WithdrawnByCancel. It is empty before FetchesVersion.
+	CancelledBy string
 	Urgency
 }
 
@@ -274,6 +276,9 @@ func (j *Job) serialize(w *wire.Coder, version uint32) {
 		}
 		if version >= FetchesVersion {
 			w.Bool(&s.Fetched, "fetched")
+		}
+		if version >= FetchesVersion && s.Status == WithdrawnByCancel {
+			w.Text(&s.CancelledBy, maxCancellerBytes, "cancelled by")
 		}
 	})
 	if j.State == Released {

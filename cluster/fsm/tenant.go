@@ -246,7 +246,7 @@ func (c *CancelTenantJobs) apply(t *transition) *fault.Error {
 		wanted := j != nil && j.IsLive() && j.IsWantedBy(c.Tenant)
 		cancelledCount := before - t.liveCountByTenant[c.Tenant]
 		if wanted && cancelledCount < maxJobsPerCommand {
-			t.withdrawSubscriptions(j, WithdrawnByCancel, "", func(s Subscription) bool { return s.Tenant == c.Tenant })
+			t.withdrawSubscriptions(j, WithdrawnByCancel, t.canceller(), func(s Subscription) bool { return s.Tenant == c.Tenant })
 		}
 	}
 	remaining := t.liveCountByTenant[c.Tenant]
