@@ -2,6 +2,7 @@ package registered
 
 import (
 	"runtime/debug"
+	"runtime/metrics"
 	"testing"
 
 	"rpp-node/prover/device"
@@ -94,6 +95,28 @@ func TestPlannedMemoryCoversFewerThreads(t *testing.T) {
 			if normal, least := peakBytes(s, in, workers, engine.DefaultClusterKey(s)); normal > planned || least > plannedLeast {
 				t.Errorf("%d columns, %d threads: need %d or %d bytes, but %d and %d are planned", width, workers, normal, least, planned, plannedLeast)
 			}
+		}
+	}
+}
+
+func TestTinyProofsRarelyForceACollection(t *testing.T) {
+	forced := func() uint64 {
+		sample := []metrics.Sample{{Name: "/gc/cycles/forced:gc-cycles"}}
+		metrics.Read(sample)
+		return sample[0].Value.Uint64()
+	}
+	task := newScene(3).blobs().accept(t)
+	for _, workers := range []int{1, engine.PlannedWorkers} {
+		o := options()
+		o.Device = device.NewCPU(workers)
+		o.MemoryLimit = 1 << 40
+		const proofCount = 40
+		before := forced()
+		for range proofCount {
+			must(task.key.Make(task.spec, Witness{Bytes: task.witness}, o))
+		}
+		if count := forced() - before; count > proofCount/2 {
+			t.Errorf("%d proofs on %d threads have forced %d collections", proofCount, workers, count)
 		}
 	}
 }

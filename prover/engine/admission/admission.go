@@ -7,6 +7,7 @@ import (
 	"runtime/metrics"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"rpp-node/prover/memory"
 	"rpp-node/prover/stark"
@@ -152,6 +153,24 @@ func keptBufferBytes(f stark.Footprint) int64 {
 // For example, a Peak of 500 MiB, an Excess of 40 MiB and Buffers of 300 MiB give 500 + 40 + 64 = 604 MiB.
 func KeptPeak(f stark.Footprint) int64 { return f.Peak + f.Excess + keptBufferBytes(f) - f.Buffers }
 
+// growthBytes is the growth of the heap that is worth a forced collection, which takes longer than a small proof. Less
+// is well within the allowance for garbage.
+const growthBytes = 4 << 20
+
+// resting is what RetainWithinPeak has last measured before a proof. Go's own figure for the live heap may come from the
+// middle of a large proof.
+var resting struct {
+	heapBytes atomic.Int64 // the live heap, which includes the inputs of that proof
+	peakBytes atomic.Int64 // the predicted peak of that proof
+}
+
+// restingBytes also follows a heap that has shrunk since that measurement, for example by an evicted key.
+func restingBytes() int64 { return min(resting.heapBytes.Load(), liveHeapBytes()) }
+
+func heapHasGrown() bool {
+	return runtimeBytes("/memory/classes/heap/objects:bytes") > restingBytes()+growthBytes
+}
+
 // RetainWithinPeak is Retain for a process that aims to stay within KeptPeak(f), however high its limit is. A mapped
 // file takes fileBytes of that memory.
 func RetainWithinPeak(f stark.Footprint, fileBytes, limit int64) (onStage func(stark.Stage)) {
@@ -163,13 +182,18 @@ func RetainWithinPeak(f stark.Footprint, fileBytes, limit int64) (onStage func(s
 	memory.Shed() // Give back the kept buffers beyond that amount.
 	releaseProgramOnce()
 	debug.SetGCPercent(max(initialGCPercent(), relaxedGCPercent))
-	runtime.GC()
+	followsLargerProof := resting.peakBytes.Load() > f.Peak+growthBytes // Its inputs are garbage now.
+	if followsLargerProof || heapHasGrown() {
+		runtime.GC()
+		resting.heapBytes.Store(liveHeapBytes())
+		resting.peakBytes.Store(f.Peak)
+	}
 	// The heap gets what everything else leaves of KeptPeak.
 	nonHeapBytes := keptBufferBytes(f) + fileBytes + residentProgramBytes + gcOvershootBytes
 	predictedHeap := KeptPeak(f) - nonHeapBytes
 	// The prediction omits the keys of other circuits and a waiting job, so the heap may need more. It then gets
 	// more, as far as the process's limit allows.
-	neededHeap := liveHeapBytes() + f.Heap + overheadBytes
+	neededHeap := restingBytes() + f.Heap + overheadBytes
 	heapLimit := min(max(predictedHeap, neededHeap), limit-nonHeapBytes)
 	debug.SetMemoryLimit(heapLimit)
 	if runtimeHeldBytes() > heapLimit {
@@ -177,7 +201,7 @@ func RetainWithinPeak(f stark.Footprint, fileBytes, limit int64) (onStage func(s
 	}
 	return func(s stark.Stage) {
 		// The previous stage's large arrays are now garbage. Collect them before the next stage allocates its arrays.
-		if s == stark.StageCommit || s == stark.StageReduce {
+		if (s == stark.StageCommit || s == stark.StageReduce) && heapHasGrown() {
 			runtime.GC()
 		}
 	}

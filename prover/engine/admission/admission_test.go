@@ -1,6 +1,8 @@
 package admission
 
 import (
+	"runtime"
+	"runtime/debug"
 	"testing"
 
 	"rpp-node/prover/stark"
@@ -23,6 +25,40 @@ func TestRecycledBytes(t *testing.T) {
 	for _, c := range []struct{ witness, limit, want int64 }{{50, 0, 350}, {50, 2000, 350}, {50, 500, 75}, {300, 500, 0}} {
 		if got := recycledBytes(f, c.witness, c.limit); got != c.want {
 			t.Errorf("witness %d, limit %d: %d bytes, want %d", c.witness, c.limit, got, c.want)
+		}
+	}
+}
+
+// array keeps the compiler from placing a test's allocation on the stack.
+var array []byte
+
+// Go's latest live heap includes the array in each case, because the last collection saw it.
+func TestRetainWithinPeakCollectsLargeArrays(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
+	const arrayBytes = 32 << 20
+	leaveGarbage := func() {
+		array = make([]byte, arrayBytes)
+		runtime.GC()
+		array = nil
+	}
+	RetainWithinPeak(stark.Footprint{}, 0, 1<<40)
+	leaveGarbage()
+	onStage := RetainWithinPeak(stark.Footprint{}, 0, 1<<40)
+	if held, limit := runtimeHeldBytes(), debug.SetMemoryLimit(-1); max(held, limit) >= arrayBytes {
+		t.Errorf("after a large proof, the heap of a small proof holds %d bytes and may hold %d", held, limit)
+	}
+	array = make([]byte, arrayBytes)
+	RetainWithinPeak(stark.Footprint{Peak: arrayBytes}, 0, 1<<40)
+	array = nil
+	RetainWithinPeak(stark.Footprint{}, 0, 1<<40)
+	if held := runtimeHeldBytes(); held >= arrayBytes {
+		t.Errorf("after a proof with a large input, the heap of a small proof holds %d bytes", held)
+	}
+	for _, stage := range []stark.Stage{stark.StageCommit, stark.StageReduce} {
+		leaveGarbage()
+		onStage(stage)
+		if live := liveHeapBytes(); live >= arrayBytes {
+			t.Errorf("%s begins with %d bytes in the heap", stage, live)
 		}
 	}
 }
