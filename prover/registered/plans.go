@@ -1,17 +1,38 @@
 package registered
 
 import (
+	"slices"
+
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/admission"
+	"rpp-node/prover/internal/memo"
 	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
 )
 
+// plansKey is all that the plans of a job depend on.
+type plansKey struct {
+	shape  shapeKey
+	record Record
+}
+
+// recentPlans spares a leader the planning of every job of a series, which takes longer than a small proof.
+var recentPlans memo.Table[plansKey, []engine.ClusterPlan]
+
 // Plans lists the plans of a job from what the log records of it. The heights must be those of a prepared job.
 func Plans(s *system.System, logHeights []int, r Record) []engine.ClusterPlan {
 	in := &outline{statement: &verifier.Statement{LogHeights: logHeights}, witnessBytes: r.WitnessBytes}
+	key := plansKey{in.shapeKey(definition.Fingerprint(s)), r}
+	plans := slices.Clone(recentPlans.Get(key, func() []engine.ClusterPlan { return computePlans(s, in, r) }))
+	for i := range plans {
+		plans[i].HostBytes = slices.Clone(plans[i].HostBytes)
+	}
+	return plans
+}
+
+func computePlans(s *system.System, in *outline, r Record) []engine.ClusterPlan {
 	other := overheadOf(s, in)
 	whole, member := statementBytes(s, in, other, r)
 	other.fixed += whole
@@ -24,7 +45,7 @@ func Plans(s *system.System, logHeights []int, r Record) []engine.ClusterPlan {
 		},
 		LoadBytes:  loading.bytes,
 		SpareBytes: func(f stark.Footprint) int64 { return admission.KeptPeak(f) - f.Peak + previousBytes(r.WitnessBytes) },
-		GPUBytes:   gpuBytes(s, logHeights),
+		GPUBytes:   gpuBytes(s, in.statement.LogHeights),
 		Splits:     r.BaseBytes > 0, MemberBytes: member - whole,
 	}.Plans()
 }

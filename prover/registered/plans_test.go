@@ -2,6 +2,7 @@ package registered
 
 import (
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"testing"
 
@@ -10,6 +11,7 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/shapetest"
+	"rpp-node/prover/spec"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
 )
@@ -90,5 +92,53 @@ func TestMemberPlanOmitsTheSecondBuffer(t *testing.T) {
 	saved := job.Split.SeatBytes - members[0].BytesWith(1)
 	if saved <= 0 || saved > secondBufferBytes {
 		t.Errorf("the plan saves %d bytes, want a part of the buffer's %d", saved, secondBufferBytes)
+	}
+}
+
+// Each outline differs from the first in one size, and must get its own prediction.
+func TestJobsShareOnlyThePredictionsOfTheirShape(t *testing.T) {
+	outlineOf := func(logHeight, period, statementBytes int, witnessBytes int64) *outline {
+		st := &verifier.Statement{LogHeights: []int{logHeight}, Periodic: air.Periodic{{make([]field.Elem, period)}}}
+		return &outline{make([]byte, statementBytes), st, witnessBytes}
+	}
+	for _, width := range []int{2, 200} {
+		sc := newScene(6)
+		sc.tables[0].Width = width
+		s := sc.system()
+		for i, in := range []*outline{
+			outlineOf(16, 2, 100, 1<<20), outlineOf(17, 2, 100, 1<<20), outlineOf(16, 1<<16, 100, 1<<20),
+			outlineOf(16, 2, 1<<20, 1<<20), outlineOf(16, 2, 100, 1<<24),
+		} {
+			_, job, err := prepare(s, in, &spec.Spec{Tenant: "acme"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got, want := (demand{job.Cost.PeakBytes, job.FrugalBytes, job.Split}), demandOf(s, in); got != want {
+				t.Errorf("width %d, outline %d: the demand is %+v, want %+v", width, i, got, want)
+			}
+			heights := in.statement.LogHeights
+			bare := &outline{statement: &verifier.Statement{LogHeights: heights}, witnessBytes: in.witnessBytes}
+			clear(Plans(s, heights, job.Record())[0].HostBytes) // A caller owns its list.
+			if !reflect.DeepEqual(Plans(s, heights, job.Record()), computePlans(s, bare, job.Record())) {
+				t.Errorf("width %d, outline %d: the plans differ from those that are computed anew", width, i)
+			}
+		}
+	}
+}
+
+// Planning makes most allocations of a first job, so their number shows whether a later job is planned again.
+func TestAShapeIsPlannedOnce(t *testing.T) {
+	task := newScene(3).blobs().accept(t)
+	in := must(readWitness(task.sys, task.witness))
+	planning := testing.AllocsPerRun(1, func() { demandOf(task.sys, &in.outline) })
+	later := testing.AllocsPerRun(10, func() {
+		sp, job, err := Prepare(task.sys, "acme", task.witness)
+		if err != nil {
+			t.Fatal(err)
+		}
+		Plans(task.sys, sp.LogHeights, job.Record())
+	})
+	if later > planning/2 {
+		t.Errorf("a later job makes %.0f allocations, and one prediction of its demand makes %.0f", later, planning)
 	}
 }

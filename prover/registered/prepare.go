@@ -3,6 +3,7 @@ package registered
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
 	"errors"
 	"fmt"
 
@@ -11,6 +12,7 @@ import (
 	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/internal/memo"
 	"rpp-node/prover/key"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/spec"
@@ -82,15 +84,28 @@ func prepare(s *system.System, in *outline, sp *spec.Spec) (*spec.Spec, Job, err
 	if err := sp.Check(); err != nil {
 		return nil, Job{}, err
 	}
-	other := overheadOf(s, in)
-	normal, frugal := plannedBytes(s, in, other)
-	cost := engine.Cost{Cells: engine.Cells(s, st.LogHeights), PeakBytes: normal, Bits: report.Proven().Bits()}
+	need := recentDemands.Get(in.shapeKey(sp.Fingerprint), func() demand { return demandOf(s, in) })
+	cost := engine.Cost{Cells: engine.Cells(s, st.LogHeights), PeakBytes: need.normalBytes, Bits: report.Proven().Bits()}
 	const labelBytes = container.MaxRegisteredBytes - MaxStatementBytes - MaxProofBytes
 	return sp, Job{
-		Statement: jobStatement(st), Cost: cost, ConjecturedBits: report.Conjectured.Bits(), Soundness: report, FrugalBytes: frugal, WitnessBytes: in.witnessBytes,
-		Split: splitOf(s, in, other), KeyCells: uint64(engine.KeyCost(s) / engine.CellCost),
+		Statement: jobStatement(st), Cost: cost, ConjecturedBits: report.Conjectured.Bits(), Soundness: report, FrugalBytes: need.frugalBytes,
+		WitnessBytes: in.witnessBytes, Split: need.split, KeyCells: uint64(engine.KeyCost(s) / engine.CellCost),
 		ProofBytesMax: labelBytes + int64(len(in.statementFile)) + mostProofBytes(s, st.LogHeights),
 	}, nil
+}
+
+// demand is the part of a Job that takes long to predict.
+type demand struct {
+	normalBytes, frugalBytes int64
+	split                    engine.Split
+}
+
+var recentDemands memo.Table[shapeKey, demand]
+
+func demandOf(s *system.System, in *outline) demand {
+	other := overheadOf(s, in)
+	normal, frugal := plannedBytes(s, in, other)
+	return demand{normal, frugal, splitOf(s, in, other)}
 }
 
 // outline is what the cost of a job depends on.
@@ -98,6 +113,26 @@ type outline struct {
 	statementFile []byte
 	statement     *verifier.Statement
 	witnessBytes  int64
+}
+
+// shapeKey is equal for jobs of one circuit whose outlines have the same sizes. No prediction depends on a value of the
+// statement.
+type shapeKey struct {
+	fingerprint, sizes           [32]byte // sizes is a digest of the heights and of the lengths of the periodic columns
+	statementBytes, witnessBytes int64
+}
+
+func (in *outline) shapeKey(fingerprint [32]byte) shapeKey {
+	var sizes []byte // The circuit determines how many there are.
+	for _, logHeight := range in.statement.LogHeights {
+		sizes = binary.AppendUvarint(sizes, uint64(logHeight))
+	}
+	for _, columns := range in.statement.Periodic {
+		for _, column := range columns {
+			sizes = binary.AppendUvarint(sizes, uint64(len(column)))
+		}
+	}
+	return shapeKey{fingerprint, blake3.Sum256(sizes), int64(len(in.statementFile)), in.witnessBytes}
 }
 
 // inputs are the parts of a witness whose shapes have been checked. The files and the seed stay in the witness.
