@@ -89,6 +89,9 @@ type Config struct {
 	// StealGain is the fraction of a device's remaining time that must be saved for another device to steal one of its
 	// unstarted parts.
 	StealGain float64
+	// StealGainMin is the least time that a steal must save. A steal takes three messages, and a part that is to wait
+	// less than this has usually started by the time the first arrives.
+	StealGainMin time.Duration
 	// A part is late, and may get a second attempt on another device (a hedge), once it has run for HedgeFactor times
 	// its predicted time plus HedgeSlack.
 	HedgeFactor float64
@@ -152,6 +155,7 @@ func DefaultConfig() Config {
 		RateDefault:     10e6,
 		RateWeight:      0.3,
 		StealGain:       0.1,
+		StealGainMin:    50 * time.Millisecond,
 		HedgeFactor:     2,
 		HedgeSlack:      300 * time.Millisecond,
 		HedgeShare:      0.05,
@@ -188,6 +192,7 @@ func (c Config) Validate() error {
 		{"DeviceWait", c.DeviceWait, 0, durationMax},
 		{"CallerWait", c.callerWait(), 100 * time.Millisecond, time.Hour},
 		{"RebalanceGain", c.RebalanceGain, 0, time.Hour},
+		{"StealGainMin", c.StealGainMin, 0, time.Hour},
 		{"HedgeSlack", c.HedgeSlack, 0, time.Hour},
 		{"TimeLimitMin", c.TimeLimitMin, time.Second, durationMax},
 		{"TimeLimitMax", c.TimeLimitMax, c.TimeLimitMin, durationMax},

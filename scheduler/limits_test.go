@@ -203,6 +203,7 @@ func TestValidate(t *testing.T) {
 		"RateDefault":      func(c *Config) { c.RateDefault = math.NaN() },
 		"RateWeight":       func(c *Config) { c.RateWeight = 0 },
 		"StealGain":        func(c *Config) { c.StealGain = -1 },
+		"StealGainMin":     func(c *Config) { c.StealGainMin = -1 },
 		"HedgeSlack":       func(c *Config) { c.HedgeSlack = -1 },
 		"HedgeFactor":      func(c *Config) { c.HedgeFactor = 1 },
 		"HedgeShare":       func(c *Config) { c.HedgeShare = 2 },

@@ -58,7 +58,9 @@ func (o LeaderObserver) Decided(decisions []scheduler.Decision, before, after sc
 }
 
 // routineDecisions are made for every job, or very often under load.
-var routineDecisions = map[string]bool{"grant": true, "assembled": true, "discard": true, "refuse": true, "move": true, "steal-asked": true}
+var routineDecisions = map[string]bool{
+	"grant": true, "assembled": true, "discard": true, "refuse": true, "move": true, "steal-asked": true, "steal-abandoned": true,
+}
 
 // leaseEvents lists the scheduler's counters by their value of the label "event".
 func leaseEvents(k *scheduler.Counters) [18]leaseEvent {
