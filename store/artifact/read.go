@@ -281,7 +281,7 @@ func (s *Store) describe(d Digest, r *record) (Info, error) {
 
 // Has says whether an artifact is there, without reading it.
 func (s *Store) Has(d Digest) (bool, error) {
-	_, err := s.Stat(d)
+	err := s.withRecord(d, func(*record) error { return nil })
 	switch {
 	case err == nil:
 		return true, nil
