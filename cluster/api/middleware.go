@@ -13,6 +13,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/redact"
+	"rpp-node/cluster/internal/stack"
 )
 
 // errCertificateExpired is the cause with which a stream is cancelled when the caller's certificate expires.
@@ -20,6 +21,7 @@ var errCertificateExpired = errors.New("certificate expired")
 
 // ServeHTTP handles one request in the steps that the package comment lists, and reports its outcome to the Observer.
 func (s *Server) ServeHTTP(out http.ResponseWriter, r *http.Request) {
+	stack.Reserve()
 	// A client marks a repeated call, which may already have taken effect, with a suffix on the path.
 	r, resent := trimResentSuffix(r)
 	rt := routes[r.URL.Path]

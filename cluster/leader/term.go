@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/internal/stack"
 	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/internal/usage"
 	"rpp-node/prover/aggregate"
@@ -89,6 +90,7 @@ func (t *term) perform() time.Duration {
 			t.streams[e.Session].cancel(e.Cause)
 		case leaderstate.RequestReceipt:
 			t.workers.Go(func() {
+				stack.Reserve()
 				r, err := t.cfg.Voters.Receipt(t.ctx, e.Voter, e.Request)
 				t.do(t.ctx, func(t *term) { t.ReceiptAnswered(e, r, err) })
 			})

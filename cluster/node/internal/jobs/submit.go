@@ -13,6 +13,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/stack"
 	"rpp-node/cluster/internal/tracing"
 	"rpp-node/cluster/jobplan"
 	"rpp-node/cluster/jobspec"
@@ -264,6 +265,7 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 		Store: func(voter fsm.NodeID, done func(error)) {
 			o.secret.addReader()
 			store := func(running context.Context) {
+				stack.Reserve()
 				defer o.secret.removeReader()
 				storing, cancel := outlastCall(running, ctx)
 				defer cancel()
