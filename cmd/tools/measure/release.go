@@ -42,6 +42,7 @@ func releaseMeasurements() []measurement {
 		local("release-hiding", "a hiding circuit with lookups and Keccak trees", circuitProof(shape(hiding.Files), "--threads=1")),
 		local("release-goldilocks", "a small shape H, which hides and has preprocessed columns", circuitProof(shape(goldilocks.Files), "--threads=1")),
 		clusterMeasurement(),
+		tinyMeasurement(),
 		large,
 	}
 }

@@ -30,7 +30,7 @@ const pairsPerCluster = 20
 func clusterMeasurement() measurement {
 	m := measurement{
 		Name: "release-cluster", About: "jobs on three voters and a one-thread worker",
-		Default: true, Pairs: releasePairs, MaxPairs: releaseMaxPairs, ofBase: true, sample: sampleClusters,
+		Default: true, Pairs: releasePairs, MaxPairs: releaseMaxPairs, ofBase: true, sample: clusterWork{writeJobs, (*cluster).runJobs}.sample,
 	}
 	for _, job := range clusterJobs {
 		m.Figures = append(m.Figures,
@@ -40,11 +40,17 @@ func clusterMeasurement() measurement {
 	return m
 }
 
-func sampleClusters(s *session, done, count int) ([]paired.Sample, error) {
+// A clusterWork is what each cluster does for a pair.
+type clusterWork struct {
+	input input
+	run   func(*cluster) (paired.Times, error)
+}
+
+func (w clusterWork) sample(s *session, done, count int) ([]paired.Sample, error) {
 	var samples []paired.Sample
 	for first := done; first < done+count; first += pairsPerCluster {
 		err := s.within(func(s *session) error {
-			more, err := sampleTwoClusters(s, first, min(pairsPerCluster, done+count-first))
+			more, err := w.sampleTwoClusters(s, first, min(pairsPerCluster, done+count-first))
 			samples = append(samples, more...)
 			return err
 		})
@@ -56,14 +62,14 @@ func sampleClusters(s *session, done, count int) ([]paired.Sample, error) {
 }
 
 // sampleTwoClusters runs a cluster of each program. Both run all the time, so the idle cluster disturbs both sides alike.
-func sampleTwoClusters(s *session, done, count int) ([]paired.Sample, error) {
+func (w clusterWork) sampleTwoClusters(s *session, done, count int) ([]paired.Sample, error) {
 	subjectProgram, baseProgram, err := s.programs()
 	if err != nil {
 		return nil, err
 	}
 	s.progress(done)
 	subject, base := &cluster{s: s, name: "subject", program: subjectProgram}, &cluster{s: s, name: "base", program: baseProgram}
-	prepare := func(pair int) error { return writeJobs(s, baseProgram, pair) }
+	prepare := func(pair int) error { return w.input(s, baseProgram, pair) }
 	// A first job of each kind loads the keys. Its inputs are those of no pair.
 	if err := prepare(done + count); err != nil {
 		return nil, err
@@ -76,11 +82,13 @@ func sampleTwoClusters(s *session, done, count int) ([]paired.Sample, error) {
 		if err := c.start(); err != nil {
 			return nil, fmt.Errorf("start the cluster of the %s: %w", c.name, err)
 		}
-		if _, err := c.runJobs(); err != nil {
+		if _, err := w.run(c); err != nil {
 			return nil, err
 		}
 	}
-	return s.alternate(done, count, prepare, subject.runJobs, base.runJobs)
+	return s.alternate(done, count, prepare,
+		func() (paired.Times, error) { return w.run(subject) },
+		func() (paired.Times, error) { return w.run(base) })
 }
 
 func writeJobs(s *session, base string, pair int) error {
