@@ -13,7 +13,7 @@ type Decision struct {
 	// discard, refuse, worker-lost, drain-device, close-intake, quarantine-spec,
 	// quarantine-device or quarantine-node. The kind short means that an attempt ran out of memory. A steal moves a job
 	// that has not started to another device. A split proves a job on a group of devices, which further devices can
-	// join, and from which a recall removes a device.
+	// join, and from which a recall removes a device. The kinds steal-shards and hedge-shards come from AddDecision.
 	Kind   string
 	Job    JobID
 	Device DeviceID
@@ -44,6 +44,9 @@ func (s *Scheduler) recordDecision(d Decision) {
 	r.ring[r.next] = d
 	r.next = (r.next + 1) % len(r.ring)
 }
+
+// AddDecision adds what the coordinator of a split proof has decided to the log of decisions. It changes nothing else.
+func (s *Scheduler) AddDecision(d Decision) { s.recordDecision(d) }
 
 // recordTenantDecision records a decision whose reason names a tenant. Tenants see only the decisions about their own
 // jobs, and this decision has no job, so the name is not revealed to any tenant.

@@ -44,6 +44,7 @@ type part struct {
 	group          *internalv1.Crew // nil for an unsplit proof that no device may join
 	span           *rppv1.Span      // the lease's span in the job's timeline; may be nil
 	pauseSpan      *rppv1.Span      // the latest pause that this part caused or underwent (pause.go)
+	moves          []shardMove      // what a coordinator has reported so far (moves.go)
 }
 
 // sendGrant records a lease that the scheduler has granted, and sends the grant to the worker if the job can start.

@@ -62,6 +62,38 @@ func TestParticipantsOfAGroup(t *testing.T) {
 	}
 }
 
+func TestEachDeviceThatStealsShardsHasOneDecision(t *testing.T) {
+	s := splitting(t)
+	wantMoves := func(want ...string) {
+		t.Helper()
+		var moves []string
+		for _, d := range s.View().Decisions {
+			if d.Kind == "steal-shards" || d.Kind == "hedge-shards" {
+				moves = append(moves, d.Kind+" "+string(d.Device))
+			}
+		}
+		if !slices.Equal(moves, want) {
+			t.Errorf("the decisions are %q, want %q", moves, want)
+		}
+	}
+	s.say(s.a, heartbeatMessage(&internalv1.Heartbeat{
+		Devices: []*internalv1.DeviceState{{Name: s.coordinates.Device, Running: s.coordinates.Fence}},
+		Parts: []*internalv1.PartSteps{{Fence: s.coordinates.Fence, Ended: []*internalv1.PartStep{
+			{Name: "open", Seat: 1, Moved: "stolen", Shards: []uint32{0}},
+			{Name: "open", Seat: 1, Moved: "stolen", Shards: []uint32{1}},
+			{Name: "grind", Seat: 1, Moved: "hedged", Shards: []uint32{2}},
+		}}},
+	}))
+	wantMoves("steal-shards b/0")
+	p := proof(s.coordinates, "proof")
+	p.Journal = &internalv1.Journal{Entries: []*internalv1.JournalEntry{
+		{Name: "open", Conducted: true, Seat: 1, Moved: "stolen"},
+		{Name: "fold", Conducted: true, Seat: 0, Moved: "hedged"},
+	}}
+	s.hand(s.a, p)
+	wantMoves("hedge-shards a/0", "steal-shards b/0")
+}
+
 func TestAuditBlamesOnlyTheLiar(t *testing.T) {
 	for _, c := range []struct {
 		coordinator, helper *internalv1.Journal

@@ -23,6 +23,7 @@ type Scheduler interface {
 	Job(id scheduler.JobID) (scheduler.JobView, bool)
 	PausedFor(preemptor scheduler.Fence) (scheduler.Fence, bool)
 	TakeDeviceTime() []scheduler.DeviceTime
+	AddDecision(d scheduler.Decision)
 	View() scheduler.View
 	TakeDecisions() ([]scheduler.Decision, scheduler.Counters)
 }

@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/timeline"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/scheduler"
 )
 
@@ -206,7 +206,7 @@ func (t *Term) Receive(s *Session, m Message) {
 		// Dropped with Started can be a refusal: if the revocation was conditional (Revoke.IfUnstarted), the worker
 		// keeps computing. The record of a started part must therefore stay.
 		if !e.Started {
-			t.endLease(e.Fence, timeline.HandedBack)
+			t.endLease(e.Fence, jobplan.HandedBack)
 			t.removePart(e.Fence)
 		}
 		t.step(e)

@@ -50,6 +50,9 @@ func (t *Term) recordHeartbeat(s *Session, h *internalv1.Heartbeat) {
 	for _, m := range h.Parts {
 		if p, r := t.partAndRecorder(s, m.Fence); r != nil {
 			r.Heard(p.span, beat, m, p.group.GetSeats()) // This adds the prover's steps to the part's span.
+			for _, step := range m.Ended {
+				t.noteMove(p, fenceOf(m.Fence), step.Name, step.Moved, step.Seat)
+			}
 		}
 	}
 }
@@ -80,6 +83,9 @@ func (t *Term) recordReport(p *part, e scheduler.Report, m *internalv1.PartRepor
 		p.span.Outcome = "" // Clear the earlier outcome, so that endLease sets the new one.
 		t.endLease(e.Fence, strings.TrimSuffix(e.Outcome.String()+": "+e.Reason, ": "))
 		r.Reported(p.span, t.cfg.Now(), m, p.group.GetSeats())
+		for _, entry := range m.Journal.GetEntries() {
+			t.noteMove(p, e.Fence, entry.Name, entry.Moved, entry.Seat)
+		}
 	}
 }
 

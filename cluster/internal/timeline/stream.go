@@ -8,6 +8,7 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/scheduler"
 )
 
@@ -145,7 +146,7 @@ func (p piece) draw(to drawing) {
 
 func (w *Work) addLease(lease *rppv1.Span, state *leaseState, now time.Time) {
 	end, began := endUs(lease, now), cmp.Or(state.beganUs, state.live.beganUs())
-	if began == 0 && lease.Outcome == HandedBack {
+	if began == 0 && lease.Outcome == jobplan.HandedBack {
 		return
 	}
 	began = min(max(cmp.Or(began, end), lease.StartUs), end)
@@ -158,21 +159,14 @@ func (w *Work) addLease(lease *rppv1.Span, state *leaseState, now time.Time) {
 	}
 }
 
-// The outcomes of leases without a report.
-const (
-	// HandedBack is the outcome of a lease that its device had not begun.
-	HandedBack = "given back unstarted"
-	// NotReported is the outcome of a lease that was still active when its job ended.
-	NotReported = "not reported"
-)
+// NotReported is the outcome of a lease that was still active when its job ended.
+const NotReported = "not reported"
 
 // isLoss reports whether a lease has ended without a result although its job still needed it.
 func isLoss(outcome string) bool {
-	harmless := []string{
-		scheduler.Proved.String(), scheduler.Helped.String(), HandedBack, NotReported,
-		"revoked: another attempt has proved the job", "revoked: the comparison is done",
-	}
-	return outcome != "" && !slices.ContainsFunc(harmless, func(prefix string) bool { return strings.HasPrefix(outcome, prefix) })
+	harmless := []string{scheduler.Proved.String(), scheduler.Helped.String(), NotReported}
+	isHarmless := slices.ContainsFunc(harmless, func(prefix string) bool { return strings.HasPrefix(outcome, prefix) })
+	return outcome != "" && !isHarmless && !jobplan.IsUnneeded(outcome)
 }
 
 // Stream keeps the work of the jobs that have ended during the last StreamWindow, or less in a very busy cluster.

@@ -9,12 +9,13 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/prover/testenv"
 )
 
 func TestLanesShowRunsStepsStealsAndLosses(t *testing.T) {
 	var r Recorder
-	End(leaseAt(&r, 0, "prove", "idle/0"), at(1), HandedBack)
+	End(leaseAt(&r, 0, "prove", "idle/0"), at(1), jobplan.HandedBack)
 	lease, helper := leaseAt(&r, 0, "conduct", "a/0"), leaseAt(&r, 3, "help", "b/0")
 	steps := tenSeconds()
 	steps.Ended[3].Moved = "stolen"

@@ -70,6 +70,9 @@ func (js *Service) messageFor(ctx context.Context, j *fsm.Job, tenant string) *r
 	m := js.Message(ctx, j.ViewFor(tenant))
 	u := j.UrgencyFor(cmp.Or(tenant, soleTenant(j)))
 	m.DeadlineMs, m.Priority, m.MaxWorkers = u.DeadlineMS, u.Priority, uint32(u.WorkersMax)
+	if m.State == rppv1.JobState_JOB_STATE_CANCELLED {
+		m.CancelledBy = j.CancelledBy(tenant)
+	}
 	return m
 }
 

@@ -138,8 +138,10 @@ func (js *Service) Get(ctx context.Context, _ api.Caller, req *rppv1.GetRequest)
 		line = js.timelineOf(ctx, job)
 	}
 	setWorkers(resp.Job, timeline.Workers(line))
+	resp.Job.NeverRan = wasWithdrawn(job.ViewFor(req.Tenant)) && line != nil && len(line.Spans) == 0 && js.hasLedSince(job)
 	if req.Timeline {
-		resp.Timeline = line
+		resp.Timeline = proto.CloneOf(line) // The leader may be storing the original.
+		jobplan.Describe(resp.Timeline)
 	}
 	return resp, nil
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
 )
@@ -143,12 +144,16 @@ func (s *demoSplit) stolenBy(worker string) int {
 // splitOf reads the timeline of a job that at most two devices have shared.
 func splitOf(line *rppv1.Timeline) *demoSplit {
 	s, shards := &demoSplit{Devices: []demoShare{}, Moves: []demoMove{}}, map[string][]uint32{}
+	jobplan.Describe(line)
 	for _, span := range line.GetSpans() {
 		if span.Kind == "lease" && span.Name != "help" {
 			s.Reason = cmp.Or(s.Reason, span.Reason)
 		}
-		if span.Kind == "lease" && span.Name != "prove" || len(span.Shards) > 0 {
-			shards[span.Device] = append(shards[span.Device], span.Shards...)
+		if jobplan.InGroup(span) {
+			shards[span.Device] = append(shards[span.Device], span.ComputedShards...)
+		}
+		if span.NotShards {
+			continue
 		}
 		for _, shard := range span.Shards {
 			if s.Shards = max(s.Shards, int(shard)+1); span.Reason != "" {

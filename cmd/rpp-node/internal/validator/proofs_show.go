@@ -89,6 +89,7 @@ func addField[V comparable](t *output.Table, name string, value V) {
 func printSummary(w io.Writer, j *rppv1.Job, now time.Time) error {
 	t, s := output.NewTable(w), j.GetSpec()
 	addField(t, "state", StateName(j.State))
+	addField(t, "cancelled by", j.CancelledBy)
 	addField(t, "progress", output.Progress(j.Progress))
 	if j.Code != "" {
 		addField(t, "code", j.Code)
@@ -105,6 +106,9 @@ func printSummary(w io.Writer, j *rppv1.Job, now time.Time) error {
 		addField(t, "waiting", "for the traces")
 	}
 	addField(t, "device", j.Device)
+	if j.NeverRan {
+		addField(t, "device", "none: the job never ran")
+	}
 	if j.Workers == 1 {
 		addField(t, "split", "no")
 	} else if j.Workers > 1 {

@@ -10,8 +10,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
+	"rpp-node/cluster/jobplan"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -23,8 +25,8 @@ func (c *proofsGetCmd) withTimeline(ctx context.Context, e *cli.Env, from *calle
 	if err != nil {
 		return err
 	}
-	if m.Timeline == nil {
-		fmt.Fprintln(e.Err, "no timeline: the job never ran on a device, or the voter that was the leader when the job ended is unreachable")
+	if len(m.Timeline.GetSpans()) == 0 {
+		fmt.Fprintln(e.Err, "no timeline:", whyNoTimeline(m))
 	}
 	if c.Trace != "" && m.Timeline != nil {
 		b, err := ChromeTrace(m.Timeline)
@@ -43,6 +45,18 @@ func (c *proofsGetCmd) withTimeline(ctx context.Context, e *cli.Env, from *calle
 	}
 	fmt.Fprintln(e.Out)
 	return printTimeline(e.Out, m.Timeline)
+}
+
+func whyNoTimeline(m *rppv1.GetResponse) string {
+	switch {
+	case m.Job.NeverRan:
+		return "the job never ran"
+	case m.Timeline == nil:
+		return "no reachable voter has the timeline of this job"
+	case !api.Final(m.Job.State):
+		return "the job has not been assigned to a device yet"
+	}
+	return "the job never ran, or ran only before a change of leader"
 }
 
 // joinRuns makes one span of a device's run of like steps and the pauses between them.
@@ -67,7 +81,9 @@ func joinRuns(all []*rppv1.Span) (spans []*rppv1.Span) {
 
 // printTimeline prints a line for each span that joinRuns leaves, or that summariseGroups leaves of a large group.
 func printTimeline(w io.Writer, line *rppv1.Timeline) error {
-	spans := proto.CloneOf(line).Spans
+	line = proto.CloneOf(line)
+	jobplan.Describe(line)
+	spans := line.Spans
 	for _, s := range spans {
 		if len(s.Shards) > 0 { // Steps that share a name are joined.
 			s.Name = output.StepName(s.Name)
@@ -86,15 +102,33 @@ func printTimeline(w io.Writer, line *rppv1.Timeline) error {
 			size = output.Bytes(n)
 		}
 		if s.Kind == "lease" {
-			note = fmt.Sprintf("%s (%s)", cmp.Or(s.Outcome, "runs"), s.Reason)
+			note = fmt.Sprintf("%s (%s)", outcomeOf(s), s.Reason)
 		} else if s.Unfinished || s.Kind == "pause" && s.Outcome == "" {
 			note = strings.TrimSpace(note + " (unfinished)")
 		}
-		t.Row(ms(s.StartUs-spans[0].StartUs), ms(s.DurationUs), s.Device, cmp.Or(output.StepName(s.Name), s.Kind), output.Shards(s.Shards), size, note)
+		t.Row(ms(s.StartUs-spans[0].StartUs), ms(s.DurationUs), s.Device, cmp.Or(output.StepName(s.Name), s.Kind), output.Shards(shardsOf(s)), size, note)
 	}
 	if err := t.Flush(); err != nil || line.Dropped == 0 {
 		return err
 	}
 	_, err := fmt.Fprintf(w, "the timeline is full, so %s %s missing\n", output.Count(line.Dropped, "span"), output.Agree(line.Dropped, "is", "are"))
 	return err
+}
+
+func outcomeOf(lease *rppv1.Span) string {
+	if why, revoked := strings.CutPrefix(lease.Outcome, "revoked: "); revoked && lease.Unneeded {
+		return "no longer needed: " + why
+	}
+	return cmp.Or(lease.Outcome, "runs")
+}
+
+// shardsOf returns the shards that a span's line lists.
+func shardsOf(s *rppv1.Span) []uint32 {
+	switch {
+	case s.Kind == "lease":
+		return s.ComputedShards
+	case s.NotShards:
+		return nil
+	}
+	return s.Shards
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"math"
 	"strings"
 	"time"
 
@@ -17,15 +18,11 @@ import (
 // detailedDevices is the size of the largest proving group for which each device's steps get their own lines.
 const detailedDevices = 2
 
-func inGroup(lease *rppv1.Span) bool {
-	return lease.GetName() == "conduct" || lease.GetName() == "help"
-}
-
 // hasLargeGroup reports whether more than detailedDevices have taken part in a split.
 func hasLargeGroup(spans []*rppv1.Span) bool {
 	devices := map[string]bool{}
 	for _, s := range spans {
-		if len(s.Shards) > 0 || s.Kind == "lease" && inGroup(s) {
+		if len(s.Shards) > 0 || s.Kind == "lease" && jobplan.InGroup(s) {
 			devices[s.Device] = true
 		}
 	}
@@ -59,13 +56,13 @@ func extendRun(run, s *rppv1.Span) {
 	addTransfer(run, s)
 }
 
-// summariseGroups has one span for each step of a group, with the time of its slowest device. Each lease gets the shards
-// and bytes of its device. The shards that moved to a device in a step get one further span. The pauses between steps are left out.
+// summariseGroups has one span for each step of a group, with the time of its slowest device. Each lease gets the
+// bytes of its device. The shards that moved to a device in a step get one further span. The pauses between steps are left out.
 func summariseGroups(spans []*rppv1.Span) (rows []*rppv1.Span) {
 	leases, steps := map[string]*rppv1.Span{}, map[string]*groupStep{}
 	var all []*groupStep
 	for _, s := range spans {
-		if s.Kind != "step" || len(s.Shards) == 0 && !inGroup(leases[s.Device]) {
+		if s.Kind != "step" || len(s.Shards) == 0 && !jobplan.InGroup(leases[s.Device]) {
 			if rows = append(rows, s); s.Kind == "lease" {
 				leases[s.Device] = s
 			}
@@ -77,8 +74,8 @@ func summariseGroups(spans []*rppv1.Span) (rows []*rppv1.Span) {
 		if s.Name == "coordinate" || s.Name == "unreported" {
 			continue
 		}
-		if lease := leases[s.Device]; lease != nil && s.Name != "compare" { // A comparison repeats the shards of other devices.
-			addTransfer(lease, s)
+		if lease := leases[s.Device]; lease != nil && s.Name != "compare" { // A comparison is no part of the proof.
+			addBytes(lease, s)
 		}
 		g := steps[s.Name]
 		if g == nil {
@@ -111,7 +108,14 @@ func summariseGroups(spans []*rppv1.Span) (rows []*rppv1.Span) {
 }
 
 func addTransfer(to, s *rppv1.Span) {
-	to.Shards, to.SentBytes, to.ReceivedBytes = append(to.Shards, s.Shards...), to.SentBytes+s.SentBytes, to.ReceivedBytes+s.ReceivedBytes
+	to.Shards = append(to.Shards, s.Shards...)
+	to.NotShards = s.NotShards
+	addBytes(to, s)
+}
+
+func addBytes(to, s *rppv1.Span) {
+	to.SentBytes += s.SentBytes
+	to.ReceivedBytes += s.ReceivedBytes
 }
 
 // splitGain returns the part of a scheduler's decision that states the size of a split and its predicted gain, or an
@@ -125,38 +129,27 @@ func splitGain(decision string) string {
 	return gain
 }
 
-// printShares prints a line for each lease of a split proof. A device's share is its part of all computations of one
-// shard in one step. Until a step has ended, it is the share that the scheduler has planned. line may be nil.
+// printShares prints a line for each lease of a split proof. Until a step has ended, a device's share is the number of
+// shards that the scheduler has planned. line may be nil.
 func printShares(w io.Writer, line *rppv1.Timeline) error {
+	jobplan.Describe(line)
 	attempt := jobplan.Attempt(line.GetSpans())
-	if !inGroup(attempt) {
+	if !jobplan.InGroup(attempt) {
 		return nil
 	}
-	leases, shards, total := []*rppv1.Span{attempt}, map[*rppv1.Span]int{}, 0
-	stolen := map[*rppv1.Span][]uint32{}
-	current := map[string]*rppv1.Span{attempt.Device: attempt}
+	leases := []*rppv1.Span{attempt}
 	for _, s := range line.Spans {
-		before := s.StartUs < attempt.StartUs && s.StartUs+s.DurationUs <= attempt.StartUs
-		after := attempt.Outcome != "" && s.StartUs > attempt.StartUs+attempt.DurationUs
-		switch {
-		case before || after:
-		case s.Kind == "lease" && s.Name == "help":
-			leases, current[s.Device] = append(leases, s), s
-		case s.Kind == "step" && !s.Unfinished && s.Name != "compare": // A comparison repeats the shards of other devices.
-			shards[current[s.Device]] += len(s.Shards)
-			total += len(s.Shards)
-		}
-		if s.Kind == "step" && s.Reason == "stolen" && !before && !after {
-			stolen[current[s.Device]] = append(stolen[current[s.Device]], s.Shards...)
+		if s.InFinalGroup && s != attempt {
+			leases = append(leases, s)
 		}
 	}
 	fmt.Fprintln(w)
-	t := output.NewTable(w, "DEVICE", "ROLE", "JOINED AFTER", "SHARE", "STOLEN SHARDS", "PREDICTION")
+	t := output.NewTable(w, "DEVICE", "ROLE", "JOINED AFTER", "SHARE", "SHARDS", "STOLEN SHARDS", "PREDICTION")
 	said := ""
 	for _, s := range leases {
 		share := "unknown"
-		if total > 0 {
-			share = fmt.Sprintf("%.0f %%", 100*float64(shards[s])/float64(total))
+		if s.Share != nil {
+			share = fmt.Sprintf("%.0f %%", math.Round(100*s.GetShare()))
 		} else if s.PlannedShards > 0 {
 			share = output.Count(s.PlannedShards, "shard") + " planned"
 		}
@@ -165,8 +158,8 @@ func printShares(w io.Writer, line *rppv1.Timeline) error {
 			gain = ""
 		}
 		said = cmp.Or(gain, said)
-		joined := time.Duration(max(s.StartUs-attempt.StartUs, 0)) * time.Microsecond
-		t.Row(s.Device, output.StepName(s.Name), output.Duration(joined.Round(time.Millisecond)), share, output.Shards(stolen[s]), gain)
+		joined := output.Duration((time.Duration(max(s.StartUs-attempt.StartUs, 0)) * time.Microsecond).Round(time.Millisecond))
+		t.Row(s.Device, output.StepName(s.Name), joined, share, output.Shards(s.ComputedShards), output.Shards(s.StolenShards), gain)
 	}
 	return t.Flush()
 }

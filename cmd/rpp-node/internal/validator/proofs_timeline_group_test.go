@@ -20,6 +20,7 @@ func TestSharesCountOnlyTheAttemptThatProved(t *testing.T) {
 		{Kind: "step", Name: "open", Device: "w2/0", StartUs: 6e6, Shards: []uint32{3}, Reason: "stolen"},
 		{Kind: "step", Name: "fold", Device: "w2/0", StartUs: 6e6, Shards: []uint32{3}, Unfinished: true},
 		{Kind: "step", Name: "compare", Device: "w2/0", StartUs: 7e6, Shards: []uint32{0, 1, 2}},
+		{Kind: "step", Name: "grind", Device: "w2/0", StartUs: 8e6, Shards: []uint32{0, 1, 2, 3}},
 		{Kind: "lease", Name: "prove", Device: "w3/0", StartUs: 12e6},
 	}}
 	var out strings.Builder
@@ -27,7 +28,7 @@ func TestSharesCountOnlyTheAttemptThatProved(t *testing.T) {
 		t.Fatal(err)
 	}
 	words := strings.Join(strings.Fields(out.String()), " ")
-	for _, want := range []string{"w1/0 coordinator", "75 % - - w2/0 helper 3", "25 % 3 split over 2 devices", "from 9s to 6s"} {
+	for _, want := range []string{"w1/0 coordinator", "75 % 0-2 - - w2/0 helper 3", "25 % 3 3 split over 2 devices", "from 9s to 6s"} {
 		if !strings.Contains(words, want) || strings.Contains(words, "lost/0") {
 			t.Errorf("want %q, and no earlier attempt, in\n%s", want, &out)
 		}

@@ -713,6 +713,12 @@ type Job struct {
 	WorkerNames []string `protobuf:"bytes,29,rep,name=worker_names,json=workerNames,proto3" json:"worker_names,omitempty"`
 	// Set for a running job, except for a moment after a change of leader.
 	Progress *Progress `protobuf:"bytes,30,opt,name=progress,proto3" json:"progress,omitempty"`
+	// For a cancelled job: who has cancelled it, as a role and the start of an ID, or "its aggregation". It is empty if
+	// the job was cancelled before log version 11.
+	CancelledBy string `protobuf:"bytes,31,opt,name=cancelled_by,json=cancelledBy,proto3" json:"cancelled_by,omitempty"`
+	// The job was cancelled, or has missed its deadline, before any device got it. Set in the response of Get. It is
+	// false if the leader has changed since the job was accepted, because an earlier leader may have granted the job.
+	NeverRan bool `protobuf:"varint,32,opt,name=never_ran,json=neverRan,proto3" json:"never_ran,omitempty"`
 	// The other job that decision mentions, if the caller may see that job. Otherwise decision says "another job".
 	OtherJob      []byte `protobuf:"bytes,40,opt,name=other_job,json=otherJob,proto3" json:"other_job,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -957,6 +963,20 @@ func (x *Job) GetProgress() *Progress {
 		return x.Progress
 	}
 	return nil
+}
+
+func (x *Job) GetCancelledBy() string {
+	if x != nil {
+		return x.CancelledBy
+	}
+	return ""
+}
+
+func (x *Job) GetNeverRan() bool {
+	if x != nil {
+		return x.NeverRan
+	}
+	return false
 }
 
 func (x *Job) GetOtherJob() []byte {
@@ -1523,7 +1543,7 @@ func (x *GetRequest) GetPublicValues() bool {
 type GetResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Job   *Job                   `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
-	// Absent if no reachable voter has the timeline.
+	// Absent if no reachable voter has the timeline. It has no spans if no attempt at the job is recorded.
 	Timeline      *Timeline `protobuf:"bytes,2,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1661,6 +1681,18 @@ type Span struct {
 	PlannedShards uint32 `protobuf:"varint,18,opt,name=planned_shards,json=plannedShards,proto3" json:"planned_shards,omitempty"`
 	// For a helper's lease: the device joined a running proof, so it steals all its shards from other devices.
 	Joined bool `protobuf:"varint,19,opt,name=joined,proto3" json:"joined,omitempty"`
+	// For a lease in a split proof: the shards for which its device has finished a step, and those that it has stolen.
+	// A shard that has moved is listed for each device that has worked on it.
+	ComputedShards []uint32 `protobuf:"varint,20,rep,packed,name=computed_shards,json=computedShards,proto3" json:"computed_shards,omitempty"`
+	StolenShards   []uint32 `protobuf:"varint,21,rep,packed,name=stolen_shards,json=stolenShards,proto3" json:"stolen_shards,omitempty"`
+	// The lease belongs to the split that has made the proof, or else to the latest attempt if that is a split.
+	InFinalGroup bool `protobuf:"varint,22,opt,name=in_final_group,json=inFinalGroup,proto3" json:"in_final_group,omitempty"`
+	// For such a lease: its part of the group's finished steps of single shards, from 0 to 1. Absent until a step has ended.
+	Share *float64 `protobuf:"fixed64,23,opt,name=share,proto3,oneof" json:"share,omitempty"`
+	// For a lease: it has ended without a result because the job could do without it. That is not a failure.
+	Unneeded bool `protobuf:"varint,24,opt,name=unneeded,proto3" json:"unneeded,omitempty"`
+	// For a step: the numbers in the field shards are not shards. The step grind numbers ranges of nonces, and confirm has only 0.
+	NotShards bool `protobuf:"varint,25,opt,name=not_shards,json=notShards,proto3" json:"not_shards,omitempty"`
 	// The other job that reason mentions, if the caller may see that job. Otherwise reason says "another job".
 	OtherJob      []byte `protobuf:"bytes,40,opt,name=other_job,json=otherJob,proto3" json:"other_job,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1826,6 +1858,48 @@ func (x *Span) GetPlannedShards() uint32 {
 func (x *Span) GetJoined() bool {
 	if x != nil {
 		return x.Joined
+	}
+	return false
+}
+
+func (x *Span) GetComputedShards() []uint32 {
+	if x != nil {
+		return x.ComputedShards
+	}
+	return nil
+}
+
+func (x *Span) GetStolenShards() []uint32 {
+	if x != nil {
+		return x.StolenShards
+	}
+	return nil
+}
+
+func (x *Span) GetInFinalGroup() bool {
+	if x != nil {
+		return x.InFinalGroup
+	}
+	return false
+}
+
+func (x *Span) GetShare() float64 {
+	if x != nil && x.Share != nil {
+		return *x.Share
+	}
+	return 0
+}
+
+func (x *Span) GetUnneeded() bool {
+	if x != nil {
+		return x.Unneeded
+	}
+	return false
+}
+
+func (x *Span) GetNotShards() bool {
+	if x != nil {
+		return x.NotShards
 	}
 	return false
 }
@@ -3397,7 +3471,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x11accept_weaknesses\x18\x13 \x03(\tR\x10acceptWeaknesses\"Q\n" +
 	"\x0eSubmitResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
-	"\bexisting\x18\x02 \x01(\bR\bexistingJ\x04\b\x03\x10\x04\"\x91\b\n" +
+	"\bexisting\x18\x02 \x01(\bR\bexistingJ\x04\b\x03\x10\x04\"\xd1\b\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
 	"\x04spec\x18\x02 \x01(\v2\f.rpp.v1.SpecR\x04spec\x12&\n" +
@@ -3435,7 +3509,9 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\aworkers\x18\x1b \x01(\rR\aworkers\x12!\n" +
 	"\fcircuit_name\x18\x1c \x01(\tR\vcircuitName\x12!\n" +
 	"\fworker_names\x18\x1d \x03(\tR\vworkerNames\x12,\n" +
-	"\bprogress\x18\x1e \x01(\v2\x10.rpp.v1.ProgressR\bprogress\x12\x1b\n" +
+	"\bprogress\x18\x1e \x01(\v2\x10.rpp.v1.ProgressR\bprogress\x12!\n" +
+	"\fcancelled_by\x18\x1f \x01(\tR\vcancelledBy\x12\x1b\n" +
+	"\tnever_ran\x18  \x01(\bR\bneverRan\x12\x1b\n" +
 	"\tother_job\x18( \x01(\fR\botherJob\"\xbc\x01\n" +
 	"\bProgress\x12\x14\n" +
 	"\x05stage\x18\x01 \x01(\tR\x05stage\x12\x18\n" +
@@ -3485,7 +3561,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\btimeline\x18\x02 \x01(\v2\x10.rpp.v1.TimelineR\btimeline\"H\n" +
 	"\bTimeline\x12\"\n" +
 	"\x05spans\x18\x01 \x03(\v2\f.rpp.v1.SpanR\x05spans\x12\x18\n" +
-	"\adropped\x18\x02 \x01(\rR\adropped\"\xcc\x04\n" +
+	"\adropped\x18\x02 \x01(\rR\adropped\"\xa0\x06\n" +
 	"\x04Span\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x16\n" +
@@ -3512,8 +3588,16 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"unfinished\x18\x11 \x01(\bR\n" +
 	"unfinished\x12%\n" +
 	"\x0eplanned_shards\x18\x12 \x01(\rR\rplannedShards\x12\x16\n" +
-	"\x06joined\x18\x13 \x01(\bR\x06joined\x12\x1b\n" +
-	"\tother_job\x18( \x01(\fR\botherJob\"~\n" +
+	"\x06joined\x18\x13 \x01(\bR\x06joined\x12'\n" +
+	"\x0fcomputed_shards\x18\x14 \x03(\rR\x0ecomputedShards\x12#\n" +
+	"\rstolen_shards\x18\x15 \x03(\rR\fstolenShards\x12$\n" +
+	"\x0ein_final_group\x18\x16 \x01(\bR\finFinalGroup\x12\x19\n" +
+	"\x05share\x18\x17 \x01(\x01H\x00R\x05share\x88\x01\x01\x12\x1a\n" +
+	"\bunneeded\x18\x18 \x01(\bR\bunneeded\x12\x1d\n" +
+	"\n" +
+	"not_shards\x18\x19 \x01(\bR\tnotShards\x12\x1b\n" +
+	"\tother_job\x18( \x01(\fR\botherJobB\b\n" +
+	"\x06_share\"~\n" +
 	"\x12GetActivityRequest\x12\x1b\n" +
 	"\twindow_ms\x18\x01 \x01(\x03R\bwindowMs\x12\x19\n" +
 	"\buntil_ms\x18\x02 \x01(\x03R\auntilMs\x12\x18\n" +
@@ -3769,6 +3853,7 @@ func file_rpp_v1_jobs_proto_init() {
 	if File_rpp_v1_jobs_proto != nil {
 		return
 	}
+	file_rpp_v1_jobs_proto_msgTypes[16].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
