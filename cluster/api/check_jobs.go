@@ -66,6 +66,8 @@ func checkWitness(r *rppv1.SubmitRequest) error {
 	switch {
 	case len(r.Traces) != 0:
 		return checkTraceFiles(r)
+	case len(r.Seed) != 0 && len(r.Witness) == 0 && len(r.WitnessDigest) == 0:
+		return badField("traces", "is empty")
 	case len(r.Seed) != 0:
 		return badField("seed", "needs the field traces, because a witness contains its own seed")
 	case len(r.WitnessDigest) == 0 && len(r.Statement) == 0:

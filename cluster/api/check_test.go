@@ -169,6 +169,7 @@ func TestMalformedRequestsAreRefused(t *testing.T) {
 		{"statement", fault.CodeField, &rppv1.SubmitRequest{CircuitFingerprint: digest(1), Traces: []byte{1}}},
 		{"seed", fault.CodeField, &rppv1.SubmitRequest{CircuitFingerprint: digest(1), Statement: []byte{1}, Traces: []byte{1}, Seed: []byte{1}}},
 		{"seed", fault.CodeField, &rppv1.SubmitRequest{CircuitFingerprint: digest(1), Witness: []byte{1}, Seed: digest(1)}},
+		{"traces", fault.CodeField, &rppv1.SubmitRequest{CircuitFingerprint: digest(1), Statement: []byte{1}, Seed: digest(1)}},
 		{"deadline_in_ms", fault.CodeField, with(goodSubmit, func(r *rppv1.SubmitRequest) { r.DeadlineInMs = -1 })},
 		{"deadline_in_ms", fault.CodeField, with(goodSubmit, func(r *rppv1.SubmitRequest) { r.DeadlineInMs = 1_800_000_000_000 })},
 		{"priority", fault.CodeField, with(goodSubmit, func(r *rppv1.SubmitRequest) { r.Priority = -PriorityMax - 1 })},

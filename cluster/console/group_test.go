@@ -12,6 +12,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/internal/timeline"
 	"rpp-node/cluster/internal/timeline/timelinetest"
+	"rpp-node/cluster/jobplan"
 )
 
 func crowdStatement(context.Context, *rppv1.GetRequest) (*consolev1.Statement, error) {
@@ -20,11 +21,20 @@ func crowdStatement(context.Context, *rppv1.GetRequest) (*consolev1.Statement, e
 
 // crowdJob returns the job that the first byte of the ID selects. web/gate/groups.mts and pictures.mts depend on the jobs.
 func crowdJob(_ context.Context, req *rppv1.GetRequest) (*rppv1.GetResponse, error) {
+	resp, err := simulatedJob(req)
+	jobplan.Describe(resp.GetTimeline())
+	return resp, err
+}
+
+func simulatedJob(req *rppv1.GetRequest) (*rppv1.GetResponse, error) {
 	if recorded, err := recordedSplit(); err != nil || bytes.Equal(req.Id, recorded.Job.Id) {
 		return recorded, err
 	}
 	if bytes.HasPrefix(req.Id, []byte{3}) {
 		return runningJob(req.Id), nil
+	}
+	if bytes.HasPrefix(req.Id, []byte{4}) {
+		return cancelledJob(req.Id), nil
 	}
 	var r timeline.Recorder
 	accepted := time.Now().Truncate(time.Hour)
@@ -63,12 +73,24 @@ func runningJob(id []byte) *rppv1.GetResponse {
 	}}
 }
 
-// stolenAttempt records a crash, a lease that waits behind another job, and the steal of that lease. It returns the end.
+// cancelledJob was cancelled while it waited.
+func cancelledJob(id []byte) *rppv1.GetResponse {
+	now := time.Now().UnixMilli()
+	return &rppv1.GetResponse{Timeline: &rppv1.Timeline{}, Job: &rppv1.Job{
+		Id: id, State: rppv1.JobState_JOB_STATE_CANCELLED, AcceptedMs: now - 5e3, FinishedMs: now,
+		Spec:        &rppv1.Spec{Family: "state", Variant: "block-512", Profile: "production", Hash: "poseidon2"},
+		CancelledBy: "operator 0123456789abcdef", NeverRan: true,
+	}}
+}
+
+// stolenAttempt records a crash, a lease that waits behind another job, the steal of that lease, and a lease that the
+// job's end has revoked. It returns the end.
 func stolenAttempt(r *timeline.Recorder, at time.Time) time.Time {
 	for _, lease := range []*rppv1.Span{
 		{Device: "worker-1/0", Outcome: "crashed"},
 		{Device: "worker-2/0", Outcome: "given back unstarted"},
 		{Device: "worker-3/0", Outcome: "proved", Reason: "stolen from worker-2/0: the job finishes earlier on this device"},
+		{Device: "worker-4/0", Outcome: "revoked: the job has ended"},
 	} {
 		lease.Kind, lease.Name = timeline.Lease, "prove"
 		r.Add(lease, at, at.Add(time.Second))

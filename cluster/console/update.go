@@ -18,6 +18,9 @@ const (
 	alive      = "alive"
 )
 
+// moveKinds are the decisions that the page lists.
+var moveKinds = []string{"steal", "steal-shards", "hedge", "hedge-shards", "split", "join"}
+
 // updateOf cuts a status down to what the page shows, so that a node differs only if it looks different.
 func updateOf(s *rppv1.StatusResponse, families []string) *consolev1.Update {
 	u := &consolev1.Update{Status: s, Findings: findings(s)}
@@ -34,7 +37,7 @@ func updateOf(s *rppv1.StatusResponse, families []string) *consolev1.Update {
 	}
 	var moves []*rppv1.Decision // without jobs, and without reasons, which may name tenants
 	for _, d := range s.Decisions {
-		if len(moves) < movesShown && (d.Kind == "steal" || d.Kind == "hedge" || d.Kind == "split" || d.Kind == "join") {
+		if len(moves) < movesShown && slices.Contains(moveKinds, d.Kind) {
 			moves = append(moves, &rppv1.Decision{AtMs: d.AtMs, Kind: d.Kind, Device: d.Device, From: d.From})
 		}
 	}
@@ -51,14 +54,16 @@ func updateOf(s *rppv1.StatusResponse, families []string) *consolev1.Update {
 // have forgotten, has a mark of its own.
 func findings(s *rppv1.StatusResponse) (list []*consolev1.Finding) {
 	for _, f := range s.Findings {
-		level := f.Level
+		level, node := f.Level, nodeNamed(s, f.Subject)
 		switch cause := health.Cause(f.Cause); {
 		case cause == health.FamilyFrozen && level != health.Unhealthy.String():
 			level = "frozen"
 		case cause == health.NodeDrained:
 			level = "drained"
+		case cause == health.TenantSuspended:
+			level, node = "suspended", "" // A node may have the tenant's name.
 		}
-		list = append(list, &consolev1.Finding{Level: level, Reason: f.Reason, Remedy: f.Remedy, SinceMs: f.SinceMs, Node: nodeNamed(s, f.Subject)})
+		list = append(list, &consolev1.Finding{Level: level, Reason: f.Reason, Remedy: f.Remedy, SinceMs: f.SinceMs, Node: node})
 	}
 	return append(list, absentNodes(s)...)
 }
@@ -84,7 +89,7 @@ func absentNodes(s *rppv1.StatusResponse) (list []*consolev1.Finding) {
 		}
 		reason := "the leader has no recent contact with " + m.Name
 		if m.Liveness == "left" {
-			reason = m.Name + " has stopped"
+			reason = m.Name + " has shut down"
 		}
 		list = append(list, &consolev1.Finding{
 			Level: health.Healthy.String(), Reason: reason, SinceMs: m.SeenMs, Node: m.Name,
@@ -99,7 +104,7 @@ func fromLeader(s *rppv1.StatusResponse) bool { return len(s.Queue.GetClasses())
 
 func nodeOf(s *rppv1.StatusResponse, m *rppv1.Member, keyStates []map[string]string) *consolev1.NodeUpdate {
 	n := &consolev1.NodeUpdate{
-		Name: m.Name, Role: cmp.Or(m.RaftState, m.Role), Liveness: m.Liveness, State: cmp.Or(m.Health, "unknown"), Draining: m.Draining,
+		Name: m.Name, Role: cmp.Or(m.RaftState, m.Role), Liveness: health.DescribeLiveness(m.Liveness), State: cmp.Or(m.Health, "unknown"), Draining: m.Draining,
 		CertificateEndMs: m.CertificateEndMs,
 		Address:          m.ApiAddress, Version: m.Version, DiskFreeBytes: threeDigits(m.DiskFreeBytes),
 		Pool: m.Pool, OutboundOnly: m.OutboundOnly, Gpus: m.Prover.GetGpus(), GpuReason: m.Prover.GetGpuReason(),
@@ -130,6 +135,7 @@ func nodeOf(s *rppv1.StatusResponse, m *rppv1.Member, keyStates []map[string]str
 		if w.Name == m.Name && m.Liveness == alive {
 			n.Measured = true
 			n.BusyPercent, n.ProofsPerHour, n.AnotherPerHour = uint32(100*w.Utilisation+0.5), uint32(w.ProofsPerHour+0.5), uint32(w.AnotherPerHour+0.5)
+			n.Gain = health.DescribeGain(s.Capacity, w)
 		}
 	}
 	return n

@@ -50,7 +50,7 @@ func TestEveryAbsentNodeIsNamed(t *testing.T) {
 		Findings: []*rppv1.HealthFinding{{Subject: "w2", Reason: "w2 is dead"}},
 		Members:  []*rppv1.Member{{Name: "w1", Liveness: alive}, {Name: "w2", Liveness: "dead"}, {Name: "w3", Liveness: "left"}},
 	}, nil)
-	if len(u.Findings) != 2 || u.Findings[1].Reason != "w3 has stopped" {
+	if len(u.Findings) != 2 || u.Findings[1].Reason != "w3 has shut down" {
 		t.Errorf("findings %v, want one for w2 and one for w3", u.Findings)
 	}
 }

@@ -23,6 +23,7 @@ const (
 	Overloaded       Cause = "overloaded"
 	RecentRefusals   Cause = "refusals"
 	PoolToken        Cause = "pool-token"
+	TenantSuspended  Cause = "tenant-suspended"
 	NodeDown         Cause = "node-down"
 	NodeDrained      Cause = "node-drained"
 	NodeQuarantine   Cause = "node-quarantined"
@@ -74,6 +75,7 @@ var remedies = map[Cause]string{
 	Overloaded:       "add workers, or have tenants submit fewer jobs; 'rpp-node capacity report' shows the load",
 	RecentRefusals:   "read the leader's log",
 	PoolToken:        "run 'rpp-node tokens create worker --pool NAME --limit N --ttl DURATION', and give the new token to the pool's machines",
+	TenantSuspended:  "to accept its jobs again, run 'rpp-node tenants resume NAME'",
 	NodeDown:         "start NAME again, or repair its network",
 	NodeDrained:      "to give it work again, run 'rpp-node cluster drain NAME --undo'",
 	NodeQuarantine:   "see the reason with 'rpp-node cluster quarantine list', fix the cause, then run 'rpp-node cluster quarantine lift node NAME'",

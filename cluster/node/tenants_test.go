@@ -2,13 +2,17 @@ package node
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/health"
 	"rpp-node/cluster/leader"
 	"rpp-node/store/artifact"
 )
@@ -132,6 +136,13 @@ func TestTenantsOfASharedJobActOnlyForThemselves(t *testing.T) {
 				if cancelled != (name == "one" || name == "two") || len(job.Subscriptions) != 1 || job.Subscriptions[0].Tenant != name {
 					t.Errorf("tenant %s sees the state %s and the subscriptions %v", name, job.State, job.Subscriptions)
 				}
+				canceller := ""
+				if cancelled {
+					canceller = fmt.Sprintf("validator %.16s", c.Identity.ID)
+				}
+				if job.CancelledBy != canceller {
+					t.Errorf("tenant %s reads that %q has cancelled the job, want %q", name, job.CancelledBy, canceller)
+				}
 			}
 		}
 
@@ -160,6 +171,78 @@ func TestTenantsOfASharedJobActOnlyForThemselves(t *testing.T) {
 		check(t, err)
 		if m := list; len(m.Tenants) != 1 || m.Tenants[0].Name != "four" || len(m.Users) != 1 || m.Users[0].Tenant != "four" {
 			t.Errorf("tenant four sees %v", m)
+		}
+	})
+}
+
+func TestOnlyASuspendedTenantSeesItsSuspension(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 1, 1)
+		one, two, operator := w.validator("one"), w.validator("two"), w.callAt(w.operatorDir())
+		seesSuspension := func(c *caller.Caller) bool {
+			s, err := c.Cluster.Status(ctx, &rppv1.StatusRequest{})
+			check(t, err)
+			return slices.ContainsFunc(s.Findings, func(f *rppv1.HealthFinding) bool { return f.Cause == string(health.TenantSuspended) })
+		}
+		for _, req := range []*rppv1.SuspendTenantRequest{{Tenant: "one", Reason: "unpaid"}, {Tenant: "one", Resume: true}} {
+			_, err := operator.Tenants.Suspend(ctx, req)
+			check(t, err)
+			if own, other := seesSuspension(one), seesSuspension(two); own == req.Resume || other {
+				t.Errorf("after %v, the tenant sees a suspension: %v; another tenant sees it: %v", req, own, other)
+			}
+		}
+	})
+}
+
+func TestCancelledJobSaysWhetherItRan(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 1, 1)
+		defer w.held()()
+		one, operator := w.validator("one"), w.callAt(w.operatorDir())
+		var ids [][]byte
+		for range 8 { // more than a device's queue holds
+			resp, err := submit(ctx, one, w.witness(), "")
+			check(t, err)
+			ids = append(ids, resp.Job.Id)
+			time.Sleep(time.Second) // Jobs of the same moment have no fixed order.
+		}
+		for _, i := range []int{len(ids) - 1, 0} {
+			_, err := operator.Jobs.Cancel(ctx, &rppv1.CancelRequest{Id: ids[i]})
+			check(t, err)
+			got, err := one.Jobs.Get(ctx, &rppv1.GetRequest{Id: ids[i], Timeline: true})
+			check(t, err)
+			canceller := fmt.Sprintf("operator %.16s", operator.Identity.ID)
+			if got.Job.NeverRan != (i > 0) || got.Timeline == nil || got.Job.CancelledBy != canceller {
+				t.Errorf("job %d, which %s has cancelled, is %v", i, canceller, got)
+			}
+		}
+	})
+}
+
+func TestHandoverKeepsTheDeviceTimeOfARunningJob(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 3, 1)
+		defer w.held()()
+		one, operator := w.validator("one"), w.callAt(w.operatorDir())
+		_, err := submit(ctx, one, w.witness(), "")
+		check(t, err)
+		recordedMS := func() uint64 {
+			resp, err := one.Tenants.Usage(ctx, &rppv1.UsageRequest{Period: "total"})
+			check(t, err)
+			return resp.Usage[0].DeviceMs
+		}
+		for polls := 0; recordedMS() == 0; polls++ { // Each call is an input of the leader, as a console's calls are.
+			if polls == 150 {
+				t.Fatal("no device time was recorded in 15 seconds")
+			}
+			time.Sleep(100 * time.Millisecond)
+		}
+		before := recordedMS()
+		time.Sleep(5 * time.Second)
+		_, err = operator.Cluster.TransferLeadership(ctx, &rppv1.TransferLeadershipRequest{})
+		check(t, err)
+		if added := recordedMS() - before; added < 3000 {
+			t.Errorf("%d ms were recorded of the 5 seconds before the handover", added)
 		}
 	})
 }

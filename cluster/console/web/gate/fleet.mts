@@ -68,7 +68,7 @@ export async function checkFleet(address: string): Promise<void> {
   await workers.locator('th[aria-sort="descending"]', { hasText: "Busy" }).waitFor();
   const busy = (await column("Busy")).map((text) => parseInt(text));
   assert.deepEqual(busy, busy.toSorted((a, b) => b - a));
-  await workers.getByLabel(/^State or activity/).selectOption("left");
+  await workers.getByLabel(/^State or activity/).selectOption("shut down");
   await workers.locator("tbody tr:nth-child(2)").waitFor({ state: "detached" });
   assert.deepEqual(await column("Worker"), ["worker-201"]);
   await page.close();

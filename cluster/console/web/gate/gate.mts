@@ -131,6 +131,10 @@ await op.getByLabel(/^Accepted/).selectOption("in the last hour");
 await sees(op, markup);
 await go(op, "Capacity");
 await op.locator("canvas").first().waitFor();
+await op.getByRole("row", { name: /^\d+ \(now\) / }).first().waitFor();
+await sees(op, "Error of the model:");
+await card(op, "Workers").getByText(/^\+\d+\/h \(\+\d+ %\)/).first().waitFor();
+assert.doesNotMatch(await op.locator("main").innerText(), /--(link|rates)/);
 await inspect(op, "capacity", ".figures");
 
 // The open tree has followed the cluster. Its links lead to the nodes' jobs, and from there to their children and back.
@@ -181,6 +185,8 @@ await sees(acme, /^\d+ proven, \d+ conjectured$/);
 await sees(acme, "0 unfinished, 2 ended");
 assert.doesNotMatch(await acme.content(), new RegExp(`their-secret|${theirs}`));
 await inspect(acme, "circuits", "tbody tr");
+await acme.evaluate("location.hash = 'circuits?row=40'");
+await drawn(acme);
 await go(acme, markup);
 await sees(acme, "<img src=x onerror=alert(1)>\\u{202e}table");
 await sees(acme, "</td><script>alert(2)</script>\\u{1b}[2Jbus");
@@ -199,8 +205,21 @@ await acme.getByRole("row", { name: /attached/ }).getByRole("link").first().clic
 await sees(acme, /attached: the caller sends them/);
 await go(acme, markup);
 await sees(acme, mine);
-for (const kind of ["Statement", "Traces"]) await acme.getByLabel(`${kind} file`).setInputFiles(join(folder, `hostile.${kind.toLowerCase()}`));
-await acme.getByRole("button", { name: "Submit", exact: true }).click();
+async function submitTraces(traces: string): Promise<void> {
+  await acme.getByLabel("Traces file").setInputFiles(join(folder, traces));
+  await drawn(acme);
+  await acme.getByRole("button", { name: "Submit", exact: true }).click();
+}
+await acme.getByLabel("Statement file").setInputFiles(join(folder, "hostile.statement"));
+await drawn(acme);
+writeFileSync(join(folder, "empty.traces"), "");
+await submitTraces("empty.traces");
+await sees(acme, "The file empty.traces is empty.");
+await acme.route("**/call/Job/Submit", async (route) => {
+  await sees(acme, /^Uploading hostile\.traces/);
+  await route.continue();
+}, { times: 1 });
+await submitTraces("hostile.traces");
 await sees(acme, /stored by the voters$/);
 await figure(acme).getByText("released").waitFor();
 await acme.evaluate((id) => (location.hash = `circuit/acme/${id}`), theirs);
@@ -217,7 +236,7 @@ await resolves(op, `jobs/${mine.slice(0, 12)}`, `jobs/${mine}`);
 await checkJobLookup(op, acme, foreign, "secret-2");
 await resolves(acme, `job/${encodeURIComponent(markup)}`, `job/${own}`);
 
-await checkTenants(op, acme, pageOf("voter-2"), markup);
+await checkTenants(op, acme, await consoleOf("--as", "rival"), pageOf("voter-2"), markup);
 
 // A job with wrong traces proves nothing, and has the remedy for a user's circuit.
 run("circuits", "sample", "other", "--seed", "2");
@@ -287,6 +306,7 @@ await figure(acme).getByText("cancelled").waitFor();
 await sees(acme, "To be proved");
 assert.doesNotMatch(await acme.locator("main").innerText(), /What the proof states|bits/);
 await shot(acme, "job-without-proof");
+await sees(acme, /^The job was cancelled by validator [0-9a-f]{16} at /);
 await acme.close();
 operator("cluster", "quarantine", "add", "device", "worker-2/0", "--reason", "its memory fails");
 await go(op, "Cluster");

@@ -28,6 +28,7 @@ export async function checkGroups(address: string) {
   }
   await checkStolenJob(address);
   await checkRunningJob(address);
+  await checkJobThatNeverRan(address);
 }
 
 /** A job of minutes has its progress, exact times, and one bar and one row for a run of stolen shards. */
@@ -56,7 +57,18 @@ async function checkStolenJob(address: string): Promise<void> {
   await sees(page, /Work stealing: worker-3\/0 stole the job\.$/);
   await page.getByRole("row", { name: /^whole proof worker-2\/0 .* handed over before it began$/ }).waitFor();
   assert.deepEqual(await page.locator(".lane .lost").allTextContents(), ["✕ crashed"]);
+  await page.getByRole("row", { name: /^whole proof worker-4\/0 .* no longer needed: the job has ended$/ }).waitFor();
   await shot(page, "job-stolen");
   await judge(page, "job-stolen");
+  await page.close();
+}
+
+/** A job that was cancelled while it waited says so, and does not suspect a voter. */
+async function checkJobThatNeverRan(address: string): Promise<void> {
+  const page = await open(`${address}/#job/04${"0".repeat(62)}`);
+  await sees(page, "The job never ran.");
+  await sees(page, "The job was cancelled by operator 0123456789abcdef at");
+  await page.locator(".figures > div", { hasText: "Worker" }).getByText("none", { exact: true }).waitFor();
+  await shot(page, "job-never-ran");
   await page.close();
 }

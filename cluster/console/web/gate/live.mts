@@ -8,6 +8,7 @@ import type { Page } from "playwright-core";
 import { browser, card, faults, judge, open, waitTimeout, sees, shot } from "./browser.mjs";
 import { enrol, folder, nodes, operator, run, start, startNode, stopNode } from "./cluster.mjs";
 import { pointAtRun } from "./fleet.mjs";
+import { compareShards } from "./shards.mjs";
 
 const voters = ["voter-1", "voter-2", "voter-3"];
 const state = (page: Page) => page.locator(".figures dd").first().innerText();
@@ -70,7 +71,11 @@ async function awaitRelease(page: Page): Promise<void> {
 
 /** Workers of this version report the shards that a second worker has stolen, also to a new leader. Returns the time until the page showed them. */
 async function watchSteal(page: Page, rival: Page): Promise<number> {
+  // The thief is ready before the proof begins, and then works ten times as fast as the coordinator until it has stolen.
   await startNode("worker-1");
+  await startNode("worker-2");
+  operator("cluster", "status", "--wait-healthy", "5m");
+  operator("cluster", "drain", "worker-2");
   const id = await watchProof(page, "first", 1), began = Date.now();
   const share = page.locator(".gantt > span", { hasText: /^worker-2\/0 [1-9]\d? %$/ });
   const seesSteal = async (): Promise<void> => {
@@ -82,14 +87,18 @@ async function watchSteal(page: Page, rival: Page): Promise<number> {
   };
   let took = 0;
   await slowly(["worker-1"], async () => {
-    await startNode("worker-2");
+    operator("cluster", "drain", "worker-2", "--undo");
     await lane(page, "worker-2").locator(".stolen").first().waitFor();
     took = Date.now() - began;
     await share.waitFor(); // The first request is long, so it runs at full speed.
   });
   await slowly(["worker-1", "worker-2"], async () => {
     await seesSteal();
-    assert.match(asAcme("jobs", "show", id), /state +running[^]*worker-2\/0 +helper +\S+( \S+)* +[1-9]\d? % +\d/);
+    await page.evaluate("location.hash = 'cluster'");
+    await card(page, "Steals, hedges and splits").getByRole("row", { name: /steal-shards its group worker-2\/0$/ }).waitFor();
+    await shot(page, "live-cluster");
+    await page.evaluate(`location.hash = "job/${id}"`);
+    assert.match(asAcme("jobs", "show", id), /state +running[^]*worker-2\/0 +helper +\S+( \S+)* +[1-9]\d? % +\d+(-\d+|, \d+)* +\d/);
     await changeLeader(page);
     await seesSteal();
     await shot(page, "live-job");
@@ -111,6 +120,8 @@ async function watchSteal(page: Page, rival: Page): Promise<number> {
     assert.doesNotMatch(await rival.content(), new RegExp(`acme|${id.slice(0, 12)}`));
   });
   await awaitRelease(page);
+  await compareShards(page, (...flags) => asAcme("jobs", "show", id, ...flags));
+  await shot(page, "live-job-released");
   await stopNode("worker-1");
   await stopNode("worker-2");
   return took;

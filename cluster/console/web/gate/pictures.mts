@@ -41,6 +41,9 @@ export async function takePictures(address: string): Promise<void> {
   await page.evaluate((id) => (location.hash = `job/${id}`), Buffer.from(job.id, "base64").toString("hex"));
   await page.locator(".lane .stolen").first().waitFor();
   assert.equal(await page.locator(".lane .lost").count(), 0);
+  // The recording is as 0.8.0 stores it. Its step grind gives worker-2 the numbers 10 to 20, and worker-3 those from 21 on.
+  await page.getByRole("row", { name: /^helper, shards 16-30 worker-2\/0 / }).waitFor();
+  await page.getByRole("row", { name: /^helper, shards 10-15, 27-31 worker-3\/0 / }).waitFor();
   await inspect(page, "job-split", ".figures");
   await picture(page, "split", page.locator("p", { hasText: "Work stealing:" }));
   await page.close();

@@ -12,6 +12,8 @@ export async function checkManyTenants(address: string) {
   const page = await open(address);
   await go(page, "Tenants");
   await page.getByRole("row", { name: /^team-01 active 3 .* 16 of 16 full 150 GiB of 200 GiB/ }).waitFor();
+  await page.evaluate("location.hash = 'tenants?row=400'");
+  await sees(page, "21–40 of 40");
   await page.getByLabel("Name").fill("team-4");
   await page.getByRole("row", { name: /^team-01 / }).waitFor({ state: "detached" });
   await page.getByRole("row", { name: /^team-40 / }).waitFor();
@@ -39,7 +41,7 @@ export async function checkManyTenants(address: string) {
 }
 
 /** Checks the tenants of the real cluster, after both of them have proved jobs. */
-export async function checkTenants(op: Page, acme: Page, statusPort: string, markup: string) {
+export async function checkTenants(op: Page, acme: Page, rival: Page, statusPort: string, markup: string) {
   operator("cluster", "tenants", "set", "acme", "--weight", "3", "--devices", "2", "--stored", "1GiB");
   await go(op, "Tenants");
   await op.getByRole("row", { name: /^acme active 3 0 of \d+ 0 of 2 [\d.]+ [KM]iB of 1 GiB 1$/ }).waitFor();
@@ -78,10 +80,18 @@ export async function checkTenants(op: Page, acme: Page, statusPort: string, mar
   await sees(op, `The reason is: ${markup}`);
   assert.equal(await op.locator("img").count(), 0);
   assert.throws(() => submit(6), /C310/);
+  await card(rival, "Health").getByText(/^tenant rival is suspended, so its new jobs are refused/).waitFor();
+  assert.doesNotMatch(await rival.locator("main").innerText(), /No action is needed/);
+  await shot(rival, "now-suspended");
+  assert.match(run("status", "--as", "rival"), /tenant rival is suspended/);
+  assert.doesNotMatch(run("status", "--as", "acme"), /rival/);
   await op.locator("canvas").waitFor();
   await inspect(op, "tenant", ".figures");
   assert.match(await confirm(op, "Resume"), /^rpp-node tenants resume rival --data /);
   await op.locator(".figures").getByText("active").waitFor();
+  assert.equal(await op.getByLabel("Reason for a suspension").inputValue(), "");
+  await rival.getByText("is suspended").waitFor({ state: "detached" });
+  await rival.close();
 }
 
 /**

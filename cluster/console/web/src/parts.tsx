@@ -1,4 +1,5 @@
 import type { ComponentChildren as Children, VNode } from "preact";
+import { type State, useIndex } from "./address";
 import type { Job, Problem } from "./contracts";
 import { hex, visible } from "./format";
 
@@ -86,7 +87,12 @@ export const Pages = ({ first, count, set, rows = pageRows }: { first: number; c
     </div>
   ) : null;
 
-/** Moves the first row of a page back if the list has become shorter. */
+/** Keeps the first row of a page in a parameter of the address. A row beyond the end of the list gives the last page. */
+export function usePage(name: string, count: number, rows = pageRows): State<number> {
+  const [wanted, set] = useIndex(name);
+  return [firstWithin(wanted, count, rows), set];
+}
+
 export const firstWithin = (first: number, count: number, rows: number): number => Math.min(first, Math.max(Math.ceil(count / rows) - 1, 0) * rows);
 
 interface FieldProps {

@@ -9,7 +9,10 @@ export interface Activity {
   device: string;
   start: number;
   took: number;
+  /** The shards of a step, or those that a lease has computed. */
   shards: number[];
+  /** It is a step of a split. Some such steps work on no shard. */
+  request: boolean;
   /** The bytes that the coordinator has sent to the device and received from it. */
   bytes: number;
   reason: string;
@@ -17,15 +20,25 @@ export interface Activity {
   unfinished: boolean;
   plannedShards: number;
   joined: boolean;
+  /** The server derives the remaining fields of a lease, as for 'jobs show'. */
+  stolenShards: number[];
+  inFinalGroup: boolean;
+  share?: number | null;
+  unneeded: boolean;
 }
 
 export function activitiesOf(spans: Span[]): Activity[] {
   const first = spans.reduce((least, s) => Math.min(least, +s.startUs), Infinity);
-  return spans.map(({ kind, name, device, shards, reason, outcome, unfinished, plannedShards, joined, startUs, durationUs, sentBytes, receivedBytes }) => ({
-    kind, device, shards, reason, outcome, unfinished, plannedShards, joined,
-    name: shards.length ? wordFor(name) : name || kind, // Steps that share a word are joined.
-    start: +startUs - first, took: +durationUs, bytes: +sentBytes + +receivedBytes,
-  }));
+  return spans.map((s) => {
+    const { kind, device, reason, outcome, unfinished, plannedShards, joined, stolenShards, inFinalGroup, share, unneeded } = s;
+    const request = s.shards.length > 0;
+    return {
+      kind, device, request, reason, outcome, unfinished, plannedShards, joined, stolenShards, inFinalGroup, share, unneeded,
+      name: request ? wordFor(s.name) : s.name || kind, // Steps that share a word are joined.
+      shards: kind === "lease" ? s.computedShards : s.notShards ? [] : s.shards,
+      start: +s.startUs - first, took: +s.durationUs, bytes: +s.sentBytes + +s.receivedBytes,
+    };
+  });
 }
 
 /** Lists shards in order, and consecutive shards as a range, as in "shards 0-14, 16, 18-19". The commands have the same rule. */
@@ -49,24 +62,22 @@ function extend(run: Activity, a: Activity): void {
   run.unfinished = a.unfinished;
 }
 
-/**
- * Returns each device's share of the attempt that made the proof, or else of the latest attempt, as 'jobs show' does. A share
- * counts the finished steps of single shards. Until there is one, it is the number of shards that the scheduler has planned.
- */
+/** Returns each device's share of a split. Until a step has ended, it is the number of shards that the scheduler has planned. */
 export function sharesOf(all: Activity[]): Map<string, string> {
-  const attempts = all.filter((a) => a.kind === "lease" && a.name !== "help");
-  const attempt = attempts.findLast((a) => a.outcome.startsWith("proved")) ?? attempts.at(-1);
-  if (!attempt || !inGroup(attempt)) return new Map();
-  const during = all.filter((a) => (a.start >= attempt.start || a.start + a.took > attempt.start) && a.start <= attempt.start + attempt.took);
-  const steps = during.filter((a) => a.kind === "step" && !a.unfinished && a.name !== "compare"); // A comparison repeats the shards of other devices.
-  const count = (list: Activity[]): number => list.reduce((sum, a) => sum + a.shards.length, 0), total = count(steps);
-  const shareOf = ({ device, plannedShards }: Activity): string =>
-    total ? percent(count(steps.filter((a) => a.device === device)) / total) : plannedShards ? `${shardCount(plannedShards)} planned` : unknown;
-  return new Map([attempt, ...during.filter((a) => a.kind === "lease" && a.name === "help")].map((lease) => [lease.device, shareOf(lease)]));
+  const shares = new Map<string, string>(), sums = new Map<string, number>();
+  for (const { device, share, plannedShards } of all.filter((a) => a.inFinalGroup)) {
+    if (typeof share === "number") {
+      sums.set(device, (sums.get(device) ?? 0) + share); // A device that has left a group may join it again.
+      shares.set(device, percent(sums.get(device)!));
+    } else {
+      shares.set(device, plannedShards ? `${shardCount(plannedShards)} planned` : unknown);
+    }
+  }
+  return shares;
 }
 
 /**
- * Returns the leases with the shards of their devices, the shards that moved to each device in each step, and each step of a
+ * Returns the leases with the bytes of their devices, the shards that moved to each device in each step, and each step of a
  * proving group once, with the time of its slowest device. A running lease also has the stage that is under way.
  */
 export function summarise(all: Activity[]): Activity[] {
@@ -75,16 +86,13 @@ export function summarise(all: Activity[]): Activity[] {
   for (const a of all) {
     if (a.kind === "lease") {
       if (a.name === "conduct") steps.clear();
-      rows.push(leases.set(a.device, { ...a, shards: [] }).get(a.device)!);
+      rows.push(leases.set(a.device, { ...a }).get(a.device)!);
     }
     const underWay = a.unfinished && leases.get(a.device)?.outcome === "";
-    if (a.kind === "pause" || (a.kind === "step" && !a.shards.length && (underWay || a.name === "warm-up"))) rows.push(a);
-    if (!a.shards.length) continue;
+    if (a.kind === "pause" || (a.kind === "step" && !a.request && (underWay || a.name === "warm-up"))) rows.push(a);
+    if (!a.request) continue;
     const lease = leases.get(a.device), { name } = a;
-    if (inGroup(lease) && name !== "compare") { // A comparison repeats the shards of other devices.
-      lease!.shards.push(...a.shards);
-      lease!.bytes += a.bytes;
-    }
+    if (inGroup(lease) && name !== "compare") lease!.bytes += a.bytes; // A comparison is no part of the proof.
     if (!steps.has(name)) rows.push(steps.set(name, { row: { ...a, took: 0, shards: [], bytes: 0 }, spent: new Map(), slowest: "", moved: [] }).get(name)!.row);
     const step = steps.get(name)!, { row, spent } = step;
     // A request whose shards have moved for different reasons has several spans with the same time.
@@ -148,13 +156,13 @@ export function merge(lane: Activity[], whole: number): Bar[] {
   for (const a of lane) {
     if (last && isGap(a) && a.took < short / 2) continue;
     const kind = kindOf(a.name);
-    if (last && a.shards.length && continues(last, a)) {
+    if (last && a.request && continues(last, a)) {
       if (!last.name.split(" + ").includes(a.name)) last.name += ` + ${a.name}`;
       last.kinds.set(kind, (last.kinds.get(kind) ?? 0) + a.took);
       extend(last, a);
     } else {
       bars.push({ ...a, kinds: new Map([[kind, a.took]]) });
-      last = a.shards.length ? bars.at(-1) : undefined;
+      last = a.request ? bars.at(-1) : undefined;
     }
   }
   return bars;

@@ -53,11 +53,16 @@ type Cluster struct {
 }
 
 // Status returns the cluster's status, or its recent history if the request asks for that.
-func (cl *Cluster) Status(ctx context.Context, _ api.Caller, req *rppv1.StatusRequest) (*rppv1.StatusResponse, error) {
+func (cl *Cluster) Status(ctx context.Context, caller api.Caller, req *rppv1.StatusRequest) (*rppv1.StatusResponse, error) {
 	if req.GetHistory() != nil {
 		return cl.historyStatus(ctx, req.History)
 	}
-	return cl.ClusterStatus(ctx)
+	resp, err := cl.ClusterStatus(ctx)
+	if err != nil {
+		return nil, err
+	}
+	cl.addSuspension(resp, caller.Tenant)
+	return resp, nil
 }
 
 // Members returns the nodes that the cluster's status lists.

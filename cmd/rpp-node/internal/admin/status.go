@@ -167,7 +167,7 @@ func printWithoutLeader(w io.Writer, s *rppv1.StatusResponse) error {
 func printMembers(w io.Writer, members []*rppv1.Member, confirmed bool) error {
 	t := output.NewTable(w, "NODE", "ROLE", "STATE", "RAFT", "HEALTH", "KEYS", "FREE DISK", "VERSION", "API")
 	for _, m := range members {
-		state := m.Liveness
+		state := health.DescribeLiveness(m.Liveness)
 		if m.Draining {
 			state += ", drained"
 		}

@@ -3,10 +3,10 @@ package admin
 import (
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/health"
 	"rpp-node/cmd/rpp-node/internal/output"
 )
 
@@ -29,14 +29,11 @@ func printCapacity(w io.Writer, s *rppv1.StatusResponse) error {
 		"worker made in the same period.")
 	t := output.NewTable(w, "WORKER", "PROOFS/H", "UTILISATION", "AT MOST/H", "ANOTHER SUCH WORKER")
 	for _, k := range c.Workers {
-		most, another := "", ""
+		most := ""
 		if k.MostPerHour > 0 {
-			most, another = fmt.Sprintf("%.0f", k.MostPerHour), fmt.Sprintf("+%.0f/h (+%.0f %%) ", k.AnotherPerHour, 100*k.AnotherPerHour/c.MostPerHour)
+			most = fmt.Sprintf("%.0f", k.MostPerHour)
 		}
-		if k.SharesCores {
-			another += "only on another machine: these cores are shared"
-		}
-		t.Row(k.Name, fmt.Sprintf("%.0f", k.ProofsPerHour), fmt.Sprintf("%.0f %%", 100*k.Utilisation), most, strings.TrimSpace(another))
+		t.Row(k.Name, fmt.Sprintf("%.0f", k.ProofsPerHour), fmt.Sprintf("%.0f %%", 100*k.Utilisation), most, health.DescribeGain(c, k))
 	}
 	return t.Flush()
 }

@@ -75,7 +75,7 @@ func summariseNodes(members []*rppv1.Member, role string) string {
 		case m.Fault != "" && !present(m):
 			state = "failed"
 		case m.Liveness == "left":
-			state = "shut down"
+			state = health.DescribeLiveness(m.Liveness)
 		case present(m) && awaitsVote(m):
 			state = "without a vote yet"
 		case present(m) && m.CannotServe != "":

@@ -147,13 +147,17 @@ func figures(sim *capacity.Simulation) Section {
 }
 
 func model(b *capacity.Backtest) Section {
-	text := "The model has not been checked against real results. The check needs a recording with at least ten proofs."
-	if b != nil {
-		text = fmt.Sprintf("The error of p95 is %s. Simulating the recording with its own devices gives a p95 of %s with %s refused. "+
-			"The recorded values were %s and %s.",
-			signed(b.Error), millis(b.SimulatedP95), percent(b.SimulatedRefused), millis(b.Observed.P95), percent(b.Observed.Refused))
+	return Section{Title: "Error of the model", Text: []string{ModelError(b)}}
+}
+
+// ModelError compares the simulation of a recording with what was recorded. b may be nil.
+func ModelError(b *capacity.Backtest) string {
+	if b == nil {
+		return "The model has not been checked against real results. The check needs a recording with at least ten proofs."
 	}
-	return Section{Title: "Error of the model", Text: []string{text}}
+	return fmt.Sprintf("The error of p95 is %s. Simulating the recording with its own devices gives a p95 of %s with %s refused. "+
+		"The recorded values were %s and %s.",
+		signed(b.Error), millis(b.SimulatedP95), percent(b.SimulatedRefused), millis(b.Observed.P95), percent(b.Observed.Refused))
 }
 
 func times(list []capacity.Time) Section {

@@ -1,22 +1,18 @@
 package webconsole
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
 	"time"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/console"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
-	"rpp-node/cmd/rpp-node/internal/capacity"
 	"rpp-node/cmd/rpp-node/internal/incident"
-	"rpp-node/cmd/rpp-node/internal/planner"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/family"
 )
@@ -53,7 +49,7 @@ func (v *viewer) handler() console.Endpoint {
 	}
 	for name, c := range map[string]console.Call{
 		"Job/Submit":              console.Pass(v.submit),
-		"Job/Get":                 console.Pass(prompt(v.Jobs.Get)),
+		"Job/Get":                 console.Pass(prompt(v.job)),
 		"Job/List":                console.Pass(prompt(v.Jobs.List)),
 		"Job/GetActivity":         console.Pass(prompt(v.Jobs.GetActivity)),
 		"Job/Cancel":              console.Pass(v.Jobs.Cancel),
@@ -127,24 +123,4 @@ func (v *viewer) contain(ctx context.Context, req *rppv1.ContainRequest) (*rppv1
 		return nil, fault.New(fault.Of(err).Code, "%s is frozen by incident %s, but not all of its proofs were verified again: %v", req.Family, resp.Incident.Id, err)
 	}
 	return final, nil
-}
-
-func (v *viewer) forecast(ctx context.Context, _ *consolev1.Nothing) (*consolev1.Forecast, error) {
-	r, err := (&planner.LoadSource{Flags: v.flags}).Fetch(0, 0)
-	if err != nil {
-		return nil, err
-	}
-	s, err := capacity.Simulate(ctx, capacity.Question{Load: r, Rates: r, Chance: capacity.Chance{Seed: 1, Seeds: 9}, Trying: func(string) {}})
-	if err != nil {
-		return &consolev1.Forecast{Notes: []string{"No forecast is available yet: " + err.Error()}}, nil
-	}
-	f := &consolev1.Forecast{Notes: s.Notes}
-	for _, c := range s.Curves {
-		curve := &consolev1.Curve{Kind: c.Kind, Knee: int32(*cmp.Or(c.Knee, new(-1)))}
-		for _, p := range c.Points {
-			curve.Points = append(curve.Points, &consolev1.Point{Count: uint32(p.Count), P95Ms: p.P95, Refused: p.Refused, Busy: p.Busy, Assumed: p.Assumed})
-		}
-		f.Curves = append(f.Curves, curve)
-	}
-	return f, nil
 }

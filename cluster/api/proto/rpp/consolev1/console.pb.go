@@ -394,10 +394,12 @@ type NodeUpdate struct {
 	// The number of cores that the node may use; 0 if it is not known.
 	Cores uint32 `protobuf:"varint,18,opt,name=cores,proto3" json:"cores,omitempty"`
 	// The following fields are as in rpp.v1.Member and rpp.v1.ProverReport.
-	Pool          string   `protobuf:"bytes,19,opt,name=pool,proto3" json:"pool,omitempty"`
-	OutboundOnly  bool     `protobuf:"varint,20,opt,name=outbound_only,json=outboundOnly,proto3" json:"outbound_only,omitempty"`
-	Gpus          []string `protobuf:"bytes,21,rep,name=gpus,proto3" json:"gpus,omitempty"`
-	GpuReason     string   `protobuf:"bytes,22,opt,name=gpu_reason,json=gpuReason,proto3" json:"gpu_reason,omitempty"`
+	Pool         string   `protobuf:"bytes,19,opt,name=pool,proto3" json:"pool,omitempty"`
+	OutboundOnly bool     `protobuf:"varint,20,opt,name=outbound_only,json=outboundOnly,proto3" json:"outbound_only,omitempty"`
+	Gpus         []string `protobuf:"bytes,21,rep,name=gpus,proto3" json:"gpus,omitempty"`
+	GpuReason    string   `protobuf:"bytes,22,opt,name=gpu_reason,json=gpuReason,proto3" json:"gpu_reason,omitempty"`
+	// What one more such worker would add, in the words of 'rpp-node status'.
+	Gain          string `protobuf:"bytes,23,opt,name=gain,proto3" json:"gain,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -582,6 +584,13 @@ func (x *NodeUpdate) GetGpus() []string {
 func (x *NodeUpdate) GetGpuReason() string {
 	if x != nil {
 		return x.GpuReason
+	}
+	return ""
+}
+
+func (x *NodeUpdate) GetGain() string {
+	if x != nil {
+		return x.Gain
 	}
 	return ""
 }
@@ -1069,9 +1078,11 @@ func (x *OutlineLookup) GetMessages() uint32 {
 }
 
 type Forecast struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Curves        []*Curve               `protobuf:"bytes,1,rep,name=curves,proto3" json:"curves,omitempty"`
-	Notes         []string               `protobuf:"bytes,2,rep,name=notes,proto3" json:"notes,omitempty"`
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Curves []*Curve               `protobuf:"bytes,1,rep,name=curves,proto3" json:"curves,omitempty"`
+	Notes  []string               `protobuf:"bytes,2,rep,name=notes,proto3" json:"notes,omitempty"`
+	// Compares the simulation with the recorded latency, in the words of 'rpp-node capacity simulate'.
+	ModelError    string `protobuf:"bytes,3,opt,name=model_error,json=modelError,proto3" json:"model_error,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1120,12 +1131,21 @@ func (x *Forecast) GetNotes() []string {
 	return nil
 }
 
+func (x *Forecast) GetModelError() string {
+	if x != nil {
+		return x.ModelError
+	}
+	return ""
+}
+
 type Curve struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Kind  string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
 	// -1 if the curve has no knee in the forecast range.
-	Knee          int32    `protobuf:"varint,2,opt,name=knee,proto3" json:"knee,omitempty"`
-	Points        []*Point `protobuf:"bytes,3,rep,name=points,proto3" json:"points,omitempty"`
+	Knee   int32    `protobuf:"varint,2,opt,name=knee,proto3" json:"knee,omitempty"`
+	Points []*Point `protobuf:"bytes,3,rep,name=points,proto3" json:"points,omitempty"`
+	// The number of devices of this kind that the cluster has.
+	Present       uint32 `protobuf:"varint,4,opt,name=present,proto3" json:"present,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1179,6 +1199,13 @@ func (x *Curve) GetPoints() []*Point {
 		return x.Points
 	}
 	return nil
+}
+
+func (x *Curve) GetPresent() uint32 {
+	if x != nil {
+		return x.Present
+	}
+	return 0
 }
 
 type Point struct {
@@ -1483,7 +1510,7 @@ const file_rpp_consolev1_console_proto_rawDesc = "" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x16\n" +
 	"\x06remedy\x18\x03 \x01(\tR\x06remedy\x12\x19\n" +
 	"\bsince_ms\x18\x04 \x01(\x03R\asinceMs\x12\x12\n" +
-	"\x04node\x18\x05 \x01(\tR\x04node\"\xab\x05\n" +
+	"\x04node\x18\x05 \x01(\tR\x04node\"\xbf\x05\n" +
 	"\n" +
 	"NodeUpdate\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
@@ -1509,7 +1536,8 @@ const file_rpp_consolev1_console_proto_rawDesc = "" +
 	"\routbound_only\x18\x14 \x01(\bR\foutboundOnly\x12\x12\n" +
 	"\x04gpus\x18\x15 \x03(\tR\x04gpus\x12\x1d\n" +
 	"\n" +
-	"gpu_reason\x18\x16 \x01(\tR\tgpuReason\"\xcc\x01\n" +
+	"gpu_reason\x18\x16 \x01(\tR\tgpuReason\x12\x12\n" +
+	"\x04gain\x18\x17 \x01(\tR\x04gain\"\xcc\x01\n" +
 	"\fDeviceUpdate\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x14\n" +
@@ -1549,14 +1577,17 @@ const file_rpp_consolev1_console_proto_rawDesc = "" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x10\n" +
 	"\x03bus\x18\x02 \x01(\tR\x03bus\x12\x18\n" +
 	"\acolumns\x18\x03 \x01(\rR\acolumns\x12\x1a\n" +
-	"\bmessages\x18\x04 \x01(\rR\bmessages\"O\n" +
+	"\bmessages\x18\x04 \x01(\rR\bmessages\"p\n" +
 	"\bForecast\x12-\n" +
 	"\x06curves\x18\x01 \x03(\v2\x15.rpp.console.v1.CurveR\x06curves\x12\x14\n" +
-	"\x05notes\x18\x02 \x03(\tR\x05notes\"^\n" +
+	"\x05notes\x18\x02 \x03(\tR\x05notes\x12\x1f\n" +
+	"\vmodel_error\x18\x03 \x01(\tR\n" +
+	"modelError\"x\n" +
 	"\x05Curve\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04knee\x18\x02 \x01(\x05R\x04knee\x12-\n" +
-	"\x06points\x18\x03 \x03(\v2\x15.rpp.console.v1.PointR\x06points\"|\n" +
+	"\x06points\x18\x03 \x03(\v2\x15.rpp.console.v1.PointR\x06points\x12\x18\n" +
+	"\apresent\x18\x04 \x01(\rR\apresent\"|\n" +
 	"\x05Point\x12\x14\n" +
 	"\x05count\x18\x01 \x01(\rR\x05count\x12\x15\n" +
 	"\x06p95_ms\x18\x02 \x01(\x01R\x05p95Ms\x12\x18\n" +

@@ -6,7 +6,7 @@ import type { AggregateHistory, Aggregation, Problem } from "../contracts";
 import { Download, UncheckedLeaves } from "../download";
 import { clock, hex, lasted, progressOf, stateOf } from "../format";
 import { type Live, stateStamp } from "../live";
-import { AggregationLink, Card, Field, JobLink, Mark, Pages, pageRows, Trouble } from "../parts";
+import { AggregationLink, Card, Field, firstWithin, JobLink, Mark, Pages, pageRows, Trouble, usePage } from "../parts";
 import { Table } from "../table";
 
 // The API lists at most this many aggregations.
@@ -37,9 +37,9 @@ function EarlierHeads({ live, of: { tenant, name } }: { live: Live; of: Aggregat
 }
 
 function Histories({ live, tenant }: { live: Live; tenant: string }) {
-  const [first, setFirst] = useIndex("history-row");
   const [failed, setFailed] = useState<Problem>();
   const { answer, problem } = useCall("Aggregate/ListHistories", { tenant }, stateStamp(live));
+  const [first, setFirst] = usePage("history-row", answer?.histories.length ?? 0);
   return (
     <Card title="Histories" wide>
       <Trouble problem={failed ?? problem} />
@@ -69,8 +69,9 @@ export function Aggregations({ live }: { live: Live }) {
   const [state, setState] = useText("state", { among: states, resets: "row" });
   const [typed, setTyped] = useText("tenant", { resets: "row history-row" });
   const [wanted, setFirst] = useIndex("row");
-  const tenant = typed.trim().toLowerCase(), first = Math.min(wanted, mostListed - pageRows);
-  const { answer, problem } = useCall("Aggregate/List", { tenant, state: stateOf(state), limit: first + pageRows }, stateStamp(live));
+  const tenant = typed.trim().toLowerCase(), requested = Math.min(wanted, mostListed - pageRows);
+  const { answer, problem } = useCall("Aggregate/List", { tenant, state: stateOf(state), limit: requested + pageRows }, stateStamp(live));
+  const first = answer ? firstWithin(requested, answer.total, pageRows) : requested;
   return (
     <>
       <Card title="Aggregations, newest first" wide>

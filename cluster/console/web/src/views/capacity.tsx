@@ -14,7 +14,7 @@ function CurvePlot({ curve: { points } }: { curve: Curve }) {
     <Plot data={data} options={{
       height: 240, cursor: { show: false },
       scales: { x: { time: false }, y: { range: (_plot, _least, most) => [0, 1.1 * most] } },
-      axes: [{ ...axis, label: "devices", incrs: [1, 2, 5, 10, 20, 50, 100] }, { ...axis, label: "p95, seconds" }],
+      axes: [{ ...axis, label: "devices", incrs: [1, 2, 5, 10, 20, 50, 100] }, { ...axis, label: "simulated p95, seconds" }],
       series: [{}, { stroke: colour("--good"), width: 2, points: { show: true, size: 8 } }],
     }} />
   );
@@ -26,16 +26,20 @@ function Forecast() {
   return (
     <Card title="Gain from each added device" wide>
       <Trouble problem={problem} />
+      {answer?.modelError && <p><b>Error of the model:</b> {answer.modelError}</p>}
       {answer?.curves.map((c) => (
         <>
           <h3>{c.kind}: {c.knee < 0 ? "each added device still lowers the latency" : `more than ${c.knee} ${c.knee === 1 ? "device" : "devices"} would hardly lower the latency`}</h3>
           <CurvePlot curve={c} />
-          <Table layout="grid" heads={["Devices", "p95", "Refused", "Busy", "Proving times"]} none=""
-            rows={c.points.map((p) => [p.count, p.p95Ms ? duration(p.p95Ms) : "–", percent(p.refused), percent(p.busy), p.assumed ? "assumed" : "measured"])} />
+          <Table layout="grid" heads={["Devices", "Simulated p95", "Refused", "Busy", "Proving times"]} none=""
+            rows={c.points.map((p) => [
+              p.count === c.present ? <b>{p.count} (now)</b> : p.count,
+              p.p95Ms ? duration(p.p95Ms) : "–", percent(p.refused), percent(p.busy), p.assumed ? "assumed" : "measured",
+            ])} />
         </>
       ))}
       {answer?.notes.map((note) => <p class="quiet">{note}</p>)}
-      <p class="quiet">These figures come from a simulation of the last day's load. <code>rpp-node capacity simulate</code> also gives uncertainty intervals and prices.</p>
+      <p class="quiet">These figures come from a simulation of the last day's load. <code>rpp-node capacity simulate</code> also gives uncertainty intervals and prices, and accepts your own proving times and network speeds.</p>
       <button disabled={stamp !== round} onClick={() => setRound(round + 1)}>{stamp === round ? "Simulate again" : "Simulating…"}</button>
     </Card>
   );
@@ -47,7 +51,7 @@ export function Capacity({ live }: { live: Live }) {
   const workers = useMemo(() => (
     <Table heads={["Worker", "Busy", "Proofs per hour", "Gain from one more such worker"]} none={why || "No device is available for jobs."}
       rows={live.nodes.filter((n) => !why && n.devices.length).map((n) => [
-        n.name, ...(n.measured ? [`${n.busyPercent} %`, n.proofsPerHour, n.anotherPerHour || unknown] : ["–", "–", "–"]),
+        n.name, ...(n.measured ? [`${n.busyPercent} %`, n.proofsPerHour, n.gain || unknown] : ["–", "–", "–"]),
       ])} />
   ), [Math.floor(+nowMs / 10e3), !capacity, why]);
   return (

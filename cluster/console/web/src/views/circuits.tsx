@@ -1,9 +1,9 @@
-import { useIndex, useText } from "../address";
+import { useText } from "../address";
 import { useCall } from "../client";
 import type { CircuitSettings } from "../contracts";
 import { bits, hasProof, hex, moment, typicalDuration } from "../format";
 import { jobStamp, type Live, stateStamp } from "../live";
-import { Card, CircuitLink, Field, Pages, pageRows, Trouble } from "../parts";
+import { Card, CircuitLink, Field, Pages, pageRows, Trouble, usePage } from "../parts";
 import { Table } from "../table";
 
 // The tables, bits and durations come from this many of the newest jobs.
@@ -16,7 +16,6 @@ function policy({ enabled, floorConjecturedBits, floorProvenBits }: CircuitSetti
 
 export function Circuits({ live }: { live: Live }) {
   const [search, setSearch] = useText("search", { resets: "row" });
-  const [first, setFirst] = useIndex("row");
   const { answer, problem } = useCall("Circuit/List", {}, stateStamp(live));
   const recent = useCall("Job/List", { family: "registered", limit: recentJobs }, jobStamp(live));
   const jobs = recent.answer?.jobs ?? [];
@@ -24,6 +23,7 @@ export function Circuits({ live }: { live: Live }) {
   const found = answer?.circuits
     .filter((c) => hex(c.fingerprint).startsWith(words) || c.name.toLowerCase().includes(words) || c.tenant === words)
     .sort((a, b) => +b.lastUsedMs - +a.lastUsedMs);
+  const [first, setFirst] = usePage("row", found?.length ?? 0);
   return (
     <Card title="Registered circuits, last used first" wide>
       <search class="row">

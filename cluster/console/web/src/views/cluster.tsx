@@ -1,27 +1,28 @@
 import { useMemo } from "preact/hooks";
 import { Act } from "../act";
-import { useIndex } from "../address";
 import { useCall } from "../client";
 import { duration, moment, person, unknown, visible } from "../format";
 import { type Live, may, quorumText, stateStamp, whyUnknown } from "../live";
-import { Card, firstWithin, Mark, pageRows, Pages, Trouble } from "../parts";
+import { Card, Mark, pageRows, Pages, Trouble, usePage } from "../parts";
 import { Table } from "../table";
 import { Voters } from "./nodes";
 import { Workers } from "./workers";
 
 const certificatesShown = 5;
+/** Where the work comes from, for the decisions that name no device as its source. */
+const sources: Record<string, string> = { "split": "the queue", "steal-shards": "its group", "hedge-shards": "its group" };
 
 function Keys({ live }: { live: Live }) {
   const why = whyUnknown(live, "keys"), { viewer } = live, count = why ? 0 : live.nodes.length;
-  const [wanted, setFirst] = useIndex("key-row");
-  const first = firstWithin(wanted, count, pageRows), nodes = why ? [] : live.nodes.slice(first, first + pageRows);
+  const [first, setFirst] = usePage("key-row", count);
+  const nodes = why ? [] : live.nodes.slice(first, first + pageRows);
   return useMemo(() => (
     <>
       <Table heads={["Node", ...viewer.families]} none={why || "No node is known."}
         rows={nodes.map((n) => [n.name, ...n.keys.map((state) => (state ? <Mark is={state} /> : "–"))])} />
       <Pages first={first} count={count} set={setFirst} />
     </>
-  ), [why, count, nodes.map((n) => n.name + n.keys.join()).join()]);
+  ), [why, count, first, nodes.map((n) => n.name + n.keys.join()).join()]);
 }
 
 function Quarantine({ live }: { live: Live }) {
@@ -53,7 +54,7 @@ export function Cluster({ live }: { live: Live }) {
       <Workers live={live} rows={pageRows} />
       <Card title="Steals, hedges and splits">
         <Table heads={["Time", "Decision", "From", "To"]} none={noDecisions || "No job was stolen, hedged or split recently."}
-          rows={status.decisions.map((d) => [moment(d.atMs).slice(11), d.kind, d.from || (d.kind === "split" ? "the queue" : unknown), d.device || "the queue"])} />
+          rows={status.decisions.map((d) => [moment(d.atMs).slice(11), d.kind, d.from || (sources[d.kind] ?? unknown), d.device || "the queue"])} />
       </Card>
       <Card title="Certificates that expire first">
         <Table heads={["Node", "Expires in"]} none={noMembers || "No node has reported its certificate."}

@@ -16,12 +16,11 @@ const wholeJob: Zoom = { length: Infinity };
 
 const what = (a: Activity): string => wordFor(a.name) + (a.shards.length ? `, ${shardRanges(a.shards)}` : "");
 function why(a: Activity): string {
-  const end = a.unfinished ? "unfinished" : a.outcome.replace(/^given back unstarted$/, "handed over before it began");
+  const outcome = a.unneeded ? a.outcome.replace(/^revoked:/, "no longer needed:") : a.outcome;
+  const end = a.unfinished ? "unfinished" : outcome.replace(/^given back unstarted$/, "handed over before it began");
   return [a.reason, end].filter(Boolean).join(" → ");
 }
 
-/** The outcomes of a lease that the job no longer needed. They are not failures. */
-const relieved = /^(given back unstarted|revoked: (another attempt has proved the job|the comparison is done))/;
 const isSteal = (a: Activity): boolean => a.reason.startsWith("stolen");
 
 /** The styles of bars that the legend explains. */
@@ -33,9 +32,10 @@ const styles: Record<string, string> = {
 /** A pattern or a symbol marks each steal, other shards that moved to another device, and each lease without a result. */
 function look(a: Activity, dense: boolean): [style: string, label: string] {
   if (a.kind === "pause") return ["paused", "paused"];
-  if (a.kind === "lease" && relieved.test(a.outcome)) return ["relieved", dense ? "" : "no longer needed"];
+  if (a.unneeded) return ["relieved", dense ? "" : "no longer needed"];
   if (a.kind === "lease" && !/^(proved|helped|not reported|$)/.test(a.outcome)) return ["lost", `✕ ${a.outcome}`];
-  if (isSteal(a)) return ["stolen", dense ? "✓ stolen" : `✓ stole ${a.shards.length ? shardRanges(a.shards) : "the job"}`];
+  if (isSteal(a) && a.kind === "lease") return ["stolen", dense ? "✓ stolen" : "✓ stole the job"];
+  if (isSteal(a) && a.shards.length) return ["stolen", dense ? "✓ stolen" : `✓ stole ${shardRanges(a.shards)}`];
   if (a.kind === "step" && a.reason) return ["moved", dense ? a.reason : `${a.reason}: ${what(a)}`];
   if (dense && a.kind === "lease" || a.name === "coordinate") return ["", ""];
   return ["", dense ? wordFor(a.name) : what(a)];
@@ -44,7 +44,8 @@ function look(a: Activity, dense: boolean): [style: string, label: string] {
 /** Says what each device has stolen. Until a joiner has ended a step, only the number of its planned shards is known. */
 function stealsOf(all: Activity[]): string[] {
   const stolen = new Map<string, number[]>();
-  for (const a of all.filter(isSteal)) stolen.set(a.device, [...(stolen.get(a.device) ?? []), ...a.shards]);
+  const thieves = all.filter((a) => a.kind === "lease" && (isSteal(a) || a.stolenShards.length));
+  for (const a of thieves) stolen.set(a.device, [...(stolen.get(a.device) ?? []), ...a.stolenShards]);
   const joiners = all.filter((a) => a.joined && !a.outcome && a.plannedShards && !stolen.has(a.device));
   return [
     ...[...stolen].map(([device, shards]) => `${device} stole ${shards.length ? shardRanges(shards) : "the job"}`),
@@ -116,13 +117,25 @@ function Lanes({ all, devices, dense, shares, range, zoom }: LanesProps): VNode 
 /** Writes a tick of an axis. A short range needs milliseconds. */
 const precise = (ms: number, rangeMs: number): string => (rangeMs < 400 && ms >= 1e3 ? `${(ms / 1e3).toFixed(3)} s` : exact(ms));
 
-export function Gantt({ of, running }: { of?: Timeline | null; running: boolean }): VNode {
+interface GanttProps {
+  of?: Timeline | null;
+  running: boolean;
+  neverRan: boolean;
+}
+
+function whyEmpty({ of, running, neverRan }: GanttProps): string {
+  if (neverRan) return "The job never ran.";
+  if (!of) return "No reachable voter has the timeline of this job.";
+  return running ? "The job has not been assigned to a device yet." : "The job never ran, or ran only before a change of leader.";
+}
+
+export function Gantt({ of, running, neverRan }: GanttProps): VNode {
   const [every, setEvery] = useFlag("steps");
   const [chosen, choose] = useText("device");
   const [zoom, setZoom] = useZoom(wholeJob, leastMs);
   const all = useMemo(() => activitiesOf(of?.spans ?? []), [of]);
   return useMemo(() => {
-    if (!of?.spans.length) return <p class="quiet">The job has no timeline yet, or the voter that stores the timeline is unreachable.</p>;
+    if (!of?.spans.length) return <p class="quiet">{whyEmpty({ of, running, neverRan })}</p>;
     const lanes = [...new Set(all.map((a) => a.device))], shares = sharesOf(all);
     const devices = lanes.filter(Boolean), dense = devices.length > roomyDevices, device = devices.includes(chosen) ? chosen : devices[0]!;
     const rows = every ? all.filter((a) => !dense || a.device === device) : summarise(all);
@@ -145,5 +158,5 @@ export function Gantt({ of, running }: { of?: Timeline | null; running: boolean 
           rows={rows.map((a) => [what(a), a.device, exact(a.start / 1e3), exact(a.took / 1e3), a.bytes ? size(a.bytes) : "", why(a)])} />
       </>
     );
-  }, [of, every, chosen, zoom, running]);
+  }, [of, every, chosen, zoom, running, neverRan]);
 }

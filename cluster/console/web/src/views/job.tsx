@@ -3,7 +3,7 @@ import { Act } from "../act";
 import { useCall } from "../client";
 import type { Problem } from "../contracts";
 import { Download, UncheckedLeaves } from "../download";
-import { bits, bothMoments, fromHex, hasProof, lasted, size, stateName, unfinished, unknown } from "../format";
+import { bits, bothMoments, fromHex, hasProof, lasted, moment, size, stateName, unfinished, unknown, visible } from "../format";
 import { NodeLinks, workersOf } from "../jobtable";
 import { jobStamp, led, type Live, may } from "../live";
 import { isMissing, jobFinder, Lookup } from "../lookup";
@@ -33,7 +33,7 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
   if (!job) return <Trouble problem={problem} />;
   const proved = hasProof(job), weakness = job.spec?.weakness && `Circuit version ${job.spec.version} is superseded: ${job.spec.weakness}`;
   const saved = { live, id, failed: setFailed }, workers = workersOf(job), file = stem + (node ? ".aggregate" : ".proof");
-  const noWorker = unfinished(job.state) ? "none yet" : answer.timeline ? "none" : unknown;
+  const noWorker = unfinished(job.state) ? "none yet" : job.neverRan ? "none" : answer.timeline ? "none recorded" : unknown;
   return (
     <>
       <Facts large of={[
@@ -42,6 +42,7 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
         [unfinished(job.state) ? "Time so far" : "Duration", lasted(job, live.status.nowMs)],
         workers.length > 1 ? ["Workers", job.workers > 1 ? `split over ${workers.length}` : workers.length] : ["Worker", workers.length ? <NodeLinks names={workers[0]!} /> : noWorker],
       ]} />
+      {job.cancelledBy && <p class="wide">The job was cancelled by {visible(job.cancelledBy)} at {moment(job.finishedMs)}.</p>}
       {job.progress && <ProgressBar of={job.progress} />}
       <Trouble problem={failed ?? (job.code ? { code: job.code, message: job.reason, remedy: job.remedy } : undefined)} />
       <div class="row wide">
@@ -59,8 +60,8 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
         </p>
       )}
       <Card title="Timeline" wide>
-        <Gantt of={answer.timeline} running={unfinished(job.state)} />
-        {answer.timeline && may(live, "Console/Trace") && (
+        <Gantt of={answer.timeline} running={unfinished(job.state)} neverRan={job.neverRan} />
+        {!!answer.timeline?.spans.length && may(live, "Console/Trace") && (
           <div class="row">
             <Download {...saved} label="Download timeline" name="Console/Trace" file={`${stem}.timeline.json`} />
             <p class="quiet">The file opens in Perfetto or in Chrome's trace viewer.</p>

@@ -2,7 +2,7 @@ import type { VNode } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { call, problemOf, Refusal } from "../client";
 import type { Problem } from "../contracts";
-import { hex } from "../format";
+import { hex, size } from "../format";
 import type { Live } from "../live";
 import { Card, Field, Trouble } from "../parts";
 
@@ -10,6 +10,7 @@ const refuse = (code: string, message: string) => new Refusal({ code, message, r
 
 const base64Of = (file: File) =>
   new Promise<string>((resolve, reject) => {
+    if (!file.size) throw refuse("E200-usage", `The file ${file.name} is empty.`);
     const reader = new FileReader();
     reader.addEventListener("load", () => resolve((reader.result as string).split(",")[1] ?? ""));
     reader.addEventListener("error", () => reject(refuse("E203-no-such-file", `The file ${file.name} cannot be read.`)));
@@ -74,9 +75,9 @@ export function Submit({ live: { viewer, status } }: { live: Live }) {
 /** Submits a job of a registered circuit. The cluster stores its traces. */
 export function SubmitTraces({ live: { viewer }, tenant, fingerprint }: { live: Live; tenant: string; fingerprint: string }): VNode {
   const [files, setFiles] = useState<{ statement?: File; traces?: File }>({});
-  const [state, set] = useState<{ busy?: boolean; problem?: Problem }>({});
+  const [state, set] = useState<{ busy?: string; problem?: Problem }>({});
   const submit = async (statement: File, traces: File): Promise<void> => {
-    set({ busy: true });
+    set({ busy: `Uploading ${traces.name} (${size(traces.size)})…` });
     try {
       if (statement.size + traces.size > viewer.witnessBytes) {
         throw refuse("E200-usage", `The files exceed ${viewer.witnessBytes >> 20} MiB. Send larger traces with the command rpp-node submit.`);
@@ -97,9 +98,10 @@ export function SubmitTraces({ live: { viewer }, tenant, fingerprint }: { live: 
       <div class="row">
         {field("statement", "Statement file")}
         {field("traces", "Traces file")}
-        <button class="primary" disabled={!statement || !traces || state.busy} onClick={() => void submit(statement!, traces!)}>Submit</button>
+        <button class="primary" disabled={!statement || !traces || !!state.busy} onClick={() => void submit(statement!, traces!)}>Submit</button>
       </div>
       <p class="quiet">The voters store the traces and can read them, so this form refuses a hiding circuit. Use <code>rpp-node submit</code> for such a circuit.</p>
+      <output>{state.busy}</output>
       <Trouble problem={state.problem} />
     </Card>
   );

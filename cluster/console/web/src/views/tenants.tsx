@@ -1,11 +1,11 @@
-import { useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { Act } from "../act";
-import { useIndex, useText } from "../address";
+import { useText } from "../address";
 import { useCall } from "../client";
 import type { Tenant as TenantState, User } from "../contracts";
 import { moment, person, size, visible } from "../format";
 import { jobStamp, type Live, may } from "../live";
-import { Card, Facts, Field, Mark, Pages, pageRows, TenantLink, Trouble } from "../parts";
+import { Card, Facts, Field, Mark, Pages, pageRows, TenantLink, Trouble, usePage } from "../parts";
 import { Table } from "../table";
 import { Usage } from "./usage";
 
@@ -24,7 +24,7 @@ const figuresOf = (t: TenantState) => [
 ];
 
 function Users({ title, users }: { title: string; users: User[] }) {
-  const [first, setFirst] = useIndex("user-row");
+  const [first, setFirst] = usePage("user-row", users.length);
   return (
     <Card title={title} wide>
       <Table heads={["User", "Role", "Joined"]} none="There are no users."
@@ -36,6 +36,7 @@ function Users({ title, users }: { title: string; users: User[] }) {
 
 function Actions({ live, of: { name: tenant, suspended } }: { live: Live; of: TenantState }) {
   const [typed, setTyped] = useState("");
+  useEffect(() => setTyped(""), [suspended]); // A reason belongs to one suspension.
   const reason = typed.trim();
   return (
     <div class="row wide">
@@ -75,10 +76,10 @@ export function Tenant({ live, id }: { live: Live; id: string }) {
 
 function AllTenants({ live }: { live: Live }) {
   const [search, setSearch] = useText("search", { resets: "row" });
-  const [first, setFirst] = useIndex("row");
   const { answer, problem } = useCall("Tenant/List", {}, jobStamp(live));
   const words = search.trim().toLowerCase();
   const found = useMemo(() => answer?.tenants.filter((t) => t.name.includes(words)), [answer, words]);
+  const [first, setFirst] = usePage("row", found?.length ?? 0);
   const table = useMemo(() => (
     <Table layout="tiled" heads={["Tenant", ...figureNames, "Users"]} none={words ? "No tenant matches." : "There is no tenant. A tenant exists as soon as a validator joins under its name."}
       rows={found?.slice(first, first + pageRows).map((t) => [<TenantLink name={t.name} />, ...figuresOf(t), t.users])} />

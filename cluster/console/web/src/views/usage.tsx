@@ -1,9 +1,9 @@
 import { useMemo } from "preact/hooks";
 import uPlot from "uplot";
-import { useIndex, useText } from "../address";
+import { useText } from "../address";
 import { useCall } from "../client";
 import { moment, visible } from "../format";
-import { Card, Field, Pages, pageRows, TenantLink, Trouble } from "../parts";
+import { Card, Field, Pages, pageRows, TenantLink, Trouble, usePage } from "../parts";
 import { Table } from "../table";
 import { axis, colour, Plot } from "../plot";
 import { firstStart, type Period, periods, type Quantity, quantities, type Series, seriesOf, sum, totals } from "../usage";
@@ -65,9 +65,9 @@ function Bars({ series, quantity: { unit, steps }, period, firstMs }: Report) {
 
 /** The figures of the plot, newest first, without the periods that have no usage. */
 function Figures({ series, quantity: { unit }, period, firstMs }: Report) {
-  const [first, setFirst] = useIndex("usage-row");
   const hourly = period === periods.hour, several = series.length > 1;
   const used = totals(series).flatMap((total, i) => (total ? [{ total, i }] : [])).toReversed();
+  const [first, setFirst] = usePage("usage-row", used.length);
   return (
     <>
       <Table layout={several ? "tiled" : undefined} heads={[hourly ? "Hour" : "Day", ...series.map((s) => s.name), ...(several ? ["All tenants"] : [])]} none=""
