@@ -103,7 +103,9 @@ func (s *Scheduler) lowerUntrustedRate(l *lease) {
 	if s.isTrusted(d) || l.isHelper() || !overran {
 		return
 	}
-	d.setCellTime(l.job.rateIndex, float64(ran)/float64(l.job.Cells))
+	ns := float64(ran) / float64(l.job.Cells)
+	s.noteMeasurement(d, l.job.rateIndex, ns, ran)
+	d.setCellTime(l.job.rateIndex, ns)
 	d.rateOverridden = true
 	s.rates.capacityStale = true
 }

@@ -14,7 +14,7 @@ import (
 // are numbered (rates.index), and the tables of rates are indexed by that number.
 //
 // A rate begins as the worker's own measurement of a small proof, its calibration (applyOfferedRates). The times of the
-// proofs that the device makes then correct it (updateRatesFromReport).
+// proofs that the device makes then correct it (updateRatesFromReport). A slowdown does not last for ever (slowdown.go).
 
 // rates assigns an index to each rate key, and caches the total rate of the cluster for each key.
 type rates struct {
@@ -160,6 +160,7 @@ func (s *Scheduler) updateRate(d *device, j *job, wall time.Duration) {
 		return
 	}
 	ns := float64(wall) / float64(j.Cells) / d.slowdown(j)
+	s.noteMeasurement(d, j.rateIndex, ns, wall)
 	// Average the measurement with the present time, unless that is missing or only a guess of lowerUntrustedRate.
 	if d.hasCellTime(j.rateIndex) && !d.rateOverridden {
 		w := s.config.RateWeight
@@ -199,7 +200,8 @@ func (s *Scheduler) updateRatesFromReport(l *lease, r Report) {
 
 // updateHelperRates corrects the rates of the helpers of coordinator c by the same factor as the coordinator's rate,
 // because all of them have kept the same pace. Otherwise the next group would be coordinated by a former helper that
-// only seems faster, because its rate is still a guess.
+// only seems faster, because its rate is still a guess. A slowed helper has instead shown that it can do the share that
+// rateRatio has given it.
 func (s *Scheduler) updateHelperRates(c *lease, timeAlone time.Duration) {
 	if timeAlone <= 0 { // The time is unknown, as in every group that a helper has left or joined.
 		return
@@ -207,9 +209,19 @@ func (s *Scheduler) updateHelperRates(c *lease, timeAlone time.Duration) {
 	factor := float64(timeAlone) / float64(c.device.predictRunTime(c.job))
 	for _, id := range c.group.helpers() {
 		if d := s.deviceByID[id]; d != nil && d != c.device && !d.rateOverridden {
-			s.updateRate(d, c.job, clampDuration(float64(d.predictRunTime(c.job))*factor))
+			s.updateRate(d, c.job, clampDuration(float64(d.predictRunTime(c.job))*factor*helperRecovery(d, c)))
 		}
 	}
+}
+
+// helperRecovery returns the factor by which the share of a slowed helper in the proof of coordinator c has assumed a
+// shorter time than the helper's rate does. It is 1 for any other helper.
+func helperRecovery(d *device, c *lease) float64 {
+	rate := c.job.rateIndex
+	if h := d.rateHistory[rate]; h == nil || h.expiresAt.IsZero() {
+		return 1
+	}
+	return min(rateRatio(d, c.device, c.job)*c.device.cellTime(rate)/d.cellTime(rate), 1)
 }
 
 // sumRates computes the total that totalRate caches. rate is the index of a rate key.

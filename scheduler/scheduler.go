@@ -77,6 +77,7 @@ type Scheduler struct {
 	placementPass   uint64         // numbers the passes of placeQueuedJobs
 	availableBuffer []*device      // reused by placeQueuedJobs
 	blockedQueues   []*tenantQueue // the queues that the running pass has taken out of their classes
+	slowdownCheckAt time.Time      // when expireSlowdowns next searches
 	wakeAt          time.Time      // the time of the latest WakeAt action
 	actions         []Action       // the actions that the running Step will return
 	counters        Counters
@@ -122,6 +123,7 @@ func New(c Config, term uint64, now time.Time) *Scheduler {
 func (s *Scheduler) Step(now time.Time, e Event) []Action {
 	s.advanceClock(now)
 	s.expireLeases()
+	s.expireSlowdowns()
 	s.handleEvent(e)
 	s.attachments.checkCallers()
 	s.checkStranded(e)

@@ -146,7 +146,7 @@ func (s *Scheduler) applyDeviceOffer(w *worker, e WorkerJoined, offer Device) {
 	}
 	d := s.deviceByID[offer.ID]
 	if d == nil {
-		d = &device{id: offer.ID, worker: w, rates: &s.rates}
+		d = &device{id: offer.ID, worker: w, rates: &s.rates, rateHistory: map[int]*rateHistory{}}
 		s.addDevice(d)
 	}
 	if d.build != build {
@@ -154,6 +154,7 @@ func (s *Scheduler) applyDeviceOffer(w *worker, e WorkerJoined, offer Device) {
 	}
 	if d.uuid != offer.UUID || d.gpuSetAside != offer.SetAside {
 		d.cellTimes = nil // The rates were measured on other hardware.
+		clear(d.rateHistory)
 	}
 	if e.Process != w.process {
 		d.keys = nil // A restart has emptied the device's cache of proving keys.

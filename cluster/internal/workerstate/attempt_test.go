@@ -3,6 +3,7 @@ package workerstate
 import (
 	"log/slog"
 	"testing"
+	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 )
@@ -17,5 +18,16 @@ func TestReportsAreBoundedByBytes(t *testing.T) {
 	b.trimReports()
 	if len(b.reports) != 2 || b.reports[0].fence != (Fence{1, 1}) {
 		t.Errorf("%d reports are kept, want two", len(b.reports))
+	}
+}
+
+func TestSlowedProofsDoNotLowerTheOfferedRate(t *testing.T) {
+	d := &Device{Rates: map[string]float64{"slowed": 1000, "faster": 1000}, calibrated: map[string]float64{}}
+	for range 20 {
+		d.updateRate("slowed", 10, time.Second)
+		d.updateRate("faster", 2000, time.Second)
+	}
+	if rates := d.offer().Rates; rates["slowed"] != 1000 || rates["faster"] < 1900 {
+		t.Errorf("the device offers %v", rates)
 	}
 }

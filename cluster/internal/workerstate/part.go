@@ -129,6 +129,8 @@ type Device struct {
 	preemptor   *Part   // runs while the running part is paused, and may outlast that part
 	stuck       bool    // its process hangs and cannot be killed
 	gpuSetAside bool    // its GPU is out of service after a failure
+
+	calibrated map[string]float64 // the values of Rates before proofs have changed them
 }
 
 // Running returns the running part or nil, and WaitingCount returns the number of queued parts.
@@ -188,6 +190,9 @@ func (d *Device) updateRate(family string, cells uint64, took time.Duration) {
 	}
 	rate := float64(cells) / took.Seconds()
 	if old, ok := d.currentRates()[family]; ok {
+		if !d.gpuSetAside && d.calibrated[family] == 0 {
+			d.calibrated[family] = old
+		}
 		rate = old + (rate-old)*rateSmoothing
 	}
 	d.currentRates()[family] = rate

@@ -53,6 +53,9 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 		o.Supports = uint64(capability.GPU)
 	}
 	for key, rate := range d.currentRates() {
+		if !d.gpuSetAside { // A leader would take a past slowdown for the device's normal speed, and might never try it again.
+			rate = max(rate, d.calibrated[key])
+		}
 		if strings.Contains(key, "/") { // The key is "family/variant" for one size of a circuit, or else just "family".
 			o.VariantRates[key] = rate
 		} else {

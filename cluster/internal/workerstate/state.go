@@ -103,7 +103,9 @@ func New(cfg Config) (*State, error) {
 		if s.device(info.Name) != nil {
 			return nil, fmt.Errorf("worker: two devices have the name %q", info.Name)
 		}
-		s.Devices = append(s.Devices, &Device{Info: info, Index: i, Rates: map[string]float64{}, CPUFallbackRates: map[string]float64{}})
+		s.Devices = append(s.Devices, &Device{
+			Info: info, Index: i, Rates: map[string]float64{}, CPUFallbackRates: map[string]float64{}, calibrated: map[string]float64{},
+		})
 	}
 	s.linkSiblingSlots()
 	s.createdAt = cfg.Now()

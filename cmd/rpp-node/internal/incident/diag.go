@@ -227,7 +227,7 @@ func (r *latencyReport) find(coverage []*rppv1.KeyCoverage) {
 	}
 	for _, d := range r.Devices {
 		if d.Speed > 0 && d.Speed < stragglerSpeed {
-			add("%s runs at %.0f %% of the median speed: check what else is running on its machine, or drain it", d.Device, 100*d.Speed)
+			add("%s runs at %.0f %% of the median speed: check what else is running on its machine, and drain it if it stays slow", d.Device, 100*d.Speed)
 		}
 	}
 	for _, f := range r.Variants {
