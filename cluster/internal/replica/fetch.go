@@ -159,6 +159,23 @@ func (rep *Replica) readRemote(ctx context.Context, digest fsm.Digest, failure e
 	return nil, failure
 }
 
+// readRemotePiece asks the other voters for the piece that req names. It returns nil if none of them sends it.
+func (rep *Replica) readRemotePiece(ctx context.Context, req *internalv1.ChunkRequest) *internalv1.ChunkResponse {
+	piece := &internalv1.ChunkRequest{Digest: req.Digest, Index: req.Index, Offset: req.Offset, Length: req.Length}
+	for _, address := range rep.suspects.last(rep.Peers.Holders(false), rep.Now()) {
+		asking, cancel := context.WithTimeout(ctx, relayTimeout)
+		resp, err := rep.Peers.VoterAt(address).Peer.Chunk(asking, piece)
+		cancel()
+		if err == nil {
+			return resp
+		}
+		if ctx.Err() == nil && !fault.Is(api.FromError(err), fault.CodeNotFound) {
+			rep.suspects.add(address, rep.Now())
+		}
+	}
+	return nil
+}
+
 // maxSuspects limits the addresses that suspects remembers.
 const maxSuspects = 256
 

@@ -149,6 +149,19 @@ func (rep *Replica) storeCharged(tenant string, f fsm.File, store func() error) 
 	return err
 }
 
+// isWriting reports whether storeCharged is storing a file now.
+func (rep *Replica) isWriting(digest fsm.Digest) bool {
+	l := rep.loadLedger()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, t := range l.tenants {
+		if c := t.charges[digest]; c != nil && c.writing {
+			return true
+		}
+	}
+	return false
+}
+
 // dropCharge ends a charge, unless the file has been charged again.
 func (rep *Replica) dropCharge(tenant string, c *charge) error {
 	rep.withLedger(tenant, func(t *tenantLedger) {

@@ -22,6 +22,8 @@ const (
 	suspectPause = 10 * time.Minute
 	// chunkTimeout limits the download of one chunk, or of a piece of it, from one peer.
 	chunkTimeout = 20 * time.Second
+	// relayTimeout limits the wait for one voter's piece on behalf of a worker, and leaves time to ask other voters.
+	relayTimeout = chunkTimeout / 4
 	// checkPass is the time in which the check reads all referenced artifacts, one of checkSectors in each step.
 	checkPass, checkSectors = 24 * time.Hour, 24 * 60
 	// A step continues with up to stepSectorsMax sectors until it has read smallStepBytes. A small store is therefore

@@ -26,10 +26,29 @@ type reservation struct {
 	files []fsm.File
 }
 
-// freeSpace is the result of Replica.localFreeSpace.
+// freeSpace is the space that new work may take.
 type freeSpace struct {
 	bytes uint64
 	known bool
+	limit string // names the voters or the quota that leave no more
+	quota bool   // the limit is store.quota
+}
+
+// limitByQuota lowers the space to what the named quota leaves.
+func (s *freeSpace) limitByQuota(name string, bytes uint64) {
+	if bytes < s.bytes {
+		*s = freeSpace{bytes: bytes, known: true, limit: name, quota: true}
+	}
+}
+
+// refusal names what leaves less than the needed bytes.
+func (s freeSpace) refusal(needed uint64) error {
+	refusal := diskFull(s.limit, fmt.Errorf("%w: %s are requested, but only %s are neither in use nor reserved for accepted jobs",
+		store.ErrDiskFull, mebibytes(needed), mebibytes(s.bytes)))
+	if s.quota {
+		refusal.Remedy = "ask an operator to raise store.quota, or to keep witnesses and proofs for less time"
+	}
+	return refusal
 }
 
 // Allowance returns what a tenant uses and may use.
@@ -64,10 +83,10 @@ func allowanceOf(tenant string, s *fsm.State, used, unused fsm.Space, space free
 func (rep *Replica) localFreeSpace() freeSpace {
 	space := freeSpace{bytes: math.MaxInt64}
 	if disk, err := rep.Data.Space(); err == nil && disk.TotalBytes != 0 {
-		space = freeSpace{disk.FreeBytes - min(disk.KeptBytes, disk.FreeBytes), true}
+		space = freeSpace{bytes: disk.FreeBytes - min(disk.KeptBytes, disk.FreeBytes), known: true, limit: "node " + rep.Name}
 	}
 	if u := rep.Artifacts.Usage(); u.QuotaBytes < noQuotaBytes {
-		space = freeSpace{min(space.bytes, uint64(max(u.QuotaBytes-u.HeldBytes-u.ReservedBytes, 0))), true}
+		space.limitByQuota("store.quota of node "+rep.Name, uint64(max(u.QuotaBytes-u.HeldBytes-u.ReservedBytes, 0)))
 	}
 	space.bytes -= min(rep.reserved(), space.bytes)
 	return space
@@ -114,15 +133,14 @@ func (rep *Replica) CheckSpace() error {
 func (rep *Replica) Reserve(tenant string, bytes uint64, files ...fsm.File) (done func(), err error) {
 	r := &reservation{bytes, files}
 	space, shared := rep.localFreeSpace(), rep.clusterFreeSpace()
-	if shared.bytes < space.bytes { // A majority of the voters must store the files too.
+	if shared.bytes <= space.bytes { // A majority of the voters must store the files too.
 		space = shared
 	}
 	rep.withAccount(tenant, func(t *tenantLedger, s *fsm.State, account *fsm.Account) {
 		a := allowanceOf(tenant, s, account.Space, t.unused(account), shared)
 		arriving, needed := t.growth(account, r)
 		if space.known && needed > space.bytes {
-			err = rep.DiskError(fmt.Errorf("%w: %s are requested, but only %s are neither in use nor reserved for accepted jobs",
-				store.ErrDiskFull, mebibytes(needed), mebibytes(space.bytes)))
+			err = space.refusal(needed)
 			return
 		}
 		a.Reserved += arriving
@@ -193,4 +211,10 @@ func (rep *Replica) checkSent(ctx context.Context, tenant string, files ...fsm.F
 	return check()
 }
 
-func mebibytes(bytes uint64) string { return fmt.Sprintf("%.1f MiB", float64(bytes)/(1<<20)) }
+// mebibytes formats a size. It counts the bytes of a size that would be rounded to zero.
+func mebibytes(bytes uint64) string {
+	if bytes > 0 && bytes < 1<<16 {
+		return fmt.Sprintf("%d bytes", bytes)
+	}
+	return fmt.Sprintf("%.1f MiB", float64(bytes)/(1<<20))
+}

@@ -48,11 +48,8 @@ func (srv *Server) StoreWitness(ctx context.Context, _ api.Caller, req *internal
 func (srv *Server) Chunk(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
 	d := artifact.Digest(req.Digest)
 	info, err := srv.Replica.Artifacts.Stat(d)
-	if errors.Is(err, artifact.ErrNotFound) && srv.fetchInput(ctx, caller, req) {
-		info, err = srv.Replica.Artifacts.Stat(d)
-	}
 	if err != nil {
-		return nil, ArtifactError(err)
+		return srv.relayInput(ctx, caller, req, err)
 	}
 	if err := srv.mayRead(ctx, caller, info.Kind, req); err != nil {
 		return nil, err
@@ -65,7 +62,7 @@ func (srv *Server) Chunk(ctx context.Context, caller api.Caller, req *internalv1
 		return nil, fault.New(fault.CodeField, "index: %w", err)
 	}
 	if err != nil {
-		return nil, ArtifactError(err)
+		return srv.relayInput(ctx, caller, req, err)
 	}
 	data, remaining, err := pieceOf(data, req)
 	if err != nil {
@@ -74,16 +71,24 @@ func (srv *Server) Chunk(ctx context.Context, caller api.Caller, req *internalv1
 	return &internalv1.ChunkResponse{Data: data, Count: uint32(count), Size: uint64(size), Remaining: remaining}, nil
 }
 
-// fetchInput reports whether it has fetched an artifact that a worker's job needs. A quorum without this leader may have
-// stored a circuit or released the child of a node, or the local copy may have been damaged.
-func (srv *Server) fetchInput(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest) bool {
-	switch {
-	case srv.leased(ctx, caller, req, isChildProof) == nil:
-		return srv.Replica.Ensure(ctx, artifact.Proof, fsm.Digest(req.Digest)) == nil
-	case srv.leased(ctx, caller, req, isCircuitBlob) == nil:
-		return srv.Replica.Ensure(ctx, artifact.Witness, fsm.Digest(req.Digest)) == nil
+// relayInput answers a request that this node's own copy has failed to answer. If the caller's job is proved from the
+// artifact, the piece comes from another voter. A quorum without this leader may have stored the witness, the circuit or
+// the child's proof, or the local copy may be damaged. The piece is not stored, so the worker does not wait for this disk.
+func (srv *Server) relayInput(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest, failure error) (*internalv1.ChunkResponse, error) {
+	if len(req.Job) == 0 {
+		return nil, ArtifactError(failure)
 	}
-	return false
+	if err := srv.leased(ctx, caller, req); err != nil {
+		return nil, err
+	}
+	rep := srv.Replica
+	if digest := fsm.Digest(req.Digest); !rep.isWriting(digest) {
+		rep.Inventory.suspect(digest)
+	}
+	if resp := rep.readRemotePiece(ctx, req); resp != nil {
+		return resp, nil
+	}
+	return nil, ArtifactError(failure)
 }
 
 func (srv *Server) mayRead(ctx context.Context, caller api.Caller, kind artifact.Kind, req *internalv1.ChunkRequest) error {
@@ -102,7 +107,7 @@ func (srv *Server) mayRead(ctx context.Context, caller api.Caller, kind artifact
 // a refusal in the audit log as the action denied.
 func (srv *Server) allowHolder(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest, action identity.Action, denied string) error {
 	if caller.Role != identity.Voter {
-		if err := srv.leased(ctx, caller, req, isInput); err != nil {
+		if err := srv.leased(ctx, caller, req); err != nil {
 			srv.Recorder.Record(caller, denied, fsm.Digest(req.Digest).String())
 			return err
 		}
@@ -110,9 +115,9 @@ func (srv *Server) allowHolder(ctx context.Context, caller api.Caller, req *inte
 	return identity.AllowHolder(caller.Identity, action, caller.Role != identity.Voter)
 }
 
-// leased returns an error unless the caller holds a lease on the job of the request, and needs says that this job
-// needs the requested artifact.
-func (srv *Server) leased(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest, needs func(*fsm.State, *fsm.Job, fsm.Digest) bool) error {
+// leased returns an error unless the caller holds a lease on the job of the request, and this job is proved from the
+// requested artifact.
+func (srv *Server) leased(ctx context.Context, caller api.Caller, req *internalv1.ChunkRequest) error {
 	if srv.Leader == nil || len(req.Job) != 32 {
 		return fault.New(fault.CodeNoLease, "a request for a witness or a proof must go to the leader, and must name the job and the fence of the lease")
 	}
@@ -123,7 +128,7 @@ func (srv *Server) leased(ctx context.Context, caller api.Caller, req *internalv
 			name = m.Name
 		}
 		j, ok := s.Job(fsm.JobID(req.Job))
-		matches = ok && needs(s, j, fsm.Digest(req.Digest))
+		matches = ok && isInput(s, j, fsm.Digest(req.Digest))
 	})
 	if !matches {
 		return fault.New(fault.CodeNoLease, "the witness or proof does not belong to that job")

@@ -2,8 +2,10 @@ package replica
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -11,8 +13,8 @@ import (
 type Policy struct {
 	KeepWitnesses time.Duration
 	QuotaBytes    uint64 // 0 for none
-	// OtherCapacities has the CapacityBytes of the other voters that have reported it.
-	OtherCapacities []uint64
+	// OtherCapacities has the CapacityBytes of the other voters that have reported it, by name.
+	OtherCapacities map[string]uint64
 }
 
 // CapacityBytes returns the bytes of artifacts that this voter's disk can hold, including the stored ones, or 0 if that is
@@ -32,15 +34,24 @@ func (rep *Replica) clusterFreeSpace() freeSpace {
 	held := uint64(usage.HeldBytes)
 	space := freeSpace{bytes: math.MaxInt64}
 	if own := rep.CapacityBytes(); own > 0 {
-		capacities := slices.Sorted(slices.Values(append(policy.OtherCapacities, own)))
-		majority := capacities[(len(capacities)-1)/2]
-		space = freeSpace{majority - min(held, majority), true}
+		capacities := map[string]uint64{rep.Name: own}
+		maps.Copy(capacities, policy.OtherCapacities)
+		majority := slices.Sorted(maps.Values(capacities))[(len(capacities)-1)/2]
+		maps.DeleteFunc(capacities, func(_ string, bytes uint64) bool { return bytes > majority })
+		space = freeSpace{bytes: majority - min(held, majority), known: true, limit: nameNodes(slices.Sorted(maps.Keys(capacities)))}
 	}
 	if quota := policy.QuotaBytes; quota > 0 {
-		space = freeSpace{min(space.bytes, quota-min(held+uint64(usage.ReservedBytes), quota)), true}
+		space.limitByQuota("store.quota", quota-min(held+uint64(usage.ReservedBytes), quota))
 	}
 	space.bytes -= min(rep.reserved(), space.bytes)
 	return space
+}
+
+func nameNodes(names []string) string {
+	if len(names) == 1 {
+		return "node " + names[0]
+	}
+	return "nodes " + strings.Join(names, ", ")
 }
 
 // UsedBytes returns the bytes that count against store.quota: the artifacts, and the space that is reserved for more.

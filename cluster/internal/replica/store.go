@@ -75,9 +75,13 @@ func (rep *Replica) StoreWitness(digest fsm.Digest, b []byte) error {
 // DiskError adds the error code for users to an error about a full disk or an exceeded quota.
 func (rep *Replica) DiskError(err error) error {
 	if artifact.IsOutOfSpace(err) {
-		return fault.New(fault.CodeDiskFull, "node %s: %w", rep.Name, err).After(5 * time.Second)
+		return diskFull("node "+rep.Name, err)
 	}
 	return err
+}
+
+func diskFull(where string, err error) *fault.Error {
+	return fault.New(fault.CodeDiskFull, "%s: %w", where, err).After(5 * time.Second)
 }
 
 // sealedFile describes a witness, or the blob of a circuit if the job is zero.
@@ -132,6 +136,11 @@ func (rep *Replica) read(ctx context.Context, kind artifact.Kind, digest fsm.Dig
 	}
 	if !errors.Is(err, artifact.ErrNotFound) && !errors.Is(err, artifact.ErrCorrupt) {
 		return nil, err
+	}
+	if rep.isWriting(digest) { // A download would have to wait for that write.
+		if b, err := rep.readRemote(ctx, digest, err); err == nil {
+			return b, nil
+		}
 	}
 	if err := rep.Fetch(ctx, kind, digest); artifact.IsOutOfSpace(err) {
 		return rep.readRemote(ctx, digest, rep.DiskError(err))

@@ -3,6 +3,7 @@ package replica
 import (
 	"crypto/rand"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -128,4 +129,23 @@ func TestConcurrentUploadsCountAgainstTheLimit(t *testing.T) {
 	done()
 	_, err = v.Reserve("a", 100)
 	v.check(err)
+}
+
+func TestRefusalNamesWhatLacksSpace(t *testing.T) {
+	const plenty = 1 << 50
+	for want, policy := range map[string]Policy{
+		"node a:":                {OtherCapacities: map[string]uint64{"a": 1}},
+		"nodes a, c:":            {OtherCapacities: map[string]uint64{"a": 1, "c": 100}},
+		"nodes a, c, d:":         {OtherCapacities: map[string]uint64{"a": 1, "c": 1, "d": 1, "e": plenty}},
+		"store.quota of node b:": {},
+		"store.quota:":           {OtherCapacities: map[string]uint64{"a": plenty, "c": plenty}, QuotaBytes: 100},
+	} {
+		v := finalised(t, 1<<20)
+		v.Name = "b"
+		v.Policy = func() Policy { return policy }
+		_, err := v.Reserve("acme", 2<<20)
+		if !fault.Is(err, fault.CodeDiskFull) || !strings.HasPrefix(fault.Of(err).Message, want) {
+			t.Errorf("%v, want %s", err, want)
+		}
+	}
 }

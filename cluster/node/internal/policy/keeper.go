@@ -113,13 +113,21 @@ func (k *Keeper) LowestFloor() float64 {
 // Storage returns what decides the tenants' storage limits.
 func (k *Keeper) Storage() replica.Policy {
 	p := replica.Policy{KeepWitnesses: time.Duration(k.value(settings.KeepWitnesses)), QuotaBytes: k.value(settings.Quota)}
-	var voters []fsm.NodeID
-	if k.Machine != nil {
-		k.Machine.View(func(s *fsm.State) { voters = s.Voters() })
+	if k.Machine == nil {
+		return p
 	}
-	for _, id := range voters {
-		if r := k.Reports.FreshOf(id, k.Self.Now()); id != k.Self.ID && r.CapacityBytes > 0 {
-			p.OtherCapacities = append(p.OtherCapacities, r.CapacityBytes)
+	var voters []*fsm.Member
+	k.Machine.View(func(s *fsm.State) {
+		for _, id := range s.Voters() {
+			if m, ok := s.Member(id); ok && id != k.Self.ID {
+				voters = append(voters, m)
+			}
+		}
+	})
+	p.OtherCapacities = map[string]uint64{}
+	for _, m := range voters {
+		if r := k.Reports.FreshOf(m.ID, k.Self.Now()); r.CapacityBytes > 0 {
+			p.OtherCapacities[m.Name] = r.CapacityBytes
 		}
 	}
 	return p
