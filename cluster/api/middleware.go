@@ -202,8 +202,12 @@ func (s *Server) withCertificateDeadline(ctx context.Context, rt *route, c Calle
 // and false if this node handles it. It returns a CodeNoLeader error if the call needs another node but cannot be
 // forwarded.
 func (s *Server) destination(rt *route, c Caller) (address string, mustForward bool, err error) {
-	if rt.target == anyNode || (rt.target == anyVoter && s.Role == identity.Voter) {
+	if rt.target == anyNode {
 		return "", false, nil
+	}
+	if rt.target == anyVoter && s.Role == identity.Voter {
+		address = s.fasterLeader(rt, c)
+		return address, address != "", nil
 	}
 	address, local := s.Leader()
 	switch {
@@ -221,6 +225,19 @@ func (s *Server) destination(rt *route, c Caller) (address string, mustForward b
 		return "", false, redirectToLeader("only the leader handles this call", address)
 	}
 	return address, true, nil
+}
+
+// fasterLeader returns the leader's address if a user's call would wait for the slow disk of this follower, and otherwise
+// an empty string.
+func (s *Server) fasterLeader(rt *route, c Caller) string {
+	if !rt.readsRecent || c.Forwarded || c.Role.Node() || s.Lagging == nil || !s.Lagging() {
+		return ""
+	}
+	address, local := s.Leader()
+	if local {
+		return ""
+	}
+	return address
 }
 
 // writeError sends an error in the caller's protocol, unless the response has already begun.

@@ -57,6 +57,9 @@ type route struct {
 	// read into a buffer that can be wiped (see readBulk).
 	hasSecret bool
 
+	// readsRecent is true if a voter may have to store the latest commands or files before it can answer.
+	readsRecent bool
+
 	action identity.Action // the permission that the caller needs; its value is the URL path
 }
 
@@ -83,6 +86,12 @@ func (s retrySafety) hasRequestID() bool { return s == idempotent || s == dedupe
 
 func shortRoute(target routeTarget, safety retrySafety) route {
 	return route{target: target, class: classSmall, bodyBytesMax: smallBodyMax, timeout: smallTimeout, safety: safety}
+}
+
+func recentRoute() route {
+	r := shortRoute(anyVoter, sideEffectFree)
+	r.readsRecent = true
+	return r
 }
 
 func longRoute(target routeTarget, safety retrySafety) route {
@@ -119,8 +128,8 @@ var routes = routesByPath(map[identity.Action]route{
 	identity.JobAttend:     shortRoute(leaderForwarded, sideEffectFree),
 	identity.JobList:       shortRoute(leaderForwarded, sideEffectFree),
 	identity.JobCancel:     shortRoute(leaderForwarded, idempotent),
-	identity.JobFetchProof: shortRoute(anyVoter, sideEffectFree),
-	identity.JobGetBundle:  shortRoute(anyVoter, sideEffectFree),
+	identity.JobFetchProof: recentRoute(),
+	identity.JobGetBundle:  recentRoute(),
 	identity.JobActivity:   shortRoute(leaderForwarded, sideEffectFree),
 	identity.JobVerify:     largeBodyRoute(anyNode, classLarge, proofBodyMax, sideEffectFree),
 

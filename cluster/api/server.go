@@ -66,6 +66,10 @@ type Config struct {
 	// the leader.
 	Leader func() (address string, local bool)
 
+	// Lagging reports whether this node's disk is slow, so that its state and its files are behind the leader's. It
+	// returns at once. It may be nil.
+	Lagging func() bool
+
 	// Transport carries forwarded calls to the leader. It must present this node's certificate, and connect only to
 	// voters.
 	Transport http.RoundTripper

@@ -293,7 +293,7 @@ var codes = map[Code]struct {
 	CodeAggregateSet:      {Conflict, "finish the upgrade of all nodes, then submit the aggregation again"},
 
 	CodeNoLeader:     {Unavailable, "wait for an election; check that a majority of the voters is running"},
-	CodeNoQuorum:     {Unavailable, "check that a majority of the voters is running and reachable"},
+	CodeNoQuorum:     {Unavailable, "check with 'rpp-node status' that a majority of the voters is running and reachable, and that no disk is slow"},
 	CodeStarting:     {Unavailable, "wait until /health/ready returns 200"},
 	CodeNoMember:     {NotFound, "list the nodes with 'rpp-node cluster members', and the users with 'rpp-node cluster users'"},
 	CodeLastVoter:    {Conflict, "a majority of the voters must remain: add a voter first"},

@@ -193,3 +193,22 @@ func TestReportIsShortAndPrintable(t *testing.T) {
 		t.Errorf("%d findings, the first of %d bytes: %.10q", len(list), len(r), r)
 	}
 }
+
+func TestRemedyNamesTheSlowDiskWhileAMajorityRuns(t *testing.T) {
+	now := newClock().at
+	for reachable, blamesDisk := range map[uint32]bool{3: true, 1: false} {
+		s := leaderStatus(now)
+		s.Quorum = &rppv1.Quorum{Voters: 3, Reachable: reachable}
+		s.Admission.Recent = []*rppv1.Refusal{{Code: string(fault.CodeNoQuorum), Count: 1}}
+		reports(s.Members[0], DiskSlow)
+		reports(s.Members[1], NotReady)
+		Assess(s, now)
+		for _, cause := range []Cause{RecentRefusals, NotReady} {
+			findings := FromMessages(s.Findings)
+			f := findings[slices.IndexFunc(findings, func(f Finding) bool { return f.Cause == cause })]
+			if strings.Contains(f.Remedy, DiskSlow.remedy("v1")) != blamesDisk || strings.Contains(f.Remedy, "majority") == blamesDisk {
+				t.Errorf("%s with %d reachable voters: %s", cause, reachable, f.Remedy)
+			}
+		}
+	}
+}

@@ -37,6 +37,7 @@ func Assess(s *rppv1.StatusResponse, now time.Time) {
 	for _, m := range s.Members {
 		a.member(m, now)
 	}
+	a.blameDisks()
 	h := summarise(complete(abridge(a.findings), FromMessages(s.Findings), now), Degraded)
 	s.Health, s.Reasons, s.Findings = h.Level.String(), h.Reasons, Messages(h.Findings)
 }

@@ -56,6 +56,7 @@ const (
 	DataMissing     Cause = "data-missing"
 	VoterLink       Cause = "voter-link"
 	CannotReplicate Cause = "cannot-replicate"
+	OpenFiles       Cause = "open-files"
 	// NodeFault is every other problem of a node, and every cause that this release does not know.
 	NodeFault Cause = "node-fault"
 )
@@ -101,6 +102,7 @@ var remedies = map[Cause]string{
 	CannotReplicate: linkRemedy,
 	DiskStalled:     "check the volume and the kernel log of NAME, or replace the node (see \"A disk stalls\" in the runbook)",
 	DiskSlow:        "move the data directory of NAME to a faster disk, or stop other programs that write to it",
+	OpenFiles:       "raise the limit on open files of NAME (ulimit -n, or LimitNOFILE for systemd) and restart the node, or reduce the connections to it",
 	KeysMissing:     "the node fetches its keys automatically; if this persists, run 'rpp-node validator proofs preload --wait'",
 	FilesMissing:    "keep all voters running while NAME copies the files; if the number does not fall, check the disk and the network of NAME",
 	FilesLost:       "register a lost circuit again; for a lost proof, delete the job and submit it again, or restore a backup (see \"Files are lost\" in the runbook)",

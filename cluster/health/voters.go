@@ -2,9 +2,11 @@ package health
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
 )
 
 // departedVoter judges a voter that has shut down by how long it stays away, because a voter that fails to start
@@ -54,4 +56,41 @@ func (a *assessment) leaderRemedy(cause Cause) string {
 
 func couldLead(m *rppv1.Member) bool {
 	return m.RaftState == "follower" && m.Liveness == livenessAlive && m.CannotServe == "" && m.Health != Unhealthy.String()
+}
+
+// blameDisks corrects the remedies that send the operator to look for a majority, if a majority is running but voters
+// have slow or stalled disks. Elections and commands wait for those disks.
+func (a *assessment) blameDisks() {
+	if q := a.status.Quorum; q == nil || q.Reachable <= q.Voters/2 {
+		return
+	}
+	var slow []string
+	for _, m := range a.status.Members {
+		if m.Role == roleVoter && slices.ContainsFunc(FromMessages(m.Findings), Finding.isAboutSlowDisk) {
+			slow = append(slow, m.Name)
+		}
+	}
+	if len(slow) == 0 {
+		return
+	}
+	for i, f := range a.findings {
+		if f.needsMajority() {
+			a.findings[i].Remedy = "a slow disk is the likely cause; " + DiskSlow.remedy(strings.Join(slow, ", "))
+		}
+	}
+}
+
+func (f Finding) isAboutSlowDisk() bool { return f.Cause == DiskSlow || f.Cause == DiskStalled }
+
+// needsMajority reports whether the finding's usual remedy is to check for a majority of the voters.
+func (f Finding) needsMajority() bool {
+	switch f.Cause {
+	case NoLeader:
+		return true
+	case NotReady:
+		return f.usualRemedy() == NotReady.remedy(f.Subject)
+	case RecentRefusals:
+		return fault.Code(f.Subject) == fault.CodeNoQuorum || fault.Code(f.Subject) == fault.CodeNoLeader
+	}
+	return false
 }

@@ -93,6 +93,7 @@ func (n *Node) openAPI() error {
 		Role: n.self.Role, Families: status.Families(), Identity: transport.HolderOf, Verify: n.identity.Trust.Client, Now: n.self.Now,
 		Admit: n.view.Admit, Requests: n.commit, Upgraded: n.commit.Upgraded, Leader: n.view.LeaderAddress, Transport: forwarding.Transport,
 		BodyBytes: max(int64(n.self.Config.Limits.Bodies), leastRequestBytes), Log: n.self.Log, Observer: n.telemetry.Metrics,
+		Lagging: n.stores.Lagging,
 
 		Jobs:    jobBackend{s.jobs, n.proofs.verifier},
 		Cluster: clusterBackend{s.status, s.access, s.members, s.keyring, s.authority, s.backups, s.incidents, s.keys, n.policy, s.profiler},

@@ -148,7 +148,7 @@ func (n *Node) wireStatus(samples *status.Samples) {
 		Devices: n.devices, Identity: n.identity, Recorder: n.recorder, Removed: n.removed, Replica: n.replica, View: n.view,
 	}
 	n.leadership.Parts = leadership.Parts{
-		Self: n.self, Tasks: n.tasks, Raft: n.raft, Gossip: n.gossip, Links: links, Local: s.health,
+		Self: n.self, Tasks: n.tasks, Raft: n.raft, Gossip: n.gossip, Links: links, Local: s.health, Disks: n.stores.Disks,
 		Monitor: &n.telemetry.Monitor, Recorder: n.recorder, Reports: s.reports, View: n.view,
 	}
 	s.status = &status.Cluster{
@@ -163,7 +163,7 @@ func (n *Node) wireReporting(instance reporting.Instance, clones *reporting.Clon
 	s := n.services
 	s.reporter = &reporting.Reporter{
 		Self: n.self, Tasks: n.tasks, Gossip: n.gossip, Keys: n.keys, Keeper: n.identity.Keeper, Trust: n.identity.Trust, Instance: instance,
-		Stores: n.stores, Telemetry: n.telemetry, Turn: make(chan struct{}, 1), Capacity: n.replica.CapacityBytes,
+		Stores: n.stores, Telemetry: n.telemetry, Turn: make(chan struct{}, 1), Capacity: n.replica.CapacityBytes, LeaderSyncTime: n.leadership.LeaderSyncTime,
 		Devices: n.devices, Keyring: s.keyring, Local: s.health, Manager: s.members, Peers: n.peers, Recorder: n.recorder, Settings: n.policy.Own, View: n.view,
 	}
 	s.responder = &reporting.Responder{

@@ -279,8 +279,11 @@ func (n *Node) TransferLeadership(ctx context.Context, id string) error {
 	a, err := n.callAndWait(ctx, false, func() answer {
 		return answer{err: n.raft.LeadershipTransferToServer(hraft.ServerID(s.ID), hraft.ServerAddress(s.Address)).Error()}
 	})
-	if err != nil && a.err != nil && !errors.Is(err, ErrNotLeader) {
-		return fault.New(fault.CodeUnreachable, "%w", fmt.Errorf("leadership transfer: %w", a.err))
+	switch {
+	case err == nil || a.err == nil || errors.Is(err, ErrNotLeader):
+		return err
+	case n.State() == Follower: // The library reports a timeout if a slow disk has delayed the storing of the new term.
+		return nil
 	}
-	return err
+	return fault.New(fault.CodeUnreachable, "%w", fmt.Errorf("leadership transfer: %w", a.err))
 }

@@ -125,13 +125,19 @@ func (n *Node) resigned() bool {
 func (n *Node) supervise() {
 	look := time.NewTicker(n.conf.HeartbeatTimeout / 3)
 	defer look.Stop()
+	leads := false
 	for {
 		select {
 		case <-n.calls.ended:
 			return
-		case leads := <-n.raft.LeaderCh():
+		case leads = <-n.raft.LeaderCh():
 			n.announce(leads && !n.resigned())
 		case <-look.C:
+			// The library tells of a lost leadership only after it has stored the new term and its vote, which a slow disk delays.
+			if leads && n.raft.State() != hraft.Leader {
+				leads = false
+				n.announce(false)
+			}
 			leader, _ := n.Leader()
 			n.contacts.election.settle(n.raft, leader != "")
 			if n.conf.Disk.Stalled() {

@@ -106,7 +106,7 @@ func (w *Watch) probe(ctx context.Context, d *disk) bool {
 		case <-ctx.Done():
 			return false
 		case <-done:
-			longest = max(longest, d.waited+min(time.Since(last), step))
+			longest = max(longest, d.waited+min(time.Since(last), step), time.Microsecond) // 0 stands for no probe.
 			w.update(d, func() {
 				copy(d.history[:], d.history[1:])
 				d.history[historyCount-1], d.waited = longest, 0
@@ -164,6 +164,19 @@ func (w *Watch) Conditions() []Condition {
 		list[i] = w.condition(d)
 	}
 	return list
+}
+
+// SyncTime returns a low and a high estimate of how long a sync takes on the slowest store. These are the latest probe and
+// the median, so a single slow probe does not raise the low estimate. The high estimate is 0 only before the first probe.
+func (w *Watch) SyncTime() (low, high time.Duration) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, d := range w.disks {
+		latest, usual := d.history[historyCount-1], d.usual()
+		low = max(low, min(latest, usual))
+		high = max(high, latest, usual)
+	}
+	return low, high
 }
 
 // Stalled reports whether any store is stalled.

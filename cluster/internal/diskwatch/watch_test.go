@@ -58,3 +58,22 @@ func TestConditions(t *testing.T) {
 		time.Sleep(time.Second)
 	})
 }
+
+func TestSyncTime(t *testing.T) {
+	const fast, slow = time.Millisecond, time.Second
+	for _, c := range []struct {
+		what      string
+		history   [historyCount]time.Duration
+		low, high time.Duration
+	}{
+		{"the first probe", [...]time.Duration{0, 0, 0, 0, slow}, 0, slow},
+		{"one slow sync", [...]time.Duration{fast, fast, fast, fast, slow}, fast, slow},
+		{"mostly slow syncs", [...]time.Duration{fast, slow, fast, slow, slow}, slow, slow},
+		{"a recovery", [...]time.Duration{slow, slow, slow, slow, fast}, fast, slow},
+	} {
+		w := &Watch{disks: []*disk{{history: c.history}, {}}}
+		if low, high := w.SyncTime(); low != c.low || high != c.high {
+			t.Errorf("%s: from %v to %v", c.what, low, high)
+		}
+	}
+}

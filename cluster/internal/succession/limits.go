@@ -16,6 +16,14 @@ const (
 	// whether they share the problem.
 	strainStep, strainLimit = 2, 8
 
+	// A leader with a slow disk still serves, so it waits for ten bad ticks in a row.
+	slowStrainLimit = 10 * strainStep
+	// syncFactor is how many times shorter the syncs of a much faster disk are.
+	syncFactor = 4
+	// A voter remembers for rememberTicksMin that it was a slow leader, and for rememberGrowth times longer after each
+	// repetition, up to rememberTicksMax. Repetitions count until it has remembered nothing for rememberTicksMax.
+	rememberTicksMin, rememberGrowth, rememberTicksMax = 2 * 60, 8, 24 * 60 * 60
+
 	// A successor must have been able to serve for steadyTicks after one problem, and for steadyAgainTicks after several.
 	// The cluster refuses jobs during that wait, which is worse than an occasional transfer.
 	steadyTicks, steadyAgainTicks = 20, 40
@@ -29,6 +37,9 @@ const (
 	// spaceFactor is how many times more space a successor must have than a leader that refuses only large jobs.
 	spaceFactor = 2
 )
+
+// SlowSyncTime is the time of a sync from which a disk delays jobs noticeably. A job waits for about six syncs.
+const SlowSyncTime = 100 * time.Millisecond
 
 // blockedAfter is how long the probes of a link must fail before the link counts as blocked.
 const blockedAfter = 10 * time.Second

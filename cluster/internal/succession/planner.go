@@ -13,6 +13,7 @@ type Planner struct {
 	commits  []uint64           // the commit index at the latest ticks, oldest first
 	silent   map[string]int     // by ID: the ticks in a row at which this leader has not heard the voter
 	problems map[string]history // by name
+	disk     diskMemory
 	strain   int
 	pause    int  // ticks until the next attempt to hand over
 	refusing bool // jobs were recently refused for lack of space
@@ -42,6 +43,7 @@ func (p *Planner) Observe(s Sight) {
 	} else {
 		p.strain = max(p.strain-1, 0)
 	}
+	p.disk.observe(s.Voters)
 	silent := map[string]int{}
 	for _, v := range s.Voters {
 		if !v.Heard {
@@ -124,6 +126,7 @@ func (p *Planner) Rank(voters []Voter) []Voter {
 			trueFirst(a.Prompt, b.Prompt),
 			trueFirst(a.Obstacle == nil, b.Obstacle == nil),
 			trueFirst(p.steady(a), p.steady(b)),
+			cmp.Compare(a.slowness(), b.slowness()),
 			cmp.Compare(a.Level, b.Level),
 			trueFirst(a.hasSpace(), b.hasSpace()),
 			cmp.Compare(b.LastIndex, a.LastIndex),
@@ -152,16 +155,17 @@ type Handover struct {
 
 // Decide returns the handover that the leader among the judged voters should make now, or nil.
 func (p *Planner) Decide(voters []Voter) *Handover {
-	i := slices.IndexFunc(voters, func(v Voter) bool { return v.Leads })
-	if i < 0 || p.pause > 0 {
+	leader, leads := leaderOf(voters)
+	if !leads || p.pause > 0 {
 		return nil
 	}
-	leader := voters[i]
 	because, bytesNeeded := leader.Obstacle, uint64(0)
 	switch {
 	case because != nil && because.Cause == health.DiskStalled: // A transfer needs the disk, so Raft resigns instead.
 		return nil
 	case because != nil && p.strain >= strainLimit:
+	case because == nil && p.disk.strain >= slowStrainLimit:
+		because = slowDisk(leader)
 	case because == nil && p.refusing && leader.AvailableBytes > 0:
 		because = &Obstacle{Cause: health.DiskFull, Reason: "it has refused a job for lack of disk space"}
 		bytesNeeded = spaceFactor * leader.AvailableBytes
@@ -171,7 +175,8 @@ func (p *Planner) Decide(voters []Voter) *Handover {
 	for _, v := range p.Rank(voters) {
 		known := v.Reported || because.Cause == health.CannotReplicate // Reports may not pass the leader's link either.
 		able := v.Prompt && v.Obstacle == nil && v.Level != health.Unhealthy && v.hasSpace() && v.AvailableBytes >= bytesNeeded
-		if known && able && p.steady(v) {
+		better := because.Cause != health.DiskSlow || v.wouldLeadFaster(leader)
+		if known && able && better && p.steady(v) {
 			p.pause = retryTicks
 			return &Handover{To: v, Because: *because}
 		}

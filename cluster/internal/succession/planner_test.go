@@ -20,11 +20,15 @@ type cluster struct {
 	extra     []health.Finding // of the cluster
 	commit    uint64
 	handovers int
+	// syncTime, if it is set, gives each voter its SyncTime at each tick.
+	syncTime func(Voter) time.Duration
 }
 
-func newCluster() *cluster {
-	c := &cluster{planners: make([]Planner, 3)}
-	for _, name := range []string{"a", "b", "c"} {
+func newCluster() *cluster { return clusterOf("a", "b", "c") }
+
+func clusterOf(names ...string) *cluster {
+	c := &cluster{planners: make([]Planner, len(names))}
+	for _, name := range names {
 		c.voters = append(c.voters, Voter{ID: name, Name: name, Leads: name == "a", Alive: true, Heard: true, Prompt: true, Reported: true})
 	}
 	return c
@@ -33,7 +37,11 @@ func newCluster() *cluster {
 func (c *cluster) run(ticks int) {
 	for range ticks {
 		findings := c.extra
-		for _, v := range c.voters {
+		for i, v := range c.voters {
+			if c.syncTime != nil {
+				c.voters[i].SyncTime = c.syncTime(v)
+			}
+			c.voters[i].LeaderSyncTime = c.planners[i].LeaderSyncTime()
 			for _, f := range v.Findings {
 				findings = append(findings, health.Finding{Cause: f.Cause, Subject: v.Name})
 			}
@@ -53,9 +61,13 @@ func (c *cluster) run(ticks int) {
 			continue
 		}
 		c.handovers++
-		for i, v := range c.voters {
-			c.voters[i].Leads = v.ID == h.To.ID
-		}
+		c.elect(h.To.ID)
+	}
+}
+
+func (c *cluster) elect(id string) {
+	for i, v := range c.voters {
+		c.voters[i].Leads = v.ID == id
 	}
 }
 

@@ -2,6 +2,7 @@ package succession
 
 import (
 	"slices"
+	"time"
 
 	"rpp-node/cluster/health"
 )
@@ -26,6 +27,11 @@ type Voter struct {
 	Reported bool
 	// AvailableBytes is the space for new jobs. It is 0 if it is not known.
 	AvailableBytes uint64
+	// SyncTime is how long a sync of its disk takes, or 0 if its report does not say so. If the recent syncs differ,
+	// it is a low value for the leader and a high value for a follower, so that a doubt causes no handover.
+	SyncTime time.Duration
+	// LeaderSyncTime is the SyncTime with which a follower has recently been too slow as the leader, or 0.
+	LeaderSyncTime time.Duration
 
 	// Obstacle says why the voter cannot store a job or lead. Planner.Judge sets it, and leaves it nil for an able voter.
 	Obstacle *Obstacle
@@ -52,7 +58,11 @@ func OwnObstacle(findings []health.Finding) *Obstacle {
 // preventsServing reports whether a voter with that problem cannot store a job or lead. NotReady is not such a
 // problem, because every voter reports it during an election.
 func preventsServing(c health.Cause) bool {
-	return slices.Contains([]health.Cause{health.DiskFull, health.DiskStalled, health.DataMissing, health.CannotReplicate, health.Stopping}, c)
+	switch c {
+	case health.DiskFull, health.DiskStalled, health.DataMissing, health.CannotReplicate, health.OpenFiles, health.Stopping:
+		return true
+	}
+	return false
 }
 
 // Confirmed reports whether the voter answers, and is known to have no obstacle.

@@ -2,8 +2,10 @@ package fakedisk
 
 import (
 	"path/filepath"
+	"strings"
 	"sync"
 	"syscall"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
@@ -16,8 +18,10 @@ const TotalBytes = 1 << 40
 type Disk struct {
 	vfs.FS
 
-	mu   sync.Mutex
-	free uint64 // guarded by mu
+	mu       sync.Mutex
+	free     uint64        // guarded by mu
+	slowDir  string        // guarded by mu
+	syncTime time.Duration // guarded by mu
 }
 
 // New returns an empty disk.
@@ -33,6 +37,23 @@ func (d *Disk) SetFree(bytes uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.free = bytes
+}
+
+// SetSyncTime sets how long each sync takes in one directory. Virtual time stands still while a goroutine waits for a mutex,
+// so it must not be the directory of the data store's own files, which the audit log syncs under a mutex.
+func (d *Disk) SetSyncTime(dir string, t time.Duration) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.slowDir, d.syncTime = dir, t
+}
+
+func (d *Disk) syncTimeOf(path string) time.Duration {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if !strings.HasPrefix(path, d.slowDir) {
+		return 0
+	}
+	return d.syncTime
 }
 
 // GetDiskUsage implements vfs.FS.
@@ -63,6 +84,9 @@ func (d *Disk) Remove(name string) error {
 }
 
 func (d *Disk) inject(op errorfs.Op) error {
+	if op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpFileSyncData {
+		time.Sleep(d.syncTimeOf(op.Path))
+	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.free == 0 && (op.Kind == errorfs.OpFileWrite || op.Kind == errorfs.OpFileWriteAt) {

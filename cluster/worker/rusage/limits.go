@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"os"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -20,6 +21,25 @@ func Limit(resource int) (soft, hard int64) {
 		return Unlimited, Unlimited
 	}
 	return int64(min(l.Cur, Unlimited)), int64(min(l.Max, Unlimited))
+}
+
+// spareDescriptors is the number of file descriptors that a node needs for its next connections and files.
+const spareDescriptors = 8
+
+// DescriptorShortage returns a message if this process can open hardly any further file or connection, and otherwise "".
+func DescriptorShortage() string {
+	limit, _ := Limit(unix.RLIMIT_NOFILE)
+	fd, err := unix.Open(os.DevNull, unix.O_RDONLY|unix.O_CLOEXEC, 0)
+	if err == nil {
+		unix.Close(fd)
+	}
+	switch {
+	case errors.Is(err, unix.ENFILE):
+		return "its machine has reached the system's limit on open files, so it accepts no new connections"
+	case errors.Is(err, unix.EMFILE), int64(fd) >= limit-spareDescriptors: // A new descriptor has the lowest free number.
+		return fmt.Sprintf("it has nearly or fully used its limit of %d open files, so new connections and files may fail", limit)
+	}
+	return ""
 }
 
 // shellLimits lists the resource limits (ulimit) that can make the program fail, so that error messages can name them.

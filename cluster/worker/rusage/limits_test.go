@@ -33,3 +33,19 @@ func TestErrorsNameOnlyTheLimitThatCausesThem(t *testing.T) {
 		}
 	}
 }
+
+func TestDescriptorShortage(t *testing.T) {
+	var old unix.Rlimit
+	if err := unix.Getrlimit(unix.RLIMIT_NOFILE, &old); err != nil {
+		t.Fatal(err)
+	}
+	defer unix.Setrlimit(unix.RLIMIT_NOFILE, &old)
+	for limit, short := range map[uint64]bool{3: true, spareDescriptors: true, 200: false} {
+		if err := unix.Setrlimit(unix.RLIMIT_NOFILE, &unix.Rlimit{Cur: limit, Max: old.Max}); err != nil {
+			t.Fatal(err)
+		}
+		if got := DescriptorShortage(); (got != "") != short {
+			t.Errorf("with a limit of %d files: %q", limit, got)
+		}
+	}
+}

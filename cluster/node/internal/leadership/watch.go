@@ -10,6 +10,7 @@ import (
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/diskwatch"
 	"rpp-node/cluster/internal/lifecycle"
 	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/internal/succession"
@@ -46,6 +47,7 @@ type Parts struct {
 	Raft     *raft.Node
 	Gossip   *gossip.Gossip
 	Links    *Links
+	Disks    *diskwatch.Watch
 	Local    Local
 	Monitor  *health.Monitor
 	Recorder Recorder
@@ -53,8 +55,8 @@ type Parts struct {
 	View     *view.View
 }
 
-// Watch judges the voters, and hands the leadership over if this voter leads but cannot serve. Only Ranking may be
-// called before Parts is set.
+// Watch judges the voters, and hands the leadership over if this voter leads but cannot serve or is too slow. Only
+// Ranking may be called before Parts is set.
 type Watch struct {
 	Parts
 
@@ -103,13 +105,21 @@ func (w *Watch) Ranking() []string {
 	return w.ranking
 }
 
+// LeaderSyncTime returns this voter's succession.Voter.LeaderSyncTime.
+func (w *Watch) LeaderSyncTime() time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.planner.LeaderSyncTime()
+}
+
 func (w *Watch) handOver(ctx context.Context, h *succession.Handover) {
-	w.Self.Log.Warn("the leader hands over because it cannot accept jobs", "successor", h.To.Name, "reason", h.Because.Reason)
+	w.Self.Log.Warn("the leader hands over to a better voter", "successor", h.To.Name, "reason", h.Because.Reason)
 	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(transferTimeout))
 	defer cancel()
 	err := w.Raft.TransferLeadership(ctx, h.To.ID)
-	// A transfer first sends the rest of the log, which may not pass a blocked link.
-	if err != nil && h.Because.Cause == health.CannotReplicate && w.Raft.Resign(h.Because.Reason) {
+	// A transfer first sends the rest of the log, which may not pass a blocked link, and may need a new connection.
+	cannotSend := h.Because.Cause == health.CannotReplicate || h.Because.Cause == health.OpenFiles
+	if err != nil && cannotSend && w.Raft.Resign(h.Because.Reason) {
 		err = nil
 	}
 	if err != nil {
@@ -160,9 +170,11 @@ func (w *Watch) gather(own []health.Finding, availableBytes uint64) (voters []su
 		w.addGossip(&v, gossip.ID(id))
 		if r, reported := reports[fsm.NodeID(id)]; v.Leads {
 			v.Findings, v.AvailableBytes = own, availableBytes
+			v.SyncTime, _ = w.Disks.SyncTime()
 		} else if reported {
 			v.Findings, v.AvailableBytes, v.Reported = health.FromMessages(r.Findings), r.AvailableBytes, now.Sub(r.At) < reportDue
 			v.Level = health.Worst(v.Findings)
+			v.SyncTime, v.LeaderSyncTime = r.SyncTime, r.LeaderSyncTime
 		}
 		voters = append(voters, v)
 	}

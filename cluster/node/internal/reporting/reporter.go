@@ -47,7 +47,9 @@ type Reporter struct {
 	Settings  Settings
 	// Capacity returns the bytes of artifacts that this voter's disk can hold, or 0.
 	Capacity func() uint64
-	View     *view.View
+	// LeaderSyncTime returns this voter's succession.Voter.LeaderSyncTime.
+	LeaderSyncTime func() time.Duration
+	View           *view.View
 
 	// Turn has one place. ReportNow holds it, so that the responses are applied in order.
 	Turn chan struct{}
@@ -154,6 +156,9 @@ func (rp *Reporter) send(ctx context.Context) bool {
 		req.RoomBytes = rp.Local.AvailableBytes()
 		req.Settings = rp.Settings.Proposal()
 		req.CapacityBytes = rp.Capacity()
+		_, syncTime := rp.Stores.Disks.SyncTime()
+		req.SyncMicros = uint32(syncTime.Microseconds())
+		req.LeaderSyncMicros = uint32(rp.LeaderSyncTime().Microseconds())
 	} else {
 		digest := record.Digest()
 		req.TrustDigest = digest[:]

@@ -2,6 +2,7 @@ package reporting
 
 import (
 	"context"
+	"time"
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
@@ -44,6 +45,8 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 	rep := Report{At: rs.Self.Now(), Held: map[fsm.Digest]bool{}, LogVersion: req.CommandVersion, AuditSequence: req.AuditSequence,
 		Release: req.Version, APIAddress: req.ApiAddress, GossipAddress: req.GossipAddress, Findings: req.Findings, Status: req.Status,
 		Devices: req.Devices, Operator: req.Operator, AvailableBytes: req.RoomBytes, CapacityBytes: req.CapacityBytes}
+	rep.SyncTime = time.Duration(req.SyncMicros) * time.Microsecond
+	rep.LeaderSyncTime = time.Duration(req.LeaderSyncMicros) * time.Microsecond
 	for _, k := range req.Keys {
 		if len(k) != 32 {
 			return nil, fault.New(fault.CodeField, "keys: a fingerprint has %d bytes instead of 32", len(k))

@@ -41,6 +41,8 @@ type Report struct {
 	Operator       []byte // see self.Self.Operator
 	CapacityBytes  uint64 // see replica.Replica.CapacityBytes
 
+	SyncTime, LeaderSyncTime time.Duration // see succession.Voter
+
 	Findings []*rppv1.HealthFinding
 	Status   []byte // a worker's description of itself, as in gossip
 

@@ -20,6 +20,7 @@ import (
 	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/cluster/node/internal/view"
 	"rpp-node/cluster/raft"
+	"rpp-node/cluster/worker/rusage"
 	"rpp-node/prover/circuit"
 	"rpp-node/store"
 )
@@ -142,6 +143,9 @@ func (loc *Local) appliedNothing() (empty bool) {
 func (loc *Local) Findings() (list []health.Finding) {
 	if err := loc.Tasks.Err(); err != nil {
 		list = append(list, health.Finding{Level: health.Unhealthy, Cause: health.Stopping, Reason: err.Error()})
+	}
+	if reason := rusage.DescriptorShortage(); reason != "" {
+		list = append(list, health.Finding{Level: health.Unhealthy, Cause: health.OpenFiles, Reason: reason})
 	}
 	list = append(list, loc.Stores.Findings()...)
 	if loc.Stores.Disks.Stalled() {

@@ -7,6 +7,7 @@ import (
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/diskwatch"
+	"rpp-node/cluster/internal/succession"
 	"rpp-node/cluster/metrics"
 )
 
@@ -47,6 +48,12 @@ func (st *Stores) Findings() (list []health.Finding) {
 		}
 	}
 	return list
+}
+
+// Lagging reports whether a write would have to wait noticeably for the disk.
+func (st *Stores) Lagging() bool {
+	syncTime, _ := st.Disks.SyncTime()
+	return syncTime >= succession.SlowSyncTime || st.Disks.Waiting()
 }
 
 // CheckPresent returns an error if the directory of a store has disappeared while the node runs.

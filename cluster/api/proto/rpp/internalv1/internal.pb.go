@@ -2505,8 +2505,12 @@ type ReportRequest struct {
 	Settings *SettingsProposal `protobuf:"bytes,40,opt,name=settings,proto3" json:"settings,omitempty"`
 	// For a voter: the bytes of artifacts that its disk can hold, including the stored ones. 0 if that is unknown.
 	CapacityBytes uint64 `protobuf:"varint,41,opt,name=capacity_bytes,json=capacityBytes,proto3" json:"capacity_bytes,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// For a voter: how long a sync of its disk takes. 0 if that is unknown.
+	SyncMicros uint32 `protobuf:"varint,42,opt,name=sync_micros,json=syncMicros,proto3" json:"sync_micros,omitempty"`
+	// For a voter that has recently been too slow as the leader: how long a sync took then.
+	LeaderSyncMicros uint32 `protobuf:"varint,43,opt,name=leader_sync_micros,json=leaderSyncMicros,proto3" json:"leader_sync_micros,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *ReportRequest) Reset() {
@@ -2682,6 +2686,20 @@ func (x *ReportRequest) GetSettings() *SettingsProposal {
 func (x *ReportRequest) GetCapacityBytes() uint64 {
 	if x != nil {
 		return x.CapacityBytes
+	}
+	return 0
+}
+
+func (x *ReportRequest) GetSyncMicros() uint32 {
+	if x != nil {
+		return x.SyncMicros
+	}
+	return 0
+}
+
+func (x *ReportRequest) GetLeaderSyncMicros() uint32 {
+	if x != nil {
+		return x.LeaderSyncMicros
 	}
 	return 0
 }
@@ -6241,7 +6259,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x06stored\x18\x01 \x03(\bR\x06stored\"\x12\n" +
 	"\x10ReadIndexRequest\")\n" +
 	"\x11ReadIndexResponse\x12\x14\n" +
-	"\x05index\x18\x01 \x01(\x04R\x05index\"\xfa\x05\n" +
+	"\x05index\x18\x01 \x01(\x04R\x05index\"\xc9\x06\n" +
 	"\rReportRequest\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\fR\x04keys\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12&\n" +
@@ -6268,7 +6286,10 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\n" +
 	"room_bytes\x18\x1b \x01(\x04R\troomBytes\x12=\n" +
 	"\bsettings\x18( \x01(\v2!.rpp.internal.v1.SettingsProposalR\bsettings\x12%\n" +
-	"\x0ecapacity_bytes\x18) \x01(\x04R\rcapacityBytesJ\x04\b\x15\x10\x16J\x04\b\x18\x10\x19\"\xc6\x02\n" +
+	"\x0ecapacity_bytes\x18) \x01(\x04R\rcapacityBytes\x12\x1f\n" +
+	"\vsync_micros\x18* \x01(\rR\n" +
+	"syncMicros\x12,\n" +
+	"\x12leader_sync_micros\x18+ \x01(\rR\x10leaderSyncMicrosJ\x04\b\x15\x10\x16J\x04\b\x18\x10\x19\"\xc6\x02\n" +
 	"\x10SettingsProposal\x12E\n" +
 	"\x06values\x18\x01 \x03(\v2-.rpp.internal.v1.SettingsProposal.ValuesEntryR\x06values\x12Q\n" +
 	"\n" +
