@@ -2,5 +2,6 @@
 // neither one party nor a small group can use all of it. The API uses it for calls, request bytes and
 // audit records. The transport uses it for connections.
 //
-// The package never blocks, locks or reads a clock. The owner must hold its own lock during each call.
+// A Budget lets its users wait for memory, and a Pressure says when the whole node is short of it. Both are safe for
+// concurrent use. The other types never block, lock or read a clock, so their owner must hold its own lock during each call.
 package share
