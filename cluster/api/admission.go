@@ -26,7 +26,10 @@ import (
 // the bytes that all parties share are taken only as the body arrives (receivedBytes). A caller therefore cannot block
 // other tenants by declaring a body that it never sends.
 type admission struct {
-	limits [classCount]classLimits
+	limits   [classCount]classLimits
+	pressure *share.Pressure // may be nil
+
+	userAnswers, nodeAnswers, reportAnswers share.Budget // see ReserveAnswer
 
 	mu             sync.Mutex // guards the fields below, every pool and every permit
 	pools          map[poolKey]*pool
@@ -76,6 +79,9 @@ func newAdmission(largeBytes int64) *admission {
 	return &admission{
 		limits: limitsByClass(largeBytes), pools: map[poolKey]*pool{},
 		largeBodyBytes: share.Pool{Size: largeBytes, Reserved: largeBytes / 16, Spare: largeBytes / 8},
+		userAnswers:    share.Budget{Size: userAnswerBytes, Spare: userAnswerSpareBytes},
+		nodeAnswers:    share.Budget{Size: nodeAnswerBytes, Spare: nodeAnswerSpareBytes},
+		reportAnswers:  share.Budget{Size: reportAnswerBytes},
 	}
 }
 
@@ -84,6 +90,9 @@ func (a *admission) poolFor(c callClass, role identity.Role) *pool {
 	p := a.pools[poolKey{c, role}]
 	if p == nil {
 		slots, bodyBytes := int64(a.limits[c].slots), a.limits[c].bytes
+		if c == classStream && role == identity.Worker {
+			slots = workerStreamSlots
+		}
 		p = &pool{
 			slots:         share.Pool{Size: slots, Spare: slots / 4},
 			receivedBytes: &share.Pool{Size: bodyBytes, Spare: bodyBytes / 8},
@@ -184,6 +193,21 @@ func (p *permit) addReceivedBytes(bytes int64) error {
 	}
 	p.receivedBytes += bytes
 	return nil
+}
+
+// weigh returns what the given bytes of a large body count. They count twice if the body is copied, because the connect
+// library reads it into a buffer that doubles, and twice again while the node is short of memory. The surcharge ends at
+// the most that a tenant can get, so it never refuses the only body.
+func (a *admission) weigh(isCopied bool) func(bytes int64) int64 {
+	factor := int64(1)
+	if isCopied {
+		factor *= 2
+	}
+	if a.pressure.IsHigh() {
+		factor *= shortBodyFactor
+	}
+	most := a.largeBodyBytes.Size - a.largeBodyBytes.Reserved - a.largeBodyBytes.Spare
+	return func(bytes int64) int64 { return max(bytes, min(factor*bytes, most)) }
 }
 
 // chargeDeclared counts bytes against the party's half of the pool. A body may exceed that half if it is the party's

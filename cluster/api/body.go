@@ -68,12 +68,20 @@ func limitBody(w *responseWriter, r *http.Request, rt *route, p *permit) error {
 	if r.ContentLength > limit {
 		return tooBigError(limit)
 	}
+	weigh := func(bytes int64) int64 { return bytes }
+	if rt.class == classLarge {
+		weigh = p.admission.weigh(!isPlainProtobuf(r))
+	}
 	if r.ContentLength > 0 { // A body of known length can be refused before any byte is read.
-		if err := p.declareBytes(r.ContentLength); err != nil {
+		if err := p.declareBytes(weigh(r.ContentLength)); err != nil {
 			return err
 		}
 	}
-	b := &limitedBody{ReadCloser: r.Body, remainingBytes: limit, limitBytes: limit, admit: p.addReceivedBytes}
+	b := &limitedBody{ReadCloser: r.Body, remainingBytes: limit, limitBytes: limit}
+	b.admit = func(bytes int64) error {
+		arrived := limit - b.remainingBytes
+		return p.addReceivedBytes(weigh(arrived) - weigh(arrived-bytes))
+	}
 	if rt.class != classStream {
 		b.minRate = &minRateEnforcer{control: w.control}
 		b.minRate.extendDeadline()

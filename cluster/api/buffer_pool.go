@@ -5,12 +5,16 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"rpp-node/cluster/internal/share"
 )
 
 // bufferPool keeps the buffers of large request bodies for later requests, because the page faults of a new buffer cost
 // more than the TLS decryption of its bytes. A sync.Pool would rarely help, because it keeps a single buffer private to
 // the core that returned it. The zero value is an empty pool.
 type bufferPool struct {
+	pressure *share.Pressure // may be nil
+
 	mu    sync.Mutex
 	idle  []*pooledBuffer // guarded by mu
 	bytes int             // guarded by mu; the total capacity of idle, at most pooledBytesMax
@@ -35,9 +39,14 @@ func (s *bufferPool) get(n int) []byte {
 }
 
 // put wipes b, which may hold a secret witness. If b is large and the pool has capacity, put keeps b for
-// pooledBufferTTL. The caller must not use b afterwards.
+// pooledBufferTTL. While the node is short of memory, it empties the pool instead. The caller must not use b afterwards.
 func (s *bufferPool) put(b []byte) {
 	clear(b)
+	if s.pressure.IsHigh() {
+		for s.take(func(*pooledBuffer) bool { return true }) != nil {
+		}
+		return
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if cap(b) < bulkBytesMin || s.bytes+cap(b) > pooledBytesMax {

@@ -27,13 +27,18 @@ const bulkBytesMin = 1 << 20
 // A secret takes this path so that its buffer can be wiped: c.recycle wipes the buffer and returns it to the pool.
 func (c *call) readBulk(r *http.Request, buffers *bufferPool) {
 	wanted := r.ContentLength >= bulkBytesMin || (r.ContentLength > 0 && c.route.hasSecret)
-	if !wanted || r.Header.Get("Content-Type") != "application/proto" || r.Header.Get("Content-Encoding") != "" {
+	if !wanted || !isPlainProtobuf(r) {
 		return
 	}
 	b, err := readDeclared(r.Body, int(r.ContentLength), buffers)
 	// After an error b is nil, so decodeBulk does nothing.
 	c.bulkBody, c.recycle = b, sync.OnceFunc(func() { buffers.put(b) })
 	r.Body = drainedBody{r.Body, err}
+}
+
+// isPlainProtobuf reports whether a body is uncompressed protobuf of a known length, without the envelope of gRPC.
+func isPlainProtobuf(r *http.Request) bool {
+	return r.ContentLength >= 0 && r.Header.Get("Content-Type") == "application/proto" && r.Header.Get("Content-Encoding") == ""
 }
 
 // readDeclared reads exactly size bytes into a buffer that grows in steps. It allocates the whole size only after a

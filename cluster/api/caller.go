@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/share"
 )
 
 // Caller describes the sender of a request, as this node has verified it.
@@ -37,10 +38,11 @@ type call struct {
 	// forwardedToLeader is true if the call was forwarded. errorCode is then set only if the forwarding has failed.
 	forwardedToLeader bool
 
-	admission *admission // the server's limits on concurrent calls and their bytes
-	large     *permit    // the slot that the call holds for a large answer, or nil; see AdmitLargeAnswer
-	bulkBody  []byte     // a large or secret body that readBulk has read, bypassing the connect library
-	recycle   func()     // wipes bulkBody and frees it for reuse (see BodyRecycler); nil without such a body
+	admission *admission   // the server's limits on concurrent calls and their bytes
+	large     *permit      // the slot that the call holds for a large answer, or nil; see AdmitLargeAnswer
+	answer    *share.Claim // the memory that the call holds for its answer, or nil; see ReserveAnswer
+	bulkBody  []byte       // a large or secret body that readBulk has read, bypassing the connect library
+	recycle   func()       // wipes bulkBody and frees it for reuse (see BodyRecycler); nil without such a body
 }
 
 // CallerOf returns the caller of the request that ctx belongs to. It returns the zero Caller for any other context.

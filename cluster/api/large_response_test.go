@@ -24,7 +24,7 @@ func TestLargeAnswersAreBoundedPerCaller(t *testing.T) {
 	if err := admit(); !fault.Is(err, fault.CodeOverload) {
 		t.Errorf("one call too many: %v", err)
 	}
-	calls[0].releaseLargeSlot()
+	calls[0].releaseAnswer()
 	if err := admit(); err != nil {
 		t.Errorf("after a call has ended: %v", err)
 	}

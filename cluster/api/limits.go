@@ -102,9 +102,10 @@ const (
 	reportSlots, reportSlotsPerCaller = 1024, 8
 	pageSlots, pageSlotsPerCaller     = 128, 32
 
-	// Bodies are counted as they arrive. A message costs about four times its body while it is decoded (a doubling
-	// buffer, then the message itself), so 128 MiB of bodies can take half a GiB of memory. Large protobuf bodies
-	// avoid those copies (see readBulk).
+	// workerStreamSlots lets every worker of the largest cluster open a session while its broken session still has a slot.
+	workerStreamSlots = 2 * streamSlots
+
+	// Bodies are counted as they arrive. Large bodies may count several times (see admission.weigh).
 	smallBodyBytes = 16 << 20
 	largeBodyBytes = 128 << 20
 	peerBodyBytes  = 128 << 20
@@ -113,6 +114,21 @@ const (
 	// witness needs 86 MiB of buffers.
 	pooledBytesMax  = 96 << 20
 	pooledBufferTTL = time.Minute
+
+	// These are the budgets of ReserveAnswer: for users, for the answers to nodes' reports, and for other answers to nodes.
+	// A smaller answer than reservedAnswerBytesMin is bounded by the slots alone.
+	userAnswerBytes, userAnswerSpareBytes = 80 << 20, 16 << 20
+	reportAnswerBytes                     = 8 << 20
+	nodeAnswerBytes, nodeAnswerSpareBytes = 24 << 20, 8 << 20
+	reservedAnswerBytesMin                = 32 << 10
+	// answerWaitMax is well below stallLimitDefault, so a client gets an error that it may retry instead of silence.
+	answerWaitMax = 10 * time.Second
+
+	// These bound the proofs and the grants that travel in fragments between the leader and all its workers.
+	transferBytes, transferSpareBytes = 48 << 20, 16 << 20
+
+	// While the node is short of memory, users' large bodies and their answers count so many times.
+	shortBodyFactor, shortAnswerFactor = 2, 3
 
 	// These are the delays that an error recommends before a retry, after an overload and when there is no leader.
 	overloadRetry = time.Second

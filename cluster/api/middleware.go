@@ -72,14 +72,14 @@ func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 		return err
 	}
 	defer permit.release()
-	// The handler may take a further slot for a large answer (AdmitLargeAnswer).
+	// The handler may take a further slot and memory for a large answer (AdmitLargeAnswer, ReserveAnswer).
 	c.admission = s.admission
-	defer c.releaseLargeSlot()
+	defer c.releaseAnswer()
 
 	ctx, cancel := s.withCertificateDeadline(r.Context(), rt, caller)
 	defer cancel()
 	r = r.WithContext(ctx)
-	w.toNode = caller.Role.Node()
+	w.largeFrames = caller.Role.Node() && (s.LargeFrames == nil || s.LargeFrames(ctx))
 	w.reportProgress(r, rt, caller)
 	defer w.reporter.stop()
 	address, mustForward, err := s.destination(rt, caller)

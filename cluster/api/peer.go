@@ -106,7 +106,7 @@ type workerService struct{ s *Server }
 
 func (w workerService) Session(ctx context.Context, stream *connect.BidiStream[internalv1.WorkerMessage, internalv1.LeaderMessage]) error {
 	// Pacing sends large messages in fragments, so that a proof on a slow link does not delay the heartbeats.
-	paced := pacing.NewLeaderEnd(stream, peerProofBodyMax+journalBytesMax, time.Now)
+	paced := pacing.NewLeaderEnd(stream, peerProofBodyMax+journalBytesMax, &w.s.transfers, time.Now)
 	defer paced.Close()
 	return w.s.streamError(ctx, w.s.Workers.Session(ctx, CallerOf(ctx), &checkedStream{stream: paced}))
 }

@@ -21,10 +21,10 @@ type responseWriter struct {
 	wrote     bool   // the response has begun
 	errorCode string // the fault code in the response's headers or from writeError; empty if there is none
 
-	toNode     bool              // the caller is a node
-	forwarded  bool              // the call is forwarded, so another goroutine reads the request's body
-	reporter   *progressReporter // nil unless the caller has requested reports on its upload
-	onProgress func()            // if not nil, it is called after each piece that Write sends
+	largeFrames bool              // the caller is a node whose connection may have large frames
+	forwarded   bool              // the call is forwarded, so another goroutine reads the request's body
+	reporter    *progressReporter // nil unless the caller has requested reports on its upload
+	onProgress  func()            // if not nil, it is called after each piece that Write sends
 }
 
 func newResponseWriter(w http.ResponseWriter, stream bool) *responseWriter {
@@ -54,7 +54,7 @@ func (w *responseWriter) WriteHeader(status int) {
 // sees that the response advances.
 func (w *responseWriter) Write(p []byte) (written int, _ error) {
 	size := frameBytes
-	if w.toNode {
+	if w.largeFrames {
 		size = nodeFrameBytes
 	}
 	for {

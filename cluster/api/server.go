@@ -18,6 +18,7 @@ import (
 	"rpp-node/cluster/crash"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/share"
 )
 
 // Observer receives the outcome of each request, for metrics. The code is "ok" or an error code. An error without a
@@ -40,6 +41,10 @@ type Config struct {
 	// Identity returns the identity in the certificate that the TLS handshake of a request's connection has verified,
 	// or the anonymous identity. The certificate may have expired, and it then allows no call but its renewal.
 	Identity func(context.Context) identity.Identity
+
+	// LargeFrames reports whether a request's connection may have large HTTP/2 frames. A connection keeps a buffer for
+	// the largest frame that it has written. If LargeFrames is nil, all connections of nodes may have them.
+	LargeFrames func(context.Context) bool
 
 	// Now returns the time against which certificates are checked. If it is nil, the Server uses time.Now.
 	Now func() time.Time
@@ -103,6 +108,8 @@ type Config struct {
 
 	// BodyBytes bounds the total size of the users' large request bodies in memory. Zero means 128 MiB.
 	BodyBytes int64
+	// Pressure lowers the limits on users' bodies and downloads while it is high. It may be nil.
+	Pressure *share.Pressure
 
 	Log      *slog.Logger
 	Observer Observer // may be nil
@@ -116,6 +123,7 @@ type Server struct {
 	admission    *admission
 	auditLimiter *auditRateLimiter
 	buffers      bufferPool
+	transfers    share.Budget // the fragmented messages of all workers' sessions
 	mux          *http.ServeMux
 	errorWriter  *connect.ErrorWriter
 	httpLog      *log.Logger
@@ -143,9 +151,11 @@ func New(c Config) (*Server, error) {
 		families:     map[string]bool{},
 		admission:    newAdmission(c.BodyBytes),
 		auditLimiter: newAuditRateLimiter(),
+		transfers:    share.Budget{Size: transferBytes, Spare: transferSpareBytes},
 		mux:          http.NewServeMux(),
 		httpLog:      slog.NewLogLogger(c.Log.Handler(), slog.LevelWarn),
 	}
+	s.admission.pressure, s.buffers.pressure = c.Pressure, c.Pressure
 	for _, f := range c.Families {
 		s.families[f] = true
 	}

@@ -71,6 +71,12 @@ func openBody(body []byte) (custom.Circuit, error) {
 	return s, nil
 }
 
+// systemBytes bounds the memory of a decoded circuit. Columns grow most when they are decoded, but only expression nodes
+// and periodic values can fill a large body.
+func systemBytes(bodyBytes int) int64 {
+	return int64(min(12*bodyBytes, 4*bodyBytes+8<<20) + 256<<10)
+}
+
 // CircuitSource reads the blobs of registered circuits.
 type CircuitSource interface {
 	// Stored returns a blob from a voter's store, or from another voter, checked against its digest.
@@ -111,7 +117,7 @@ func (c *Circuits) System(ctx context.Context, fingerprint fsm.Digest) (custom.C
 			return nil, 0, err
 		}
 		s, err := openBody(body)
-		return s, systemFactor*int64(len(body)) + systemOverheadBytes, err
+		return s, systemBytes(len(body)), err
 	})
 	if err != nil {
 		return nil, err

@@ -9,11 +9,8 @@ const (
 	decodedFactor = 4
 	// unstoredBytes bounds the keys that a node with a full disk keeps in memory between jobs.
 	unstoredBytes = 256 << 20
-	// systemsBytes bounds the registered circuits that a voter keeps decoded. A decoded circuit is
-	// taken to need systemFactor times the size of its body, and systemOverheadBytes more.
-	systemsBytes        = 256 << 20
-	systemFactor        = 12
-	systemOverheadBytes = 256 << 10
+	// systemsBytes bounds the registered circuits that a voter keeps decoded (see systemBytes). The largest circuit fits.
+	systemsBytes = 80 << 20
 	// leasedBytes bounds the blobs of registered circuits that a worker keeps in memory. Each blob
 	// counts leasedOverheadBytes more than its size, which also bounds their number.
 	leasedBytes         = 128 << 20

@@ -14,7 +14,7 @@ import (
 )
 
 // Config holds a Leader's dependencies and settings. All fields are required except Observer, VariantVersion,
-// OutboundOnly, Quota, StoreTimeline, ListPlans and Settings.
+// OutboundOnly, Quota, StoreProof, StoreTimeline, ListPlans and Settings.
 type Config struct {
 	Name           string
 	Version        string
@@ -32,6 +32,8 @@ type Config struct {
 	VariantVersion func(fsm.VariantID) uint32 // as in leaderstate.Config
 	OutboundOnly   func(fsm.NodeID) bool      // as in leaderstate.Config
 	Quota          Quota
+	// StoreProof stores a proof on this voter, from where Voters reads it for a request without a file.
+	StoreProof func(release.ReceiptRequest) error
 	// StoreTimeline stores the timeline of a job that has ended.
 	StoreTimeline func(*fsm.Job, *rppv1.Timeline)
 	// ListPlans computes the plans of a job from its circuit and its record.

@@ -4,8 +4,11 @@ import (
 	"bytes"
 	"context"
 	"crypto/ed25519"
+	"errors"
+	"fmt"
 	"io"
 	"log/slog"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -17,6 +20,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/leader"
 	"rpp-node/cluster/release"
 	"rpp-node/scheduler"
@@ -45,6 +49,7 @@ type lab struct {
 	mu      sync.Mutex
 	index   uint64
 	verify  func(file []byte) error // the voter's
+	disk    sync.Map                // from a digest to the proof that the leader has stored
 }
 
 // within runs a test in a bubble, with a leader that leads.
@@ -58,7 +63,7 @@ func within(t *testing.T, test func(*testing.T, *lab)) {
 		config.HoldOff = 0
 		l.leader = leader.New(leader.Config{
 			Name: "v", Now: time.Now, Log: slog.New(slog.DiscardHandler), Raft: l, Machine: l.machine,
-			Voters: l, Witnesses: l, Reference: l, Scheduler: config, Heartbeat: time.Second,
+			Voters: l, Witnesses: l, Reference: l, Scheduler: config, Heartbeat: time.Second, StoreProof: l.storeProof,
 		})
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan struct{})
@@ -116,10 +121,22 @@ func (l *lab) Leadership() <-chan bool       { return l.leads }
 func (l *lab) Voters() []fsm.NodeID          { return []fsm.NodeID{voter} }
 
 func (l *lab) Receipt(_ context.Context, _ fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error) {
+	if request.File == nil {
+		file, stored := l.disk.Load(request.Digest)
+		if !stored {
+			return fsm.Receipt{}, release.ErrProofLost
+		}
+		request.File = file.([]byte)
+	}
 	if err := l.verify(request.File); err != nil {
 		return fsm.Receipt{}, err
 	}
 	return fsm.SignReceipt(key, voter, fsm.ReceiptClaim{Cluster: cluster, Job: request.Job, Spec: fsm.Digest(request.Job), Proof: request.Digest, Build: "b"}), nil
+}
+
+func (l *lab) storeProof(request release.ReceiptRequest) error {
+	l.disk.Store(request.Digest, request.File)
+	return nil
 }
 
 func (l *lab) Witness(context.Context, fsm.Digest) ([]byte, error) { return bytes.Clone(witness), nil }
@@ -229,6 +246,56 @@ func TestProvesAndReleases(t *testing.T) {
 		if l.state() != fsm.Released {
 			t.Errorf("the job is %s", l.state())
 		}
+	})
+}
+
+// The voter is slower than the worker. Only the first proofs may wait in memory, and a proof that the disk loses is made again.
+func TestBacklogOfProofsWaitsOnTheDisk(t *testing.T) {
+	within(t, func(t *testing.T, l *lab) {
+		const count, proofBytes = 4, leaderstate.HeldProofBytesMax / 2
+		resume := make(chan struct{})
+		l.verify = func([]byte) error {
+			<-resume
+			return errors.New("the voter is busy")
+		}
+		w := l.join("w")
+		defer w.leave()
+		proof := func(i int) string { return strings.Repeat(string(rune('a'+i)), proofBytes) }
+		var grants []*internalv1.Grant
+		for i := range count {
+			l.do(&fsm.SubmitJob{
+				Tenant: "a", IdempotencyKey: fmt.Sprint(i),
+				Statement: fsm.Statement{Spec: []byte{byte(i)}, VariantID: variant, WitnessDigest: blake3.Sum256(witness), WitnessBytes: uint64(len(witness))},
+				Demand:    fsm.Demand{Cells: 1000, MemoryBytes: 1},
+			})
+			grants = append(grants, w.granted())
+			w.proved(grants[i], proof(i))
+			synctest.Wait()
+		}
+		stored := 0
+		for range l.disk.Range {
+			stored++
+		}
+		if stored != count-2 {
+			t.Errorf("%d proofs are on the disk, want all but the two that fit in memory", stored)
+		}
+		l.disk.Delete(fsm.DigestOf([]byte(proof(count - 1))))
+		l.verify = func([]byte) error { return nil }
+		close(resume)
+		for taken := 0; taken <= count; {
+			if g := w.next().GetGrant(); g != nil {
+				w.proved(g, proof(count-1))
+			} else {
+				taken++
+			}
+		}
+		l.machine.View(func(s *fsm.State) {
+			for i, g := range grants {
+				if j, _ := s.Job(fsm.JobID(g.Job)); j.Release == nil || j.Release.ProofBytes != proofBytes {
+					t.Errorf("job %d has the release %v", i, j.Release)
+				}
+			}
+		})
 	})
 }
 

@@ -35,7 +35,7 @@ func (l *Leader) Session(ctx context.Context, node fsm.NodeID, name string, stre
 	defer stop()
 	in := receiving(ctx, stream)
 	late := time.AfterFunc(helloTimeout, func() { cancel(fault.New(fault.CodeField, "session: no hello message within %s", helloTimeout)) })
-	first, err := next(ctx, in)
+	first, err := in.next(ctx)
 	late.Stop()
 	if err != nil {
 		return err
@@ -64,9 +64,9 @@ func (l *Leader) Session(ctx context.Context, node fsm.NodeID, name string, stre
 }
 
 // read hands what the worker says to the loop.
-func (s *session) read(ctx context.Context, t *term, in <-chan received) error {
+func (s *session) read(ctx context.Context, t *term, in receiver) error {
 	for {
-		raw, err := next(ctx, in)
+		raw, err := in.next(ctx)
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
@@ -77,10 +77,30 @@ func (s *session) read(ctx context.Context, t *term, in <-chan received) error {
 		if err != nil {
 			return err
 		}
-		if err := t.do(ctx, func(t *term) { t.Receive(s.Session, m) }); err != nil {
+		if err := s.deliver(ctx, t, m); err != nil {
 			return err
 		}
 	}
+}
+
+// deliver hands a message to the loop. If the loop has no memory for the message's proof, the proof goes to the disk first.
+func (s *session) deliver(ctx context.Context, t *term, m leaderstate.Message) error {
+	var mustStore bool
+	err := t.do(ctx, func(t *term) {
+		mustStore = t.cfg.StoreProof != nil && t.LacksMemoryFor(s.Session, m)
+		if !mustStore {
+			t.Receive(s.Session, m)
+		}
+	})
+	if err != nil || !mustStore {
+		return err
+	}
+	if err := t.cfg.StoreProof(m.Proof()); err != nil {
+		t.cfg.Log.Warn("a proof waits for its receipts in memory, because it could not be stored", "error", err)
+	} else {
+		m.DropProofFile()
+	}
+	return t.do(ctx, func(t *term) { t.Receive(s.Session, m) })
 }
 
 // post queues a message, without waiting.

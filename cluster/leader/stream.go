@@ -20,30 +20,38 @@ type received struct {
 	err     error
 }
 
-// receiving reads a stream, so that a session can end while a worker is silent.
-func receiving(ctx context.Context, stream Stream) <-chan received {
-	in := make(chan received)
+// receiver reads a stream on its own goroutine, so that a session can end while a worker is silent. It does not read
+// ahead, because a stream counts a message against the leader's memory only until the next is asked for.
+type receiver struct {
+	wanted chan struct{}
+	in     chan received
+}
+
+func receiving(ctx context.Context, stream Stream) receiver {
+	r := receiver{wanted: make(chan struct{}, 1), in: make(chan received, 1)}
 	go func() {
 		for {
-			m, err := stream.Receive()
 			select {
-			case in <- received{m, err}:
+			case <-r.wanted:
 			case <-ctx.Done():
 				return
 			}
+			m, err := stream.Receive()
+			r.in <- received{m, err}
 			if err != nil {
 				return
 			}
 		}
 	}()
-	return in
+	return r
 }
 
-// next waits for the worker's next message.
-func next(ctx context.Context, in <-chan received) (*internalv1.WorkerMessage, error) {
+// next waits for the worker's next message. It must not be called again after an error.
+func (r receiver) next(ctx context.Context) (*internalv1.WorkerMessage, error) {
+	r.wanted <- struct{}{}
 	select {
-	case r := <-in:
-		return r.message, r.err
+	case got := <-r.in:
+		return got.message, got.err
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)
 	}

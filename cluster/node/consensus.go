@@ -133,7 +133,7 @@ func (n *Node) openLeader() error {
 	p.reach = &fleet.Reach{}
 	p.catalog = &verify.Catalog{
 		Machine: n.machine, Keys: n.keys, Floor: n.policy.LowestFloor, Systems: n.circuits, Replica: n.replica,
-		Slots: verify.NewFairQueueWithSpare(runtime.GOMAXPROCS(0)), RegisteredSlots: verify.NewFairQueue(max(1, runtime.GOMAXPROCS(0)/2)),
+		Slots: verify.NewFairQueueWithSpare(runtime.GOMAXPROCS(0)), RegisteredSlots: verify.NewFairQueue(circuitSlots(runtime.GOMAXPROCS(0), n.cfg.MemoryBytes)),
 	}
 	p.verifier = &verify.Verifier{
 		Self: s, Machine: n.machine, Catalog: p.catalog, Telemetry: n.telemetry, Peers: n.peers, Policy: n.policy, Recorder: n.recorder, View: n.view,
@@ -141,7 +141,9 @@ func (n *Node) openLeader() error {
 	p.signer = &replica.Signer{
 		ID: s.ID, Key: s.Key, Build: s.Build, Machine: n.machine, Artifacts: n.stores.Artifacts, Replica: n.replica, Verifier: p.verifier, Observer: n.telemetry,
 	}
-	p.receipts = &verify.FairReceipts{Machine: n.machine, Voters: &replica.Collector{Raft: n.raft, Signer: p.signer, Peers: n.peers}}
+	p.receipts = &verify.FairReceipts{
+		Machine: n.machine, Artifacts: n.stores.Artifacts, Voters: &replica.Collector{Raft: n.raft, Signer: p.signer, Peers: n.peers},
+	}
 	p.timelines = &jobs.Timelines{Self: s, Machine: n.machine, Stores: n.stores}
 	if s.Role != identity.Voter {
 		return nil
@@ -154,6 +156,7 @@ func (n *Node) openLeader() error {
 		},
 		Scheduler: scheduler.DefaultConfig(), Settings: n.leaderSettings, Observer: n.telemetry.LeaderObserver(),
 		VariantVersion: keys.Since, OutboundOnly: p.reach.OutboundOnly, Quota: n.replica, StoreTimeline: p.timelines.Store, ListPlans: p.catalog.ListPlans,
+		StoreProof: p.signer.StoreProof,
 	})
 	n.policy.Leader = n.leader
 	n.view.Follow(n.raft, n.leader)

@@ -81,7 +81,7 @@ func (n *Node) openNetwork() error {
 	}
 	s.APIAddress = cmp.Or(s.Config.Listen.AdvertiseAPI, base.Addr().String())
 	n.removed = &status.RemovedVoters{Verifier: n.identity.Trust, Cluster: s.Cluster, Machine: n.machine, Now: s.Now}
-	listening := transport.Config{Credentials: n.identity.Keeper, Verifier: n.removed, Now: s.Now, Log: s.Log}
+	listening := transport.Config{Credentials: n.identity.Keeper, Verifier: n.removed, Now: s.Now, Log: s.Log, Pressure: s.Pressure}
 	dialing := transport.DialerConfig{Base: s.Dial, Credentials: n.identity.Keeper, Verifier: n.identity.Trust, Now: s.Now}
 	// A worker may reach a voter through another voter. Voters must reach each other directly.
 	if s.Role == identity.Voter {
@@ -90,6 +90,7 @@ func (n *Node) openNetwork() error {
 		}}
 	} else {
 		dialing.Relays = s.Peers
+		listening.Limits.LargeFrames = transport.DefaultLimits.Connections // Its peers are the helpers of its splits.
 	}
 	n.peers = &peers.Pool{
 		Self: s, Tasks: n.tasks, Machine: n.machine, View: n.view, Listener: transport.Listen(base, listening), Dialer: transport.NewDialer(dialing),

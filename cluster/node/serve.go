@@ -94,6 +94,7 @@ func (n *Node) openAPI() error {
 		Admit: n.view.Admit, Requests: n.commit, Upgraded: n.commit.Upgraded, Leader: n.view.LeaderAddress, Transport: forwarding.Transport,
 		BodyBytes: max(int64(n.self.Config.Limits.Bodies), leastRequestBytes), Log: n.self.Log, Observer: n.telemetry.Metrics,
 		Lagging: n.stores.Lagging,
+		LargeFrames: transport.HasLargeFrames, Pressure: n.self.Pressure,
 
 		Jobs:    jobBackend{s.jobs, n.proofs.verifier},
 		Cluster: clusterBackend{s.status, s.access, s.members, s.keyring, s.authority, s.backups, s.incidents, s.keys, n.policy, s.profiler},

@@ -103,7 +103,7 @@ func (n *Node) wireJobs() {
 	s.fetches = circuits.NewFetches(n.commit, n.peers, n.view)
 	s.jobs = &jobs.Service{
 		Self: n.self, Tasks: n.tasks, Machine: n.machine, Leader: n.leader, Keys: n.keys, Telemetry: n.telemetry,
-		Slots: verify.NewFairQueueWithSpare(runtime.GOMAXPROCS(0)), CircuitSlots: verify.NewFairQueueWithSpare(max(1, runtime.GOMAXPROCS(0)/2)),
+		Slots: verify.NewFairQueueWithSpare(runtime.GOMAXPROCS(0)), CircuitSlots: verify.NewFairQueueWithSpare(circuitSlots(runtime.GOMAXPROCS(0), n.cfg.MemoryBytes)),
 		Timelines: n.proofs.timelines, Catalog: n.proofs.catalog, Fetches: s.fetches,
 		Circuits: n.circuits, Commit: n.commit, KeyService: s.keys, Peers: n.peers, Policy: n.policy, Replica: n.replica, Verifier: n.proofs.verifier, View: n.view,
 	}

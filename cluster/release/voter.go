@@ -15,9 +15,12 @@ import (
 // ReceiptRequest is the question to a voter.
 type ReceiptRequest struct {
 	Job    fsm.JobID
-	File   []byte // proof file
+	File   []byte // proof file; nil within the leader if the proof is in its store
 	Digest fsm.Digest
 }
+
+// ErrProofLost answers a question without a file if the leader's store has lost the proof.
+var ErrProofLost = errors.New("the leader no longer has the proof file")
 
 // Rejection is a voter's answer that the proof is false.
 type Rejection struct{ Code, Reason string }

@@ -54,14 +54,15 @@ type peerKey struct{}
 // calling is who opened the connection that a call came on.
 type calling struct {
 	identity.Identity
-	now func() time.Time
+	now     func() time.Time
+	windows windows
 }
 
 // ConnContext is for http.Server: it makes PeerOf work in handlers.
 func ConnContext(ctx context.Context, c net.Conn) context.Context {
 	if t, ok := c.(*tls.Conn); ok {
 		if below, ok := t.NetConn().(*conn); ok {
-			return context.WithValue(ctx, peerKey{}, calling{below.identity, below.now})
+			return context.WithValue(ctx, peerKey{}, calling{below.identity, below.now, below.windows})
 		}
 	}
 	return ctx
@@ -82,4 +83,10 @@ func PeerOf(ctx context.Context) identity.Identity {
 func HolderOf(ctx context.Context) identity.Identity {
 	c, _ := ctx.Value(peerKey{}).(calling)
 	return c.Identity
+}
+
+// HasLargeFrames reports whether a call's connection is one of the few on which a handler may write large frames.
+func HasLargeFrames(ctx context.Context) bool {
+	c, _ := ctx.Value(peerKey{}).(calling)
+	return c.windows.frameBytes == frameBytes
 }

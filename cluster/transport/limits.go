@@ -33,6 +33,8 @@ type Limits struct {
 	// address. AnonymousLifetime ends them: a join is one call.
 	Anonymous, AnonymousPerHost int
 	AnonymousLifetime           time.Duration
+	// LargeFrames is how many connections of workers have nodeWindows. Further ones have workerWindows.
+	LargeFrames int
 }
 
 // DefaultLimits serve a cluster of some hundred nodes.
@@ -45,6 +47,7 @@ var DefaultLimits = Limits{
 	Anonymous:          128,
 	AnonymousPerHost:   16,
 	AnonymousLifetime:  30 * time.Second,
+	LargeFrames:        32,
 }
 
 func (l Limits) orDefault() Limits {
@@ -56,6 +59,7 @@ func (l Limits) orDefault() Limits {
 		{&l.ConnectionsPerPeer, &d.ConnectionsPerPeer},
 		{&l.Anonymous, &d.Anonymous},
 		{&l.AnonymousPerHost, &d.AnonymousPerHost},
+		{&l.LargeFrames, &d.LargeFrames},
 	} {
 		if *f.field <= 0 {
 			*f.field = *f.standard
@@ -92,27 +96,32 @@ const serverIdleTimeout = 10 * time.Minute
 
 // windows are the bytes that an HTTP/2 peer may send before a handler reads them. They bound both the bytes of one
 // round trip and the memory that the peer can occupy. Where the window of the connection is the larger, an
-// unread stream does not block the others.
-type windows struct{ streamBytes, connectionBytes int }
+// unread stream does not block the others. frameBytes is the largest frame that the peer may send.
+type windows struct{ streamBytes, connectionBytes, frameBytes int }
 
 // Go documents only windows below 4 MiB, but accepts larger ones. TestBytesPerRoundTrip checks that.
 var (
-	nodeWindows  = windows{16 << 20, 64 << 20}
-	userWindows  = windows{4 << 20, 8 << 20}
-	smallWindows = windows{1 << 20, 1 << 20}
+	nodeWindows   = windows{16 << 20, 64 << 20, frameBytes}
+	workerWindows = windows{16 << 20, 64 << 20, smallFrameBytes}
+	userWindows   = windows{4 << 20, 8 << 20, frameBytes}
+	smallWindows  = windows{1 << 20, 1 << 20, smallFrameBytes}
 )
 
 // So many connections have userWindows, in all and of one tenant. Further connections of users have smallWindows, like
 // those without a certificate.
 const userWindowsCount, userWindowsPerTenant = 16, 4
 
+// While the node is short of memory and has shortConnections, tenants cannot open further ones. They can always have
+// shortTenantConnections, however many workers there are.
+const shortConnections, shortTenantConnections = 1280, 256
+
 // Of carrying a proof, some 340 KiB, with few system calls.
 const (
 	// frameBytes lets a proof be one frame of HTTP/2; a client of net/http would have it in
 	// frames of 16 KiB. A connection keeps a buffer for the largest frame that it has read,
-	// and one for the largest written: a peer's 64 connections may cost 32 MiB each way, all
-	// strangers together 64 MiB of what they send.
-	frameBytes = 512 << 10
+	// and one for the largest written, so most connections must do with smallFrameBytes.
+	frameBytes      = 512 << 10
+	smallFrameBytes = 16 << 10
 	// heldCount is how many records of TLS go out in one system call, 128 KiB, and heldMax
 	// how long any of them may wait. Only a connection that is writing holds some, and a
 	// stranger's never: a peer that reads nothing on its 64 makes us keep 8 MiB.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/share"
 )
 
 // Credentials holds the certificate to show, which may change between handshakes.
@@ -37,6 +38,8 @@ type Config struct {
 	Log         *slog.Logger
 	// Relay lets nodes reach the voters through this one. Nil refuses them.
 	Relay *Relay
+	// Pressure lowers the limit on connections while it is high. It may be nil.
+	Pressure *share.Pressure
 }
 
 // Listener shares one port between Raft, HTTP and feeds. Safe for concurrent use.
@@ -70,6 +73,7 @@ func Listen(base net.Listener, cfg Config) *Listener {
 		handshakes: newHandshakes(cfg.Limits.Handshakes, cfg.Limits.HandshakesPerHost),
 		peers:      newPeers(cfg.Limits),
 	}
+	l.peers.pressure = cfg.Pressure
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	l.tls = &tls.Config{
 		MinVersion: tls.VersionTLS13,

@@ -10,13 +10,15 @@ import (
 
 // peers are the connections that stand, by whose they are.
 type peers struct {
-	mu        sync.Mutex
-	limits    Limits
-	open      map[peer]map[*conn]struct{} // under mu
-	count     int                         // under mu
-	anonymous int                         // under mu
-	tenants   share.Pool                  // under mu; the connections of validators
-	widened   share.Pool                  // under mu; the connections with userWindows, by tenant
+	mu          sync.Mutex
+	limits      Limits
+	pressure    *share.Pressure
+	open        map[peer]map[*conn]struct{} // under mu
+	count       int                         // under mu
+	anonymous   int                         // under mu
+	tenants     share.Pool                  // under mu; the connections of validators
+	widened     share.Pool                  // under mu; the connections with userWindows, by tenant
+	largeFrames int                         // under mu; the connections of workers with nodeWindows
 }
 
 // peer is an identity, or an address for those that have none.
@@ -57,6 +59,8 @@ func (p *peers) admit(c *conn) error {
 	switch {
 	case p.count >= limit:
 		return fmt.Errorf("the limit of %d open connections is reached", p.count)
+	case role == identity.Validator && p.count >= shortConnections && p.tenants.Used() >= shortTenantConnections && p.pressure.IsHigh():
+		return fmt.Errorf("the node is short of memory, and has %d open connections", p.count)
 	case anonymous && p.anonymous >= p.limits.Anonymous:
 		return fmt.Errorf("the limit of %d open connections without a certificate is reached", p.anonymous)
 	case mine >= perPeer:
@@ -81,8 +85,13 @@ func (p *peers) takeWindows(c *conn) windows {
 	switch tenant := c.identity.Tenant; {
 	case !c.http2 || c.brief:
 		return smallWindows
-	case c.identity.Role.Node():
+	case c.identity.Role == identity.Voter:
 		return nodeWindows
+	case c.identity.Role == identity.Worker && p.largeFrames < p.limits.LargeFrames:
+		p.largeFrames++
+		return nodeWindows
+	case c.identity.Role == identity.Worker:
+		return workerWindows
 	case p.widened.Held(tenant) < userWindowsPerTenant && p.widened.Take(tenant, 1):
 		return userWindows
 	}
@@ -102,6 +111,9 @@ func (p *peers) release(c *conn) {
 		delete(p.open, key)
 	}
 	p.count--
+	if c.windows == nodeWindows && c.identity.Role == identity.Worker {
+		p.largeFrames--
+	}
 	if c.windows == userWindows {
 		p.widened.Release(c.identity.Tenant, 1)
 	}

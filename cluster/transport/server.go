@@ -22,7 +22,7 @@ type Server struct {
 // for bodies and streams, so the handler must bound them.
 func NewServer(h http.Handler, log *slog.Logger) *Server {
 	s := &Server{byWindows: map[windows]*http.Server{}}
-	for _, w := range []windows{smallWindows, userWindows, nodeWindows} {
+	for _, w := range []windows{smallWindows, userWindows, workerWindows, nodeWindows} {
 		s.byWindows[w] = &http.Server{
 			Handler:           h,
 			ConnContext:       ConnContext,
@@ -32,7 +32,7 @@ func NewServer(h http.Handler, log *slog.Logger) *Server {
 			ErrorLog:          crash.ServerLog(log, slog.LevelDebug),
 			HTTP2: &http.HTTP2Config{
 				MaxConcurrentStreams:          streamsPerConn,
-				MaxReadFrameSize:              frameBytes,
+				MaxReadFrameSize:              w.frameBytes,
 				MaxReceiveBufferPerStream:     w.streamBytes,
 				MaxReceiveBufferPerConnection: w.connectionBytes,
 				SendPingTimeout:               pingAfter,

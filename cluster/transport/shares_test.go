@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/test/memorytable"
 )
 
 func TestConnectionsAreShared(t *testing.T) {
@@ -46,6 +47,31 @@ func TestFloodShedsItsOwnHandshakes(t *testing.T) {
 	for i := range 10 * DefaultLimits.Handshakes {
 		if shed, _ := h.add(&conn{host: fmt.Sprint("flood-", i%20)}); shed == honest {
 			t.Fatalf("handshake %d of the flood pushed out the only one of another address", i)
+		}
+	}
+}
+
+func TestShortageOfMemoryLimitsTheConnectionsOfTenants(t *testing.T) {
+	for workers, want := range map[int]int{512: 768, 1024: 256, 2048: 256} {
+		p := newPeers(DefaultLimits)
+		p.pressure = memorytable.Shortage()
+		admit := func(role identity.Role) error {
+			return p.admit(&conn{identity: identity.Identity{Role: role, Tenant: "one", ID: identity.NodeID{byte(p.count), byte(p.count >> 8)}}})
+		}
+		for range workers {
+			if err := admit(identity.Worker); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for admit(identity.Validator) == nil {
+		}
+		if got := p.count - workers; got != want {
+			t.Errorf("beside %d connections of workers, a tenant gets %d, want %d", workers, got, want)
+		}
+		for _, role := range []identity.Role{identity.Worker, identity.Operator, identity.Voter} {
+			if err := admit(role); err != nil {
+				t.Errorf("a further connection of role %s: %v", role, err)
+			}
 		}
 	}
 }

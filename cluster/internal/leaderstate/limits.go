@@ -26,6 +26,8 @@ const (
 	liveNodesMax = 64
 	// receivedProofsMax is the number of different proofs of one job that are kept until the scheduler chooses one.
 	receivedProofsMax = 4
+	// HeldProofBytesMax bounds the proofs that wait for their receipts in memory. Further proofs wait on the disk.
+	HeldProofBytesMax = 32 << 20
 	// SendQueueMax is the number of messages that may wait for a worker's connection. A worker that falls further
 	// behind is treated as disconnected.
 	SendQueueMax = 256

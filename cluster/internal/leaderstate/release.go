@@ -19,11 +19,12 @@ import (
 // pendingRelease is a finished proof that has not been released yet. It collects receipts while proposing is false.
 // Once a quorum has signed, proposing is true, and no more receipts are requested. If the state machine refuses the
 // command, commandRefused clears proposing again. The pendingRelease is dropped when the job is removed, the voters
-// reject the proof, or the scheduler chooses another proof.
+// reject the proof, the disk loses it, or the scheduler chooses another proof.
 type pendingRelease struct {
 	job             fsm.JobID
 	assembler       fsm.NodeID // the worker that reported the proof
-	file            []byte
+	file            []byte     // nil if the proof is on the disk
+	bytes           int
 	digest          fsm.Digest
 	gather          Gather    // chooses the voters to ask, and counts their answers
 	retryAt         time.Time // when to call gather.Next again; if zero, in the next requestReceipts, and no timer is set
@@ -45,13 +46,13 @@ func (t *Term) beginRelease(a scheduler.Assembled) {
 		}
 	}
 	if proof == nil {
-		t.step(scheduler.ProofLost{Job: a.Job, ProofDigest: a.ProofDigest, Reason: "the leader no longer has the proof file"})
+		t.step(scheduler.ProofLost{Job: a.Job, ProofDigest: a.ProofDigest, Reason: release.ErrProofLost.Error()})
 		return
 	}
 	delete(t.receivedProofs, id) // The scheduler has compared the other proofs, so they are no longer needed.
 	// Seams.gather returns its argument, unless a test has replaced the Gather.
 	t.pendingReleases[id] = &pendingRelease{
-		job: id, assembler: proof.node, file: proof.file, digest: proof.digest,
+		job: id, assembler: proof.node, file: proof.file, bytes: proof.bytes, digest: proof.digest,
 		gather: t.cfg.Seams.gather(release.NewGather(proof.node, t.cfg.Voters())), startedAt: t.cfg.Now(),
 	}
 }
@@ -98,6 +99,10 @@ func (t *Term) ReceiptAnswered(q RequestReceipt, r fsm.Receipt, err error) {
 	case errors.As(err, &rejection):
 		t.cfg.Log.Error("proof rejected", append(t.proofLogAttrs(pending.job), "voter", voter, "code", rejection.Code, "reason", rejection.Reason)...)
 		t.applyVerdict(pending, pending.gather.Rejected(voter, rejection.Code))
+	case errors.Is(err, release.ErrProofLost) && !pending.proposing:
+		delete(t.pendingReleases, pending.job)
+		t.ackReportsOfJob(pending.job)
+		t.step(scheduler.ProofLost{Job: scheduler.JobID(pending.job), ProofDigest: pending.digest, Reason: err.Error()})
 	default:
 		t.cfg.Log.Warn("could not get a receipt from a voter", "job", pending.job, "voter", voter, "error", err)
 		pending.gather.Failed(voter, t.cfg.Now())
@@ -121,7 +126,7 @@ func (t *Term) applyVerdict(pending *pendingRelease, v release.Verdict) {
 	case pending.proposing: // A late answer changes nothing.
 	case v == release.Released:
 		pending.proposing = true
-		c := &fsm.ReleaseJob{Job: pending.job, ProofDigest: pending.digest, ProofBytes: uint64(len(pending.file)), Assembler: pending.assembler, Receipts: pending.gather.Receipts()}
+		c := &fsm.ReleaseJob{Job: pending.job, ProofDigest: pending.digest, ProofBytes: uint64(pending.bytes), Assembler: pending.assembler, Receipts: pending.gather.Receipts()}
 		t.propose(c)
 	case v == release.Refused:
 		code, reason := pending.gather.Rejection()

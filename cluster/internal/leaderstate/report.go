@@ -8,6 +8,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/release"
 	"rpp-node/prover/container"
 	"rpp-node/scheduler"
 )
@@ -28,7 +29,8 @@ import (
 // receivedProof is a proof file from a worker's report. The voters have not verified it yet.
 type receivedProof struct {
 	node   fsm.NodeID // the worker that reported it
-	file   []byte
+	file   []byte     // nil if the proof is on the disk
+	bytes  int
 	digest fsm.Digest
 }
 
@@ -48,11 +50,8 @@ func (t *Term) handleReport(s *Session, report scheduler.Report, m Message) {
 		return
 	}
 
-	// A proof file is kept only if it comes from rank 0 of a lease on this job. Otherwise any worker could displace the
-	// real proof from receivedProofs with garbage.
 	isKnownLease := p != nil
-	mayDeliverProof := isKnownLease && p.job == id && p.group.GetSeat() == 0
-	keepsProof := report.Outcome == scheduler.Proved && t.schedulerHas(id) && mayDeliverProof
+	keepsProof := t.keepsProof(p, report)
 	if !isKnownLease { // Track it so that the report can be acknowledged. The scheduler decides what it means.
 		p = &part{job: id, worker: s.worker, device: report.Device}
 		t.parts[report.Fence] = p
@@ -63,14 +62,14 @@ func (t *Term) handleReport(s *Session, report scheduler.Report, m Message) {
 	if isFirstReport && p.job == id {
 		if isKnownLease {
 			t.recordWitnessViolation(id, wire)
-			t.observeAttempt(p, job, report, wire)
+			t.observeAttempt(p, job, report, m)
 		}
 		t.recordReport(p, report, wire)
 		t.recordJournal(p, wire.Journal)
 	}
 	t.markReported(p, report)
 	if keepsProof {
-		t.keepProof(id, &receivedProof{node: s.node, file: wire.ProofFile, digest: report.ProofDigest})
+		t.keepProof(id, &receivedProof{node: s.node, file: wire.ProofFile, bytes: m.proofBytes, digest: report.ProofDigest})
 	}
 
 	report.Unreached = append(report.Unreached, p.devicesAtRanks(wire.Unreached)...)
@@ -85,6 +84,44 @@ func (t *Term) handleReport(s *Session, report scheduler.Report, m Message) {
 		t.ackReport(report.Fence)
 	}
 }
+
+// keepsProof reports whether a report has a proof that comes from rank 0 of a lease on its job. If other proofs were kept,
+// any worker could displace the real proof from receivedProofs with garbage. p is nil if the lease is unknown.
+func (t *Term) keepsProof(p *part, report scheduler.Report) bool {
+	id := fsm.JobID(report.Job)
+	return report.Outcome == scheduler.Proved && t.schedulerHas(id) && p != nil && p.job == id && p.group.GetSeat() == 0
+}
+
+// LacksMemoryFor reports whether Receive would keep the proof of a message beyond HeldProofBytesMax. Workers can make
+// proofs faster than the voters verify them, so the owner should then store Message.Proof and call DropProofFile.
+func (t *Term) LacksMemoryFor(s *Session, m Message) bool {
+	report, isReport := m.event.(scheduler.Report)
+	if !isReport || m.proofErr != nil {
+		return false
+	}
+	if p := t.parts[report.Fence]; !t.keepsProof(p, report) || p.worker != s.worker {
+		return false
+	}
+	held := m.proofBytes
+	for _, pending := range t.pendingReleases {
+		held += len(pending.file)
+	}
+	for _, proofs := range t.receivedProofs {
+		for _, proof := range proofs {
+			held += len(proof.file)
+		}
+	}
+	return held > HeldProofBytesMax
+}
+
+// Proof returns the proof of a message for which LacksMemoryFor is true.
+func (m Message) Proof() release.ReceiptRequest {
+	report := m.event.(scheduler.Report)
+	return release.ReceiptRequest{Job: fsm.JobID(report.Job), File: m.raw.GetReport().ProofFile, Digest: report.ProofDigest}
+}
+
+// DropProofFile removes the file of Proof from the message. The requests for the proof's receipts then have no file.
+func (m Message) DropProofFile() { m.raw.GetReport().ProofFile = nil }
 
 // verifyProofDigest checks the size and the digest of the proof file in a report, and returns the digest. It does not
 // verify the proof.
@@ -147,7 +184,7 @@ func (p *part) devicesAtRanks(ranks []uint32) (devices []scheduler.DeviceID) {
 
 // observeAttempt counts an attempt's proof or failure in the metrics (Observer), at most once for each part. A failure
 // that another participant of a split proof may have caused is not counted, as in the worker's own metrics.
-func (t *Term) observeAttempt(p *part, job *fsm.Job, report scheduler.Report, wire *internalv1.PartReport) {
+func (t *Term) observeAttempt(p *part, job *fsm.Job, report scheduler.Report, m Message) {
 	if job == nil || p.resultObserved {
 		return
 	}
@@ -157,7 +194,7 @@ func (t *Term) observeAttempt(p *part, job *fsm.Job, report scheduler.Report, wi
 	switch report.Outcome {
 	case scheduler.Proved:
 		if !isHelper {
-			t.cfg.Observer.Proved(job.Family, max(report.Wall, 0), len(wire.ProofFile))
+			t.cfg.Observer.Proved(job.Family, max(report.Wall, 0), m.proofBytes)
 		}
 	case scheduler.InvalidWitness, scheduler.Crashed, scheduler.OutOfMemory:
 		failed = true
@@ -166,7 +203,7 @@ func (t *Term) observeAttempt(p *part, job *fsm.Job, report scheduler.Report, wi
 	case scheduler.Declined:
 		failed = report.Wall > 0 // A grant that is declined at once is no attempt.
 	case scheduler.Unavailable: // Count only the worker's own outcome, not a proof that handleReport has refused.
-		failed = wire.Outcome == internalv1.Outcome_OUTCOME_UNAVAILABLE
+		failed = m.raw.GetReport().Outcome == internalv1.Outcome_OUTCOME_UNAVAILABLE
 	}
 	if failed && !report.InvalidProof { // Any participant may have caused a group's invalid proof.
 		t.cfg.Observer.Failed(job.Family, report.Outcome)

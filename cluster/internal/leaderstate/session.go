@@ -158,9 +158,10 @@ func (t *Term) detectSuperseded(s *Session) bool {
 
 // Message is a worker's message that Session.Parse has validated.
 type Message struct {
-	raw      *internalv1.WorkerMessage
-	event    scheduler.Event
-	proofErr *fault.Error // set if a report's proof file is too large or corrupt
+	raw        *internalv1.WorkerMessage
+	event      scheduler.Event
+	proofErr   *fault.Error // set if a report's proof file is too large or corrupt
+	proofBytes int          // the size of a report's proof file, also after DropProofFile
 }
 
 // Parse validates a message that follows Hello. After an error, the caller must end the session.
@@ -176,6 +177,7 @@ func (s *Session) Parse(raw *internalv1.WorkerMessage) (m Message, err error) {
 		e, err = parseReport(s.worker, of.Report)
 		if err == nil && e.Outcome == scheduler.Proved {
 			e.ProofDigest, m.proofErr = verifyProofDigest(of.Report)
+			m.proofBytes = len(of.Report.ProofFile)
 		}
 		m.event = e
 	default:

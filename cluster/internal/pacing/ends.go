@@ -1,11 +1,13 @@
 package pacing
 
 import (
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/internal/share"
 )
 
 type (
@@ -18,6 +20,9 @@ const (
 	grantBytesMax = 8 << 20
 	// intakeTime is how long a worker may take to list a grant that it has received.
 	intakeTime = 3 * time.Second
+	// claimTime is how long a message counts against the leader's budget. A slower message continues beside the budget,
+	// because a few workers on slow links would otherwise hold up the proofs of all others.
+	claimTime = 15 * time.Second
 )
 
 // WorkerEnd is a worker's end of a session.
@@ -80,11 +85,14 @@ type LeaderEnd struct {
 	link    link[down, up]
 	partial assembly
 	grants  transit
+	budget  *share.Budget
+	claim   atomic.Pointer[share.Claim] // for the message that is arriving, or that Receive has last returned
 }
 
-// NewLeaderEnd wraps a stream whose messages may have up to bytesMax bytes.
-func NewLeaderEnd(stream Stream[down, up], bytesMax int, now func() time.Time) *LeaderEnd {
-	l := &LeaderEnd{link: link[down, up]{
+// NewLeaderEnd wraps a stream whose messages may have up to bytesMax bytes. All sessions of a leader share one budget
+// for their messages in fragments.
+func NewLeaderEnd(stream Stream[down, up], bytesMax int, budget *share.Budget, now func() time.Time) *LeaderEnd {
+	l := &LeaderEnd{budget: budget, link: link[down, up]{
 		stream: stream, now: now, bytesMax: bytesMax,
 		fragment: func(f *internalv1.Fragment) down {
 			return &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Fragment{Fragment: f}}
@@ -92,8 +100,32 @@ func NewLeaderEnd(stream Stream[down, up], bytesMax int, now func() time.Time) *
 		ack:   &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_FragmentAck{FragmentAck: &internalv1.FragmentAck{}}},
 		empty: func() up { return &internalv1.WorkerMessage{} },
 	}}
+	l.link.admit = l.admit
 	l.link.start()
 	return l
+}
+
+// admit lets a worker's message proceed when the budget has room for it.
+func (l *LeaderEnd) admit(bytes int, proceed func()) {
+	l.claim.Store(l.budget.Claim(share.Privileged, int64(bytes), func(c *share.Claim) {
+		time.AfterFunc(claimTime, c.Release)
+		proceed()
+	}))
+}
+
+// claimWitness counts the witness of a grant against the budget. If there is no room, it removes the witness, which the
+// worker then downloads. The result may be nil.
+func (l *LeaderEnd) claimWitness(g *internalv1.Grant) *share.Claim {
+	if len(g.Witness) <= PieceMin {
+		return nil
+	}
+	c := l.budget.Try(share.Privileged, int64(len(g.Witness)))
+	if c == nil {
+		g.Witness = nil
+		return nil
+	}
+	time.AfterFunc(claimTime, c.Release)
+	return c
 }
 
 // Send takes over a message. Only renewals overtake: a revocation must follow its grant.
@@ -111,12 +143,19 @@ func (l *LeaderEnd) Send(m down) error {
 			return func() {}
 		}
 		end := l.grants.add(g.Device, g.Fence)
-		return func() { end(l.link.now().Add(intakeTime)) }
+		claim := l.claimWitness(g)
+		return func() {
+			claim.Release()
+			end(l.link.now().Add(intakeTime))
+		}
 	})
 }
 
-// Receive returns the worker's next message, unchecked.
+// Receive returns the worker's next message, unchecked. The message counts against the budget until the next call.
 func (l *LeaderEnd) Receive() (up, error) {
+	if l.partial.size == 0 {
+		l.claim.Swap(nil).Release()
+	}
 	m, err := l.link.receive(&l.partial)
 	if h := m.GetHeartbeat(); h != nil {
 		l.grants.list(h, l.link.now())
@@ -125,4 +164,7 @@ func (l *LeaderEnd) Receive() (up, error) {
 }
 
 // Close ends the sending. It must be called before the stream's handler returns.
-func (l *LeaderEnd) Close() { l.link.close() }
+func (l *LeaderEnd) Close() {
+	l.link.close()
+	l.claim.Swap(nil).Release()
+}

@@ -3,6 +3,7 @@ package pacing
 import (
 	"io"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -38,6 +39,11 @@ type link[Out, In message] struct {
 	fragment func(*internalv1.Fragment) Out
 	ack      Out
 	empty    func() In
+	// admit, if set, is called after the first of several fragments, with the size of their message. The other end sends
+	// no further fragment until proceed is called, but its heartbeats continue.
+	admit func(bytes int, proceed func())
+	// awaitsAdmission is true from a call of admit to that of its proceed.
+	awaitsAdmission atomic.Bool
 
 	sending sync.Mutex // held during stream.Send
 
@@ -181,12 +187,11 @@ func (l *link[Out, In]) receive(partial *assembly) (none In, _ error) {
 		if m.GetFragment() == nil {
 			return m, nil
 		}
-		whole, err := partial.add(m.GetFragment(), l.bytesMax)
+		whole, err := l.assemble(partial, m.GetFragment())
 		if err != nil {
 			partial.reset()
 			return none, err
 		}
-		signal(l.owed)
 		if whole {
 			m = l.empty()
 			err := proto.Unmarshal(partial.bytes, m)
@@ -198,6 +203,28 @@ func (l *link[Out, In]) receive(partial *assembly) (none In, _ error) {
 	}
 }
 
+// assemble adds a fragment to its message, and has it acknowledged as soon as the next fragment may come.
+func (l *link[Out, In]) assemble(partial *assembly, f *internalv1.Fragment) (whole bool, err error) {
+	if l.awaitsAdmission.Load() {
+		return false, fault.New(fault.CodeField, "fragment: the previous fragment has not been acknowledged")
+	}
+	first := partial.size == 0
+	whole, err = partial.add(f, l.bytesMax)
+	if err != nil {
+		return false, err
+	}
+	if whole || !first || l.admit == nil {
+		signal(l.owed)
+		return whole, nil
+	}
+	l.awaitsAdmission.Store(true)
+	l.admit(partial.size, func() {
+		l.awaitsAdmission.Store(false)
+		signal(l.owed)
+	})
+	return false, nil
+}
+
 func signal(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:
@@ -205,8 +232,11 @@ func signal(c chan<- struct{}) {
 	}
 }
 
-// assembly collects the fragments of one message. Its capacity is the size of the message.
-type assembly struct{ bytes []byte }
+// assembly collects the fragments of one message. It allocates the whole message only for the second fragment.
+type assembly struct {
+	bytes []byte
+	size  int // of the whole message; 0 between messages
+}
 
 func (a *assembly) add(f *internalv1.Fragment, bytesMax int) (whole bool, err error) {
 	defer clear(f.Data)
@@ -214,10 +244,14 @@ func (a *assembly) add(f *internalv1.Fragment, bytesMax int) (whole bool, err er
 		return false, fault.New(fault.CodeTooBig, "fragment: the message has more than %d bytes", bytesMax)
 	}
 	size := len(f.Data) + int(f.Remaining)
-	if a.bytes == nil {
-		a.bytes = make([]byte, 0, size)
+	if a.size == 0 {
+		a.size = size
+	} else if cap(a.bytes) < a.size {
+		first := a.bytes
+		a.bytes = append(make([]byte, 0, a.size), first...)
+		clear(first)
 	}
-	if missing := cap(a.bytes) - len(a.bytes); len(f.Data) == 0 || size != missing {
+	if missing := a.size - len(a.bytes); len(f.Data) == 0 || size != missing {
 		return false, fault.New(fault.CodeField, "fragment: has %d bytes and announces %d more, but the message needs %d", len(f.Data), f.Remaining, missing)
 	}
 	a.bytes = append(a.bytes, f.Data...)
@@ -226,5 +260,5 @@ func (a *assembly) add(f *internalv1.Fragment, bytesMax int) (whole bool, err er
 
 func (a *assembly) reset() {
 	clear(a.bytes)
-	a.bytes = nil
+	*a = assembly{}
 }

@@ -13,6 +13,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/share"
 )
 
 // wire is one direction of a link with a fixed rate and an unlimited buffer, the worst case
@@ -84,10 +85,17 @@ type session struct {
 	readers sync.WaitGroup
 }
 
-func open(t *testing.T, rate float64) *session {
+func open(t *testing.T, rate float64) *session { return openWithin(t, rate, budgetFor(1)) }
+
+// budgetFor returns a budget that holds so many large messages.
+func budgetFor(count int) *share.Budget {
+	return &share.Budget{Size: int64(count*len(big) + len(big)/2)}
+}
+
+func openWithin(t *testing.T, rate float64, budget *share.Budget) *session {
 	a, b := pipes(rate)
 	s := &session{
-		worker: NewWorkerEnd(a, func() error { close(a.in.closed); return nil }, time.Now), leader: NewLeaderEnd(b, 2*len(big), time.Now),
+		worker: NewWorkerEnd(a, func() error { close(a.in.closed); return nil }, time.Now), leader: NewLeaderEnd(b, 2*len(big), budget, time.Now),
 		uplink: a.out, atLead: make(chan up, 1024), atWork: make(chan down, 1024),
 	}
 	s.readers.Go(func() { forward(s.leader.Receive, s.atLead) })
@@ -182,7 +190,7 @@ func TestInvalidFragments(t *testing.T) {
 		"no message":      {[]*internalv1.Fragment{{Data: []byte{0xff}}}, fault.CodeField},
 	} {
 		worker, b := pipes(1e9)
-		l := NewLeaderEnd(b, 100, time.Now)
+		l := NewLeaderEnd(b, 100, budgetFor(1), time.Now)
 		for _, f := range c.fragments {
 			worker.Send(&internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Fragment{Fragment: f}})
 		}
@@ -191,4 +199,62 @@ func TestInvalidFragments(t *testing.T) {
 		}
 		l.Close()
 	}
+}
+
+func TestProofsWaitForTheLeadersMemory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		budget := budgetFor(1)
+		taken := budget.Try(share.Privileged, int64(len(big)))
+		sessions := []*session{openWithin(t, 1e9, budget), openWithin(t, 1e9, budget), openWithin(t, 1e9, budget)}
+		for _, s := range sessions {
+			s.worker.Send(report())
+		}
+		time.Sleep(time.Hour)
+		for _, s := range sessions {
+			s.worker.Send(&internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Heartbeat{
+				Heartbeat: &internalv1.Heartbeat{Devices: []*internalv1.DeviceState{{Name: "w/0"}}},
+			}})
+			if h := (<-s.atLead).GetHeartbeat(); h == nil || len(h.Devices[0].Waiting) != 1 {
+				t.Fatalf("while its proof waits, a worker's heartbeat is %v", h)
+			}
+		}
+		began := time.Now()
+		taken.Release()
+		for _, s := range sessions {
+			if !bytes.Equal((<-s.atLead).GetReport().GetProofFile(), big) || time.Since(began) > time.Second {
+				t.Errorf("a proof has changed, or has taken %s", time.Since(began))
+			}
+		}
+	})
+}
+
+func TestSlowLinkHoldsOtherProofsUpBriefly(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		budget := budgetFor(1)
+		slow, fast := openWithin(t, 8_000, budget), openWithin(t, 1e9, budget)
+		slow.worker.Send(report())
+		time.Sleep(3 * time.Second)
+		began := time.Now()
+		fast.worker.Send(report())
+		<-fast.atLead
+		if took := time.Since(began); took > claimTime {
+			t.Errorf("the proof on the fast link took %s", took)
+		}
+		if !bytes.Equal((<-slow.atLead).GetReport().GetProofFile(), big) {
+			t.Error("the proof on the slow link has changed")
+		}
+	})
+}
+
+func TestGrantLeavesItsWitnessOutWithoutMemory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := open(t, 1e6)
+		s.leader.Send(grant())
+		s.leader.Send(grant())
+		for _, want := range []int{len(big), 0} {
+			if g := (<-s.atWork).GetGrant(); g == nil || len(g.Witness) != want {
+				t.Errorf("a grant has %d bytes of witness, want %d", len(g.GetWitness()), want)
+			}
+		}
+	})
 }

@@ -54,6 +54,9 @@ func (srv *Server) Chunk(ctx context.Context, caller api.Caller, req *internalv1
 	if err := srv.mayRead(ctx, caller, info.Kind, req); err != nil {
 		return nil, err
 	}
+	if err := api.ReserveAnswer(ctx, min(info.SizeBytes, artifact.ChunkBytes)); err != nil {
+		return nil, err
+	}
 	data, count, size, err := srv.Replica.Artifacts.ReadChunk(d, int(req.Index))
 	if errors.Is(err, artifact.ErrCorrupt) {
 		srv.Replica.Inventory.suspect(fsm.Digest(d))
@@ -68,6 +71,7 @@ func (srv *Server) Chunk(ctx context.Context, caller api.Caller, req *internalv1
 	if err != nil {
 		return nil, err
 	}
+	api.ShrinkAnswer(ctx, int64(len(data))) // Only the piece stays in memory while a slow link carries it.
 	return &internalv1.ChunkResponse{Data: data, Count: uint32(count), Size: uint64(size), Remaining: remaining}, nil
 }
 

@@ -57,14 +57,17 @@ func (sg *Signer) Receipt(ctx context.Context, caller api.Caller, req *internalv
 
 // sign stores and verifies the proof, and signs a receipt. The caller has checked the proof's digest.
 func (sg *Signer) sign(ctx context.Context, request release.ReceiptRequest) (fsm.Receipt, error) {
-	store := func() error {
-		f := fsm.File{Kind: fsm.ProofArtifact, Digest: request.Digest, Bytes: uint64(len(request.File)), Job: request.Job}
-		return sg.Replica.storeCharged(sg.payerOf(request.Job), f, func() error {
-			return sg.Artifacts.PutChecked(artifact.Proof, artifact.Digest(request.Digest), request.File)
-		})
-	}
+	store := func() error { return sg.StoreProof(request) }
 	return release.Voter{ID: sg.ID, Key: sg.Key, Build: sg.Build}.Receipt(ctx, sg.Machine, request, store, func(j *fsm.Job) error {
 		return sg.Verifier.VerifyProof(ctx, j, request.Digest, request.File)
+	})
+}
+
+// StoreProof stores a proof whose digest the caller has checked, and charges it to the tenant of its job.
+func (sg *Signer) StoreProof(request release.ReceiptRequest) error {
+	f := fsm.File{Kind: fsm.ProofArtifact, Digest: request.Digest, Bytes: uint64(len(request.File)), Job: request.Job}
+	return sg.Replica.storeCharged(sg.payerOf(request.Job), f, func() error {
+		return sg.Artifacts.PutChecked(artifact.Proof, artifact.Digest(request.Digest), request.File)
 	})
 }
 

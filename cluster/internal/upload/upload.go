@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"rpp-node/cluster/internal/mapped"
 )
@@ -22,13 +23,24 @@ func Call[Request proto.Message, Response any](
 	ctx context.Context, procedure string, call func(context.Context, Request) (*Response, error),
 	request Request, witness ...[]byte,
 ) (*Response, error) {
+	return CallWith(ctx, procedure, call, request, Field{"witness", witness})
+}
+
+// Field is a bytes field of a request, whose value consists of pieces.
+type Field struct {
+	Name   protoreflect.Name
+	Pieces [][]byte
+}
+
+// CallWith is Call for any bytes fields.
+func CallWith[Request proto.Message, Response any](
+	ctx context.Context, procedure string, call func(context.Context, Request) (*Response, error),
+	request Request, fields ...Field,
+) (*Response, error) {
 	u := &upload{procedure: procedure}
-	for _, piece := range witness {
-		u.size += int64(len(piece))
+	for _, f := range fields {
+		u.add(request.ProtoReflect().Descriptor().Fields().ByName(f.Name).Number(), f.Pieces)
 	}
-	field := request.ProtoReflect().Descriptor().Fields().ByName("witness")
-	head := protowire.AppendVarint(protowire.AppendTag(nil, field.Number(), protowire.BytesType), uint64(u.size))
-	u.pieces, u.size = append([][]byte{head}, witness...), u.size+int64(len(head))
 	ctx, u.abandon = context.WithCancelCause(ctx)
 	defer u.abandon(nil)
 	defer u.end()
@@ -41,7 +53,7 @@ func Call[Request proto.Message, Response any](
 
 type key struct{}
 
-// upload is an encoded field that follows the encoded message in the body of each try of a call.
+// upload has the encoded fields that follow the encoded message in the body of each try of a call.
 type upload struct {
 	procedure string
 	pieces    [][]byte
@@ -50,6 +62,17 @@ type upload struct {
 
 	mu    sync.Mutex // held while the pieces are read
 	ended bool       // guarded by mu
+}
+
+// add appends a field with its tag and its length.
+func (u *upload) add(number protowire.Number, pieces [][]byte) {
+	size := 0
+	for _, piece := range pieces {
+		size += len(piece)
+	}
+	head := protowire.AppendVarint(protowire.AppendTag(nil, number, protowire.BytesType), uint64(size))
+	u.pieces = append(append(u.pieces, head), pieces...)
+	u.size += int64(len(head) + size)
 }
 
 // end stops all reading. The HTTP transport may still be sending a body after an early answer or a cancellation.

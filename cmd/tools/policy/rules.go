@@ -182,7 +182,7 @@ var timeImporters = []exception{
 // product.
 var testOnly = []string{
 	"cluster/identity/identitytest", "cluster/test/bubble", "cluster/test/fakenet", "cluster/test/poll", "prover/testenv",
-	"cluster/node/nodetest", "cluster/test/extremes", "cmd/tools/measure", "cmd/tools/testreport",
+	"cluster/node/nodetest", "cluster/test/extremes", "cluster/test/memorytable", "cmd/tools/measure", "cmd/tools/testreport",
 	"cmd/simnet", // a program that tests, and forges like tests do
 	"prover/gpu/internal/feed", "prover/internal/guard", "prover/internal/vectors", "prover/key/forged", "prover/shapetest", "prover/shapetest/plantest",
 	"prover/verifier/verifiertest",

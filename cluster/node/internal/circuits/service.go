@@ -38,6 +38,9 @@ func (svc *Service) Get(ctx context.Context, _ api.Caller, req *rppv1.GetCircuit
 		if err := api.AdmitLargeAnswer(ctx); err != nil {
 			return nil, err
 		}
+		if err := api.ReserveAnswer(ctx, int64(circuit.BodyBytes)); err != nil {
+			return nil, err
+		}
 		if resp.Body, err = svc.Bodies.Body(ctx, fingerprint); err != nil {
 			return nil, err
 		}

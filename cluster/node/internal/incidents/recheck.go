@@ -9,6 +9,7 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/release"
 )
@@ -119,6 +120,9 @@ func (svc *Service) recheckJob(ctx context.Context, j *fsm.Job) verdict {
 	}
 	for _, voter := range svc.Commit.Voters() {
 		_, err := svc.Receipts.Receipt(ctx, voter, release.ReceiptRequest{Job: j.ID, File: file, Digest: d})
+		if fault.Is(err, fault.CodeOverload) { // A request for the stored copy waits for memory instead.
+			_, err = svc.Receipts.Receipt(ctx, voter, release.ReceiptRequest{Job: j.ID, Digest: d})
+		}
 		var rejection *release.Rejection
 		switch {
 		case err == nil:

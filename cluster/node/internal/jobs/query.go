@@ -48,7 +48,8 @@ type Service struct {
 	Verifier     Verifier
 	View         *view.View
 
-	predictor jobplan.BuiltInPlanner
+	predictor  jobplan.BuiltInPlanner
+	lateCopies lateCopies
 }
 
 // Tenants returns the tenants that subscribe to a job, and whether the job is known.
@@ -229,6 +230,9 @@ func (js *Service) releasedFile(ctx context.Context, job *fsm.Job) ([]byte, erro
 		if err := api.AdmitLargeAnswer(ctx); err != nil {
 			return nil, err
 		}
+	}
+	if err := api.ReserveAnswer(ctx, int64(job.Release.ProofBytes)); err != nil {
+		return nil, err
 	}
 	b, err := js.Replica.Proof(ctx, job.Release.ProofDigest)
 	if err != nil {

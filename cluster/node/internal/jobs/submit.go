@@ -7,14 +7,17 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/share"
 	"rpp-node/cluster/internal/stack"
 	"rpp-node/cluster/internal/tracing"
+	"rpp-node/cluster/internal/wait"
 	"rpp-node/cluster/jobplan"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
@@ -267,7 +270,7 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 			store := func(running context.Context) {
 				stack.Reserve()
 				defer o.secret.removeReader()
-				storing, cancel := outlastCall(running, ctx)
+				storing, cancel := js.lateCopies.outlastCall(running, ctx, int64(len(o.witness)), js.Self.Pressure)
 				defer cancel()
 				done(js.Replica.StoreWitnessOn(storing, voter, c.Tenant, id, digest, o.witness))
 			}
@@ -279,14 +282,21 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 	})
 }
 
-// outlastCall returns a context that ends with running, or lateCopyTime after the call has ended.
-func outlastCall(running, call context.Context) (context.Context, context.CancelFunc) {
+// lateCopies counts the witnesses that are still on their way to a voter after their submissions have ended.
+type lateCopies struct{ bytes atomic.Int64 }
+
+// outlastCall returns the context for copying a witness. It ends with running, or lateCopyTime after the call has ended.
+// If the witness does not fit within lateCopyBytes, or the node is short of memory, it ends after lateCopyGrace instead.
+func (l *lateCopies) outlastCall(running, call context.Context, witnessBytes int64, pressure *share.Pressure) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(running)
 	stop := context.AfterFunc(call, func() {
-		select {
-		case <-time.After(lateCopyTime):
-			cancel()
-		case <-ctx.Done():
+		defer cancel()
+		if !wait.Sleep(ctx, lateCopyGrace) || pressure.IsHigh() {
+			return
+		}
+		defer l.bytes.Add(-witnessBytes)
+		if l.bytes.Add(witnessBytes) <= lateCopyBytes {
+			wait.Sleep(ctx, lateCopyTime-lateCopyGrace)
 		}
 	})
 	return ctx, func() {

@@ -17,6 +17,8 @@ const (
 	arrivalMax = 3 * Interval
 	// arrivalPause is the time between two checks during that wait.
 	arrivalPause = 100 * time.Millisecond
+	// trustWaitMax is how long an answer waits for memory for the trust record. The whole report must take less than Interval.
+	trustWaitMax = Interval / 4
 	// Interval is the time between two reports of a node to the leader.
 	Interval = 2 * time.Second
 )

@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -32,7 +34,7 @@ type Responder struct {
 }
 
 // Report stores a node's report and responds with the cluster state that the node needs.
-func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv1.ReportRequest) (*internalv1.ReportResponse, error) {
+func (rs *Responder) Report(ctx context.Context, caller api.Caller, req *internalv1.ReportRequest) (*internalv1.ReportResponse, error) {
 	if err := fsm.CheckPeerVersion(rs.View.NameOf(caller.ID.String()), req.CommandVersion); err != nil {
 		return nil, err
 	}
@@ -71,7 +73,7 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 	resp := rs.clusterFacts()
 	if caller.Role == identity.Worker {
 		rs.Manager.HeardWorker(fsm.NodeID(caller.ID), req.Leaving)
-		resp.Trust = rs.View.OwnTrust().Update(req.TrustDigest)
+		resp.Trust = rs.trustFor(ctx, req.TrustDigest)
 	}
 	applied := rs.Settings.Applied()
 	resp.Settings, resp.OverriddenSettings = applied.Values, applied.Overridden
@@ -86,6 +88,21 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 		rs.Manager.AddSessions(caller.Identity, resp)
 	}
 	return resp, nil
+}
+
+// trustFor returns the update for a worker's trust record, or nil if the worker must wait for a later report. The record
+// can have megabytes, and all workers need it at the same time.
+func (rs *Responder) trustFor(ctx context.Context, digest []byte) *internalv1.ReadTrustResponse {
+	update := rs.View.OwnTrust().Update(digest)
+	if update.Record == nil {
+		return update
+	}
+	ctx, cancel := context.WithTimeout(ctx, trustWaitMax)
+	defer cancel()
+	if err := api.ReserveAnswer(ctx, int64(proto.Size(update))); err != nil {
+		return nil
+	}
+	return update
 }
 
 // assessmentFor returns the latest health assessment for the response to a report. Only voters get it.

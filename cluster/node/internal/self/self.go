@@ -20,6 +20,7 @@ import (
 	"rpp-node/cluster/hosts"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/jitter"
+	"rpp-node/cluster/internal/share"
 	"rpp-node/cluster/internal/stretch"
 	"rpp-node/store"
 )
@@ -42,6 +43,8 @@ type Self struct {
 	Peers []string
 	// UserLifetime is the lifetime of a user's renewed certificate, or 0 for the default.
 	UserLifetime time.Duration
+	// Pressure says whether the node is short of memory.
+	Pressure *share.Pressure
 
 	// Load sets these fields.
 	Dir           datadir.Dir

@@ -38,7 +38,8 @@ type Stores struct {
 
 // OpenData opens the data store, with the artifacts, the index of keys and the audit log in it.
 func (st *Stores) OpenData() (err error) {
-	st.Data, err = st.database(store.Options{Dir: st.Self.Dir.Data(), BallastBytes: int64(st.Self.Config.Store.Ballast)})
+	settings := st.Self.Config.Store
+	st.Data, err = st.database(store.Options{Dir: st.Self.Dir.Data(), BallastBytes: int64(settings.Ballast), CacheBytes: int64(settings.Cache)})
 	if err != nil {
 		return err
 	}
@@ -81,7 +82,10 @@ func dropWitnesses(a *artifact.Store) error {
 
 // OpenRaft opens the store of a voter's Raft log.
 func (st *Stores) OpenRaft() (err error) {
-	st.raftDB, err = st.database(store.Options{Dir: st.Self.Dir.Raft(), BallastOf: st.Data, StopOnCorruption: true, ReuseLogs: true})
+	st.raftDB, err = st.database(store.Options{
+		Dir: st.Self.Dir.Raft(), BallastOf: st.Data, StopOnCorruption: true, ReuseLogs: true,
+		CacheBytes: min(int64(st.Self.Config.Store.Cache), raftCacheBytes),
+	})
 	if err != nil {
 		return err
 	}
@@ -123,7 +127,6 @@ func (st *Stores) database(o store.Options) (*store.DB, error) {
 	s := st.Self.Config.Store
 	o.FS = st.Self.Stores
 	o.Log = st.Self.Log
-	o.CacheBytes = int64(s.Cache)
 	o.Headroom = headroom(s)
 	o.Progress = st.Progress
 	o.OnFault = func(f store.Fault) {

@@ -2,14 +2,20 @@ package verify
 
 import (
 	"context"
+	"errors"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/share"
 	"rpp-node/cluster/release"
+	"rpp-node/cluster/test/memorytable"
+	"rpp-node/store"
+	"rpp-node/store/artifact"
 )
 
 // slowVoters reports the content of every file that it is asked about, and answers one call for each value on answer.
@@ -67,4 +73,69 @@ func TestSlowProofsOfOneTenantDoNotStopOthers(t *testing.T) {
 			t.Errorf("%d calls gave up waiting", n)
 		}
 	})
+}
+
+func TestFrozenVoterKeepsFewProofsInMemory(t *testing.T) {
+	const bytes = residentBytes + 3*(loadedRegisteredBytes+loadedBuiltInBytes)
+	memorytable.Check(t, "proofs that wait for three voters", bytes, bytes)
+	synctest.Test(t, func(t *testing.T) {
+		const count, proofBytes = 100, 1 << 20
+		voters := slowVoters{make(chan string, count), make(chan struct{})}
+		defer close(voters.answer)
+		fair, file := &FairReceipts{Voters: voters}, make([]byte, proofBytes)
+		var refused atomic.Int64
+		for range count {
+			go func() {
+				if _, err := fair.inTurn(t.Context(), "", fsm.NodeID{1}, release.ReceiptRequest{File: file}); fault.Is(err, fault.CodeOverload) {
+					refused.Add(1)
+				}
+			}()
+			synctest.Wait()
+		}
+		if asked := len(voters.asked); asked != residentBytes/proofBytes || asked+int(refused.Load()) != count {
+			t.Errorf("%d requests keep their files, and %d were refused", asked, refused.Load())
+		}
+	})
+}
+
+func TestProofsAreReadFromTheDiskInTurn(t *testing.T) {
+	db, err := store.Open(store.Options{Dir: t.TempDir(), CacheBytes: 1 << 20, MemTableBytes: 1 << 20})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	artifacts, err := artifact.New(db, artifact.Options{QuotaBytes: 1 << 30, Now: time.Now})
+	if err != nil {
+		t.Fatal(err)
+	}
+	digest, err := artifacts.Put(artifact.Proof, []byte("proof"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const loadedCountMax = loadedBuiltInBytes / loadedBytesMin
+	const count = 3 * loadedCountMax
+	voters := slowVoters{make(chan string, count), make(chan struct{})}
+	fair := &FairReceipts{Voters: voters, Artifacts: artifacts}
+	if _, err := fair.inTurn(t.Context(), "", fsm.NodeID{1}, release.ReceiptRequest{Digest: fsm.Digest{1}}); !errors.Is(err, release.ErrProofLost) {
+		t.Errorf("a missing proof: %v", err)
+	}
+	fair.queueOf(fsm.NodeID{1}).loadedRegistered.Try(share.Privileged, loadedRegisteredBytes) // Built-in families do not need it.
+	results := make(chan error)
+	for range count {
+		go func() {
+			_, err := fair.inTurn(t.Context(), "", fsm.NodeID{1}, release.ReceiptRequest{Digest: fsm.Digest(digest)})
+			results <- err
+		}()
+	}
+	for answered := range count {
+		voters.answer <- struct{}{}
+		if err := <-results; err != nil || len(voters.asked) > answered+1+loadedCountMax {
+			t.Errorf("%d proofs were read after %d answers: %v", len(voters.asked), answered+1, err)
+		}
+	}
+	for range count {
+		if file := <-voters.asked; file != "proof" {
+			t.Errorf("the voter got the file %q", file)
+		}
+	}
 }

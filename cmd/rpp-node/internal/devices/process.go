@@ -167,7 +167,8 @@ func open(ctx context.Context, o child.Options) (worker.Device, error) {
 }
 
 // OpenReference starts a device with the portable kernels. Its result decides when other devices
-// disagree.
-func OpenReference(ctx context.Context, log *slog.Logger) (worker.Device, error) {
-	return Open(ctx, "reference", proverdevice.CPUName(kernels.Portable), Share{Threads: 1}, log)
+// disagree. It gets half of the machine's memory, so that it proves a large job in frugal mode instead of taking the
+// voter's memory. machineBytes is 0 if that memory is unknown.
+func OpenReference(ctx context.Context, machineBytes int64, log *slog.Logger) (worker.Device, error) {
+	return Open(ctx, "reference", proverdevice.CPUName(kernels.Portable), Share{Threads: 1, Memory: machineBytes / 2}, log)
 }

@@ -3,6 +3,7 @@ package host
 import (
 	"fmt"
 	"os"
+	"runtime/metrics"
 	"strings"
 	"syscall"
 
@@ -40,6 +41,13 @@ func PeakMemory() int64 {
 	}
 	_, peak := ResourceUsage()
 	return peak
+}
+
+// LiveHeapBytes returns the size of the heap that the last garbage collection has found in use.
+func LiveHeapBytes() int64 {
+	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(live)
+	return int64(live[0].Value.Uint64())
 }
 
 // TotalMemory returns the memory of this machine, or the limit of the process's container or

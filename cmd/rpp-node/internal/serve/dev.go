@@ -252,7 +252,9 @@ func LocalOptions(e *cli.Env, dir, name string, voters, workers, threadsEach int
 		Device: func(ctx context.Context, node string, i int) (worker.Device, error) {
 			return devices.Open(ctx, fmt.Sprintf("%s/%d", node, i), e.Device, s, log(node))
 		},
-		Reference:   func(ctx context.Context) (worker.Device, error) { return devices.OpenReference(ctx, log("reference")) },
+		Reference: func(ctx context.Context) (worker.Device, error) {
+			return devices.OpenReference(ctx, host.TotalMemory(), log("reference"))
+		},
 		MemoryBytes: host.TotalMemory(),
 		Progress:    progress.Say,
 	}, nil

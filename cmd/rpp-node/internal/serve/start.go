@@ -286,10 +286,12 @@ func openNode(ctx context.Context, e *cli.Env, start *supervisor, k config.Confi
 		Config: k, Version: buildinfo.Version, Build: buildinfo.ID(), Log: log, Now: time.Now, Rand: rand.Reader, Disk: identity.OS,
 		Starting: func(step string) { start.begin(step, stallTimeout) }, Progress: start.noteProgress,
 		Listen: hosts.Listen, Dial: transport.TCP, OmittedKeys: omittedKeys,
-		Device:      func(ctx context.Context, i int) (worker.Device, error) { return layout.Open(ctx, i, log) },
-		Reference:   func(ctx context.Context) (worker.Device, error) { return devices.OpenReference(ctx, log) },
-		MemoryBytes: host.TotalMemory(),
-		Devices:     layout.Count(), GPUs: about, Peers: peers,
+		Device: func(ctx context.Context, i int) (worker.Device, error) { return layout.Open(ctx, i, log) },
+		Reference: func(ctx context.Context) (worker.Device, error) {
+			return devices.OpenReference(ctx, host.TotalMemory(), log)
+		},
+		MemoryBytes: host.TotalMemory(), LiveBytes: host.LiveHeapBytes,
+		Devices: layout.Count(), GPUs: about, Peers: peers,
 	})
 	if err != nil {
 		return nil, exit.StartUpError(err)
