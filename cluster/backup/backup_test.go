@@ -3,6 +3,7 @@ package backup_test
 import (
 	"bytes"
 	"errors"
+	"io"
 	"os"
 	"testing"
 
@@ -33,7 +34,10 @@ func withProofs(t testing.TB, proofs ...string) []byte {
 
 func TestOpenSeparatesTheStateFromTheProofs(t *testing.T) {
 	f, err := backup.Open(bytes.NewReader(withProofs(t, "one")))
-	if err != nil || !f.HasProofs || !bytes.Equal(f.Restorable, stateOnly(t)) {
+	if err != nil {
+		t.Fatal(err)
+	}
+	if state, err := io.ReadAll(f.Restorable()); err != nil || !f.HasProofs || !bytes.Equal(state, stateOnly(t)) {
 		t.Errorf("the part for a running cluster is another: %v", err)
 	}
 	if f, err = backup.Open(bytes.NewReader(stateOnly(t))); err != nil || f.HasProofs {

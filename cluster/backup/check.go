@@ -26,7 +26,6 @@ type Options struct {
 	// SkipDamaged accepts a backup in which only the state is certain to be intact.
 	SkipDamaged bool
 
-	Spool    Spool    // if nil, a backup from a pipe is kept in memory
 	Progress Progress // may be nil
 }
 
@@ -61,60 +60,59 @@ type Report struct {
 // Check reads the whole backup, and returns an error unless it satisfies the options. If the state is intact and is
 // the expected state, Check also returns a report, which then says what is wrong.
 func (f *File) Check(o Options) (*Report, error) {
-	if f.contents > raft.AllFiles {
-		return nil, damaged("the header announces the unknown contents %d", f.contents)
+	if f.Contents > raft.AllFiles {
+		return nil, damaged("the header announces the unknown contents %d", f.Contents)
 	}
 	if err := checkDigestForm(o.Digest); err != nil {
 		return nil, err
 	}
-	state, err := decodeState(f.State)
+	state, err := f.decode(fsm.Records{})
 	if err != nil {
 		return nil, err
 	}
-	if err := fsm.CheckInvariants(state); err != nil {
+	if err := fsm.CheckDecoded(state, fsm.Records{}); err != nil {
 		return nil, damaged("the state is inconsistent: %w", err)
 	}
 	v := inventoryOf(state)
-	stateDigest := fsm.DigestOf(f.Restorable)
-	omitted, expected := matchDigest(o.Digest, stateDigest, len(v.wanted(f.contents)))
+	omitted, expected := matchDigest(o.Digest, f.digest, len(v.wanted(f.Contents)))
 	if o.Digest != "" && !expected {
-		refusal := fault.New(fault.CodeBackup, "this is not the expected backup: --digest is %s, but the digest of the file's state is %s", o.Digest, stateDigest)
+		refusal := fault.New(fault.CodeBackup, "this is not the expected backup: --digest is %s, but the digest of the file's state is %s", o.Digest, f.digest)
 		refusal.Remedy = "use the file for which 'rpp-node cluster backup' printed that digest"
 		return nil, refusal
 	}
-	if err := f.drain(o.Spool); err != nil {
+	if err := f.drain(); err != nil {
 		return nil, err
 	}
-	r := &Report{State: state, Bytes: int64(len(f.Restorable)) + f.section.Size(), file: f, progress: o.Progress}
-	r.Damage, err = f.findItems(v, o.Progress)
+	r := &Report{State: state, Bytes: f.EncodedBytes() + f.section.Size(), file: f, progress: o.Progress}
+	r.Damage, err = f.findItems(v, state.LogVersion(), o.Progress)
 	if err != nil {
 		return nil, err
 	}
 	r.Intact = v.filter(func(i *Item) bool { return i.intact })
 	r.Missing = v.absent(r.contents(o))
 	r.LeftOut = CountProofs(v.items) - CountProofs(r.Intact) - CountProofs(r.Missing)
-	if f.contents != raft.Unannounced && len(r.Damage) == 0 {
-		if absent := len(v.absent(f.contents)); o.Digest == "" {
+	if f.Contents != raft.Unannounced && len(r.Damage) == 0 {
+		if absent := len(v.absent(f.Contents)); o.Digest == "" {
 			omitted = absent
 		} else if absent > omitted {
 			r.Damage = []Damage{{r.Bytes, "files were removed after the digest was printed"}}
 		}
 	}
-	r.Digest = digestOf(stateDigest, omitted)
+	r.Digest = digestOf(f.digest, omitted)
 	r.refusal = r.judge(o)
 	return r, r.refusal
 }
 
 // findItems marks the items that the file has intact, and returns the damaged places.
-func (f *File) findItems(v *inventory, progress Progress) ([]Damage, error) {
-	start := int64(len(f.Restorable))
+func (f *File) findItems(v *inventory, version uint32, progress Progress) ([]Damage, error) {
+	start := f.EncodedBytes()
 	if f.HasProofs {
 		return scan(f.section, start, v.byDigest, func(done int64) { progress.tell("checking", done, f.section.Size()) })
 	}
 	switch {
-	case f.contents != raft.Unannounced:
+	case f.Contents != raft.Unannounced:
 		return []Damage{{start, "the file is truncated at the end of the state"}}, nil
-	case fsm.SnapshotVersion(f.State) <= lastUnannouncedVersion && len(v.wanted(raft.NeededFiles)) > 0:
+	case version <= lastUnannouncedVersion && len(v.wanted(raft.NeededFiles)) > 0:
 		return []Damage{{start, "no circuits or needed proofs follow the state: the file is truncated, or a program older than the cluster wrote it"}}, nil
 	}
 	return nil, nil
@@ -125,8 +123,8 @@ func (f *File) findItems(v *inventory, progress Progress) ([]Damage, error) {
 func (r *Report) contents(o Options) raft.Contents {
 	switch {
 	case o.AllProofs:
-	case r.file.contents != raft.Unannounced:
-		return r.file.contents
+	case r.file.Contents != raft.Unannounced:
+		return r.file.Contents
 	case len(r.Damage) == 0 && !slices.ContainsFunc(r.Intact, func(i *Item) bool { return !i.needed }):
 		return raft.NeededFiles
 	}

@@ -35,6 +35,21 @@ func wrap(t testing.TB, snapshot []byte) *raft.Backup {
 	return state
 }
 
+// draftOf returns the draft of a backup of a state.
+func draftOf(t testing.TB, s *fsm.State, contents raft.Contents) *Draft {
+	size, err := s.Snapshot().WriteTo(io.Discard)
+	must(t, err)
+	d := &Draft{header: raft.BackupHeader{StateBytes: size}}
+	d.plan(s, contents)
+	return d
+}
+
+func stateOf(t testing.TB, f *File) *fsm.State {
+	s, err := f.decode(fsm.Records{})
+	must(t, err)
+	return s
+}
+
 // sample is a backup whose files are the blobs of circuits, because a blob may have any content.
 type sample struct {
 	file     []byte
@@ -59,25 +74,23 @@ func newSample(t testing.TB, released bool, blobs [][]byte, lost ...[]byte) *sam
 			t.Fatalf("%T: %v", c, err)
 		}
 	}
-	var snapshot, file bytes.Buffer
-	_, err := s.Snapshot().WriteTo(&snapshot)
-	must(t, err)
+	var file bytes.Buffer
 	out := &sample{blobs: map[fsm.Digest][]byte{}, starts: map[fsm.Digest]int{}}
 	for _, blob := range blobs {
 		out.blobs[fsm.DigestOf(blob)] = blob
 	}
-	d := &Draft{state: wrap(t, snapshot.Bytes())}
-	d.plan(s, raft.AllFiles)
+	d := draftOf(t, s, raft.AllFiles)
 	written, err := d.write(&file, nil, func(item *Item) ([]byte, error) {
 		out.starts[item.Digest] = file.Len() + recordHeadBytes
 		return out.blobs[item.Digest], nil
 	})
 	must(t, err)
-	out.file, out.digest, out.stateEnd = file.Bytes(), written.Digest.String(), len(d.state.Bytes)
+	out.file, out.digest, out.stateEnd = file.Bytes(), written.Digest.String(), int(d.header.EncodedBytes())
 	if released {
-		d.state.Announce(raft.Unannounced)
-		copy(out.file, d.state.Bytes)
-		out.digest = fsm.DigestOf(d.state.Bytes).String()
+		d.header.Contents = raft.Unannounced
+		digest, err := d.WriteState(bytes.NewBuffer(out.file[:0]))
+		must(t, err)
+		out.digest = digest.String()
 	}
 	return out
 }
@@ -256,10 +269,9 @@ func TestBackupFromAPipe(t *testing.T) {
 func TestBackupWithoutProofsKeepsWhatAggregationsNeed(t *testing.T) {
 	snapshot, err := os.ReadFile("../fsm/testdata/state.v5.snapshot")
 	must(t, err)
-	s, err := decodeState(snapshot)
+	s, err := fsm.ReadSnapshot(bytes.NewReader(snapshot))
 	must(t, err)
-	d := &Draft{state: wrap(t, snapshot)}
-	d.plan(s, raft.NeededFiles)
+	d := draftOf(t, s, raft.NeededFiles)
 	written, err := d.write(io.Discard, nil, func(*Item) ([]byte, error) { return nil, nil })
 	must(t, err)
 	var jobs []fsm.JobID
@@ -321,7 +333,7 @@ func TestGoldenAnnouncement(t *testing.T) {
 	if state.Announce(raft.AllFiles); !bytes.Equal(state.Bytes, golden) {
 		t.Error("the format changed under its version")
 	}
-	if f, err := Open(bytes.NewReader(golden)); err != nil || f.Term != state.Term || f.contents != raft.AllFiles {
+	if f, err := Open(bytes.NewReader(golden)); err != nil || f.Term != state.Term || f.Contents != raft.AllFiles {
 		t.Errorf("the golden file reads as %+v, %v", f, err)
 	}
 }
@@ -331,10 +343,8 @@ func TestReplacingABackupLosesNoFile(t *testing.T) {
 	earlier := newSample(t, false, blobs)
 	old, err := Open(bytes.NewReader(earlier.file))
 	must(t, err)
-	s, err := decodeState(old.State)
-	must(t, err)
-	d := &Draft{state: wrap(t, old.State), fetch: func(context.Context, *Item) ([]byte, error) { return nil, nil }}
-	d.plan(s, raft.AllFiles)
+	d := draftOf(t, stateOf(t, old), raft.AllFiles)
+	d.fetch = func(context.Context, *Item) ([]byte, error) { return nil, nil }
 	if why := d.WhyNotReplace(old); why != "" {
 		t.Errorf("the same backup is refused, because the earlier one %s", why)
 	}

@@ -19,10 +19,9 @@ func TestBackupWithoutProofsHasTheCircuits(t *testing.T) {
 	s := newSample(t, false, randomBlobs(10, 20))
 	report, err := check(bytes.NewReader(s.file), Options{})
 	must(t, err)
-	d := &Draft{state: wrap(t, report.file.State)}
-	d.plan(report.State, raft.NeededFiles)
-	if len(d.items) != 2 || totalBytes(d.items) != 30 || d.state.Contents != raft.NeededFiles {
-		t.Errorf("the backup has %d files of %d bytes, and announces %d", len(d.items), totalBytes(d.items), d.state.Contents)
+	d := draftOf(t, report.State, raft.NeededFiles)
+	if len(d.items) != 2 || totalBytes(d.items) != 30 || d.header.Contents != raft.NeededFiles {
+		t.Errorf("the backup has %d files of %d bytes, and announces %d", len(d.items), totalBytes(d.items), d.header.Contents)
 	}
 }
 
@@ -38,12 +37,11 @@ func TestDigestOfABackupWithoutAnyOfItsFiles(t *testing.T) {
 func TestReportAccountsForEveryProof(t *testing.T) {
 	snapshot, err := os.ReadFile("../fsm/testdata/state.v5.snapshot")
 	must(t, err)
-	state, err := decodeState(snapshot)
+	state, err := fsm.ReadSnapshot(bytes.NewReader(snapshot))
 	must(t, err)
 	for contents, want := range map[raft.Contents][2]int{raft.NeededFiles: {2, 1}, raft.AllFiles: {3, 0}} {
 		var file bytes.Buffer
-		d := &Draft{state: wrap(t, snapshot)}
-		d.plan(state, contents)
+		d := draftOf(t, state, contents)
 		_, err := d.write(&file, nil, func(*Item) ([]byte, error) { return nil, nil })
 		must(t, err)
 		r, err := check(bytes.NewReader(file.Bytes()), Options{WithoutProofs: true})
@@ -104,14 +102,11 @@ func newSampleOfProofs(t *testing.T, proofs [][]byte) *sample {
 			t.Fatalf("%T: %v", c, err)
 		}
 	}
-	var snapshot, file bytes.Buffer
-	_, err := s.Snapshot().WriteTo(&snapshot)
+	var file bytes.Buffer
+	d := draftOf(t, s, raft.AllFiles)
+	_, err := d.write(&file, nil, func(item *Item) ([]byte, error) { return out.blobs[item.Digest], nil })
 	must(t, err)
-	d := &Draft{state: wrap(t, snapshot.Bytes())}
-	d.plan(s, raft.AllFiles)
-	_, err = d.write(&file, nil, func(item *Item) ([]byte, error) { return out.blobs[item.Digest], nil })
-	must(t, err)
-	out.file, out.stateEnd = file.Bytes(), len(d.state.Bytes)
+	out.file, out.stateEnd = file.Bytes(), int(d.header.EncodedBytes())
 	return out
 }
 

@@ -7,5 +7,6 @@
 //
 // The state names the digest and the size of every other file. [File.Check] uses them to authenticate those files, and
 // to find the intact files behind a damaged place. Its [Report] is the input of a restore and of a recovery, so
-// neither can skip the check. The package holds the state and at most one other file in memory, and starts no goroutines.
+// neither can skip the check. The package holds decoded states and at most one other file in memory. It encodes and
+// decodes states as streams, and starts no goroutines.
 package backup

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"bytes"
 	"context"
 	"io"
 
@@ -19,10 +20,13 @@ type Draft struct {
 	// Stale is set if the state is one voter's copy.
 	Stale *Stale
 
-	state   *raft.Backup
-	decoded *fsm.State // nil if the state is unreadable
-	items   []*Item
-	fetch   func(context.Context, *Item) ([]byte, error) // returns no bytes for an unavailable item
+	header raft.BackupHeader
+	// decoded is nil if the state is unreadable, and undecoded has its bytes then. A state has only one encoding, so
+	// the draft need not keep the bytes of a state that it has decoded.
+	decoded   *fsm.State
+	undecoded []byte
+	items     []*Item
+	fetch     func(context.Context, *Item) ([]byte, error) // returns no bytes for an unavailable item
 }
 
 // Written describes a backup that has been written.
@@ -50,7 +54,7 @@ func (d *Draft) plan(s *fsm.State, contents raft.Contents) {
 	if contents == raft.NeededFiles && len(d.items) == 0 {
 		contents = raft.Unannounced
 	}
-	d.state.Announce(contents)
+	d.header.Contents = contents
 }
 
 // Write reads the other files, and writes the backup. If it fails, no check accepts what it has written to w.
@@ -58,13 +62,22 @@ func (d *Draft) Write(ctx context.Context, w io.Writer, progress Progress) (*Wri
 	return d.write(w, progress, func(item *Item) ([]byte, error) { return d.fetch(ctx, item) })
 }
 
+// WriteState writes the part of the backup that precedes the other files, and returns its digest.
+func (d *Draft) WriteState(w io.Writer) (fsm.Digest, error) {
+	if d.decoded == nil {
+		return raft.WriteBackup(w, d.header, bytes.NewReader(d.undecoded))
+	}
+	return raft.WriteBackup(w, d.header, d.decoded.Snapshot())
+}
+
 // write gets each item from fetch, which returns no bytes for an unavailable item.
 func (d *Draft) write(w io.Writer, progress Progress, fetch func(*Item) ([]byte, error)) (*Written, error) {
-	if _, err := w.Write(d.state.Bytes); err != nil {
+	digest, err := d.WriteState(w)
+	if err != nil {
 		return nil, err
 	}
-	out := &Written{Digest: fsm.DigestOf(d.state.Bytes), Bytes: int64(len(d.state.Bytes))}
-	if d.state.Contents == raft.Unannounced {
+	out := &Written{Digest: digest, Bytes: d.header.EncodedBytes()}
+	if d.header.Contents == raft.Unannounced {
 		return out, nil
 	}
 	section, err := NewWriter(w)

@@ -80,7 +80,7 @@ func Returning(backup, present *fsm.State) func(fsm.JobID) bool {
 
 // predict adds what the leader does with the proofs that the present state lacks.
 func (p *RestorePlan) predict(r *Report, present *fsm.State) error {
-	next, err := decodeState(r.file.State) // Merging changes the state.
+	next, err := r.file.decode(r.State.Records()) // Merging changes the state.
 	if err != nil {
 		return err
 	}

@@ -12,13 +12,16 @@ import (
 // WhyNotReplace says why the draft is no substitute for an existing backup, in words that continue a sentence about
 // that backup. It returns an empty string if the draft may replace it.
 func (d *Draft) WhyNotReplace(old *File) string {
-	hasAllProofs := old.contents == raft.AllFiles || old.contents == raft.Unannounced && old.HasProofs
-	if hasAllProofs && d.state.Contents != raft.AllFiles {
+	hasAllProofs := old.Contents == raft.AllFiles || old.Contents == raft.Unannounced && old.HasProofs
+	if hasAllProofs && d.header.Contents != raft.AllFiles {
 		return "has proofs that the new backup leaves out"
 	}
-	before, err := decodeState(old.State)
+	if d.decoded == nil { // A state of a later release cannot be compared.
+		return ""
+	}
+	before, err := old.decode(d.decoded.Records())
 	switch {
-	case err != nil || d.decoded == nil: // A state of a later release cannot be compared.
+	case err != nil:
 		return ""
 	case !before.SameCluster(d.decoded, nil):
 		return "is a backup of another cluster"

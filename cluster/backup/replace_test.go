@@ -57,17 +57,14 @@ func TestBackupKeepsTheProofsThatARecoveryOrRestoreDiscarded(t *testing.T) {
 		"a deletion":                        {full, steps{finalise, deleteFirst}, false},
 		"a deletion after a restore":        {full, steps{finalise, restore, deleteFirst}, false},
 	} {
-		s, err := decodeState(open(c.from).State)
-		must(t, err)
+		s := stateOf(t, open(c.from))
 		for _, step := range c.steps {
 			step(s)
 		}
 		// The sample has no root, so only its voter identifies the cluster.
-		before, err := decodeState(open(full).State)
-		must(t, err)
+		before := stateOf(t, open(full))
 		fsm.SetVoters(s, s.AppliedIndex()+1, before.Voters())
-		d := &Draft{state: wrap(t, open(c.from).State)}
-		d.plan(s, raft.AllFiles)
+		d := draftOf(t, s, raft.AllFiles)
 		if why := d.WhyNotReplace(open(full)); (why != "") != c.refused || c.refused && !strings.Contains(why, "unfetched") {
 			t.Errorf("after %s, the reason to keep the old backup is %q", name, why)
 		}

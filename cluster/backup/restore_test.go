@@ -75,7 +75,7 @@ func (c *target) Restore(_ context.Context, stream *connect.ClientStream[rppv1.R
 func (c *target) restore(t *testing.T, s *sample, cluster string) (restored *Restored, err error) {
 	report, err := check(bytes.NewReader(s.file), Options{})
 	must(t, err)
-	c.present = report.file.Restorable
+	c.present = s.file[:s.stateEnd]
 	synctest.Test(t, func(t *testing.T) {
 		client := api.NewClient(api.ClientConfig{HTTP: &http.Client{Transport: c}, Addresses: []string{"voter.invalid:1"}, Once: true})
 		operator := &caller.Caller{Client: client, Identity: identity.Identity{Cluster: cluster}}

@@ -1,9 +1,9 @@
 package backup
 
 import (
-	"bytes"
 	"context"
 	"errors"
+	"io"
 	"log/slog"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -22,7 +22,7 @@ const replayAttempts = 3
 type Stale struct {
 	Voter string
 	raft.Position
-	Unfinished []*fsm.Job // their witnesses are in no backup
+	Unfinished []*fsm.Job // shared with the state; their witnesses are in no backup
 }
 
 // VoterState is the state that results from the whole log of one voter.
@@ -65,35 +65,28 @@ func replayOnce(cluster string, log raft.Storage) (*VoterState, error) {
 	return v, err
 }
 
-// Encode returns the part of a backup that precedes the other files.
-func (v *VoterState) Encode(allProofs bool) (*raft.Backup, error) {
-	d, err := v.draft("", allProofs)
-	if err != nil {
-		return nil, err
-	}
-	return d.state, nil
-}
-
 // Files returns the digests of the proofs and the circuits' files that a backup of the state may contain.
 func (v *VoterState) Files() map[fsm.Digest]bool {
 	files := map[fsm.Digest]bool{}
-	for _, item := range inventoryOf(v.State).items {
-		files[item.Digest] = true
-	}
+	v.References(func(kind fsm.ArtifactKind, d fsm.Digest) {
+		if kind == fsm.ProofArtifact || kind == fsm.CircuitArtifact {
+			files[d] = true
+		}
+	})
 	return files
 }
 
-func (v *VoterState) draft(voter string, allProofs bool) (*Draft, error) {
-	var snapshot bytes.Buffer
-	if _, err := v.Snapshot().WriteTo(&snapshot); err != nil {
+// Draft begins a backup of the state. The draft has no source of the other files.
+func (v *VoterState) Draft(voter string, allProofs bool) (*Draft, error) {
+	size, err := v.Snapshot().WriteTo(io.Discard)
+	if err != nil {
 		return nil, err
 	}
-	return staleDraft(voter, raft.NewBackup(v.end, snapshot.Bytes()), v.State, allProofs), nil
+	return staleDraft(voter, raft.BackupHeader{Position: v.end, StateBytes: size}, v.State, allProofs), nil
 }
 
-func staleDraft(voter string, encoded *raft.Backup, s *fsm.State, allProofs bool) *Draft {
-	end := raft.Position{Term: encoded.Term, Index: encoded.Index}
-	d := &Draft{state: encoded, Stale: &Stale{Voter: voter, Position: end, Unfinished: s.LiveJobs()}}
+func staleDraft(voter string, header raft.BackupHeader, s *fsm.State, allProofs bool) *Draft {
+	d := &Draft{header: header, Stale: &Stale{Voter: voter, Position: header.Position, Unfinished: s.Records().Live()}}
 	d.plan(s, contentsOf(allProofs))
 	return d
 }
@@ -101,36 +94,38 @@ func staleDraft(voter string, encoded *raft.Backup, s *fsm.State, allProofs bool
 // BeginStale is like Begin, but needs no leader, because it downloads one running voter's own copy of the state. If
 // voter is empty, the first voter that answers is used.
 func (c Client) BeginStale(ctx context.Context, voter string) (*Draft, error) {
-	got, err := c.downloadStale(ctx, &rppv1.BackupVoterRequest{Voter: voter, AllProofs: !c.WithoutProofs})
+	var d *Draft
+	err := c.downloadStale(ctx, &rppv1.BackupVoterRequest{Voter: voter, AllProofs: !c.WithoutProofs}, func(from *incoming) error {
+		got, err := Decode(from, fsm.Records{})
+		if err != nil {
+			return err
+		}
+		if _, err := io.Copy(io.Discard, from); err != nil { // The last message names the voter.
+			return err
+		}
+		d = staleDraft(from.voter, got.BackupHeader, got.State, !c.WithoutProofs)
+		return nil
+	})
 	if err != nil {
 		return nil, err
 	}
-	encoded, err := raft.ReadBackup(bytes.NewReader(got.data))
-	if err != nil {
-		return nil, err
-	}
-	s, err := decodeState(encoded.State)
-	if err != nil {
-		return nil, err
-	}
-	d := staleDraft(got.voter, encoded, s, !c.WithoutProofs)
 	d.fetch = func(ctx context.Context, item *Item) ([]byte, error) {
-		file, err := c.downloadStale(ctx, &rppv1.BackupVoterRequest{Voter: d.Stale.Voter, File: item.Digest[:]})
+		var file []byte
+		err := c.downloadStale(ctx, &rppv1.BackupVoterRequest{Voter: d.Stale.Voter, File: item.Digest[:]}, fileInto(&file))
 		if unavailable(err) {
 			return nil, nil
 		}
-		return file.data, err
+		return file, err
 	}
 	return d, nil
 }
 
-func (c Client) downloadStale(ctx context.Context, req *rppv1.BackupVoterRequest) (got received, err error) {
-	err = c.Operator.Stream(c.limited(ctx), rppv1connect.ClusterServiceBackupVoterProcedure, func(ctx context.Context) error {
+func (c Client) downloadStale(ctx context.Context, req *rppv1.BackupVoterRequest, read func(*incoming) error) error {
+	return c.Operator.Stream(c.limited(ctx), rppv1connect.ClusterServiceBackupVoterProcedure, func(ctx context.Context) error {
 		stream, err := c.Operator.Cluster.BackupVoter(ctx, req)
-		if err == nil {
-			got, err = receive(stream, req.File)
+		if err != nil {
+			return err
 		}
-		return err
+		return receive(stream, req.File, read)
 	})
-	return got, err
 }

@@ -10,7 +10,6 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/secrets"
-	"rpp-node/cluster/raft"
 	"rpp-node/store"
 	"rpp-node/store/artifact"
 	"rpp-node/store/raftlog"
@@ -73,7 +72,7 @@ func (v *Stopped) Begin(allProofs bool) (*Draft, error) {
 	if err != nil {
 		return nil, v.explain(err)
 	}
-	d, err := state.draft(v.Name, allProofs)
+	d, err := state.Draft(v.Name, allProofs)
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +92,7 @@ func (v *Stopped) Beyond(r *Report) (Loss, error) {
 	if err != nil {
 		return Loss{}, v.explain(err)
 	}
-	if !state.end.After(raft.Position{Term: r.file.Term, Index: r.file.Index}) {
+	if !state.end.After(r.file.Position) {
 		return Loss{}, nil
 	}
 	return lossOf(r.State, state.State, false), nil

@@ -1,12 +1,9 @@
 package backup
 
 import (
-	"bytes"
+	"bufio"
 	"context"
-	"errors"
 	"time"
-
-	"connectrpc.com/connect"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -16,9 +13,6 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/raft"
 )
-
-// maxStreamBytes bounds the state, or a blob, that a cluster sends.
-const maxStreamBytes = 256 << 20
 
 // Client takes and restores the backups of a running cluster.
 type Client struct {
@@ -39,24 +33,31 @@ func (c Client) limited(ctx context.Context) context.Context {
 // Begin downloads the state.
 func (c Client) Begin(ctx context.Context) (*Draft, error) {
 	contents := contentsOf(!c.WithoutProofs)
-	got, err := c.download(ctx, &rppv1.BackupRequest{Contents: uint32(contents)})
+	var d *Draft
+	err := c.download(ctx, &rppv1.BackupRequest{Contents: uint32(contents)}, func(from *incoming) (err error) {
+		d, err = c.readDraft(bufio.NewReader(from), contents)
+		return err
+	})
+	return d, err
+}
+
+func (c Client) readDraft(r *bufio.Reader, contents raft.Contents) (*Draft, error) {
+	start, _ := r.Peek(raft.BackupHeaderBytes + fsm.SnapshotVersionBytes) // The readers below report a shorter stream.
+	newer := checkVersion(start[min(len(start), raft.BackupHeaderBytes):])
+	if newer != nil && c.WithoutProofs {
+		encoded, err := raft.ReadBackup(r)
+		if err != nil {
+			return nil, err
+		}
+		encoded.Announce(raft.Unannounced)
+		return &Draft{Unreadable: newer, header: encoded.BackupHeader, undecoded: encoded.State}, nil
+	}
+	got, err := Decode(r, fsm.Records{})
 	if err != nil {
 		return nil, err
 	}
-	d := &Draft{fetch: c.fetch}
-	d.state, err = raft.ReadBackup(bytes.NewReader(got.data))
-	if err != nil {
-		return nil, err
-	}
-	s, err := decodeState(d.state.State)
-	if errors.Is(err, ErrNewer) && c.WithoutProofs {
-		d.Unreadable = err
-		d.state.Announce(raft.Unannounced)
-		return d, nil
-	} else if err != nil {
-		return nil, err
-	}
-	d.plan(s, contents)
+	d := &Draft{header: got.BackupHeader, fetch: c.fetch}
+	d.plan(got.State, contents)
 	return d, nil
 }
 
@@ -76,9 +77,10 @@ func (c Client) Record(ctx context.Context, d *Draft) error {
 // fetch downloads an item. It returns no bytes if the cluster no longer has the item.
 func (c Client) fetch(ctx context.Context, item *Item) ([]byte, error) {
 	if len(item.Circuits) > 0 {
-		got, err := c.download(ctx, &rppv1.BackupRequest{CircuitBlob: item.Digest[:]})
+		var blob []byte
+		err := c.download(ctx, &rppv1.BackupRequest{CircuitBlob: item.Digest[:]}, fileInto(&blob))
 		if !unavailable(err) {
-			return got.data, err
+			return blob, err
 		}
 	}
 	for _, job := range item.Jobs {
@@ -98,53 +100,13 @@ func unavailable(err error) bool {
 	return kind == fault.NotFound || kind == fault.Corrupt || kind == fault.Rejected
 }
 
-// download receives the state or a blob of a circuit from the leader.
-func (c Client) download(ctx context.Context, req *rppv1.BackupRequest) (got received, err error) {
-	err = c.Operator.Stream(c.limited(ctx), rppv1connect.ClusterServiceBackupProcedure, func(ctx context.Context) error {
+// download passes the state or a blob of a circuit from the leader to read. Each attempt calls read again.
+func (c Client) download(ctx context.Context, req *rppv1.BackupRequest, read func(*incoming) error) error {
+	return c.Operator.Stream(c.limited(ctx), rppv1connect.ClusterServiceBackupProcedure, func(ctx context.Context) error {
 		stream, err := c.Operator.Cluster.Backup(ctx, req)
-		if err == nil {
-			got, err = receive(stream, req.CircuitBlob)
+		if err != nil {
+			return err
 		}
-		return err
+		return receive(stream, req.CircuitBlob, read)
 	})
-	return got, err
-}
-
-// received is the content of a stream, and the name of its sender.
-type received struct {
-	data  []byte
-	voter string
-}
-
-// chunk is a message of Backup or BackupVoter.
-type chunk[M any] interface {
-	*M
-	GetData() []byte
-	GetDigest() []byte
-	GetVoter() string
-}
-
-// receive reads a stream, and checks the digest in its last message. That digest must equal want, unless want is empty.
-func receive[M any, C chunk[M]](stream *connect.ServerStreamForClient[M], want []byte) (received, error) {
-	defer stream.Close()
-	var got received
-	var digest []byte
-	for stream.Receive() {
-		m := C(stream.Msg())
-		if len(got.data)+len(m.GetData()) > maxStreamBytes {
-			return received{}, fault.New(fault.CodeTooBig, "the backup is larger than the limit of %d bytes", maxStreamBytes)
-		}
-		got.data = append(got.data, m.GetData()...)
-		digest, got.voter = m.GetDigest(), m.GetVoter()
-	}
-	if err := stream.Err(); err != nil {
-		return received{}, err
-	}
-	if len(digest) != len(fsm.Digest{}) {
-		return received{}, fault.New(fault.CodeUnreachable, "the backup stream ended before it was complete")
-	}
-	if fsm.DigestOf(got.data) != fsm.Digest(digest) || len(want) > 0 && !bytes.Equal(digest, want) {
-		return received{}, fault.New(fault.CodeBackup, "the backup does not match its digest: it was damaged in transit")
-	}
-	return got, nil
 }

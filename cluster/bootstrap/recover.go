@@ -225,12 +225,12 @@ func (r *Recovery) fillStores(l datadir.Dir, from survivors, out *Recovered) err
 	if err := r.storeFixedSettings(state); err != nil {
 		return err
 	}
-	if err := fsm.CheckInvariants(state); err != nil {
+	if err := fsm.CheckEdited(state); err != nil {
 		return err
 	}
 	count := state.Counters()
 	out.Jobs, out.Members = count.Live+count.Finished, state.Members()
-	out.Continued = state.LiveJobs()
+	out.Continued = state.Records().Live()
 	for _, kind := range stored {
 		if kind == artifact.Proof {
 			out.Proofs++

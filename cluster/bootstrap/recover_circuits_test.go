@@ -2,7 +2,6 @@ package bootstrap
 
 import (
 	"bytes"
-	"os"
 	"path/filepath"
 	"testing"
 
@@ -10,6 +9,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/identity/identitytest"
+	"rpp-node/cluster/raft"
 	"rpp-node/prover/spec"
 )
 
@@ -19,10 +19,11 @@ func init() { identitytest.SealCheaply() }
 func TestRecoverKeepsCircuits(t *testing.T) {
 	t.Parallel()
 	r := recovery(t, filepath.Join(t.TempDir(), "a"), identity.OS)
-	s, err := fsm.ReadSnapshot(bytes.NewReader(r.Backup.State))
+	old, err := backup.Decode(r.Backup.Restorable(), fsm.Records{})
 	if err != nil {
 		t.Fatal(err)
 	}
+	s := old.State
 	circuit := func(name string) *fsm.PutCircuit {
 		return &fsm.PutCircuit{Tenant: "acme", Name: name, CircuitBlobs: fsm.CircuitBlobs{Fingerprint: fsm.DigestOf([]byte(name)), BodyBytes: uint64(len(name))}}
 	}
@@ -45,11 +46,7 @@ func TestRecoverKeepsCircuits(t *testing.T) {
 	if _, err := s.Snapshot().WriteTo(&state); err != nil {
 		t.Fatal(err)
 	}
-	old, err := os.ReadFile("testdata/recover/cluster.backup")
-	if err != nil {
-		t.Fatal(err)
-	}
-	file := bytes.NewBuffer(old)
+	file := bytes.NewBuffer(raft.NewBackup(old.Position, state.Bytes()).Bytes)
 	w, err := backup.NewWriter(file)
 	if err != nil || w.Add([]byte("kept")) != nil || w.Close() != nil {
 		t.Fatalf("writing the backup: %v", err)
@@ -57,7 +54,6 @@ func TestRecoverKeepsCircuits(t *testing.T) {
 	if r.Backup, err = backup.Open(file); err != nil {
 		t.Fatal(err)
 	}
-	r.Backup.State = state.Bytes()
 
 	got, err := Recover(r)
 	if err != nil {

@@ -128,7 +128,7 @@ func (s *State) checkContinuesHistory(a *Aggregation) error {
 }
 
 // checkPins compares the counts of pins and of unsubmitted nodes with a recount, and checks that every live node
-// belongs to a live aggregation. Only CheckInvariants runs this check; loading a snapshot does not.
+// belongs to a live aggregation. Loading a snapshot does not run this check.
 func (s *State) checkPins() error {
 	// Inserting the records into an empty state rebuilds both counts.
 	fresh := New(s.cluster)

@@ -19,7 +19,7 @@ import (
 // a busier tenant does not displace its proofs. Every search has to skip those jobs and the unfetched proofs, which is
 // slow. To search less often, trimFinished forgets an extra batch of jobs.
 func (t *transition) trimFinished() {
-	excess := min(t.unpinnedFinishedCount()-int(t.config.FinishedJobsMax), maxJobsPerCommand)
+	excess := min(t.occupiedPlaces()-int(t.config.FinishedJobsMax), maxJobsPerCommand)
 	if excess > 0 && t.logVersion() >= TenantsVersion {
 		excess -= t.forgetOldest(excess+t.trimBatch(), t.isBeyondShare)
 	}
@@ -41,35 +41,33 @@ func anyJob(*Job) bool { return true }
 
 func (s *State) trimBatch() int { return int(s.config.FinishedJobsMax) / trimBatches }
 
-// isBeyondShare reports whether every tenant of a job has more jobs than an equal share of the limit.
+// isBeyondShare reports whether every tenant of a job occupies more places than an equal share of the limit.
 func (s *State) isBeyondShare(j *Job) bool {
 	share := int(s.config.FinishedJobsMax) / len(s.spaceByTenant)
-	return !slices.ContainsFunc(j.Subscriptions, func(sub Subscription) bool { return s.spaceByTenant[sub.Tenant].jobCount <= share })
+	return !slices.ContainsFunc(j.Subscriptions, func(sub Subscription) bool {
+		u := s.spaceByTenant[sub.Tenant]
+		return u.jobCount+u.extra.inForce(s).all <= share
+	})
 }
 
-// unpinnedFinishedCount returns the number that is compared with FinishedJobsMax: the finished jobs, minus one for each
-// pinned job, even if the pinned job is live.
-func (s *State) unpinnedFinishedCount() int {
-	return len(s.jobs) - s.countByState[Accepted] - len(s.pins)
-}
-
-// oldestFinished returns up to count of the oldest finished jobs that match and are not pinned. It begins with the
-// jobs that finished at the log index from.
+// oldestFinished returns the oldest finished jobs that match and are not pinned, until they occupy count places. It
+// begins with the jobs that finished at the log index from.
 func (s *State) oldestFinished(from uint64, count int, match func(*Job) bool) (oldest []*Job) {
 	for j := range s.finishedJobs.jobsFrom(from) {
-		if len(oldest) >= count {
+		if count <= 0 {
 			break
 		}
 		if match(j) && !s.isPinned(j.ID) {
 			oldest = append(oldest, j)
+			count -= s.placesOf(j)
 		}
 	}
 	return oldest
 }
 
-// forgetOldest forgets the oldest finished jobs that match and may be forgotten, and returns their number. That number
-// is at most count, and at most maxJobsPerCommand.
-func (t *transition) forgetOldest(count int, match func(*Job) bool) int {
+// forgetOldest forgets the oldest finished jobs that match and may be forgotten, until count places are free, and
+// returns the places that it has freed. It forgets at most maxJobsPerCommand jobs.
+func (t *transition) forgetOldest(count int, match func(*Job) bool) (freed int) {
 	if count <= 0 {
 		return 0
 	}
@@ -81,9 +79,10 @@ func (t *transition) forgetOldest(count int, match func(*Job) bool) int {
 		return !hasJustEnded && !isAwaited && match(j)
 	})
 	for _, j := range oldest {
+		freed += t.placesOf(j)
 		t.forgetJob(j)
 	}
-	return len(oldest)
+	return freed
 }
 
 // skipUnfetched returns the log index at which a search for jobs to forget may begin. It passes each of the oldest
@@ -101,11 +100,6 @@ func (t *transition) skipUnfetched() uint64 {
 	return t.unfetchedBefore
 }
 
-// freePlaces returns how many more proofs the limit has room for, after the unfetched proofs and those of the live jobs.
-func (s *State) freePlaces() int {
-	return int(s.config.FinishedJobsMax) - s.unfetchedCount - s.countByState[Accepted]
-}
-
 // isShortOfPlaces reports whether only the last tenth of the places is free.
 func (s *State) isShortOfPlaces() bool { return s.freePlaces() <= int(s.config.FinishedJobsMax)/10 }
 
@@ -117,12 +111,12 @@ func (s *State) checkPlace(tenant string) *fault.Error {
 	}
 	own := s.liveCountByTenant[tenant]
 	if u := s.spaceByTenant[tenant]; u != nil {
-		own += u.unfetchedCount
+		own += u.unfetchedCount + u.extra.held
 	}
 	if own < s.freePlaces() {
 		return nil
 	}
-	err := fault.New(fault.CodeStorageQuota, "the cluster keeps at most %d finished jobs, and has no place for another proof of tenant %s, which has %d unfetched proofs and unfinished jobs",
+	err := fault.New(fault.CodeStorageQuota, "the cluster keeps at most %d finished jobs, and has no place for another proof of tenant %s, whose unfetched proofs and unfinished jobs occupy %d places",
 		s.config.FinishedJobsMax, tenant, own)
 	err.Remedy = "fetch proofs, delete their jobs with 'rpp-node jobs delete', or ask an operator to shorten store.keep_proofs"
 	return err
@@ -132,7 +126,7 @@ func (s *State) checkPlace(tenant string) *fault.Error {
 // an unfetched proof when they and the live jobs have ended. These log versions know only for registered circuits
 // whether a proof was fetched. No command's outcome may depend on this check.
 func (s *State) checkNoProofDisplaced(count int) *fault.Error {
-	excess := s.unpinnedFinishedCount() + s.countByState[Accepted] + count - int(s.config.FinishedJobsMax)
+	excess := s.occupiedPlaces() + s.countByState[Accepted] + count - int(s.config.FinishedJobsMax)
 	if s.LogVersion() >= FetchesVersion || excess <= 0 || s.unfetchedRegistered == 0 {
 		return nil
 	}

@@ -15,6 +15,7 @@ type jobIndex struct {
 	reservedBytes          uint64                     // disk space reserved for the proofs of live jobs
 	unfetchedCount         int                        // the jobs for which AwaitsFetch is true
 	unfetchedRegistered    int                        // those of them that belong to registered circuits
+	extra                  extraCounts                // the extra places of large jobs
 	deadlines              map[JobID]int64            // the earliest deadline of each live job that has one, in Unix ms
 	countByState           [Quarantined + 1]int       // Quarantined is the last state
 	allJobs                jobList                    // in the order in which they were accepted or last revived

@@ -9,14 +9,14 @@ import (
 	"sync"
 )
 
-// This file checks that a State is consistent. Loading a snapshot runs checkStructure, and Machine.Restore also runs
-// checkReceipts. CheckInvariants runs every check. No command depends on these checks, so they may use map order and
-// goroutines.
+// This file checks that a State is consistent. Loading a snapshot runs checkStructure, a state from elsewhere must also
+// pass CheckDecoded, and CheckInvariants runs every check. No command depends on these checks, so they may use map order
+// and goroutines.
 
 // CheckInvariants returns the first violated invariant that it finds, or nil. The package comment lists the invariants.
-// The function is slow, because it verifies the receipts of every released job again.
+// The function is slow, because it builds the indexes and verifies the receipts of every released job again.
 func CheckInvariants(s *State) error {
-	if err := s.checkStructure(); err != nil {
+	if err := CheckEdited(s); err != nil {
 		return err
 	}
 	if err := s.checkIndex(); err != nil {
@@ -25,22 +25,41 @@ func CheckInvariants(s *State) error {
 	if err := s.checkShortcuts(); err != nil {
 		return err
 	}
+	return s.checkReceipts(Records{})
+}
+
+// CheckDecoded checks what ReadSnapshot leaves out. known must be the jobs of a verified state of a cluster with the
+// same name, because their receipts are not verified again.
+func CheckDecoded(s *State, known Records) error {
+	if err := s.checkRelations(); err != nil {
+		return err
+	}
+	return s.checkReceipts(known)
+}
+
+// CheckEdited checks a verified state after a restore or a recovery has edited it. Those add no receipts.
+func CheckEdited(s *State) error {
+	if err := s.checkStructure(); err != nil {
+		return err
+	}
+	return s.checkRelations()
+}
+
+// checkRelations checks that the jobs fit their circuits, aggregations and histories.
+func (s *State) checkRelations() error {
 	if err := s.checkCircuitJobs(); err != nil {
 		return err
 	}
-	if err := s.checkPins(); err != nil {
-		return err
-	}
-	return s.checkReceipts()
+	return s.checkPins()
 }
 
 // checkReceipts verifies that every released job (a job that has ended with a proof) has valid receipts (signed
 // statements that the proof was stored and verified) from a quorum of voters. A signature takes about 50 µs, so the
 // jobs are divided among all cores.
-func (s *State) checkReceipts() error {
+func (s *State) checkReceipts(known Records) error {
 	var released []*Job
 	for j := range s.finishedJobs.jobs() {
-		if j.State == Released {
+		if j.State == Released && !known.hasRelease(j) {
 			released = append(released, j)
 		}
 	}
@@ -150,8 +169,8 @@ func (s *State) checkJob(id JobID, j *Job) error {
 	unexpectedFailure := hasFailure && j.State != Failed && j.State != Quarantined
 	missingCode := j.State == Failed && j.Code == ""
 	switch {
-	case id != JobIDOf(j.Spec) || id != j.ID:
-		return fmt.Errorf("the ID is not the digest of the spec")
+	case id != j.ID:
+		return fmt.Errorf("the record has another ID")
 	case j.State != Accepted && j.State != Released && j.State != Failed && j.State != Cancelled && j.State != Quarantined:
 		return fmt.Errorf("state %d", j.State)
 	case len(j.Subscriptions) == 0:
@@ -191,6 +210,9 @@ func sortAndFindDuplicate(list []uint64) bool {
 func (s *State) checkIndex() error {
 	fresh := &State{jobs: map[JobID]*Job{}, jobIndex: newJobIndex()}
 	for _, j := range s.jobs {
+		if j.ID != JobIDOf(j.Spec) { // A snapshot has no IDs, so they are derived like the index.
+			return fmt.Errorf("job %s: the ID is not the digest of the spec", j.ID)
+		}
 		fresh.replaceJob(nil, j.clone())
 	}
 	switch {
@@ -206,6 +228,8 @@ func (s *State) checkIndex() error {
 		return fmt.Errorf("index: disk space of tenants")
 	case fresh.unfetchedCount != s.unfetchedCount || fresh.unfetchedRegistered != s.unfetchedRegistered:
 		return fmt.Errorf("index: unfetched proofs")
+	case fresh.extra != s.extra:
+		return fmt.Errorf("index: places of large jobs")
 	case !maps.Equal(fresh.deadlines, s.deadlines):
 		return fmt.Errorf("index: deadlines")
 	case fresh.countByState != s.countByState:

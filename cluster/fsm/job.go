@@ -55,10 +55,10 @@ func (v VariantID) String() string {
 }
 
 func (v *VariantID) serialize(w *wire.Coder) {
-	w.Text(&v.Family, maxNameBytes, "family")
-	w.Text(&v.Variant, maxNameBytes, "variant")
-	w.Text(&v.Profile, maxNameBytes, "profile")
-	w.Text(&v.Hash, maxNameBytes, "hash")
+	w.Name(&v.Family, maxNameBytes, "family")
+	w.Name(&v.Variant, maxNameBytes, "variant")
+	w.Name(&v.Profile, maxNameBytes, "profile")
+	w.Name(&v.Hash, maxNameBytes, "hash")
 }
 
 // Statement describes what a job proves. It holds the spec, which is the encoded description of the job. The state
@@ -266,7 +266,7 @@ func (j *Job) serialize(w *wire.Coder, version uint32) {
 		w.Millis(&e.AtMS, "ending's time")
 	})
 	wire.List(w, &j.Subscriptions, maxSubscriptions, "subscriptions", func(s *Subscription) {
-		w.Text(&s.Tenant, maxNameBytes, "tenant")
+		w.Name(&s.Tenant, maxNameBytes, "tenant")
 		w.Text(&s.Key, maxIDBytes, "idempotency key")
 		w.Millis(&s.SinceMS, "since")
 		wire.Enum(w, &s.Status, Active, lastStatus, "interest")
@@ -293,6 +293,6 @@ func (j *Job) serialize(w *wire.Coder, version uint32) {
 }
 
 func serializeFailure(w *wire.Coder, code *fault.Code, reason *string) {
-	w.Text((*string)(code), maxNameBytes, "code")
-	w.Text(reason, maxReasonBytes, "reason")
+	w.Name((*string)(code), maxNameBytes, "code")
+	w.Name(reason, maxReasonBytes, "reason")
 }

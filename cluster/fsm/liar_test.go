@@ -89,7 +89,7 @@ func TestLiarSendsASnapshot(t *testing.T) {
 		l.must(t, submit(1, "acme", "a"))
 		l.must(t, release(1, d(9), 0, 1))
 		voter := NewMachine("cluster-1", func(err error) { t.Error(err) })
-		if err := voter.Restore(bytesOf(t, l.s)); err != nil {
+		if err := errors.Join(voter.CheckSnapshot(bytesOf(t, l.s)), voter.Restore(bytesOf(t, l.s))); err != nil {
 			t.Fatalf("an honest one: %v", err)
 		}
 		next := *l.s.jobs[job(1)]
@@ -97,8 +97,11 @@ func TestLiarSendsASnapshot(t *testing.T) {
 		lie(&forged)
 		next.Release = &forged
 		l.s.replaceJob(l.s.jobs[job(1)], &next)
-		if err := voter.Restore(bytes.NewReader(snapshotOf(t, l.s))); !errors.Is(err, ErrSnapshot) {
-			t.Errorf("%s: %v", name, err)
+		// One voter has the honest release of the same job, and the other has nothing.
+		for _, m := range []*Machine{voter, NewMachine("cluster-1", nil)} {
+			if err := m.CheckSnapshot(bytes.NewReader(snapshotOf(t, l.s))); !errors.Is(err, ErrSnapshot) {
+				t.Errorf("%s: %v", name, err)
+			}
 		}
 	}
 }

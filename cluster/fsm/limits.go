@@ -56,7 +56,8 @@ const (
 	maxVariants                  = 1024
 	maxEpochs                    = 16 // generations of keys kept per variant of a circuit family
 	maxValidators                = 1 << 16
-	maxRegistrations             = 16 // registrations kept per validator
+	maxNewValidators             = 1 << 14 // from FetchesVersion on, no validator is added beyond this number
+	maxRegistrations             = 16      // registrations kept per validator
 	maxIncidents                 = 256
 	maxRequests                  = 256    // open approval requests
 	maxRequestsPerUser           = 16     // open approval requests per user
@@ -64,6 +65,15 @@ const (
 	maxPage                      = 1000   // jobs in one page of State.Jobs
 	maxPageScan                  = 20_000 // list entries examined for one page
 	maxSnapshotBytes       int64 = 8 << 30
+)
+
+// The measures of a place in the limit on finished jobs (places.go). They bound the memory of a full state.
+const (
+	placeBytes        = 1024   // a job occupies an extra place for each full placeBytes of its variable parts
+	subscriptionBytes = 192    // the memory of a subscription and its entry in the index, without its key
+	pastEndingBytes   = 48     // the memory of a past ending, without its reason
+	pinsWithoutPlace  = 20_000 // pinned jobs beyond this number occupy places
+	placesPerPin      = 2      // the spec of an aggregate proof is larger than that of an ordinary job
 )
 
 // Bounds of registered circuits, which are the circuits that tenants upload.

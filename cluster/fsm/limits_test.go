@@ -132,7 +132,7 @@ func TestTablesAreLimited(t *testing.T) {
 			}
 		}, putKey(1)},
 		{"validators", func(s *State) {
-			for i := range maxValidators {
+			for i := range maxNewValidators {
 				s.validators[numbered[ValidatorID](i)] = &Validator{ID: numbered[ValidatorID](i), Registrations: []Registration{{}}}
 			}
 		}, &RegisterValidator{PublicKey: []byte{1}}},

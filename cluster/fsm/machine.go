@@ -140,25 +140,57 @@ func (m *Machine) Snapshot() (io.WriterTo, error) {
 	return m.state.Snapshot(), nil
 }
 
-// Restore replaces the state with a snapshot of the same cluster. If it fails, the state is unchanged.
-//
-// Restore verifies the voters' signed receipts for the proof of every released (successfully finished) job, on all
-// cores. A snapshot comes from a single node, which could otherwise use it to pass off a proof as verified by a quorum.
-func (m *Machine) Restore(r io.Reader) error {
-	state, err := ReadSnapshot(r)
+// Records returns the jobs of the present state.
+func (m *Machine) Records() (known Records) {
+	m.View(func(s *State) { known = s.Records() })
+	return known
+}
+
+// CheckSnapshot returns an error unless a snapshot that another node has sent may be given to Restore.
+func (m *Machine) CheckSnapshot(r io.Reader) error {
+	state, err := ReadSnapshotBeside(r, m.Records())
 	if err != nil {
 		return err
 	}
-	if err := state.checkReceipts(); err != nil {
+	return m.CheckForeign(state)
+}
+
+// CheckForeign checks a decoded state that this machine has not computed, and that is to replace its state. The state
+// comes from a single node or a file, which could otherwise pass off a proof as verified by a quorum. Only the receipts
+// that the present state lacks are verified.
+func (m *Machine) CheckForeign(state *State) error {
+	var err error
+	m.View(func(present *State) { err = present.checkSameName(state) })
+	if err != nil {
+		return err
+	}
+	if err := CheckDecoded(state, m.Records()); err != nil {
 		return fmt.Errorf("%w: %w", ErrSnapshot, err)
+	}
+	return nil
+}
+
+func (s *State) checkSameName(other *State) error {
+	if other.cluster != s.cluster {
+		return fault.New(fault.CodeWrongCluster, "the state belongs to cluster %q, but this is cluster %q", other.cluster, s.cluster)
+	}
+	return nil
+}
+
+// Restore replaces the state with a snapshot of the same cluster. If it fails, the state is unchanged. It verifies no
+// receipts, so the snapshot must be this node's own, or must have passed CheckSnapshot or CheckForeign.
+func (m *Machine) Restore(r io.Reader) error {
+	state, err := ReadSnapshotBeside(r, m.Records())
+	if err != nil {
+		return err
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	switch {
-	case m.fatal != nil:
+	if m.fatal != nil {
 		return m.fatal
-	case state.cluster != m.state.cluster:
-		return fault.New(fault.CodeWrongCluster, "the snapshot belongs to cluster %s, but this is cluster %s", state.cluster, m.state.cluster)
+	}
+	if err := m.state.checkSameName(state); err != nil {
+		return err
 	}
 	m.state = state
 	m.publish([]Event{{Index: state.applied, Kind: Resync}})

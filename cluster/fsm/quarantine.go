@@ -78,10 +78,10 @@ func tenantKey(tenant string) quarantineKey { return quarantineKey{ClosedTenant,
 func (q *Quarantine) serialize(w *wire.Coder) {
 	wire.Enum(w, &q.Kind, QuarantinedSpec, ClosedTenant, "quarantine's kind")
 	w.Text(&q.Subject, maxDeviceBytes, "subject")
-	w.Text(&q.Tenant, maxNameBytes, "tenant")
+	w.Name(&q.Tenant, maxNameBytes, "tenant")
 	w.Fixed(q.Node[:], "node")
-	w.Text(&q.Reason, maxReasonBytes, "reason")
-	w.Text(&q.By, maxActorBytes, "by")
+	w.Name(&q.Reason, maxReasonBytes, "reason")
+	w.Name(&q.By, maxActorBytes, "by")
 	w.Millis(&q.AtMS, "at")
 	w.Millis(&q.UntilMS, "until")
 	w.U64(&q.Index, "index")

@@ -23,7 +23,7 @@ type Receipt struct {
 func (r *Receipt) serialize(w *wire.Coder) {
 	w.Fixed(r.Voter[:], "voter")
 	w.Fixed(r.Signature[:], "signature")
-	w.Text(&r.Build, maxBuildBytes, "build")
+	w.Name(&r.Build, maxBuildBytes, "build")
 }
 
 // ReceiptClaim is the statement that a receipt signs.

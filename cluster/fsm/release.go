@@ -80,6 +80,7 @@ func (c *ReleaseJob) apply(t *transition) *fault.Error {
 		return err
 	}
 	release := &Release{ProofDigest: c.ProofDigest, ProofBytes: c.ProofBytes, Assembler: c.Assembler, VoterCount: uint32(len(t.voters))}
+	release.Receipts = make([]SignedReceipt, 0, len(c.Receipts))
 	for _, r := range c.Receipts {
 		m := t.members[r.Voter]
 		if m == nil || !slices.Contains(t.voters, r.Voter) {

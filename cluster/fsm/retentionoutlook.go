@@ -32,7 +32,7 @@ func (s *State) CountExpiring(retention time.Duration, atMS int64) (jobs, proofs
 
 // RetentionOutlook says how the limit on finished jobs affects the retention.
 type RetentionOutlook struct {
-	// Finished is the number of finished jobs minus the number of pinned jobs, and Limit is the configured maximum.
+	// Finished is the number of occupied places (see occupiedPlaces), and Limit is the configured maximum.
 	Finished, Limit int
 	// SustainableRetention is the longest retention that the limit allows at the average rate of jobs. It is at most
 	// MaxRetention.
@@ -47,7 +47,7 @@ func (o RetentionOutlook) NearLimit() bool { return o.Finished >= o.Limit-o.Limi
 // For example, if that job ended 6 hours ago and a quarter of the limit is used, the limit allows 24 hours. Up to a
 // tenth of the limit is too small a sample, and gives MaxRetention.
 func (s *State) RetentionOutlook(nowMS int64) RetentionOutlook {
-	o := RetentionOutlook{Finished: s.unpinnedFinishedCount(), Limit: int(s.config.FinishedJobsMax), SustainableRetention: MaxRetention}
+	o := RetentionOutlook{Finished: s.occupiedPlaces(), Limit: int(s.config.FinishedJobsMax), SustainableRetention: MaxRetention}
 	if o.Finished <= o.Limit/10 {
 		return o
 	}

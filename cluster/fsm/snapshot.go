@@ -65,13 +65,14 @@ type Snapshot struct {
 	overrides       []Override
 
 	sortOnce sync.Once // runs sort before the first write
+	known    Records   // only while the snapshot is read: the jobs with which it shares memory
 }
 
 // Snapshot captures the current state. It is cheap, because it copies only pointers to the records and does not sort
 // them.
 func (s *State) Snapshot() *Snapshot {
 	snap := s.snapshotWithoutBulk()
-	snap.jobs = mapValues(s.jobs)
+	snap.jobs = s.Records().jobs
 	snap.aggregations = mapValues(s.aggregations)
 	snap.usage = mapValues(s.usage)
 	return snap
@@ -210,11 +211,17 @@ func (snap *Snapshot) write(w io.Writer) (int64, Digest, error) {
 }
 
 // ReadSnapshot decodes a state. It accepts only what WriteTo writes. It does not verify the voters' signatures on
-// released proofs; Machine.Restore does.
-func ReadSnapshot(r io.Reader) (*State, error) { return readSnapshot(r, maxSnapshotBytes) }
+// released proofs; CheckForeign does.
+func ReadSnapshot(r io.Reader) (*State, error) { return ReadSnapshotBeside(r, Records{}) }
 
-func readSnapshot(r io.Reader, limit int64) (*State, error) {
-	snap := &Snapshot{}
+// ReadSnapshotBeside is like ReadSnapshot, for a caller that holds another state of the cluster. The parts of jobs that
+// both states have share their memory.
+func ReadSnapshotBeside(r io.Reader, known Records) (*State, error) {
+	return readSnapshot(r, maxSnapshotBytes, known)
+}
+
+func readSnapshot(r io.Reader, limit int64, known Records) (*State, error) {
+	snap := &Snapshot{known: known}
 	c := wire.NewStreamReader(r, limit)
 	snap.serialize(c)
 	c.Seal()
@@ -319,6 +326,7 @@ func (snap *Snapshot) serializeValidators(c *wire.Coder) {
 func (snap *Snapshot) serializeJobs(c *wire.Coder) {
 	serializeRecords(c, &snap.jobs, maxLiveJobs+MaxFinishedJobs+2*maxPinned, "jobs", func(j *Job, c *wire.Coder) {
 		j.serializeRecord(c, snap.version)
+		snap.known.share(j)
 	})
 }
 

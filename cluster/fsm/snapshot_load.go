@@ -7,7 +7,7 @@ import (
 )
 
 // toState builds a State from a decoded snapshot. It refuses records that are out of order or duplicated, and anything
-// that checkStructure finds. It does not check signatures, because that takes longer; see Machine.Restore.
+// that checkStructure finds. It does not check signatures, because that takes longer; see CheckForeign.
 func (snap *Snapshot) toState() (*State, error) {
 	if !snap.isSorted() {
 		return nil, errors.New("records are out of order or duplicated")
@@ -71,6 +71,8 @@ func (snap *Snapshot) stateWithPlainRecords() *State {
 
 // loadJobs adds the jobs of a snapshot to s and to its indexes.
 func (s *State) loadJobs(jobs []*Job) error {
+	s.jobs = make(map[JobID]*Job, len(jobs))
+	s.bySubscription = make(map[subscriptionKey]JobID, len(jobs))
 	for _, j := range jobs {
 		if s.jobs[j.ID] != nil {
 			return fmt.Errorf("job %s is listed twice", j.ID)

@@ -112,10 +112,10 @@ func TestSnapshotIsRefused(t *testing.T) {
 	later := bytes.Clone(b)
 	later[len(snapshotMagic)] = CommandVersion + 1
 	refused("of a later version", reseal(later))
-	if _, err := readSnapshot(bytes.NewReader(b), int64(len(b))-1); !errors.Is(err, ErrSnapshot) {
+	if _, err := readSnapshot(bytes.NewReader(b), int64(len(b))-1, Records{}); !errors.Is(err, ErrSnapshot) {
 		t.Errorf("above the limit: %v", err)
 	}
-	if _, err := readSnapshot(bytes.NewReader(b), int64(len(b))); err != nil {
+	if _, err := readSnapshot(bytes.NewReader(b), int64(len(b)), Records{}); err != nil {
 		t.Errorf("at the limit: %v", err)
 	}
 }

@@ -27,9 +27,10 @@ func (u Space) Total() uint64 { return u.Witnesses + u.Proofs + u.Circuits + u.R
 
 // jobSpace holds the running sums over the jobs of one tenant. countSpace maintains it.
 type jobSpace struct {
-	Space              // Witnesses covers only live jobs, and Circuits is zero
-	jobCount       int // the number of jobs that the tenant knows
-	unfetchedCount int // the number of proofs that it has yet to fetch
+	Space                      // Witnesses covers only live jobs, and Circuits is zero
+	jobCount       int         // the number of jobs that the tenant knows
+	unfetchedCount int         // the number of proofs that it has yet to fetch
+	extra          extraCounts // its share of the extra places of large jobs
 	// witnessBytesByEndMinute sums the witnesses of finished jobs by the minute in which the job ended. Voters keep
 	// such a witness only for a while, so AccountOf adds up only the recent minutes.
 	witnessBytesByEndMinute map[int64]uint64
@@ -86,6 +87,8 @@ func (s *State) countSpace(j *Job, sign int) {
 			s.unfetchedRegistered += sign
 		}
 	}
+	extraPlaces := sign * j.extraPlaces()
+	s.extra.add(extraPlaces, j.IsLive() || j.AwaitsFetch())
 	var knownTo []string
 	for _, sub := range j.Subscriptions {
 		if !slices.Contains(knownTo, sub.Tenant) {
@@ -121,6 +124,7 @@ func (s *State) countSpace(j *Job, sign int) {
 		if j.AwaitsFetchBy(tenant) {
 			u.unfetchedCount += sign
 		}
+		u.extra.add(extraPlaces/len(knownTo), j.IsLive() || j.AwaitsFetch())
 		u.jobCount += sign
 		if u.jobCount == 0 {
 			delete(s.spaceByTenant, tenant)
@@ -130,7 +134,7 @@ func (s *State) countSpace(j *Job, sign int) {
 
 func (u *jobSpace) equal(other *jobSpace) bool {
 	return u.Space == other.Space && u.jobCount == other.jobCount && u.unfetchedCount == other.unfetchedCount &&
-		maps.Equal(u.witnessBytesByEndMinute, other.witnessBytesByEndMinute)
+		u.extra == other.extra && maps.Equal(u.witnessBytesByEndMinute, other.witnessBytesByEndMinute)
 }
 
 // countUnsubmittedNodes adds the nodes of a live aggregation that have no job yet to the tenant's count, or subtracts

@@ -60,7 +60,7 @@ func (c *encodedSubmit) serialize(w *wire.Coder) { c.serializeAs(w, c.as) }
 // serializeAs writes or reads the command in the encoding k. It fails unless k is the encoding that kind chooses, so
 // that each command has exactly one encoding.
 func (c *SubmitJob) serializeAs(w *wire.Coder, k kind) {
-	w.Text(&c.Tenant, maxNameBytes, "tenant")
+	w.Name(&c.Tenant, maxNameBytes, "tenant")
 	w.Text(&c.IdempotencyKey, maxIDBytes, "idempotency key")
 	c.Statement.serialize(w)
 	c.Demand.serialize(w)
@@ -237,10 +237,13 @@ func (c *SubmitJob) admit(t *transition, id JobID, old *Job) *fault.Error {
 	if countsAgainstQuota && t.liveCountByTenant[c.Tenant] >= int(t.JobsLimit(c.Tenant)) {
 		return fault.New(fault.CodeTenantQuota, "%d jobs of tenant %s are already waiting or running", t.liveCountByTenant[c.Tenant], c.Tenant)
 	}
-	if err := c.checkSubscriptions(old); err != nil || !becomesLive(old) {
+	if err := c.checkSubscriptions(old); err != nil {
 		return err
 	}
-	return t.checkPlace(c.Tenant)
+	if becomesLive(old) || old.needsPlaceFor(c.Tenant, c.IdempotencyKey) {
+		return t.checkPlace(c.Tenant)
+	}
+	return nil
 }
 
 // checkSpecNotQuarantined refuses a spec that is quarantined for the tenant.

@@ -64,7 +64,7 @@ func compareUsage(a, b *Usage) int {
 }
 
 func (u *Usage) serialize(w *wire.Coder) {
-	w.Text(&u.Tenant, maxNameBytes, "tenant")
+	w.Name(&u.Tenant, maxNameBytes, "tenant")
 	w.Millis(&u.StartMS, "start")
 	for _, p := range []*uint64{&u.Jobs, &u.Proofs, &u.DeviceMS, &u.WitnessBytes, &u.ProofBytes} {
 		w.U64(p, "usage")

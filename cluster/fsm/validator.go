@@ -109,8 +109,8 @@ func (c *RegisterValidator) apply(t *transition) *fault.Error {
 		case c.Epoch <= last.Epoch:
 			return fault.New(fault.CodeField, "epoch %d: validator %s already registered a VRF root in epoch %d", c.Epoch, c.ID, last.Epoch)
 		}
-	} else if len(t.validators) >= maxValidators {
-		return fault.New(fault.CodeTooBig, "the limit of %d validators is reached", maxValidators)
+	} else if len(t.validators) >= t.validatorLimit() {
+		return fault.New(fault.CodeTooBig, "the limit of %d validators is reached", t.validatorLimit())
 	}
 	if len(c.PublicKey) == 0 {
 		return fault.New(fault.CodeField, "public key: must not be empty")
@@ -141,6 +141,13 @@ func (c *RegisterValidator) apply(t *transition) *fault.Error {
 	t.validators[c.ID] = next
 	t.emit(Event{Kind: ValidatorsChanged})
 	return nil
+}
+
+func (s *State) validatorLimit() int {
+	if s.LogVersion() >= FetchesVersion {
+		return maxNewValidators
+	}
+	return maxValidators
 }
 
 // validatorWithKey returns the validator that has registered a key, or nil. Log version 1 let several validators

@@ -3,6 +3,7 @@ package local
 import (
 	"bytes"
 	"context"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -96,8 +97,9 @@ func (w *world) restoresCircuitInPieces(ctx context.Context, t *testing.T, dir s
 		request := &rppv1.RestoreProofRequest{Digest: item.Digest[:], ProofFile: blob, CircuitBlob: !bytes.Equal(blob, onlyProof)}
 		must(w.op.Cluster.RestoreProof(ctx, request))(t)
 	}
-	digest := fsm.DigestOf(file.Restorable)
-	w.restore(ctx, t, &rppv1.RestoreRequest{Digest: digest[:], Size: uint64(len(file.Restorable)), Data: file.Restorable})
+	state := must(io.ReadAll(file.Restorable()))(t)
+	digest := fsm.DigestOf(state)
+	w.restore(ctx, t, &rppv1.RestoreRequest{Digest: digest[:], Size: uint64(len(state)), Data: state})
 
 	job := caller.CircuitRequest{Circuit: must(caller.CircuitWith(read("body"), nil))(t), Statement: read("statement"), Traces: read("traces")}
 	if _, _, err := circuitProof(ctx, w.validator(ctx, t, "pieces"), job); err != nil {

@@ -15,7 +15,6 @@ import (
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/leader"
 	"rpp-node/cluster/node/internal/auditlog"
-	"rpp-node/cluster/node/internal/backups"
 	"rpp-node/cluster/node/internal/devices"
 	"rpp-node/cluster/node/internal/jobs"
 	"rpp-node/cluster/node/internal/policy"
@@ -75,10 +74,9 @@ func (n *Node) openRaft() (err error) {
 		Stream:  transport.NewRaftLayer(n.peers.Listener, n.peers.Dialer, address(s.APIAddress), n.discovery.OtherAddresses),
 		Resolve: n.view.RaftAddress, IsCorrupt: store.IsCorruption, OnFault: n.tasks.Fail,
 
-		CheckBackup: backups.Check(s.Cluster),
-		Adapt:       func(state []byte) ([]byte, error) { return n.services.backups.Adapt(state) },
-		Accept:      func(command []byte) error { return fsm.CheckTime(command, s.Now()) },
-		AcceptFresh: func(command []byte) error { return fsm.CheckRewind(command, s.Now()) },
+		CheckSnapshot: n.machine.CheckSnapshot,
+		Accept:        func(command []byte) error { return fsm.CheckTime(command, s.Now()) },
+		AcceptFresh:   func(command []byte) error { return fsm.CheckRewind(command, s.Now()) },
 
 		HeartbeatTimeout: election, ElectionTimeout: election, LeaseTimeout: election / 2,
 		Pilot: &raft.Pilot{Liveness: commit.Liveness{Gossip: n.gossip}, StableFor: time.Second, Interval: 250 * time.Millisecond, HasData: n.mayVote},

@@ -58,7 +58,7 @@ func saveBackup(ctx context.Context, operator *caller.Caller) (*savedBackup, err
 	if err != nil {
 		return nil, err
 	}
-	b := &savedBackup{file: file.Bytes(), digest: written.Digest.String(), stateEnd: len(f.Restorable)}
+	b := &savedBackup{file: file.Bytes(), digest: written.Digest.String(), stateEnd: int(f.EncodedBytes())}
 	const sectionHead, recordHead = 12, 36
 	end := b.stateEnd + sectionHead
 	for _, item := range written.Items {

@@ -12,11 +12,11 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/backup"
 	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/raft"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/testenv"
 )
@@ -183,9 +183,9 @@ func (l *life) backup() *bytes.Buffer {
 
 // backedUpState returns the part of a backup that the call Restore takes.
 func (l *life) backedUpState() []byte {
-	f, err := backup.Open(l.backup())
+	state, err := raft.ReadBackup(l.backup())
 	check(l.t, err)
-	return f.Restorable
+	return state.Bytes
 }
 
 // disaster takes all voters and their disks. What is left is a backup, the root and the other

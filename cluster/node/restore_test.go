@@ -13,7 +13,6 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/node/internal/backups"
 	"rpp-node/store/artifact"
 )
 
@@ -97,8 +96,8 @@ func TestRefusedRestoreDiscardsNothing(t *testing.T) {
 		var state strings.Builder
 		w.leader().machine.View(func(s *fsm.State) { _, err = s.Snapshot().WriteTo(&state) })
 		check(t, err)
-		check(t, backups.Check(w.leader().self.Cluster)(strings.NewReader(state.String())))
-		wantCode(t, "the state of another cluster", backups.Check("another")(strings.NewReader(state.String())), fault.CodeWrongCluster)
+		check(t, w.leader().machine.CheckSnapshot(strings.NewReader(state.String())))
+		wantCode(t, "the state of another cluster", fsm.NewMachine("another", nil).CheckSnapshot(strings.NewReader(state.String())), fault.CodeWrongCluster)
 	})
 }
 

@@ -126,7 +126,8 @@ func (n *Node) wireJobs() {
 func (n *Node) wireStoredData(samples *status.Samples) {
 	s, collector := n.services, &storage.Retention{}
 	s.backups = &backups.Service{
-		Self: n.self, Machine: n.machine, Raft: n.raft, Retention: collector, Stores: n.stores,
+		Copies: make(chan struct{}, 1),
+		Self:   n.self, Machine: n.machine, Raft: n.raft, Retention: collector, Stores: n.stores,
 		Access: s.access, Authority: s.authority, Commit: n.commit, Peers: n.peers, Recorder: n.recorder, Replica: n.replica,
 	}
 	s.load = &status.LoadRecorder{

@@ -15,9 +15,9 @@ func FuzzReadBackup(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := blake3.Sum256(b)
 		for _, b := range [][]byte{b, append(bytes.Clone(b), d[:]...)} {
-			meta, state, err := readBackup(bytes.NewReader(b))
-			if err == nil && (int64(len(state)) != meta.Size || len(b) != backupHeaderBytes+len(state)+32) {
-				t.Errorf("%x: %d bytes of state, %d announced", b, len(state), meta.Size)
+			backup, err := ReadBackup(bytes.NewReader(b))
+			if err == nil && (int64(len(backup.State)) != backup.StateBytes || !bytes.HasPrefix(b, backup.Bytes)) {
+				t.Errorf("%x: %d bytes of state, %d announced", b, len(backup.State), backup.StateBytes)
 			}
 		}
 	})

@@ -2,6 +2,7 @@ package raft_test
 
 import (
 	"bytes"
+	"context"
 	"encoding/binary"
 	"errors"
 	"flag"
@@ -33,6 +34,19 @@ func file(index, term uint64, state string) []byte {
 	return append(b, d[:]...)
 }
 
+// encoded is a state that can be written more than once.
+type encoded []byte
+
+func (e encoded) WriteTo(w io.Writer) (int64, error) { return bytes.NewReader(e).WriteTo(w) }
+
+func restore(ctx context.Context, n *raft.Node, r io.Reader) error {
+	b, err := raft.ReadBackup(r)
+	if err != nil {
+		return err
+	}
+	return n.Restore(ctx, b.Index, encoded(b.State))
+}
+
 // A backup goes into another cluster, whose members stay its own.
 func TestBackup(t *testing.T) {
 	bubble(t, func(t *testing.T) {
@@ -41,7 +55,7 @@ func TestBackup(t *testing.T) {
 		c.apply(l, "one")
 		c.apply(l, "two")
 		var b bytes.Buffer
-		index, err := l.node.Backup(short(), &b)
+		index, err := l.node.Backup(short(), &b, raft.Unannounced)
 		if err != nil || index != l.node.AppliedIndex() {
 			t.Fatalf("index %d, %v", index, err)
 		}
@@ -51,7 +65,7 @@ func TestBackup(t *testing.T) {
 		_ = l.node.Close()
 		c.open(l, nil) // nothing new since the snapshot: the same backup
 		var again bytes.Buffer
-		if _, err := l.node.Backup(short(), &again); err != nil || !strings.Contains(again.String(), "a\none\ntwo") {
+		if _, err := l.node.Backup(short(), &again, raft.Unannounced); err != nil || !strings.Contains(again.String(), "a\none\ntwo") {
 			t.Errorf("%q, %v", again.String(), err)
 		}
 		c.close()
@@ -60,7 +74,7 @@ func TestBackup(t *testing.T) {
 		defer c.close()
 		l = c.leader()
 		c.apply(l, "forgotten")
-		if err := l.node.Restore(within(10*time.Second), bytes.NewReader(b.Bytes())); err != nil {
+		if err := restore(within(10*time.Second), l.node, bytes.NewReader(b.Bytes())); err != nil {
 			t.Fatal(err)
 		}
 		c.apply(l, "three")
@@ -72,7 +86,7 @@ func TestBackup(t *testing.T) {
 				t.Errorf("%s: voters %q", m.id, m.machine.voterIDs())
 			}
 		}
-		if err := c.others(l)[0].node.Restore(short(), bytes.NewReader(b.Bytes())); !errors.Is(err, raft.ErrNotLeader) {
+		if err := restore(short(), c.others(l)[0].node, bytes.NewReader(b.Bytes())); !errors.Is(err, raft.ErrNotLeader) {
 			t.Errorf("by a follower: %v", err)
 		}
 		for _, m := range c.members { // and it survives a restart of all
@@ -90,12 +104,7 @@ func TestBackup(t *testing.T) {
 
 func TestBackupRefused(t *testing.T) {
 	bubble(t, func(t *testing.T) {
-		c := newCluster(t, 1, func(c *raft.Config) {
-			c.CheckBackup = func(r io.Reader) error {
-				b, _ := io.ReadAll(r)
-				return errorIf(errors.New("a later version"), strings.HasPrefix(string(b), "v2"))
-			}
-		})
+		c := newCluster(t, 1, nil)
 		defer c.close()
 		l := c.leader()
 		c.apply(l, "kept")
@@ -115,30 +124,36 @@ func TestBackupRefused(t *testing.T) {
 			{"version: 2, but this program reads version 1", bytes.NewReader(change(8, 2))},
 			{"digest", bytes.NewReader(change(12, 6))},
 			{"digest", bytes.NewReader(change(37, 'x'))},
-			{"size: 268435457 bytes, but the limit is", bytes.NewReader(large)},
-			{"state", bytes.NewReader(append(bytes.Clone(good), 0))},
+			{"size: 1073741825 bytes, but the limit is", bytes.NewReader(large)},
 			{"header", bytes.NewReader(nil)},
-			{"a later version", bytes.NewReader(file(5, 1, "v2\none"))},
 			{errDisk.Error(), io.MultiReader(bytes.NewReader(good[:40]), iotest.ErrReader(errDisk))},
 		} {
-			err := l.node.Restore(short(), b.r)
+			err := restore(short(), l.node, b.r)
 			if !errors.Is(err, raft.ErrBackup) || !fault.Is(err, fault.CodeBackup) || !strings.Contains(err.Error(), b.want) {
 				t.Errorf("%v, want %q", err, b.want)
 			}
 		}
 		for i := range good {
-			if err := l.node.Restore(short(), bytes.NewReader(good[:i])); !errors.Is(err, raft.ErrBackup) {
+			if err := restore(short(), l.node, bytes.NewReader(good[:i])); !errors.Is(err, raft.ErrBackup) {
 				t.Errorf("%d bytes: %v", i, err)
 			}
+		}
+		if err := l.node.Restore(short(), 5, oversized{}); !errors.Is(err, raft.ErrBackup) {
+			t.Errorf("a state beyond the limit: %v", err)
 		}
 		if got := l.machine.all(); !slices.Equal(got, []string{"kept"}) {
 			t.Errorf("%v", got)
 		}
-		if _, err := l.node.Backup(short(), failing{}); !errors.Is(err, errDisk) {
+		if _, err := l.node.Backup(short(), failing{}, raft.Unannounced); !errors.Is(err, errDisk) {
 			t.Errorf("%v", err)
 		}
 	})
 }
+
+// oversized claims to have written more than a snapshot may have.
+type oversized struct{}
+
+func (oversized) WriteTo(io.Writer) (int64, error) { return raft.SnapshotBytesMax + 1, nil }
 
 type failing struct{}
 
@@ -152,7 +167,7 @@ func TestBackupGolden(t *testing.T) {
 		c := newCluster(t, 1, nil)
 		defer c.close()
 		l := c.leader()
-		if err := l.node.Restore(short(), bytes.NewReader(b)); err != nil {
+		if err := restore(short(), l.node, bytes.NewReader(b)); err != nil {
 			t.Fatal(err)
 		}
 		if got := l.machine.all(); !slices.Equal(got, []string{"one", "two"}) {

@@ -46,7 +46,7 @@ func newBridge(c *contacts, conf *Config) *bridge {
 	return &bridge{
 		contacts: c, logs: conf.Logs, snapshots: conf.Snapshots, applied: applied,
 		judge: &judge{accept: conf.Accept, fresh: conf.AcceptFresh, note: doubt, now: conf.Now, rest: 10 * conf.HeartbeatTimeout},
-		check: conf.CheckBackup, requests: make(chan hraft.RPC), closed: make(chan struct{}),
+		check: conf.CheckSnapshot, requests: make(chan hraft.RPC), closed: make(chan struct{}),
 	}
 }
 

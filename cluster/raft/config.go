@@ -75,12 +75,9 @@ type Config struct {
 	IsCorrupt func(error) bool
 	OnFault   func(error)
 
-	// CheckBackup says whether the Machine could restore these bytes, without doing it: those
-	// of a backup, and of a snapshot that a leader sends.
-	CheckBackup func(io.Reader) error
-	// Adapt makes of a backup's state what may take the place of the present one; nil: its bytes
-	// as they are.
-	Adapt func(state []byte) ([]byte, error)
+	// CheckSnapshot says whether the Machine may restore a snapshot that a leader sends, without doing it. A refused
+	// snapshot is never stored, so the Machine can trust the snapshots that it is given.
+	CheckSnapshot func(io.Reader) error
 	// Accept says whether this member would have proposed a command, as far as it can tell: it
 	// acknowledges no other, and follows no leader that sends others. Whatever two members
 	// disagree about, a majority must accept what some member proposes. nil: everything.

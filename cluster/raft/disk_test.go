@@ -73,7 +73,7 @@ func TestOnDisk(t *testing.T) {
 	}
 	more(60)
 	var backup bytes.Buffer
-	if _, err := l.node.Backup(short(), &backup); err != nil {
+	if _, err := l.node.Backup(short(), &backup, raft.Unannounced); err != nil {
 		t.Fatal(err)
 	}
 	saved := slices.Clone(want)
@@ -88,7 +88,7 @@ func TestOnDisk(t *testing.T) {
 	if got := c.agree(); !slices.Equal(got, want) {
 		t.Errorf("after a restart: %d entries, want %d", len(got), len(want))
 	}
-	if err := l.node.Restore(within(10*time.Second), &backup); err != nil {
+	if err := restore(within(10*time.Second), l.node, &backup); err != nil {
 		t.Fatal(err)
 	}
 	want = saved

@@ -136,7 +136,7 @@ func TestSnapshotIsInspected(t *testing.T) {
 			conf.TrailingLogs = 1
 			stores[conf.ID] = &kept{SnapshotStore: conf.Snapshots}
 			conf.Snapshots = stores[conf.ID]
-			conf.CheckBackup = func(r io.Reader) error {
+			conf.CheckSnapshot = func(r io.Reader) error {
 				b, err := io.ReadAll(r)
 				if err == nil && bytes.Contains(b, []byte("lie")) {
 					err = errors.New("no log leads there")

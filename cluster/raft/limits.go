@@ -6,8 +6,9 @@ import "time"
 const (
 	// EntryBytesMax bounds a command. The log carries ids, digests and counts.
 	EntryBytesMax = 64 << 10
-	// SnapshotBytesMax bounds a backup that Restore accepts; it is held in memory.
-	SnapshotBytesMax = 256 << 20
+	// SnapshotBytesMax bounds the state of a backup. The log's store has the same limit, so every state that a member
+	// can keep can be backed up.
+	SnapshotBytesMax = 1 << 30
 	// ServerCountMax bounds the members, voters and non-voters together.
 	ServerCountMax = 32
 	// NameBytesMax bounds an id and an address.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 	"unicode/utf8"
+	"unique"
 
 	"github.com/zeebo/blake3"
 )
@@ -227,7 +228,7 @@ func (c *Coder) U32(p *uint32, what string) {
 	if c.reading {
 		*p = binary.LittleEndian.Uint32(c.take(4, what))
 	} else {
-		c.put(binary.LittleEndian.AppendUint32(nil, *p))
+		c.put(binary.LittleEndian.AppendUint32(make([]byte, 0, 4), *p))
 	}
 }
 
@@ -236,7 +237,7 @@ func (c *Coder) U64(p *uint64, what string) {
 	if c.reading {
 		*p = binary.LittleEndian.Uint64(c.take(8, what))
 	} else {
-		c.put(binary.LittleEndian.AppendUint64(nil, *p))
+		c.put(binary.LittleEndian.AppendUint64(make([]byte, 0, 8), *p))
 	}
 }
 
@@ -305,9 +306,18 @@ func (c *Coder) Bytes(p *[]byte, limit int, what string) {
 
 // Text is UTF-8 without control characters.
 func (c *Coder) Text(p *string, limit int, what string) {
+	c.text(p, limit, what, func(b []byte) string { return string(b) })
+}
+
+// Name is like Text, for a value that many records have in common. Equal values that it reads share their memory.
+func (c *Coder) Name(p *string, limit int, what string) {
+	c.text(p, limit, what, func(b []byte) string { return unique.Make(string(b)).Value() })
+}
+
+func (c *Coder) text(p *string, limit int, what string, toString func([]byte) string) {
 	n := c.Length(len(*p), limit, what)
 	if c.reading {
-		*p = string(c.take(n, what))
+		*p = toString(c.take(n, what))
 		if c.err != nil {
 			*p = ""
 		}
@@ -350,13 +360,21 @@ func List[T any](c *Coder, p *[]T, limit int, what string, each func(*T)) {
 		}
 		return
 	}
+	// A short list gets its exact size. A long list grows with the input, whose length may be false.
 	*p = nil
-	for range n {
-		var v T
-		each(&v)
+	if n > 0 {
+		*p = make([]T, 0, min(n, exactListMax))
+	}
+	for i := range n {
+		var zero T
+		*p = append(*p, zero)
+		each(&(*p)[i])
 		if c.err != nil {
+			*p = (*p)[:i]
 			return
 		}
-		*p = append(*p, v)
 	}
 }
+
+// exactListMax is the length up to which List allocates a list before it has read the elements.
+const exactListMax = 8

@@ -20,6 +20,7 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/backup"
 	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
@@ -27,7 +28,6 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/local"
-	"rpp-node/cluster/raft"
 	"rpp-node/cluster/test/nodelog"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/transport"
@@ -43,6 +43,7 @@ type fleet struct {
 	bin      string // the program of its nodes
 	voters   []*instance
 	operator *caller.Caller
+	onStart  func(*instance) // if it is set, it is called as soon as a process exists
 }
 
 // slot is a name and a set of ports that one machine after another uses.
@@ -149,6 +150,9 @@ func (f *fleet) start(s slot, data string, cmd *exec.Cmd) (*instance, error) {
 	}
 	go func() { p.cmd.Wait(); close(p.ended) }()
 	f.t.Cleanup(func() { p.end(syscall.SIGKILL) })
+	if f.onStart != nil {
+		f.onStart(p)
+	}
 	return p, nil
 }
 
@@ -261,9 +265,7 @@ func (f *fleet) membershipBytes() int {
 	if err := stream.Err(); err != nil {
 		f.t.Fatal(api.FromError(err))
 	}
-	backup, err := raft.ReadBackup(io.MultiReader(file...))
+	got, err := backup.Decode(io.MultiReader(file...), fsm.Records{})
 	f.must(err)
-	state, err := fsm.ReadSnapshot(bytes.NewReader(backup.State))
-	f.must(err)
-	return state.Snapshot().MembershipBytes()
+	return got.State.Snapshot().MembershipBytes()
 }

@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"bufio"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -32,8 +33,21 @@ type Service struct {
 	Recorder  self.Recorder
 	Replica   Replica
 
-	restoring restoring // guarded by Commit.Pause
-	offered   offered
+	// Copies has room for one element. A call occupies it while it holds a state beside the voter's own, because a
+	// voter's memory suffices for two full states, but not for three.
+	Copies chan struct{}
+
+	offered offered
+}
+
+// reserveCopy waits until no other call holds a copy of the state.
+func (bs *Service) reserveCopy(ctx context.Context) (release func(), _ error) {
+	select {
+	case bs.Copies <- struct{}{}:
+		return func() { <-bs.Copies }, nil
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	}
 }
 
 // Snapshot takes a Raft snapshot on this node.
@@ -65,13 +79,13 @@ func (bs *Service) Backup(ctx context.Context, caller api.Caller, req *rppv1.Bac
 		contents = raft.Unannounced
 	}
 	sum := blake3.New()
-	w := &sender{send: func(b []byte) error {
+	w := newSender(func(b []byte) error {
 		sum.Write(b)
 		return send(&rppv1.BackupResponse{Data: b})
-	}}
-	index, err := bs.Raft.BackupAnnouncing(ctx, w, contents)
+	})
+	index, err := bs.Raft.Backup(ctx, w, contents)
 	if err == nil {
-		err = w.flush()
+		err = w.Flush()
 	}
 	if err != nil {
 		return err
@@ -117,27 +131,19 @@ func (bs *Service) backupCircuitBlob(ctx context.Context, caller api.Caller, dig
 	return send(&rppv1.BackupResponse{Digest: digest})
 }
 
-// sender is an io.Writer that splits its input into messages.
-type sender struct {
-	buffer []byte
-	send   func([]byte) error
+// newSender returns a writer that sends its input in messages of at most backupChunkBytes. send must not keep its argument.
+func newSender(send func([]byte) error) *bufio.Writer {
+	return bufio.NewWriterSize(chunker(send), backupChunkBytes)
 }
 
-// Write buffers p and sends every complete chunk.
-func (s *sender) Write(p []byte) (int, error) {
-	s.buffer = append(s.buffer, p...)
-	for len(s.buffer) >= backupChunkBytes {
-		if err := s.send(s.buffer[:backupChunkBytes:backupChunkBytes]); err != nil {
+type chunker func([]byte) error
+
+// Write implements io.Writer.
+func (send chunker) Write(p []byte) (int, error) {
+	for chunk := range slices.Chunk(p, backupChunkBytes) {
+		if err := send(chunk); err != nil {
 			return 0, err
 		}
-		s.buffer = append([]byte(nil), s.buffer[backupChunkBytes:]...)
 	}
 	return len(p), nil
-}
-
-func (s *sender) flush() error {
-	if len(s.buffer) == 0 {
-		return nil
-	}
-	return s.send(s.buffer)
 }

@@ -20,46 +20,25 @@ import (
 	"rpp-node/cluster/raft"
 )
 
-// Check returns a function that validates a snapshot: it must belong to cluster and satisfy the invariants of the
-// state machine.
-func Check(cluster string) func(io.Reader) error {
-	return func(r io.Reader) error {
-		s, err := fsm.ReadSnapshot(r)
-		if err != nil {
-			return err
-		}
-		if s.Cluster() != cluster {
-			return errOtherCluster(s.Cluster(), cluster)
-		}
-		return fsm.CheckInvariants(s)
-	}
-}
-
-func errOtherCluster(got, want string) error {
-	return fault.New(fault.CodeWrongCluster, "the backup belongs to cluster %q, but this is cluster %q", got, want)
-}
-
 // Restore receives a backup and replaces the replicated state with it. Under dual control, it needs approval.
 func (bs *Service) Restore(ctx context.Context, caller api.Caller, receive func() (*rppv1.RestoreRequest, error)) (*rppv1.RestoreResponse, error) {
 	first, err := receive()
 	if err != nil {
 		return nil, err
 	}
-	if first.Size > maxBackupBytes {
-		return nil, fault.New(fault.CodeTooBig, "the backup exceeds the limit of %d bytes", maxBackupBytes)
-	}
-	r := &receiver{pending: first.Data, receive: receive}
-	b, err := raft.ReadBackup(r)
+	release, err := bs.reserveCopy(ctx)
 	if err != nil {
-		return nil, cmp.Or(r.failed, err)
+		return nil, err
 	}
-	if d := fsm.DigestOf(b.Bytes); uint64(len(b.Bytes)) != first.Size || string(d[:]) != string(first.Digest) {
-		return nil, fault.New(fault.CodeBackup, "the backup does not match its digest; it was damaged in transit")
+	defer release()
+	b, err := bs.receiveState(first, receive)
+	if err != nil {
+		return nil, err
 	}
 	if caller.Request != [32]byte{} { // The same ID with another backup is another request.
 		caller.Request = fsm.DigestOf(slices.Concat(caller.Request[:], first.Digest))
 	}
-	resp, err := bs.replaceState(ctx, b.Bytes, restoring{caller: caller, digest: first.Digest, otherCluster: first.OtherCluster})
+	resp, err := bs.replaceState(ctx, b.Index, b.State, restoring{caller: caller, digest: first.Digest, otherCluster: first.OtherCluster})
 	if stored := new(rppv1.RestoreResponse); fault.Is(err, fault.CodeNoQuorum) && bs.Commit.Recall(caller, stored) && bs.Raft.Barrier(ctx) == nil {
 		stored.Index = bs.Raft.AppliedIndex()
 		return stored, nil
@@ -67,16 +46,32 @@ func (bs *Service) Restore(ctx context.Context, caller api.Caller, receive func(
 	return resp, err
 }
 
-// restoring describes the restore that is in progress.
-type restoring struct {
-	caller api.Caller
-	digest []byte
-	answer *rppv1.RestoreResponse // set by Adapt
+// receiveState decodes and verifies the state of a backup. The cluster goes on working meanwhile.
+func (bs *Service) receiveState(first *rppv1.RestoreRequest, receive func() (*rppv1.RestoreRequest, error)) (*backup.Decoded, error) {
+	r := &receiver{pending: first.Data, receive: receive}
+	b, err := backup.Decode(r, bs.Machine.Records())
+	if err != nil {
+		return nil, cmp.Or(r.failed, err)
+	}
+	if uint64(b.EncodedBytes()) != first.Size || !bytes.Equal(b.Digest[:], first.Digest) {
+		return nil, fault.New(fault.CodeBackup, "the backup does not match its digest; it was damaged in transit")
+	}
+	if err := bs.Machine.CheckForeign(b.State); err != nil {
+		return nil, errUnusable(err)
+	}
+	return b, nil
+}
 
+func errUnusable(why error) error { return fault.New(fault.CodeBackup, "%v: %w", raft.ErrBackup, why) }
+
+// restoring describes a call of Restore.
+type restoring struct {
+	caller       api.Caller
+	digest       []byte
 	otherCluster bool // the caller accepts the backup of another cluster
 }
 
-func (bs *Service) replaceState(ctx context.Context, state []byte, r restoring) (*rppv1.RestoreResponse, error) {
+func (bs *Service) replaceState(ctx context.Context, index uint64, state *fsm.State, r restoring) (*rppv1.RestoreResponse, error) {
 	caller, digest := r.caller, r.digest
 	act := fmt.Sprintf("restore the backup with digest %x", digest)
 	if r.otherCluster {
@@ -98,55 +93,54 @@ func (bs *Service) replaceState(ctx context.Context, state []byte, r restoring) 
 	if bs.Commit.Outcome(caller).Done {
 		return nil, commit.Completed()
 	}
-	bs.restoring = r
-	if err := bs.Raft.Restore(ctx, bytes.NewReader(state)); err != nil {
+	if err := bs.adapt(state, r.otherCluster); err != nil {
+		return nil, err
+	}
+	resp := bs.noteRestore(state, r)
+	if err := fsm.CheckEdited(state); err != nil {
+		return nil, errUnusable(err)
+	}
+	// Nothing refers to the state after this call has written it, so the voter never holds three states.
+	if err := bs.Raft.Restore(ctx, index, state.Snapshot()); err != nil {
 		return nil, err // Raft's error distinguishes an invalid backup from lost leadership
 	}
-	resp := bs.restoring.answer
 	resp.Index = bs.Raft.AppliedIndex()
 	return resp, nil
 }
 
-// noteRestore puts the answer and the audit record of the restore into the new state.
-func (bs *Service) noteRestore(s *fsm.State) {
-	r := &bs.restoring
+// noteRestore puts the answer and the audit record of the restore into the new state, and returns the answer.
+func (bs *Service) noteRestore(s *fsm.State, r restoring) *rppv1.RestoreResponse {
 	count := s.Counters()
-	r.answer = &rppv1.RestoreResponse{Jobs: uint32(count.Live + count.Finished), Lost: uint32(s.LostJobs())}
-	note := fsm.NewAuditNote("cluster.restore", hex.EncodeToString(r.digest), "lost", fmt.Sprint(r.answer.Lost))
+	answer := &rppv1.RestoreResponse{Jobs: uint32(count.Live + count.Finished), Lost: uint32(s.LostJobs())}
+	note := fsm.NewAuditNote("cluster.restore", hex.EncodeToString(r.digest), "lost", fmt.Sprint(answer.Lost))
 	bs.Machine.View(func(present *fsm.State) {
 		if ms := s.Configuration().RetentionMS; ms != present.Configuration().RetentionMS {
 			note = note.With("keep_proofs", (time.Duration(ms) * time.Millisecond).String())
 		}
 	})
-	s.RecordRestore(bs.Commit.FinalCall(r.caller, nil, note, r.answer), bs.Raft.AppliedIndex())
+	s.RecordRestore(bs.Commit.FinalCall(r.caller, nil, note, answer), bs.Raft.AppliedIndex())
+	return answer
 }
 
-// Adapt converts the state in a backup to the state that the cluster continues with. A job whose witness or proof
+// adapt converts the state in a backup to the state that the cluster continues with. A job whose witness or proof
 // is on no voter fails, so that it can be submitted again.
-func (bs *Service) Adapt(state []byte) ([]byte, error) {
-	s, err := fsm.ReadSnapshot(bytes.NewReader(state))
+func (bs *Service) adapt(s *fsm.State, otherCluster bool) (err error) {
+	bs.Machine.View(func(present *fsm.State) { err = bs.mergeForRestore(s, present, otherCluster) })
 	if err != nil {
-		return nil, err
-	}
-	bs.Machine.View(func(present *fsm.State) { err = bs.mergeForRestore(s, present) })
-	if err != nil {
-		return nil, err
+		return err
 	}
 	gone, err := bs.goneFiles(s)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	s.FailLost("a backup was restored", func(_ fsm.ArtifactKind, d fsm.Digest) bool { return !gone[d] })
 	bs.Machine.View(func(present *fsm.State) { s.ExtendExpired(backup.Returning(s, present)) })
-	bs.noteRestore(s)
-	var b bytes.Buffer
-	_, err = s.Snapshot().WriteTo(&b)
-	return b.Bytes(), err
+	return nil
 }
 
-func (bs *Service) mergeForRestore(s, present *fsm.State) error {
+func (bs *Service) mergeForRestore(s, present *fsm.State, otherCluster bool) error {
 	plan := backup.NewRestorePlan(s, present, bs.Authority.RootKeys())
-	if err := plan.CheckOrigin(bs.restoring.otherCluster); err != nil {
+	if err := plan.CheckOrigin(otherCluster); err != nil {
 		return err
 	}
 	return plan.MergeForRestore(s, present)

@@ -3,8 +3,8 @@ package backups
 import (
 	"context"
 	"fmt"
-	"slices"
-	"sync"
+	"io"
+	"sync/atomic"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -18,53 +18,58 @@ import (
 // offered holds the digests of the files that BackupVoter may send. The store also has witnesses, which must never leave it
 // this way. The applied state cannot tell them apart, because it may lag far behind the log while there is no leader.
 type offered struct {
-	mu    sync.Mutex          // held during a replay, so that only one copy of the state is built at a time
-	files map[fsm.Digest]bool // of the latest replay; guarded by mu
+	files atomic.Pointer[map[fsm.Digest]bool] // of the latest replay
 }
 
 // BackupVoter streams this voter's own copy of the state, or one of its files. It needs no leader.
-func (bs *Service) BackupVoter(_ context.Context, caller api.Caller, req *rppv1.BackupVoterRequest, send func(*rppv1.BackupVoterResponse) error) error {
+func (bs *Service) BackupVoter(ctx context.Context, caller api.Caller, req *rppv1.BackupVoterRequest, send func(*rppv1.BackupVoterResponse) error) error {
 	if req.Voter != "" && req.Voter != bs.Self.Name {
 		return fault.New(fault.CodeUnreachable, "the address belongs to voter %s, not to voter %.64q", bs.Self.Name, req.Voter)
 	}
 	if caller.Role == identity.Voter && fsm.NodeID(caller.ID) != bs.Self.ID {
 		return fault.New(fault.CodeDenied, "a voter's identity may back up only that voter")
 	}
-	var b []byte
+	w := newSender(func(b []byte) error { return send(&rppv1.BackupVoterResponse{Data: b}) })
+	var digest fsm.Digest
 	var err error
 	if len(req.File) == 0 {
-		b, err = bs.ownState(caller, req.AllProofs)
+		digest, err = bs.writeOwnState(ctx, w, caller, req.AllProofs)
 	} else {
-		b, err = bs.ownFile(caller, fsm.Digest(req.File))
+		digest = fsm.Digest(req.File)
+		err = bs.writeOwnFile(ctx, w, caller, digest)
 	}
 	if err != nil {
 		return err
 	}
-	for chunk := range slices.Chunk(b, backupChunkBytes) {
-		if err := send(&rppv1.BackupVoterResponse{Data: chunk}); err != nil {
-			return err
-		}
+	if err := w.Flush(); err != nil {
+		return err
 	}
-	digest := fsm.DigestOf(b)
 	return send(&rppv1.BackupVoterResponse{Digest: digest[:], Voter: bs.Self.Name})
 }
 
-func (bs *Service) ownState(caller api.Caller, allProofs bool) ([]byte, error) {
-	bs.offered.mu.Lock()
-	defer bs.offered.mu.Unlock()
+func (bs *Service) writeOwnState(ctx context.Context, w io.Writer, caller api.Caller, allProofs bool) (digest fsm.Digest, _ error) {
+	release, err := bs.reserveCopy(ctx)
+	if err != nil {
+		return digest, err
+	}
+	defer release()
 	state, err := bs.replay(caller)
 	if err != nil {
-		return nil, err
+		return digest, err
 	}
-	encoded, err := state.Encode(allProofs)
+	draft, err := state.Draft(bs.Self.Name, allProofs)
 	if err != nil {
-		return nil, err
+		return digest, err
 	}
-	bs.Recorder.Record(caller, "cluster.backup", fmt.Sprint(encoded.Index), "digest", fsm.DigestOf(encoded.Bytes).String(), "stale", "true")
-	return encoded.Bytes, nil
+	digest, err = draft.WriteState(io.Discard) // The audit record precedes the data, which a caller may read only in part.
+	if err != nil {
+		return digest, err
+	}
+	bs.Recorder.Record(caller, "cluster.backup", fmt.Sprint(draft.Stale.Index), "digest", digest.String(), "stale", "true")
+	return draft.WriteState(w)
 }
 
-// replay computes the state at the end of this voter's log, and offers its files. The caller holds offered.mu.
+// replay computes the state at the end of this voter's log, and offers its files. The caller has reserved the copy.
 func (bs *Service) replay(caller api.Caller) (*backup.VoterState, error) {
 	state, err := backup.Replay(bs.Self.Cluster, bs.Authority.RootKeys(), bs.Stores.RaftLog)
 	if err != nil {
@@ -74,35 +79,39 @@ func (bs *Service) replay(caller api.Caller) (*backup.VoterState, error) {
 	if caller.Role != identity.Voter && state.IsRevoked(fsm.NodeID(caller.ID)) {
 		return nil, fault.New(fault.CodeRevoked, "%s %s was removed from the cluster", caller.Role, caller.ID.Short())
 	}
-	bs.offered.files = state.Files()
+	bs.offered.files.Store(new(state.Files()))
 	return state, nil
 }
 
-func (bs *Service) ownFile(caller api.Caller, digest fsm.Digest) ([]byte, error) {
-	if err := bs.checkOffered(caller, digest); err != nil {
-		return nil, err
+func (bs *Service) writeOwnFile(ctx context.Context, w io.Writer, caller api.Caller, digest fsm.Digest) error {
+	if err := bs.checkOffered(ctx, caller, digest); err != nil {
+		return err
 	}
 	b, err := bs.Stores.Artifacts.Get(artifact.Digest(digest))
 	if backup.IsAbsent(err) {
-		return nil, fault.New(fault.CodeNoEntry, "voter %s has no intact file with digest %s", bs.Self.Name, digest)
+		return fault.New(fault.CodeNoEntry, "voter %s has no intact file with digest %s", bs.Self.Name, digest)
 	} else if err != nil {
-		return nil, err
+		return err
 	}
 	if info, err := bs.Stores.Artifacts.Stat(artifact.Digest(digest)); err != nil || info.Kind != artifact.Proof {
 		bs.Recorder.Record(caller, "cluster.backup", "circuit", "digest", digest.String(), "stale", "true")
 	}
-	return b, nil
+	_, err = w.Write(b)
+	return err
 }
 
-func (bs *Service) checkOffered(caller api.Caller, digest fsm.Digest) error {
-	bs.offered.mu.Lock()
-	defer bs.offered.mu.Unlock()
-	if bs.offered.files == nil { // This voter has restarted since it sent the state.
+func (bs *Service) checkOffered(ctx context.Context, caller api.Caller, digest fsm.Digest) error {
+	if bs.offered.files.Load() == nil { // This voter has restarted since it sent the state.
+		release, err := bs.reserveCopy(ctx)
+		if err != nil {
+			return err
+		}
+		defer release()
 		if _, err := bs.replay(caller); err != nil {
 			return err
 		}
 	}
-	if !bs.offered.files[digest] {
+	if files := *bs.offered.files.Load(); !files[digest] {
 		return fault.New(fault.CodeNoEntry, "no proof and no circuit has the digest %s", digest)
 	}
 	return nil

@@ -47,7 +47,7 @@ type Source struct {
 	stopNotes func()
 }
 
-// Open opens a backup file, or standard input if name is -, and reads its state.
+// Open opens a backup file, or standard input if name is -, and checks the checksum of its state.
 func (c *CheckFlags) Open(e *cli.Env, name string) (*Source, error) {
 	return c.open(e, name, backup.Options{SkipDamaged: c.SkipDamaged, WithoutProofs: c.WithoutProofs})
 }
@@ -63,10 +63,10 @@ func (c *requirements) open(e *cli.Env, name string, o backup.Options) (_ *Sourc
 		f.files = append(f.files, source)
 	}
 	o.Digest, o.AllProofs = c.Digest, c.Proofs
-	o.Spool, o.Progress = f.spool, progressOn(f.Notes)
+	o.Progress = progressOn(f.Notes)
 	f.Options = o
 	f.stopNotes = f.Notes.KeepAlive()
-	if f.File, err = backup.Open(source); err != nil {
+	if f.File, err = backup.OpenSpooling(source, f.spool); err != nil {
 		f.Close()
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}

@@ -265,7 +265,7 @@ const raftStopFactor = 5
 
 // openNode starts a node.
 func openNode(ctx context.Context, e *cli.Env, start *supervisor, k config.Config, omittedKeys, peers []string) (*node.Node, error) {
-	cli.DefaultGCPercent(100) // a node holds little that is live, and makes no proofs itself
+	cli.PaceCollectorForNode()
 	m, err := datadir.ReadMembership(identity.OS, k.Node.Data)
 	if err != nil {
 		return nil, err
