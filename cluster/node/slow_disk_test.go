@@ -61,8 +61,10 @@ func TestSlowVoterSlowsNoJob(t *testing.T) {
 func (w *world) largeSubmission(ctx context.Context, tenant *caller.Caller) *rppv1.SubmitRequest {
 	const logRows, width = 16, 8
 	b := air.NewBuilder(field.KoalaBear, "zeros", width, 0)
-	b.AssertZero(b.Main(0).Square())
-	circuit, err := p3.Compile(p3.Config{}, b)
+	for column := range width {
+		b.AssertZero(b.Main(column).Square())
+	}
+	circuit, err := p3.Compile(p3.Config{Strict: true}, b)
 	check(w.t, err)
 	statement, err := circuit.Statement(p3.Integers{LogHeights: []int{logRows}, Publics: [][]uint64{nil}})
 	check(w.t, err)
