@@ -75,6 +75,7 @@ func BenchmarkPeriodicReads(b *testing.B) {
 		run("first checksum", func() { l.s.recordSum = newRecordSum(l.s) })
 		run("checksum", func() { m.Checksum() })
 		run("account", func() { l.s.AccountOf("tenant-1", l.nowMS, time.Hour) })
+		run("references", func() { l.s.References(func(ArtifactKind, Digest) {}) })
 		run("expire", func() {
 			l.must(b, &Expire{})
 			l.s.JobsOfEndedEpochs(1)

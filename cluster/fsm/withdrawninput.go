@@ -17,7 +17,7 @@ import (
 // quarantined witness. When the first input is the head of a history, it is exempt, because only RewindHistory can take
 // a proof out of a history.
 func (s *State) checkInputsNotWithdrawn(l *AggregationLayout) *fault.Error {
-	var quarantinedWitnessOf map[JobID]Digest // computed only if needed, because that scans all jobs
+	var quarantinedWitnessOf map[JobID]Digest // computed only if needed, because that can scan all jobs
 	// The loop starts at 1 if the first input is a history's head, and otherwise at 0.
 	for position := len(l.Inputs) - len(l.requestedInputs()); position < len(l.Inputs); position++ {
 		j := s.jobs[l.Inputs[position].Job]
@@ -27,7 +27,7 @@ func (s *State) checkInputsNotWithdrawn(l *AggregationLayout) *fault.Error {
 		witness := j.WitnessDigest
 		if j.IsNode() { // The input is the result of an earlier aggregation, and has no witness of its own.
 			if quarantinedWitnessOf == nil {
-				quarantinedWitnessOf = s.jobsCoveringWitness(s.WitnessQuarantined)
+				quarantinedWitnessOf = s.jobsCoveringQuarantinedWitness()
 			}
 			witness = quarantinedWitnessOf[j.ID]
 		}
@@ -36,6 +36,16 @@ func (s *State) checkInputsNotWithdrawn(l *AggregationLayout) *fault.Error {
 		}
 	}
 	return nil
+}
+
+// jobsCoveringQuarantinedWitness reads no job unless some witness is quarantined. Its result is never nil.
+func (s *State) jobsCoveringQuarantinedWitness() map[JobID]Digest {
+	for _, q := range s.quarantine { // The result does not depend on the map's order.
+		if q.Kind == QuarantinedWitness {
+			return s.jobsCoveringWitness(s.WitnessQuarantined)
+		}
+	}
+	return map[JobID]Digest{}
 }
 
 // jobsCoveringWitness finds the jobs that cover a witness for which match returns true, and maps each job to one such
@@ -95,7 +105,7 @@ func (t *transition) failQuarantinedAggregations() {
 	if t.logVersion() < TenantsVersion {
 		return
 	}
-	quarantinedWitnessOf := t.jobsCoveringWitness(t.WitnessQuarantined)
+	quarantinedWitnessOf := t.jobsCoveringQuarantinedWitness()
 	t.failAggregations(func(a *Aggregation) (JobID, *fault.Error) {
 		// As in checkInputsNotWithdrawn, a history's head is skipped.
 		for position := len(a.Inputs) - len(a.requestedInputs()); position < len(a.Inputs); position++ {
