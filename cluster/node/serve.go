@@ -93,7 +93,7 @@ func (n *Node) openAPI() error {
 		Role: n.self.Role, Families: status.Families(), Identity: transport.HolderOf, Verify: n.identity.Trust.Client, Now: n.self.Now,
 		Admit: n.view.Admit, Requests: n.commit, Upgraded: n.commit.Upgraded, Leader: n.view.LeaderAddress, Transport: forwarding.Transport,
 		BodyBytes: max(int64(n.self.Config.Limits.Bodies), leastRequestBytes), Log: n.self.Log, Observer: n.telemetry.Metrics,
-		Lagging: n.stores.Lagging,
+		Lagging:     n.stores.Lagging,
 		LargeFrames: transport.HasLargeFrames, Pressure: n.self.Pressure,
 
 		Jobs:    jobBackend{s.jobs, n.proofs.verifier},
