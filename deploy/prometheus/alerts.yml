@@ -55,6 +55,14 @@ groups:
             rpp_cluster_node_stopped == 1
             or rpp:node:stopped unless on (cluster, node_name) rpp_cluster_node_stopped == 0
           )
+      # The clusters with a target that should be running.
+      - record: rpp:cluster:named
+        expr: |
+          group by (cluster) (rpp:node:named unless on (job, instance) rpp:node:stopped)
+      # Service discovery lists no node, for example because every pod is pending.
+      - record: rpp:node:none
+        expr: |
+          absent(rpp:node:target or rpp_cluster_raft_leader)
       # A new leader knows no attempt yet, so the previous result stands until a worker reports the next one.
       - record: rpp:cluster:proving_fails
         expr: |
@@ -136,8 +144,9 @@ groups:
       - alert: RppNoLeader
         expr: |
           (max by (cluster) ((rpp_cluster_raft_leader) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_raft_leader))
-          or 0 * group by (cluster) (rpp:node:named unless on (job, instance) rpp:node:stopped)
+          or 0 * last_over_time(rpp:cluster:named[1d])
           or 0 * group by (cluster) ((rpp:node:target unless on (job, cluster) up == 1 unless on (job, instance) rpp:node:stopped) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp:node:target unless on (job, cluster) up == 1 unless on (job, instance) rpp:node:stopped))) < 1
+          or 0 * (rpp:node:none and rpp:node:none offset 2m) unless on () last_over_time(rpp:cluster:named[1d])
         for: 1m
         labels:
           severity: critical

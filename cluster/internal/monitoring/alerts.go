@@ -120,7 +120,7 @@ func clusterAlerts() []Alert {
 		},
 		{
 			Name: "RppNoLeader", Severity: Critical, For: time.Minute, Section: "voters-are-missing",
-			Expr:        hasLeader() + " < 1",
+			Expr:        lacksLeader(),
 			Summary:     "the cluster has no leader",
 			Description: "No job is accepted or released until a majority of the voters is running and has elected a leader.",
 		},

@@ -255,6 +255,38 @@ func TestNoLeaderWhileAllNodesAreDown(t *testing.T) {
 	}
 }
 
+// Kubernetes lists no target for a pending pod. The alert must outlast the 20 minutes for which a node is remembered.
+func TestNoLeaderAfterAllTargetsHaveVanished(t *testing.T) {
+	for name, c := range map[string]struct {
+		from   int
+		beside bool
+		want   result
+	}{
+		"the only cluster":        {2, false, result{`cluster="prod"`: 0}},
+		"one of two clusters":     {2, true, result{`cluster="prod"`: 0}},
+		"before the first scrape": {0, false, result{"": 0}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := recording{"other": {0: 1}}
+			if c.beside {
+				newCluster("staging", sharedJob).record(t, r, func(int) {})
+			}
+			prod := newCluster("prod", sharedJob)
+			results := prod.record(t, r, func(minute int) {
+				for _, n := range prod.nodes() {
+					n.unlisted = minute >= c.from
+				}
+			}).evaluate(t, map[string]string{"alert": lacksLeader()}, 1, 4, lastMinute)
+			for minute, want := range map[int]result{1: nil, 4: c.want, lastMinute: c.want} {
+				if got := results[probe{"alert", minute}]; !got.equal(want) {
+					t.Errorf("minute %d: %v, want %v", minute, got, want)
+				}
+			}
+		})
+	}
+}
+
 // The pods of two Kubernetes clusters have the same names.
 func TestAlertsSeparateTargetsOfOneName(t *testing.T) {
 	t.Parallel()

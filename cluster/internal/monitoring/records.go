@@ -11,6 +11,10 @@ const (
 	stoppedNode = "rpp:node:stopped"
 	// ambiguousTarget is 1 for each pair of job and instance that has several values of the target label cluster.
 	ambiguousTarget = "rpp:node:ambiguous"
+	// namedCluster is 1 for each cluster with a target that should be running.
+	namedCluster = "rpp:cluster:named"
+	// noTargets is 1 while Prometheus knows no node at all.
+	noTargets = "rpp:node:none"
 	// provingFails is 1 for each cluster whose latest proving attempt has failed, and 0 if that attempt has succeeded.
 	provingFails = "rpp:cluster:proving_fails"
 )
@@ -68,6 +72,10 @@ func records() []record {
 			`  or `+stoppedNode+` unless on (cluster, node_name) rpp_cluster_node_stopped == 0`,
 			`)`,
 		)},
+		{namedCluster, "The clusters with a target that should be running.",
+			`group by (cluster) (rpp:node:named unless on (job, instance) ` + stoppedNode + `)`},
+		{noTargets, "Service discovery lists no node, for example because every pod is pending.",
+			`absent(rpp:node:target or rpp_cluster_raft_leader)`},
 		{provingFails, "A new leader knows no attempt yet, so the previous result stands until a worker reports the next one.", multiline(
 			`(`+latest("error")+` > 0) > bool `+latest("success"),
 			`or 0 * (`+latest("success")+` > 0)`,
@@ -105,12 +113,19 @@ func preferLeader(ofLeader, ofWorkers string) string {
 // unreachable selects the nodes that cannot be scraped, and have not shut down cleanly.
 const unreachable = "up == 0 and on (job, instance) " + NodeInfo + " unless on (job, instance) " + stoppedNode
 
-// hasLeader is 1 for each cluster with a leader, and otherwise 0, also if no node can be scraped. The last part covers
-// the nodes whose names are unknown, because Prometheus has started during the outage.
+// hasLeader is 1 for each cluster with a leader, and otherwise 0, also if no node can be scraped, and for a day
+// after its targets have vanished. The third part covers the nodes whose names are unknown, because Prometheus has
+// started during the outage.
 func hasLeader() string {
 	return "(" + multiline(
 		byCluster("max", "rpp_cluster_raft_leader"),
-		"or 0 * group by (cluster) (rpp:node:named unless on (job, instance) "+stoppedNode+")",
+		"or 0 * last_over_time("+namedCluster+"[1d])",
 		"or 0 * "+byCluster("group", "rpp:node:target unless on (job, cluster) up == 1 unless on (job, instance) "+stoppedNode),
 	) + ")"
+}
+
+// lacksLeader selects the clusters without a leader. If Prometheus has no target and remembers no cluster, the result has
+// no labels. The offset gives a new Prometheus time to discover its targets.
+func lacksLeader() string {
+	return hasLeader() + " < 1\nor 0 * (" + noTargets + " and " + noTargets + " offset 2m) unless on () last_over_time(" + namedCluster + "[1d])"
 }
