@@ -145,8 +145,8 @@ func Recover(r Recovery) (*Recovered, error) {
 	return out, os.Remove(l.RecoveryMarker())
 }
 
-// clearRecovery deletes the files of an interrupted recovery. It returns an error if the directory has any other
-// data of a node.
+// clearRecovery deletes the files of an interrupted recovery, and the keys of a failed join. It returns an error if the
+// directory has any other data of a node.
 func clearRecovery(disk identity.FS, l datadir.Dir) error {
 	if _, err := datadir.ReadMembership(disk, string(l)); err == nil {
 		return fmt.Errorf("%s already belongs to a cluster: choose another directory with --data", l)
@@ -155,11 +155,12 @@ func clearRecovery(disk identity.FS, l datadir.Dir) error {
 	}
 	_, err := os.Stat(l.RecoveryMarker())
 	mine := err == nil
-	for _, part := range []string{l.Raft(), l.Data(), l.Identity(), filepath.Dir(l.StoreKeyFile()), datadir.OperatorDir(string(l))} {
+	for _, part := range []string{l.Raft(), l.Data(), filepath.Dir(l.StoreKeyFile()), datadir.OperatorDir(string(l)), l.Identity()} {
 		if _, err := os.Stat(part); errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		if !mine {
+		failedJoin := part == l.Identity() && !identity.OpenDir(disk, part).HasCertificate()
+		if !mine && !failedJoin {
 			return fmt.Errorf("%s already exists: choose an empty directory with --data", part)
 		}
 		if err := os.RemoveAll(part); err != nil {

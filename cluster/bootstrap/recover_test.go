@@ -172,6 +172,25 @@ func spent(list []fsm.Token) (out []fsm.Token) {
 	return out
 }
 
+// A voter with an empty volume tries to join before the operator can recover there.
+func TestRecoverAfterAFailedJoin(t *testing.T) {
+	testenv.Long(t)
+	data := t.TempDir()
+	dir := identity.OpenDir(identity.OS, datadir.Dir(data).Identity())
+	tried, err := dir.Key(rand.Reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := Recover(recovery(t, data, identity.OS))
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkRecovered(t, data, got)
+	if key, err := dir.Key(rand.Reader); err != nil || key.Equal(tried) {
+		t.Errorf("the voter has the key of the failed join, which the cluster may have revoked: %v", err)
+	}
+}
+
 // Inconsistent inputs are refused before any file is created.
 func TestRecoverRefuses(t *testing.T) {
 	testenv.Long(t)
@@ -205,5 +224,14 @@ func TestRecoverRefuses(t *testing.T) {
 	}
 	if _, err := Recover(recovery(t, data, identity.OS)); err == nil || !strings.Contains(err.Error(), "already exists") {
 		t.Errorf("a log without a membership: %v", err)
+	}
+	data = t.TempDir()
+	certificate := filepath.Join(datadir.Dir(data).Identity(), "node.crt")
+	if err := identity.OS.WriteAtomic(certificate, []byte("a certificate"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, refusal := Recover(recovery(t, data, identity.OS))
+	if kept, _ := os.ReadFile(certificate); refusal == nil || string(kept) != "a certificate" {
+		t.Errorf("a certificate without a membership: %v", refusal)
 	}
 }

@@ -56,6 +56,12 @@ func (d *Dir) ID() (NodeID, error) {
 	return NodeIDOf(key.Public().(ed25519.PublicKey)), nil
 }
 
+// HasCertificate is false only if the directory certainly has no certificate, as after a failed join.
+func (d *Dir) HasCertificate() bool {
+	_, err := d.certificates(fileChain, maxChainCount)
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
 // IssuerKey reads the private key of a voter's issuer, or makes it.
 func (d *Dir) IssuerKey(rand io.Reader) (ed25519.PrivateKey, error) {
 	return d.keyOrNew(fileIssuerKey, rand)
