@@ -29,6 +29,16 @@ func (e startUpError) Unwrap() error { return e.error }
 // StartUpError marks err as the reason why a node did not start, which ends the command with exit code 3.
 func StartUpError(err error) error { return startUpError{err} }
 
+type statusError struct {
+	error
+	status int
+}
+
+func (e statusError) Unwrap() error { return e.error }
+
+// WithStatus replaces the exit code of err.
+func WithStatus(err error, status int) error { return statusError{err, status} }
+
 // Status is an error that only sets the exit code, for a command that has already printed its
 // result.
 type Status int

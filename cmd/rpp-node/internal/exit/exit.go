@@ -157,6 +157,10 @@ func faultExit(f *fault.Error) int {
 
 // Classify returns an error's stable code and exit code.
 func Classify(err error) (code string, exit int) {
+	if replaced, ok := errors.AsType[statusError](err); ok {
+		code, _ = Classify(replaced.error)
+		return code, replaced.status
+	}
 	var rejection *verifier.Error
 	if errors.As(err, &rejection) {
 		return string(rejection.Code), Rejected

@@ -33,7 +33,7 @@ type nodeFlags struct {
 	Data      string `help:"Data directory of the node. Default: node.data in the configuration, or else ./rpp-node." env:"RPP_DATA" placeholder:"DIR" type:"path"`
 	Config    string `help:"Configuration file (see docs/configuration.md). Default: config.toml in the data directory, or the built-in defaults if that file does not exist." env:"RPP_CONFIG" placeholder:"FILE" type:"path"`
 	Name      string `help:"Name of the node. Default: node.name in the configuration, or else the host name."`
-	Listen    string `help:"Address on which the API listens. Gossip uses the next port, and the local status pages use the port after that. Default: the addresses in the configuration, or else 127.0.0.1:7400." placeholder:"HOST:PORT"`
+	Listen    string `help:"Address on which the API listens. Gossip uses the next port, and the local status pages use the port after that. Default: the addresses in the configuration, or else 127.0.0.1:7400. A node that joins voters on other machines uses the address of its route to them instead of 127.0.0.1." placeholder:"HOST:PORT"`
 	Advertise string `help:"Host name or IP address at which other machines reach this node. Default: the advertised address in the configuration, or else the listen address." placeholder:"HOST"`
 }
 
@@ -54,6 +54,7 @@ func (f *nodeFlags) load() (config.Config, error) {
 	if err := applyOverrides(&c); err != nil {
 		return c, err
 	}
+	followRoute(&c)
 	if f.Name != "" {
 		c.Node.Name = f.Name
 	}

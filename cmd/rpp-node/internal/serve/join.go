@@ -12,9 +12,11 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/datadir"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/hosts"
 	"rpp-node/cluster/identity"
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
@@ -151,15 +153,46 @@ func (f *nodeFlags) joinNode(ctx context.Context, t identity.Token, load func() 
 	if err != nil {
 		return nil, err
 	}
-	m, err := join(ctx, t, bootstrap.Joining{
+	chosen := f.chooseAddress(ctx, &k.Listen, hosts.Union(peers, t.Seeds))
+	m, err := f.joinAs(ctx, t, chosen, bootstrap.Joining{
 		Data: k.Node.Data, Name: k.Node.Name, Peers: peers,
 		APIAddress: advertised(k.Listen.API, k.Listen.AdvertiseAPI), GossipAddress: advertised(k.Listen.Gossip, k.Listen.AdvertiseGossip),
 	})
 	if err != nil {
 		return nil, err
 	}
+	if chosen {
+		if err := keepChoice(k); err != nil {
+			return nil, err
+		}
+	}
+	k.Node.Name = m.Name
 	_, err = f.keep(bootstrap.WithClusterSettings(identity.OS, k), identity.OS)
 	return m, err
+}
+
+// joinAs joins as a node. The machines of one image may have the same host name, so a worker that was given neither an
+// address nor a name takes a longer name if another node has its host name.
+func (f *nodeFlags) joinAs(ctx context.Context, t identity.Token, choseAddress bool, j bootstrap.Joining) (*datadir.Membership, error) {
+	m, err := join(ctx, t, j)
+	if isNameInUse(err) && choseAddress && t.Role == identity.Worker && f.Name == "" && j.Name == hostName() {
+		j.Name = fmt.Sprintf("%.25s-%.6s", j.Name, strings.ToLower(rand.Text()))
+		m, err = join(ctx, t, j)
+	}
+	if mayJoinLater(err) {
+		return nil, exit.StartUpError(err)
+	}
+	return m, err
+}
+
+// isNameInUse is false for the name of a drained or quarantined worker, which must not return under another name.
+func isNameInUse(err error) bool {
+	return fault.Is(err, fault.CodeField) && strings.Contains(err.Error(), "is in use by another node")
+}
+
+// mayJoinLater reports whether a refusal ends when another node leaves, so that a supervisor should try again.
+func mayJoinLater(err error) bool {
+	return fault.Is(err, fault.CodeTooBig) || fault.Is(err, fault.CodeField) && fault.Of(err).RetryAfter > 0
 }
 
 // join spends a token.

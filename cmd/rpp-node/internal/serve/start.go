@@ -69,6 +69,7 @@ type runFlags struct {
 	Drain   time.Duration `name:"drain-timeout" help:"How long to wait for running jobs to finish after a signal to stop. Default: 1m." default:"1m"`
 	Signal  string        `name:"reclaim-signal" help:"Signal that announces that the machine will be reclaimed: USR1, USR2, HUP or TERM. Default: USR1." enum:"USR1,USR2,HUP,TERM" default:"USR1"`
 	Notice  time.Duration `name:"reclaim-notice" help:"How long the machine keeps running after the reclaim signal. Default: 2m." default:"2m"`
+	Removed uint8         `name:"removed-exit-code" help:"Exit code of a node that an operator has removed from its cluster. With a code of its own, a service manager can restart the node after every other failure. Default: 2." default:"2" env:"RPP_REMOVED_EXIT_CODE" placeholder:"N"`
 	JSON    bool          `help:"Print the node's addresses as JSON."`
 }
 
@@ -116,6 +117,9 @@ func (f *runFlags) run(e *cli.Env, role identity.Role, deviceCount *int) error {
 	if errors.As(err, new(stuckError)) {
 		return exit.StartUpError(err)
 	}
+	if fault.Is(err, fault.CodeRevoked) && f.Removed != exit.Usage {
+		return exit.WithStatus(err, int(f.Removed))
+	}
 	return err
 }
 
@@ -152,7 +156,8 @@ func (f *runFlags) rejoin(ctx context.Context, k config.Config) error {
 	if err != nil {
 		return err
 	}
-	_, err = join(ctx, t, bootstrap.Joining{
+	_, chosen := chosenAddress(k.Node.Data)
+	_, err = f.joinAs(ctx, t, chosen, bootstrap.Joining{
 		Data: k.Node.Data, Name: m.Name, Peers: peers, Again: true,
 		APIAddress: advertised(k.Listen.API, k.Listen.AdvertiseAPI), GossipAddress: advertised(k.Listen.Gossip, k.Listen.AdvertiseGossip),
 	})
