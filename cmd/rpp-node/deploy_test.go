@@ -62,6 +62,21 @@ func TestUnitsTakeOverTheFilesOfRoot(t *testing.T) {
 	}
 }
 
+// The Go runtime exits with 2 after a panic, so a unit may give up only on a status that no other failure has.
+func TestUnitsRestartEveryNodeButARemovedOne(t *testing.T) {
+	for _, name := range []string{"rpp-node.service", "rpp-worker.service"} {
+		unit, err := os.ReadFile(filepath.Join(deployDir, "systemd", name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		settings := regexp.MustCompile(`(?m)^(StartLimit|Restart=|RestartPrevent|Environment=RPP_REMOVED).*`).FindAllString(string(unit), -1)
+		want := []string{"StartLimitIntervalSec=0", "Restart=on-failure", "Environment=RPP_REMOVED_EXIT_CODE=5", "RestartPreventExitStatus=5"}
+		if !slices.Equal(settings, want) {
+			t.Errorf("%s has %q, want %q", name, settings, want)
+		}
+	}
+}
+
 // An object of Kubernetes, as far as objects name each other.
 type kubeObject struct {
 	Kind     string
