@@ -77,6 +77,18 @@ func TestManifestsSurviveOperation(t *testing.T) {
 		{"monitoring/kustomization.yaml", "images", deployed(t, "kubernetes/kustomization.yaml", "images")},
 		{"backup/kustomization.yaml", "images", deployed(t, "kubernetes/kustomization.yaml", "images")},
 		{"backup/kustomization.yaml", "namespace", namespace},
+		{"backup-files/kustomization.yaml", "images", deployed(t, "kubernetes/kustomization.yaml", "images")},
+		{"backup-files/kustomization.yaml", "namespace", namespace},
+		{"recover/kustomization.yaml", "images", deployed(t, "kubernetes/kustomization.yaml", "images")},
+		{"recover/kustomization.yaml", "namespace", namespace},
+		{"recover/job.yaml", pod + "hostname", deployed(t, "kubernetes/voters.yaml", pod+"containers.node.env.RPP_FOUNDER.value")},
+		{"recover/job.yaml", pod + "containers.recover.env.RPP_ADVERTISE.value", "rpp-voter-0.rpp-voter." + namespace + ".svc.cluster.local"},
+		{"recover/volume.yaml", "spec", deployed(t, "kubernetes/voters.yaml", "spec.volumeClaimTemplates.0.spec")},
+		{"voters.yaml", pod + "topologySpreadConstraints.0.topologyKey", "topology.kubernetes.io/zone"},
+		{"monitoring/keda.yaml", "spec.triggers.0.metadata.query", deployed(t, "kubernetes/monitoring/adapter-rules.yml", "externalRules.0.metricsQuery")},
+		{"backup/backup.yaml", "spec.jobTemplate." + pod + "containers.0.resources.requests.memory", "1Gi"},
+		{"backup-files/pod.yaml", "spec.containers.files.resources.requests.memory", "1536Mi"},
+		{"recover/job.yaml", pod + "containers.recover.resources.requests.memory", "2Gi"},
 		{"backup/backup.yaml", "spec.concurrencyPolicy", "Forbid"},
 		{"monitoring/prometheus.yml", "scrape_configs.0.tls_config.server_name", cluster + ".rpp.internal"},
 	} {
@@ -87,13 +99,15 @@ func TestManifestsSurviveOperation(t *testing.T) {
 }
 
 // The adapter's query asks for the busy workers, and at most one more for each waiting job, but at least for the
-// needed workers. Both figures may be missing.
+// needed workers. Both figures may be missing. The lack of one worker is never within the autoscaler's tolerance.
 func TestAutoscalingQuery(t *testing.T) {
 	if _, err := exec.LookPath("promtool"); err != nil {
 		testenv.SkipMissing(t, "promtool is not installed")
 	}
 	query := deployed(t, "kubernetes/monitoring/adapter-rules.yml", "externalRules.0.metricsQuery")
 	target := deployed(t, "kubernetes/autoscaling.yaml", "spec.metrics.0.external.target.averageValue")
+	// In minute m, m+1 workers run, and one more is needed. Kubernetes acts only on a ratio above 1.1.
+	exceedsTolerance := fmt.Sprintf("min_over_time(((%s) / %s / (time() / 60 + 1) > bool 1.1)[1024m:1m])", query, target)
 	test := filepath.Join(t.TempDir(), "test.yml")
 	text := fmt.Sprintf(`
 tests:
@@ -111,7 +125,21 @@ tests:
       - {expr: '(%[1]s) / %[2]s', eval_time: 3m, exp_samples: [{value: 4}]}
       - {expr: '(%[1]s) / %[2]s', eval_time: 4m, exp_samples: [{value: 3}]}
       - {expr: '(%[1]s) / %[2]s', eval_time: 5m, exp_samples: [{value: 5}]}
-`, query, target)
+  - interval: 1m
+    input_series:
+      - {series: 'rpp_cluster_waiting_work_seconds{job="rpp"}', values: 0.1x1023}
+      - {series: 'rpp_cluster_queue_jobs{job="rpp"}', values: 1x1023}
+      - {series: 'rpp_cluster_busy_workers{job="rpp"}', values: 1+1x1023}
+    promql_expr_test:
+      - {expr: '%[3]s', eval_time: 1023m, exp_samples: [{value: 1}]}
+  - interval: 1m
+    input_series:
+      - {series: 'rpp_cluster_waiting_work_seconds{job="rpp"}', values: 0x1023}
+      - {series: 'rpp_cluster_queue_jobs{job="rpp"}', values: 0x1023}
+      - {series: 'rpp_cluster_needed_workers{job="rpp"}', values: 2+1x1023}
+    promql_expr_test:
+      - {expr: '%[3]s', eval_time: 1023m, exp_samples: [{value: 1}]}
+`, query, target, exceedsTolerance)
 	if err := os.WriteFile(test, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}

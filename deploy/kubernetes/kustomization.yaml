@@ -2,7 +2,7 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: rpp
-resources: [namespace.yaml, voters.yaml, workers.yaml, autoscaling.yaml]
+resources: [namespace.yaml, quorum-policy.yaml, voters.yaml, workers.yaml, autoscaling.yaml]
 images:
   - name: rpp-node # set the image's name in your registry, and its version
     newName: rpp-node

@@ -14,6 +14,16 @@ spec:
     - {name: gossip, port: 7401}
     - {name: gossip-udp, port: 7401, protocol: UDP}
 ---
+# Clients call any voter that is ready. For clients outside Kubernetes, add "type: LoadBalancer".
+apiVersion: v1
+kind: Service
+metadata:
+  name: rpp-api
+spec:
+  selector: {app: rpp-voter}
+  ports:
+    - {name: api, port: 7400}
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -36,6 +46,7 @@ spec:
   template:
     metadata:
       labels: {app: rpp-voter}
+      annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp}
     spec:
       terminationGracePeriodSeconds: 90
       automountServiceAccountToken: false
@@ -53,6 +64,13 @@ spec:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {app: rpp-voter}
+      # This is only a preference, because a machine may have no zone, and an existing volume cannot change its zone.
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: rpp-voter}
       containers:
         - name: node
           image: rpp-node

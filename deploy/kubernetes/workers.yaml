@@ -14,6 +14,8 @@ spec:
   template:
     metadata:
       labels: {app: rpp-worker}
+      # Without this, the Cluster Autoscaler would never remove a machine that has a worker.
+      annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "data,tmp"}
     spec:
       terminationGracePeriodSeconds: 3690 # exceeds --drain-timeout; an idle worker exits at once
       automountServiceAccountToken: false

@@ -15,7 +15,7 @@ metadata: {name: rpp-backups}
 spec:
   accessModes: [ReadWriteOnce]
   resources:
-    requests: {storage: 800Gi} # seven backups of a full voter, and the one that is being written
+    requests: {storage: 800Gi} # seven backups and the one that is being written; each is smaller than a voter's volume
 ---
 apiVersion: batch/v1
 kind: CronJob
@@ -25,7 +25,7 @@ spec:
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
-      backoffLimit: 2
+      backoffLimit: 8 # The attempts span about twenty minutes.
       activeDeadlineSeconds: 82800 # A job that waits for its token must not block the next day's job.
       template:
         metadata:
@@ -50,7 +50,7 @@ spec:
                 - {name: RPP_DATA, value: /var/lib/rpp/operator}
                 - {name: RPP_TOKEN_FILE, value: /tokens/operator}
               resources:
-                requests: {cpu: 100m, memory: 512Mi}
+                requests: {cpu: 100m, memory: 1Gi} # for the state of a full cluster
                 limits: {memory: 2Gi}
               securityContext:
                 allowPrivilegeEscalation: false
@@ -60,7 +60,9 @@ spec:
                 - {name: identity, mountPath: /var/lib/rpp}
                 - {name: backups, mountPath: /backups}
                 - {name: tokens, mountPath: /tokens, readOnly: true}
+                - {name: tmp, mountPath: /tmp}
           volumes:
+            - {name: tmp, emptyDir: {}}
             - {name: identity, persistentVolumeClaim: {claimName: rpp-backup-identity}}
             - {name: backups, persistentVolumeClaim: {claimName: rpp-backups}}
             - name: tokens

@@ -59,6 +59,7 @@ spec:
   template:
     metadata:
       labels: {app: rpp-metrics-adapter}
+      annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp}
     spec:
       serviceAccountName: rpp-metrics-adapter
       securityContext:

@@ -21,7 +21,7 @@ spec:
       metricType: AverageValue
       metadata:
         serverAddress: http://rpp-prometheus.rpp.svc:9090
-        query: clamp_min(clamp_max(max(rpp_cluster_waiting_work_seconds{job="rpp"}), 5 * scalar(sum(rpp_cluster_queue_jobs{job="rpp"}))) + 5 * (max(rpp_cluster_busy_workers{job="rpp"}) or vector(0)), 5 * scalar(max(rpp_cluster_needed_workers{job="rpp"}) or vector(0)))
+        query: 5 * floor(1.1 * ceil(clamp_min(clamp_max(max(rpp_cluster_waiting_work_seconds{job="rpp"}), 5 * scalar(sum(rpp_cluster_queue_jobs{job="rpp"}))) + 5 * (max(rpp_cluster_busy_workers{job="rpp"}) or vector(0)), 5 * scalar(max(rpp_cluster_needed_workers{job="rpp"}) or vector(0))) / 5))
         threshold: "5"
         ignoreNullValues: "false" # Without the metric, the number of workers does not change.
 ---
