@@ -325,8 +325,12 @@ gate-monitoring: ## cause the event behind every metric and alert, and check the
 gate-slow: ## make one of four workers ten times slower; the other workers must steal its jobs
 	@.ci/gate $@ slow ./cluster/local TestSlowWorkerGate
 
-gate-kubernetes: ## apply the Kubernetes manifests on a real API server
+gate-kubernetes: ## apply the Kubernetes manifests on a real API server, and recover a cluster with the programs of their pods
 	@.ci/kubernetes
+	@.ci/gate $@ recovery ./cmd/rpp-node TestContainerRecoveryGate
+
+gate-systemd: ## run the Debian package under a real systemd, with crashes, a pool and the backup's timer (needs root)
+	@.ci/systemd
 
 gate-gpu-races: ## check the GPU kernels for data races, and that a removed barrier is detected (needs oclgrind)
 	@export RPP_TEST_RACES=1; .ci/gate $@ gpu-races ./prover/gpu TestRacesGate
