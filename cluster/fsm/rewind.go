@@ -53,6 +53,7 @@ func (c *Rewind) apply(t *transition) *fault.Error {
 	r.rewindJobDeadlines()
 	t.clockPeakMS = t.latestMS()
 	t.nowMS, t.jump = r.toMS, clockJump{}
+	t.usageMergedDay = 0 // New records may be old already when the clock returns to that day.
 	return nil
 }
 

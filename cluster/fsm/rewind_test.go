@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"testing"
@@ -68,6 +69,31 @@ func TestRewind(t *testing.T) {
 	}
 	if s, err := snapshot.toState(); err != nil || s.clockPeakMS != present-minute+2*day {
 		t.Errorf("the snapshot does not keep the peak: %v", err)
+	}
+}
+
+func TestRestartedVoterMergesTheSameUsageAfterARewind(t *testing.T) {
+	l := newLab()
+	today := 1000*dayMS + 12*hourMS
+	moveClock := func(toMS int64) { // A jump needs two commands.
+		l.nowMS = toMS
+		l.accept(t, &RecordUsage{}, &RecordUsage{})
+	}
+	moveClock(today)
+	l.must(t, &Expire{})
+	l.nowMS = today - 10*dayMS
+	l.accept(t, &Rewind{}, submit(0, "a", "0"))
+	moveClock(today)
+
+	restarted, err := ReadSnapshot(bytes.NewReader(snapshotOf(t, l.s)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range []*State{l.s, restarted} {
+		Apply(s, l.index+1, &Expire{Header{NowMS: l.nowMS}})
+	}
+	if l.s.Digest() != restarted.Digest() {
+		t.Errorf("the running voter has the usage %v, and the restarted voter %v", l.s.Usage(""), restarted.Usage(""))
 	}
 }
 
