@@ -3,6 +3,7 @@ package fsm
 import (
 	"crypto/sha256"
 	"crypto/subtle"
+	"sync"
 
 	"rpp-node/cluster/internal/wire"
 )
@@ -17,29 +18,47 @@ const checksumVersion = 11
 
 // recordSum is the exclusive or of the hashes of all jobs, aggregations and usage records. A nil sum ignores changes.
 type recordSum struct {
-	version uint32 // the log version in which the records are encoded
-	sum     Digest
+	version uint32        // the log version in which the records are encoded
+	initial func() Digest // the sum at its creation; the first call reads those records, and needs no lock
+	changes Digest        // the sum of the records that were added or removed since then
 	encoder *wire.Coder
 }
 
+// newRecordSum copies only pointers to the records.
 func newRecordSum(s *State) *recordSum {
-	r := &recordSum{version: s.LogVersion(), encoder: wire.NewWriter()}
-	for j := range s.allJobs.jobs() {
+	snap := s.Snapshot()
+	return &recordSum{version: snap.version, initial: sync.OnceValue(snap.sumRecords), encoder: wire.NewWriter()}
+}
+
+func (snap *Snapshot) sumRecords() Digest {
+	r := &recordSum{version: snap.version, encoder: wire.NewWriter()}
+	for _, j := range snap.jobs {
 		r.replaceJob(nil, j)
 	}
-	for _, a := range s.aggregations {
+	for _, a := range snap.aggregations {
 		r.toggleAggregation(a)
 	}
-	for _, u := range s.usage {
+	for _, u := range snap.usage {
 		r.toggleUsage(u)
 	}
-	return r
+	return r.changes
+}
+
+func (r *recordSum) total() Digest {
+	if r == nil {
+		return Digest{}
+	}
+	return xorDigests(r.initial(), r.changes)
+}
+
+func xorDigests(a, b Digest) (sum Digest) {
+	subtle.XORBytes(sum[:], a[:], b[:])
+	return sum
 }
 
 // toggle adds the record that is in the encoder to the sum, or takes it out again.
 func (r *recordSum) toggle() {
-	hash := sha256.Sum256(r.encoder.Written())
-	subtle.XORBytes(r.sum[:], r.sum[:], hash[:])
+	r.changes = xorDigests(r.changes, sha256.Sum256(r.encoder.Written()))
 	r.encoder.Reset()
 }
 
@@ -67,24 +86,22 @@ func (r *recordSum) toggleUsage(u *Usage) {
 }
 
 // Checksum returns the applied index, and the checksum of the state at that index. The first call after a start, a
-// restore or a change of the log version reads every record.
+// restore or a change of the log version reads every record, but does not delay Apply.
 func (m *Machine) Checksum() (index uint64, checksum Digest) {
 	snap, records := m.captureForChecksum()
-	checksum = snap.Digest()
-	subtle.XORBytes(checksum[:], checksum[:], records[:])
-	return snap.applied, checksum
+	return snap.applied, xorDigests(snap.Digest(), records.total())
 }
 
-// captureForChecksum returns a snapshot, and the sum of the records that it omits.
-func (m *Machine) captureForChecksum() (*Snapshot, Digest) {
+// captureForChecksum returns a snapshot, and a copy of the sum of the records that it omits.
+func (m *Machine) captureForChecksum() (*Snapshot, *recordSum) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := m.state
 	if s.MinVoterVersion() < checksumVersion {
-		return s.Snapshot(), Digest{}
+		return s.Snapshot(), nil
 	}
 	if s.recordSum == nil || s.recordSum.version != s.LogVersion() {
 		s.recordSum = newRecordSum(s)
 	}
-	return s.snapshotWithoutBulk(), s.recordSum.sum
+	return s.snapshotWithoutBulk(), new(*s.recordSum)
 }

@@ -60,6 +60,25 @@ func TestChecksumReadsNoUnchangedJob(t *testing.T) {
 	}
 }
 
+func TestFirstChecksumReadsTheJobsAfterItHasReleasedTheLock(t *testing.T) {
+	l := newLab()
+	m := upgraded(t, l)
+	l.must(t, submit(0, "a", "0"))
+	before := newRecordSum(l.s).total()
+
+	first := l.s.jobs[job(0)]
+	first.Cells++ // A sum that is computed under the lock includes this.
+	_, records := m.captureForChecksum()
+	first.Cells--
+	l.accept(t, releaseOf(job(0)), submit(1, "b", "1"))
+	if records.total() != before {
+		t.Error("the sum was computed under the lock, or includes later commands")
+	}
+	if err := CheckInvariants(l.s); err != nil {
+		t.Errorf("the running sum lacks the commands that were applied meanwhile: %v", err)
+	}
+}
+
 // BenchmarkPeriodicReads measures what a leader asks of the state while nothing happens.
 func BenchmarkPeriodicReads(b *testing.B) {
 	for _, jobs := range []int{1_000, 100_000} {
@@ -72,7 +91,7 @@ func BenchmarkPeriodicReads(b *testing.B) {
 				}
 			})
 		}
-		run("first checksum", func() { l.s.recordSum = newRecordSum(l.s) })
+		run("first checksum", func() { newRecordSum(l.s).total() })
 		run("checksum", func() { m.Checksum() })
 		run("account", func() { l.s.AccountOf("tenant-1", l.nowMS, time.Hour) })
 		run("references", func() { l.s.References(func(ArtifactKind, Digest) {}) })

@@ -24,7 +24,7 @@ func (s *State) checkShortcuts() error {
 		return errors.New("index: usage of tenants")
 	case !maps.Equal(fresh.discardedCounts, s.discardedCounts):
 		return errors.New("index: discarded jobs")
-	case s.recordSum != nil && s.recordSum.version == s.LogVersion() && s.recordSum.sum != newRecordSum(s).sum:
+	case s.recordSum != nil && s.recordSum.version == s.LogVersion() && s.recordSum.total() != newRecordSum(s).total():
 		return errors.New("index: checksum")
 	}
 	for _, ms := range s.deadlines {
