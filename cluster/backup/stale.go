@@ -86,7 +86,7 @@ func (v *VoterState) Draft(voter string, allProofs bool) (*Draft, error) {
 }
 
 func staleDraft(voter string, header raft.BackupHeader, s *fsm.State, allProofs bool) *Draft {
-	d := &Draft{header: header, Stale: &Stale{Voter: voter, Position: header.Position, Unfinished: s.Records().Live()}}
+	d := &Draft{header: header, Stale: &Stale{Voter: voter, Position: header.Position, Unfinished: s.SharedLiveJobs()}}
 	d.plan(s, contentsOf(allProofs))
 	return d
 }

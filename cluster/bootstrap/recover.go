@@ -231,7 +231,7 @@ func (r *Recovery) fillStores(l datadir.Dir, from survivors, out *Recovered) err
 	}
 	count := state.Counters()
 	out.Jobs, out.Members = count.Live+count.Finished, state.Members()
-	out.Continued = state.Records().Live()
+	out.Continued = state.SharedLiveJobs()
 	for _, kind := range stored {
 		if kind == artifact.Proof {
 			out.Proofs++

@@ -19,16 +19,6 @@ func (s *State) Records() Records {
 	return Records{slices.AppendSeq(make([]*Job, 0, len(s.jobs)), s.allJobs.jobs())}
 }
 
-// Live lists the live jobs. They are shared with the state, and must not be modified.
-func (r Records) Live() (live []*Job) {
-	for _, j := range r.jobs {
-		if j.IsLive() {
-			live = append(live, j)
-		}
-	}
-	return live
-}
-
 // find returns the record of the same job with the same acceptance, or nil.
 func (r Records) find(j *Job) *Job {
 	i, found := slices.BinarySearchFunc(r.jobs, j, compareJobs)

@@ -9,7 +9,8 @@ import (
 )
 
 // unreferenced follows the stored artifacts to which no job refers, because only those can become due. An artifact enters
-// the set when it is put, or when a job drops it. A round therefore costs nothing for the files of waiting and retained jobs.
+// the set when it is put, or when a job drops it. A round therefore reads nothing from the store for the files of waiting
+// and retained jobs. It still passes over the jobs in memory, because several jobs can share an artifact.
 type unreferenced struct {
 	// infos has a nil value for an artifact whose record has yet to be read.
 	infos  map[artifact.Digest]*artifact.Info
