@@ -162,6 +162,9 @@ func WithHeader(ctx context.Context, name, value string) context.Context {
 	return ctx
 }
 
+// WillVerify returns a context for one call of FetchProof whose caller does not rely on the voter to verify the proof.
+func WillVerify(ctx context.Context) context.Context { return WithHeader(ctx, headerWillVerify, "1") }
+
 // CloseIdleConnections closes the connections that no call uses.
 func (c *Client) CloseIdleConnections() { c.http.CloseIdleConnections() }
 

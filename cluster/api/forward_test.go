@@ -507,3 +507,17 @@ func FuzzForwardedChain(f *testing.F) {
 		}
 	})
 }
+
+func TestSlowFollowerPassesOnOnlyProofsThatTheClientVerifies(t *testing.T) {
+	w, leader := solo(t)
+	follower := w.node(identity.Voter, func(c *Config) { c.Lagging = func() bool { return true } })
+	leader.backend.tenants[job(1)] = []string{"one"}
+	follower.backend.tenants[job(1)] = []string{"one"}
+	jobs, req := w.client(identity.Validator, "one", follower).Jobs, &rppv1.FetchProofRequest{Id: digest(1)}
+	if _, err := jobs.FetchProof(t.Context(), req); err != nil || follower.backend.lastCaller().Tenant != "one" {
+		t.Errorf("the follower has not answered a client that trusts it: %v", err)
+	}
+	if _, err := jobs.FetchProof(WillVerify(t.Context()), req); err != nil || !leader.backend.lastCaller().Forwarded {
+		t.Errorf("the leader has not answered a client that verifies: %v", err)
+	}
+}

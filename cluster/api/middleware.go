@@ -82,7 +82,7 @@ func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 	w.largeFrames = caller.Role.Node() && (s.LargeFrames == nil || s.LargeFrames(ctx))
 	w.reportProgress(r, rt, caller)
 	defer w.reporter.stop()
-	address, mustForward, err := s.destination(rt, caller)
+	address, mustForward, err := s.destination(rt, caller, r.Header)
 	if err != nil {
 		return err
 	}
@@ -201,12 +201,12 @@ func (s *Server) withCertificateDeadline(ctx context.Context, rt *route, c Calle
 // destination decides where a call runs. It returns the leader's address and true if this node must forward the call,
 // and false if this node handles it. It returns a CodeNoLeader error if the call needs another node but cannot be
 // forwarded.
-func (s *Server) destination(rt *route, c Caller) (address string, mustForward bool, err error) {
+func (s *Server) destination(rt *route, c Caller, h http.Header) (address string, mustForward bool, err error) {
 	if rt.target == anyNode {
 		return "", false, nil
 	}
 	if rt.target == anyVoter && s.Role == identity.Voter {
-		address = s.fasterLeader(rt, c)
+		address = s.fasterLeader(rt, c, h)
 		return address, address != "", nil
 	}
 	address, local := s.Leader()
@@ -227,9 +227,16 @@ func (s *Server) destination(rt *route, c Caller) (address string, mustForward b
 	return address, true, nil
 }
 
+// headerWillVerify lets a slow follower pass on a proof that it has not verified. A malicious leader can release an
+// invalid proof, so a client without this header waits for the follower.
+const headerWillVerify = "Rpp-Will-Verify"
+
 // fasterLeader returns the leader's address if a user's call would wait for the slow disk of this follower, and otherwise
 // an empty string.
-func (s *Server) fasterLeader(rt *route, c Caller) string {
+func (s *Server) fasterLeader(rt *route, c Caller, h http.Header) string {
+	if rt.action == identity.JobFetchProof && h.Get(headerWillVerify) != "1" {
+		return ""
+	}
 	if !rt.readsRecent || c.Forwarded || c.Role.Node() || s.Lagging == nil || !s.Lagging() {
 		return ""
 	}

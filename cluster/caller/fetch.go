@@ -9,6 +9,7 @@ import (
 
 	"github.com/zeebo/blake3"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/jobspec"
@@ -41,10 +42,11 @@ func (c *Caller) FetchProof(ctx context.Context, job *rppv1.Job, minVersion uint
 	return b, nil
 }
 
-// FetchFile downloads the file that was released for a job, and checks its digest but not its content. If digest
-// is empty, only the digest in the answer is checked. The proof does not count as fetched before ConfirmFetched.
+// FetchFile downloads the file that was released for a job, and checks its digest. Whoever uses the file must verify
+// it, because a slow voter passes on the leader's answer. If digest is empty, only the digest in the answer is checked.
+// The proof does not count as fetched before ConfirmFetched.
 func (c *Caller) FetchFile(ctx context.Context, job, digest []byte) ([]byte, error) {
-	resp, err := c.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: job, WillConfirm: true})
+	resp, err := c.Jobs.FetchProof(api.WillVerify(ctx), &rppv1.FetchProofRequest{Id: job, WillConfirm: true})
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +67,8 @@ const confirmTimeout = 5 * time.Second
 func (c *Caller) ConfirmFetched(ctx context.Context, jobs ...[]byte) {
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()
-	_, _ = c.Jobs.FetchProof(ctx, &rppv1.FetchProofRequest{ConfirmedIds: jobs})
+	// A slow follower may not know of the release yet, so it must forward this call like the download.
+	_, _ = c.Jobs.FetchProof(api.WillVerify(ctx), &rppv1.FetchProofRequest{ConfirmedIds: jobs})
 }
 
 func (c *Caller) checkProof(job *rppv1.Job, file []byte, minVersion uint32) error {
