@@ -46,7 +46,12 @@ func TestSlowVoterSlowsNoJob(t *testing.T) {
 			t.Fatal("the slow voter still leads")
 		}
 		term, began := leader.raft.Term(), time.Now()
-		w.release(ctx, through, w.witness())
+		resp, err := submit(ctx, through, w.witness(), "")
+		check(t, err)
+		job, err := watch(ctx, through, resp.Job.Id)
+		check(t, err)
+		_, err = through.FetchFile(ctx, job.Id, job.ProofDigest)
+		check(t, err)
 		if took := time.Since(began); took >= slowSync {
 			t.Errorf("a job through the slow follower has taken %v", took)
 		}
@@ -113,27 +118,28 @@ func TestJobIsSplitBeforeTheLeaderHasStoredItsWitness(t *testing.T) {
 	})
 }
 
+// grantedWitness submits a job, and returns the request with which its worker may download the witness.
+func (w *world) grantedWitness(ctx context.Context) *internalv1.ChunkRequest {
+	resp, err := submit(ctx, w.validator("acme"), w.witness(), "")
+	check(w.t, err)
+	req := &internalv1.ChunkRequest{Digest: resp.Job.Spec.WitnessDigest, Job: resp.Job.Id}
+	poll.True(w.t, "the job is granted", func() bool {
+		for _, d := range w.status().Decisions {
+			if bytes.Equal(d.Job, req.Job) && d.FenceSequence > 0 {
+				req.Fence = &internalv1.Fence{Term: d.FenceTerm, Sequence: d.FenceSequence}
+			}
+		}
+		return req.Fence != nil
+	})
+	return req
+}
+
 func TestWorkerGetsAWitnessThatTheLeaderLacks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 3, 1)
 		defer w.held()()
-		resp, err := submit(ctx, w.validator("acme"), w.witness(), "")
-		check(t, err)
-		leader, id := w.leader(), fsm.JobID(resp.Job.Id)
-		var digest fsm.Digest
-		leader.machine.View(func(s *fsm.State) {
-			job, _ := s.Job(id)
-			digest = job.WitnessDigest
-		})
-		req := &internalv1.ChunkRequest{Digest: digest[:], Job: id[:]}
-		poll.True(t, "the job is granted", func() bool {
-			for _, d := range w.status().Decisions {
-				if bytes.Equal(d.Job, id[:]) && d.FenceSequence > 0 {
-					req.Fence = &internalv1.Fence{Term: d.FenceTerm, Sequence: d.FenceSequence}
-				}
-			}
-			return req.Fence != nil
-		})
+		req := w.grantedWitness(ctx)
+		leader, digest := w.leader(), fsm.Digest(req.Digest)
 		witness, err := leader.replica.Witness(ctx, digest)
 		check(t, err)
 		check(t, leader.Lose(ctx, digest))
@@ -143,6 +149,36 @@ func TestWorkerGetsAWitnessThatTheLeaderLacks(t *testing.T) {
 			t.Errorf("the worker gets %d of %d bytes: %v", len(chunk.GetData()), len(witness), err)
 		}
 		poll.True(t, "the leader has repaired its copy", func() bool { return leader.replica.Has(digest) })
+	})
+}
+
+func TestRelayedPiecesWaitForTheLeadersMemory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const count, perWorker, delay = 30, 12, 10 * time.Millisecond
+		ctx, w := start(t, 3, 1)
+		defer w.held()()
+		req, leader := w.grantedWitness(ctx), w.leader()
+		peer := w.node("worker-1").peers.VoterAt(leader.APIAddress()).Peer
+		_, err := peer.Chunk(ctx, req)
+		check(t, err)
+		check(t, leader.Lose(ctx, fsm.Digest(req.Digest)))
+		defer w.slowDown(leader.Name(), "data/files")()
+		w.setDelay(delay, delay)
+		answers := make(chan error, count)
+		for range count {
+			go func() {
+				_, err := peer.Chunk(ctx, req)
+				answers <- err
+			}()
+		}
+		check(t, <-answers)
+		time.Sleep(delay) // Each further relay needs a round trip.
+		if first := 1 + len(answers); first > perWorker {
+			t.Errorf("the leader has relayed %d pieces at once", first)
+		}
+		for range count - 1 {
+			check(t, <-answers)
+		}
 	})
 }
 

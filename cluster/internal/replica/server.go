@@ -89,10 +89,15 @@ func (srv *Server) relayInput(ctx context.Context, caller api.Caller, req *inter
 	if digest := fsm.Digest(req.Digest); !rep.isWriting(digest) {
 		rep.Inventory.suspect(digest)
 	}
-	if resp := rep.readRemotePiece(ctx, req); resp != nil {
-		return resp, nil
+	if err := api.ReserveAnswer(ctx, artifact.ChunkBytes); err != nil {
+		return nil, err
 	}
-	return nil, ArtifactError(failure)
+	resp := rep.readRemotePiece(ctx, req)
+	if resp == nil {
+		return nil, ArtifactError(failure)
+	}
+	api.ShrinkAnswer(ctx, int64(len(resp.Data)))
+	return resp, nil
 }
 
 func (srv *Server) mayRead(ctx context.Context, caller api.Caller, kind artifact.Kind, req *internalv1.ChunkRequest) error {
