@@ -196,8 +196,8 @@ func (p *permit) addReceivedBytes(bytes int64) error {
 }
 
 // weigh returns what the given bytes of a large body count. They count twice if the body is copied, because the connect
-// library reads it into a buffer that doubles, and twice again while the node is short of memory. The surcharge ends at
-// the most that a tenant can get, so it never refuses the only body.
+// library reads it into a buffer that doubles, and twice again while the node is short of memory. The surcharge ends an
+// eighth of the pool below the most that a tenant can get, so a steady flow of small bodies cannot keep the largest out.
 func (a *admission) weigh(isCopied bool) func(bytes int64) int64 {
 	factor := int64(1)
 	if isCopied {
@@ -206,7 +206,7 @@ func (a *admission) weigh(isCopied bool) func(bytes int64) int64 {
 	if a.pressure.IsHigh() {
 		factor *= shortBodyFactor
 	}
-	most := a.largeBodyBytes.Size - a.largeBodyBytes.Reserved - a.largeBodyBytes.Spare
+	most := a.largeBodyBytes.Size - a.largeBodyBytes.Reserved - 2*a.largeBodyBytes.Spare
 	return func(bytes int64) int64 { return max(bytes, min(factor*bytes, most)) }
 }
 

@@ -159,6 +159,21 @@ func TestLargestBodyFitsDespiteEverySurcharge(t *testing.T) {
 	}
 }
 
+func TestLargestBodyFitsBesideSmallBodies(t *testing.T) {
+	for _, contentType := range []string{"application/grpc", "application/json"} {
+		a := newAdmission(256 << 20)
+		a.pressure = memorytable.Shortage()
+		for _, tenant := range []string{"a", "b", "c"} {
+			if err := receiveBody(a, tenant, "application/proto", 1<<20); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := receiveBody(a, "large", contentType, WitnessBytesMax); err != nil {
+			t.Errorf("%s: %v", contentType, err)
+		}
+	}
+}
+
 func TestShortageHalvesTheMemoryForBodies(t *testing.T) {
 	const capacityBytes, bodyBytes = 256 << 20, 16 << 20
 	accepted := func(pressure *share.Pressure) (bytes int64) {

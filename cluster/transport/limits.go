@@ -112,8 +112,9 @@ var (
 const userWindowsCount, userWindowsPerTenant = 16, 4
 
 // While the node is short of memory and has shortConnections, tenants cannot open further ones. They can always have
-// shortTenantConnections, however many workers there are.
-const shortConnections, shortTenantConnections = 1280, 256
+// shortTenantConnections, however many workers there are. Each can have shortConnectionsEach, so that one tenant cannot
+// lock out the others.
+const shortConnections, shortTenantConnections, shortConnectionsEach = 1280, 256, 4
 
 // Of carrying a proof, some 340 KiB, with few system calls.
 const (

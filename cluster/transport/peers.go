@@ -59,7 +59,7 @@ func (p *peers) admit(c *conn) error {
 	switch {
 	case p.count >= limit:
 		return fmt.Errorf("the limit of %d open connections is reached", p.count)
-	case role == identity.Validator && p.count >= shortConnections && p.tenants.Used() >= shortTenantConnections && p.pressure.IsHigh():
+	case role == identity.Validator && p.lacksMemoryFor(tenant):
 		return fmt.Errorf("the node is short of memory, and has %d open connections", p.count)
 	case anonymous && p.anonymous >= p.limits.Anonymous:
 		return fmt.Errorf("the limit of %d open connections without a certificate is reached", p.anonymous)
@@ -78,6 +78,12 @@ func (p *peers) admit(c *conn) error {
 		p.anonymous++
 	}
 	return nil
+}
+
+// lacksMemoryFor reports whether a shortage of memory forbids a further connection of a tenant. The caller holds mu.
+func (p *peers) lacksMemoryFor(tenant string) bool {
+	isEntitled := p.tenants.Used() < shortTenantConnections || p.tenants.Held(tenant) < shortConnectionsEach
+	return p.count >= shortConnections && !isEntitled && p.pressure.IsHigh()
 }
 
 // takeWindows chooses the windows of a new connection. The caller holds mu.

@@ -73,5 +73,11 @@ func TestShortageOfMemoryLimitsTheConnectionsOfTenants(t *testing.T) {
 				t.Errorf("a further connection of role %s: %v", role, err)
 			}
 		}
+		before := p.count
+		for p.admit(&conn{identity: identity.Identity{Role: identity.Validator, Tenant: "two"}}) == nil {
+		}
+		if got := p.count - before; got != 4 {
+			t.Errorf("beside %d connections of workers, a second tenant gets %d, want 4", workers, got)
+		}
 	}
 }
