@@ -94,7 +94,7 @@ func (v Voter) slowness() time.Duration {
 	return 0
 }
 
-func slowDisk(leader Voter) *Obstacle {
-	return &Obstacle{Cause: health.DiskSlow, Reason: fmt.Sprintf(
+func slowDisk(leader Voter) Obstacle {
+	return Obstacle{Cause: health.DiskSlow, Reason: fmt.Sprintf(
 		"each sync of its disk takes about %s, and a majority of the voters is much faster", leader.SyncTime.Round(10*time.Millisecond))}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/health"
 )
 
@@ -134,5 +135,23 @@ func TestEveryHandoverPrefersAFastDisk(t *testing.T) {
 		if c.run(1000); c.leader() != want || c.handovers != 1 {
 			t.Errorf("%s is slow, and %s leads after %d handovers", slowVoter, c.leader(), c.handovers)
 		}
+	}
+}
+
+// The other voters have recently been slow leaders, so only their space can make them better.
+func TestSlowLeaderThatRefusesJobsHandsOverForSpace(t *testing.T) {
+	c := newCluster()
+	c.syncTime = func(v Voter) time.Duration { return slowOn(c.leader())(v) }
+	c.run(50)
+	former, handovers := c.leader(), c.handovers
+	for i, v := range c.voters {
+		c.voters[i].AvailableBytes = 1 << 40
+		if v.Leads {
+			c.voters[i].AvailableBytes = 1 << 30
+		}
+	}
+	c.extra = []health.Finding{{Cause: health.RecentRefusals, Subject: string(fault.CodeDiskFull)}}
+	if c.run(5); c.leader() == former || c.handovers != handovers+1 {
+		t.Errorf("%s leads after %d further handovers", c.leader(), c.handovers-handovers)
 	}
 }

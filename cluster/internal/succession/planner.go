@@ -159,26 +159,33 @@ func (p *Planner) Decide(voters []Voter) *Handover {
 	if !leads || p.pause > 0 {
 		return nil
 	}
-	because, bytesNeeded := leader.Obstacle, uint64(0)
-	switch {
-	case because != nil && because.Cause == health.DiskStalled: // A transfer needs the disk, so Raft resigns instead.
-		return nil
-	case because != nil && p.strain >= strainLimit:
-	case because == nil && p.disk.strain >= slowStrainLimit:
-		because = slowDisk(leader)
-	case because == nil && p.refusing && leader.AvailableBytes > 0:
-		because = &Obstacle{Cause: health.DiskFull, Reason: "it has refused a job for lack of disk space"}
-		bytesNeeded = spaceFactor * leader.AvailableBytes
-	default:
-		return nil
+	if because := leader.Obstacle; because != nil {
+		if because.Cause == health.DiskStalled || p.strain < strainLimit { // A transfer needs the disk, so Raft resigns after a stall.
+			return nil
+		}
+		return p.choose(voters, *because, func(Voter) bool { return true })
 	}
+	if p.refusing && leader.AvailableBytes > 0 {
+		because := Obstacle{Cause: health.DiskFull, Reason: "it has refused a job for lack of disk space"}
+		h := p.choose(voters, because, func(v Voter) bool { return v.AvailableBytes >= spaceFactor*leader.AvailableBytes })
+		if h != nil {
+			return h
+		}
+	}
+	if p.disk.strain >= slowStrainLimit {
+		return p.choose(voters, slowDisk(leader), func(v Voter) bool { return v.wouldLeadFaster(leader) })
+	}
+	return nil
+}
+
+// choose returns a handover to the best voter that can serve and is better than the leader, or nil.
+func (p *Planner) choose(voters []Voter, because Obstacle, isBetter func(Voter) bool) *Handover {
 	for _, v := range p.Rank(voters) {
 		known := v.Reported || because.Cause == health.CannotReplicate // Reports may not pass the leader's link either.
-		able := v.Prompt && v.Obstacle == nil && v.Level != health.Unhealthy && v.hasSpace() && v.AvailableBytes >= bytesNeeded
-		better := because.Cause != health.DiskSlow || v.wouldLeadFaster(leader)
-		if known && able && better && p.steady(v) {
+		able := v.Prompt && v.Obstacle == nil && v.Level != health.Unhealthy && v.hasSpace()
+		if known && able && isBetter(v) && p.steady(v) {
 			p.pause = retryTicks
-			return &Handover{To: v, Because: *because}
+			return &Handover{To: v, Because: because}
 		}
 	}
 	return nil
