@@ -54,6 +54,8 @@ type figure struct {
 	// Limit is a limit of the runbook, in the unit of the samples. Zero means none. If the runbook limits a percentile,
 	// each sample is that percentile of one run.
 	Limit float64
+	// Aim is the share of the base's time that the subject may take. Zero means none.
+	Aim float64
 	// Cell is the place where docs/reference/benchmarks.md shows the figure, if it does.
 	Cell cell
 	// OfMachine marks a ratio that, like a time, depends on the machine and on its load.

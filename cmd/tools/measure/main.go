@@ -34,7 +34,7 @@ const (
 
 const description = `Time the working tree, and print the median of each figure with its interval.
 
-A figure is missed if its whole interval is over 5 % worse than the last release, if it contradicts docs/reference/benchmarks.md, or if it exceeds a limit of the runbook. An undecided figure gets more pairs. The default selection needs only Go, git and make, and takes under half an hour on two cores. Run it on an idle machine.
+A figure is missed if its whole interval is over 5 % worse than the last release, if it contradicts docs/reference/benchmarks.md, or if it exceeds a limit of the runbook or its own aim. An undecided figure gets more pairs. The default selection needs only Go, git and make, and takes under half an hour on two cores. Run it on an idle machine.
 
 The measurements split-* need Linux and 12 GiB of memory, and the default selection omits them on other systems. They print a line for each proof, and keep the nodes' logs and the jobs' timelines in logs/measure. For them, --pairs is the number of proofs.
 

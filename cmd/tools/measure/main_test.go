@@ -104,6 +104,7 @@ func TestEachKindOfMissBlocksAndHidesNothing(t *testing.T) {
 		{slower, exitMissed, missed},
 		{constant("other", 0.6, figure{Cell: at("A | 1", "ratio")}), exitMissed, missed},
 		{constant("other", 5.6, figure{Limit: 5.5}), exitMissed, missed},
+		{constant("other", 0.6, figure{Aim: 0.5}), exitMissed, missed},
 		{broken, exitIncomplete, failed},
 		{fatal, exitIncomplete, failed},
 		{needy, exitIncomplete, notRun},

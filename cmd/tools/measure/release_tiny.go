@@ -24,7 +24,7 @@ func tinyMeasurement() measurement {
 	return measurement{
 		Name: "release-tiny", About: "batches of a user's circuit of 8 rows on three voters and a one-thread worker",
 		Default: true, Pairs: 10, MaxPairs: 40, ofBase: true, sample: clusterWork{writeTinyJobs, (*cluster).runTinyJobs}.sample,
-		Figures: []figure{{Name: "cpu", About: "CPU time of all nodes and the device for a job", Limit: tinyRatioMax}},
+		Figures: []figure{{Name: "cpu", About: "CPU time of all nodes and the device for a job", Aim: tinyRatioMax}},
 	}
 }
 

@@ -70,7 +70,7 @@ func (b bound) explain(f figure) string {
 	}
 	value := fmt.Sprintf("%s %s%s", side, f.Unit.format(b.Value), f.Unit.suffix())
 	switch b.Source {
-	case ofRelease:
+	case ofRelease, ofAim:
 		return value + " of the base"
 	case ofManual:
 		return fmt.Sprintf("%s, as the manual has %s", value, b.Published)
@@ -114,7 +114,9 @@ func (m result) problem() string {
 // printSummary repeats everything that blocks a release, so that the last lines of a long run suffice.
 func (r *report) printSummary(w io.Writer) {
 	fmt.Fprintln(w)
-	kinds := map[source]string{ofRelease: "regression", ofManual: "contradicts the manual", ofRunbook: "misses a limit of the runbook"}
+	kinds := map[source]string{
+		ofRelease: "regression", ofManual: "contradicts the manual", ofRunbook: "misses a limit of the runbook", ofAim: "misses its aim",
+	}
 	for _, m := range r.Measurements {
 		for _, f := range m.Figures {
 			for _, c := range f.Checks {

@@ -36,6 +36,9 @@ func (r *runner) planOf(m measurement, busy bool) (samplingPlan, error) {
 		if m.ofBase {
 			bounds[f.Name] = append(bounds[f.Name], bound{Source: ofRelease, Value: 1 + releaseTolerance})
 		}
+		if f.Aim != 0 {
+			bounds[f.Name] = append(bounds[f.Name], bound{Source: ofAim, Value: f.Aim})
+		}
 		if f.Limit != 0 {
 			bounds[f.Name] = append(bounds[f.Name], bound{Source: ofRunbook, Value: f.Limit})
 		}

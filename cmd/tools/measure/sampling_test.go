@@ -115,6 +115,7 @@ func TestPairsAreAddedUntilTheFigureIsDecided(t *testing.T) {
 		"a bad median alone is no regression":      {release, higher, []int{10, 20, 40}, []float64{1, 1.2, 1.2}, undecided, 40},
 		"two pairs cannot clear a release":         {release, higher, []int{2}, []float64{1}, undecided, 2},
 		"a bad median misses the runbook":          {runbook, higher, []int{10, 20, 40}, []float64{1, 1.2, 1.2}, missed, 40},
+		"a bad median misses an aim":               {bound{Source: ofAim, Value: 0.5}, higher, []int{10, 20, 40}, []float64{0.4, 0.6, 0.6}, missed, 40},
 		"few samples can meet the manual":          {manual, higher, []int{3, 6}, []float64{1}, met, 3},
 		"a contradiction gets the pairs it needs":  {manual, higher, []int{1, 2}, []float64{2}, missed, 7},
 		"an unlucky start contradicts nothing":     {manual, higher, []int{1, 2}, []float64{2, 2, 1}, undecided, 7},

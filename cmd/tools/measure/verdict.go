@@ -18,6 +18,7 @@ const (
 	ofRelease source = "release"
 	ofManual  source = "manual"
 	ofRunbook source = "runbook"
+	ofAim     source = "aim" // a gain over the base that the project has set itself
 )
 
 // A bound is the worst value that a figure may have.
@@ -42,7 +43,7 @@ func (b bound) contradicts(e estimate, worse direction) bool {
 }
 
 // judge compares an estimate with the bound. A regression or a contradiction of the manual must be shown by a
-// conclusive interval. A limit of the runbook gets no such benefit of the doubt: after the last look, the median decides.
+// conclusive interval. A limit of the runbook or an aim gets no such benefit: after the last look, the median decides.
 // A costly measurement has few samples, so their range suffices to meet a bound of the manual or of the runbook.
 func (b bound) judge(e estimate, worse direction, lastLook bool) verdict {
 	switch {
@@ -52,7 +53,7 @@ func (b bound) judge(e estimate, worse direction, lastLook bool) verdict {
 		return met
 	case b.contradicts(e, worse) && e.Conclusive:
 		return missed
-	case b.Source == ofRunbook && lastLook && !b.allows(e.Median, worse):
+	case (b.Source == ofRunbook || b.Source == ofAim) && lastLook && !b.allows(e.Median, worse):
 		return missed
 	}
 	return undecided
