@@ -20,3 +20,17 @@ func TestExtensionNames(t *testing.T) {
 		}
 	}
 }
+
+func TestPatternPadsItsNumbersToOneWidth(t *testing.T) {
+	for count, width := range map[int]int{1: 1, 10: 1, 11: 2, 100: 2, 101: 3} {
+		s := New("test", field.KoalaBear4)
+		want := fmt.Sprintf("Plonky3 Fiat-Shamir Transcript (%d interactions)\n", count)
+		for i := range count {
+			s.Indices("query_indices", i, 7)
+			want += fmt.Sprintf("%0*d Atomic Challenge 13 query_indices Fixed(%d) Bits(7)\n", width, i, i)
+		}
+		if got := string(s.pattern()); got != want {
+			t.Errorf("the pattern of %d steps is\n%s\nwant\n%s", count, got, want)
+		}
+	}
+}
