@@ -2,7 +2,10 @@ package fsm
 
 import (
 	"crypto/ed25519"
+	"crypto/sha256"
 	"encoding/binary"
+	"slices"
+	"sync/atomic"
 
 	"rpp-node/cluster/internal/wire"
 )
@@ -59,5 +62,24 @@ func SignReceipt(key ed25519.PrivateKey, voter NodeID, c ReceiptClaim) Receipt {
 
 // VerifyReceipt reports whether signature is a valid signature of the claim under key.
 func VerifyReceipt(key ed25519.PublicKey, c ReceiptClaim, signature [64]byte) bool {
-	return len(key) == ed25519.PublicKeySize && ed25519.Verify(key, ReceiptMessage(c), signature[:])
+	if len(key) != ed25519.PublicKeySize {
+		return false
+	}
+	message := ReceiptMessage(c)
+	digest := sha256.Sum256(slices.Concat(key, signature[:], message))
+	slot := &validReceipts[digest[0]]
+	if known := slot.Load(); known != nil && *known == digest {
+		return true
+	}
+	if !ed25519.Verify(key, message, signature[:]) {
+		return false
+	}
+	slot.Store(&digest)
+	return true
 }
+
+// validReceipts has the digests of the keys, signatures and messages that VerifyReceipt has recently accepted, by their
+// first byte. A leader checks a receipt when it arrives, and again when it applies the release. The table changes no
+// result, so the state machine stays deterministic. SignReceipt adds nothing to it, because a voter that has signed
+// wrongly must refuse that receipt as the other voters do.
+var validReceipts [256]atomic.Pointer[[sha256.Size]byte]
