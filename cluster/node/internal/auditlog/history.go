@@ -2,7 +2,6 @@ package auditlog
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"slices"
 	"sync"
@@ -119,7 +118,7 @@ func (h *History) store(records [][]byte) error {
 	var events []audit.Shared
 	for _, line := range records {
 		var r audit.Record
-		if err := json.Unmarshal(line, &r); err != nil {
+		if err := r.UnmarshalJSON(line); err != nil {
 			return err
 		}
 		if isOwn := r.IsCopy() && r.Node == h.rec.Self.ID; !isOwn {
@@ -156,7 +155,7 @@ func (h *History) ReadHistory(ctx context.Context, _ api.Caller, req *internalv1
 		if slices.Contains(routine, r.Action) {
 			continue
 		}
-		line, err := json.Marshal(r)
+		line, err := r.MarshalJSON()
 		if err != nil {
 			return nil, err
 		}
