@@ -124,7 +124,7 @@ func readCounter(file, name string) uint64 {
 
 // residentBytes returns the resident memory of a process, or 0 if the process has exited or /proc hides it.
 func residentBytes(pid int) int64 {
-	b, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(pid), "statm"))
+	b, err := rusage.ReadProc(filepath.Join("/proc", strconv.Itoa(pid), "statm"))
 	if f := bytes.Fields(b); err == nil && len(f) > 1 {
 		pages, _ := strconv.ParseInt(string(f[1]), 10, 64)
 		return pages * int64(os.Getpagesize())

@@ -6,18 +6,25 @@ import (
 	"bytes"
 	"os"
 	"strconv"
+
+	"rpp-node/cluster/worker/rusage"
 )
 
 // resetPeak resets the kernel's record of this process's peak resident memory to the current size.
 func resetPeak() {
 	// 5 is the command for that reset (see proc(5)). If the write is not permitted, peakBytes returns the peak of the
 	// process's whole life.
-	_ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0)
+	f, err := rusage.OpenProc("/proc/self/clear_refs", os.O_WRONLY)
+	if err != nil {
+		return
+	}
+	defer f.Close()
+	_, _ = f.WriteString("5")
 }
 
 // peakBytes returns this process's peak resident memory since resetPeak, or 0 if it is unknown.
 func peakBytes() uint64 {
-	b, err := os.ReadFile("/proc/self/status")
+	b, err := rusage.ReadProc("/proc/self/status")
 	if err != nil {
 		return 0
 	}
