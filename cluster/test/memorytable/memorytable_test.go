@@ -6,7 +6,7 @@ import (
 	"rpp-node/cluster/config"
 )
 
-// A node collects its garbage when a large heap has grown by a fifth, and its program takes up to 64 MiB.
+// A node collects its garbage when a large heap has grown by an eighth, and its program takes up to 64 MiB.
 func TestColumnsFitTheirMachines(t *testing.T) {
 	var usual, short int64
 	for _, r := range rows(t) {
@@ -14,7 +14,7 @@ func TestColumnsFitTheirMachines(t *testing.T) {
 		short += r.shortBytes
 	}
 	for machine, sum := range map[int64]int64{4 << 30: usual, 2 << 30: short} {
-		if total := sum*6/5 + 64<<20; sum == 0 || total > machine {
+		if total := sum*9/8 + 64<<20; sum == 0 || total > machine {
 			t.Errorf("a voter of %d GiB needs %d MiB for rows of %d MiB", machine>>30, total>>20, sum>>20)
 		}
 	}

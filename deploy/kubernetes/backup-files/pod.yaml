@@ -22,7 +22,7 @@ spec:
       command: [sleep, 12h] # The pod ends by itself, because it keeps a backup on another machine from mounting the volume.
       workingDir: /backups
       resources:
-        requests: {cpu: 100m, memory: 1536Mi} # for 'cluster restore' with the state of a full cluster
+        requests: {cpu: 100m, memory: 1792Mi} # for 'cluster restore' with the state of a full cluster
         limits: {memory: 2Gi}
       securityContext:
         allowPrivilegeEscalation: false

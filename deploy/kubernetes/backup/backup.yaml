@@ -50,7 +50,7 @@ spec:
                 - {name: RPP_DATA, value: /var/lib/rpp/operator}
                 - {name: RPP_TOKEN_FILE, value: /tokens/operator}
               resources:
-                requests: {cpu: 100m, memory: 1Gi} # for the state of a full cluster
+                requests: {cpu: 100m, memory: 1280Mi} # for the state of a full cluster
                 limits: {memory: 2Gi}
               securityContext:
                 allowPrivilegeEscalation: false

@@ -10,6 +10,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
@@ -38,6 +39,7 @@ func (c *RestoreCmd) Help() string {
 var errUnconfirmed = exit.UsageError(errors.New("a restore discards everything that happened after the backup: add --yes to confirm"))
 
 func (c *RestoreCmd) Run(e *cli.Env) error {
+	host.LimitGarbage() // The plan needs the backup's state and the present state.
 	f, err := c.CheckFlags.Open(e, c.File)
 	if err != nil {
 		return err

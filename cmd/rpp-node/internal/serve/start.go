@@ -270,7 +270,8 @@ const raftStopFactor = 5
 
 // openNode starts a node.
 func openNode(ctx context.Context, e *cli.Env, start *supervisor, k config.Config, omittedKeys, peers []string) (*node.Node, error) {
-	cli.PaceCollectorForNode()
+	cli.DefaultGCPercent(100) // A node makes no proofs itself.
+	host.LimitGarbage()
 	m, err := datadir.ReadMembership(identity.OS, k.Node.Data)
 	if err != nil {
 		return nil, err
