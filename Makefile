@@ -283,6 +283,9 @@ gate-cluster: ## test a cluster in one process with kills under load, flipped bi
 gate-fleet: ## let 2,000 workers join with one token and disappear; no job may be lost, and the state must not grow
 	@.ci/gate $@ fleet ./cluster/test/process TestFleetGate
 
+gate-full-state: ## restore, back up, restart and extend a cluster with 200,000 finished and 100,000 waiting jobs, on voters that are limited to 2 GiB; no job may be lost (needs root)
+	@.ci/gate $@ full-state ./cluster/test/process TestFullStateGate
+
 gate-attached: ## prove a 4 GB attached trace, directly and relayed, with a killed worker and a killed caller, and search crash reports for secrets (needs 20 GiB)
 	@.ci/gate $@ attached ./cluster/test/process TestAttachedGate \
 		crashes ./cluster/test/process TestCrashGate

@@ -22,6 +22,8 @@ func nodeCell(row string) cell { return cellOf("aggregates", row, "CPU time ÷ s
 
 func throughputCell(column string) cell { return cellOf("throughput", "pruning/`block-512`", column) }
 
+func fullStateCell(column string) cell { return cellOf("full-state", "300,000", column) }
+
 // These are the rows of the tables about the caller.
 const (
 	plonky3Row    = "Plonky3's set-up"
@@ -110,6 +112,17 @@ var clusterMeasurements = []measurement{
 			{Name: "voters-share", About: "CPU time of the voters ÷ the devices"},
 			{Name: "resting-cpu", About: "the idle voters' CPU time per second", Unit: milliseconds},
 			{Name: "added-latency", About: "latency that an idle cluster adds", Unit: milliseconds, Cell: throughputCell("latency added by an idle cluster, p50")},
+		},
+	},
+	{
+		Name: "full-state", About: "a leader with 200,000 finished and 100,000 waiting jobs beside a leader with 1,000 jobs",
+		Package: processTests, Test: "TestMeasureFullState", Needs: []string{needLinux}, Pairs: 5, MaxPairs: 5,
+		Figures: []figure{
+			{Name: "status", About: "CPU time of 'status' ÷ the small state", Limit: 2, Cell: fullStateCell("`status`")},
+			{Name: "scrape", About: "CPU time of a scrape ÷ the small state", Limit: 2, Cell: fullStateCell("a scrape of the metrics")},
+			{Name: "submission", About: "CPU time of a submission ÷ the small state", Limit: 2, Cell: fullStateCell("a submission")},
+			{Name: "idle", About: "CPU time of an idle second ÷ the small state", Cell: fullStateCell("an idle second")},
+			{Name: "restart", About: "CPU time of a restart, until the voter leads with its whole queue", Unit: seconds, Limit: 5, Cell: fullStateCell("a restart")},
 		},
 	},
 	{
