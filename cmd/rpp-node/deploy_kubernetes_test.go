@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
 	"rpp-node/prover/testenv"
@@ -86,8 +86,8 @@ func TestManifestsSurviveOperation(t *testing.T) {
 		{"recover/volume.yaml", "spec", deployed(t, "kubernetes/voters.yaml", "spec.volumeClaimTemplates.0.spec")},
 		{"voters.yaml", pod + "topologySpreadConstraints.0.topologyKey", "topology.kubernetes.io/zone"},
 		{"monitoring/keda.yaml", "spec.triggers.0.metadata.query", deployed(t, "kubernetes/monitoring/adapter-rules.yml", "externalRules.0.metricsQuery")},
-		{"backup/backup.yaml", "spec.jobTemplate." + pod + "containers.0.resources.requests.memory", "1Gi"},
-		{"backup-files/pod.yaml", "spec.containers.files.resources.requests.memory", "1536Mi"},
+		{"backup/backup.yaml", "spec.jobTemplate." + pod + "containers.0.resources.requests.memory", "1280Mi"},
+		{"backup-files/pod.yaml", "spec.containers.files.resources.requests.memory", "1792Mi"},
 		{"recover/job.yaml", pod + "containers.recover.resources.requests.memory", "2Gi"},
 		{"backup/backup.yaml", "spec.concurrencyPolicy", "Forbid"},
 		{"monitoring/prometheus.yml", "scrape_configs.0.tls_config.server_name", cluster + ".rpp.internal"},

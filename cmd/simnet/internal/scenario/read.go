@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"rpp-node/prover/plaintext"
 )
@@ -80,12 +80,17 @@ var kinds = []struct{ prefix, name string }{
 
 // explain says what the decoder means, in the words of a scenario.
 func explain(err error) error {
-	var all *yaml.TypeError
-	if !errors.As(err, &all) {
+	var problems []*yaml.LoadError
+	if all, ok := errors.AsType[*yaml.LoadErrors](err); ok {
+		problems = all.Errors
+	} else if one, ok := errors.AsType[*yaml.LoadError](err); ok {
+		problems = append(problems, one)
+	} else {
 		return errors.New(plaintext.Cut(strings.TrimPrefix(err.Error(), "yaml: ")))
 	}
 	var lines []string
-	for _, e := range all.Errors {
+	for _, problem := range problems {
+		e := fmt.Sprintf("line %d: %s", problem.Mark.Line, problem.Message)
 		if m := unknownKey.FindStringSubmatch(e); m != nil {
 			e = fmt.Sprintf("line %s: unknown key %s", m[1], plaintext.Quote(m[2]))
 		}
@@ -98,7 +103,7 @@ func explain(err error) error {
 			}
 			return ", want a group of keys"
 		})
-		lines = append(lines, strings.Replace(strings.Replace(e, "cannot unmarshal !!", "found ", 1), "`", "'", -1))
+		lines = append(lines, strings.Replace(strings.Replace(e, "cannot construct !!", "found ", 1), "`", "'", -1))
 	}
 	return errors.New(plaintext.Cut(strings.Join(lines, "; ")))
 }

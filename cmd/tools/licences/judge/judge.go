@@ -32,7 +32,6 @@ const minCoverage = 95
 // reviewed files may say more than licence texts: somebody read the rest. They
 // go by the SHA-256 of their bytes, so that an edited file is read again.
 var reviewed = map[string]string{
-	"d18f6323b71b0b768bb5e9616e36da390fbd39369a81807cca352de4e4e6aa0b": "go.yaml.in/yaml/v3: which files are under MIT and which under Apache",
 	"3e7ed5dc00f1b3518b99284123bfc3e3c65b82c62988c0dcda5c86c13d913f7c": "honnef.co/go/tools LICENSE-THIRD-PARTY: names the projects above each text",
 }
 
