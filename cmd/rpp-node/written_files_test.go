@@ -237,7 +237,7 @@ var writingSources = map[string]string{
 	"offline":    "aggregate aggregate_items circuits circuits_sample interop prove prove_circuit witness",
 	"planner":    "answer load measurement",
 	"remembered": "dev identity", // into the program's own directory
-	"serve":      "init overrides",
+	"serve":      "init overrides route",
 	"validator":  "aggregation_run proofs proofs_bundle proofs_timeline vrf",
 	"votekey":    "file",    // into the identity's directory
 	"webconsole": "console", // into its temporary directory
