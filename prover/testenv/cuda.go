@@ -1,6 +1,7 @@
 package testenv
 
 import (
+	"os"
 	"os/exec"
 	"testing"
 )
@@ -9,8 +10,8 @@ import (
 // folder in LD_LIBRARY_PATH finds a CUDA GPU, which executes PTX on the CPU. See cmd/tools/standin.
 func CUDAStandIn(tb testing.TB) string {
 	tb.Helper()
-	if _, err := exec.LookPath("cc"); err != nil || !Linux {
-		SkipMissing(tb, "the CUDA stand-in needs Linux and a C compiler")
+	if !Linux || exec.Command("cc", "-std=gnu23", "-E", "-xc", os.DevNull).Run() != nil {
+		SkipMissing(tb, "the CUDA stand-in needs Linux and a C23 compiler, such as GCC 16")
 	}
 	dir := tb.TempDir()
 	if out, err := exec.Command("go", "run", "rpp-node/cmd/tools/standin", dir).CombinedOutput(); err != nil {

@@ -60,7 +60,7 @@ func buildLibrary(path string) error {
 	if err != nil {
 		return err
 	}
-	return cc(path, "", append(files, "-Wall", "-Wextra", "-fvisibility=hidden", "-pthread", "-ldl")...)
+	return cc(path, "", append(files, "-Wall", "-Wextra", "-Werror", "-fvisibility=hidden", "-pthread", "-ldl")...)
 }
 
 // compileModule translates and compiles a module unless the cache has it, and prints its path.
@@ -89,7 +89,7 @@ func compileModule(in io.Reader, out io.Writer) error {
 }
 
 // flags give signed integers and pointers the meaning that they have in PTX.
-const flags = "-std=gnu11 -O1 -fwrapv -fno-strict-aliasing -shared -fPIC -pipe"
+const flags = "-std=gnu23 -O1 -fwrapv -fno-strict-aliasing -shared -fPIC -pipe"
 
 // cc runs the C compiler in the folder of its result.
 func cc(path, input string, args ...string) error {

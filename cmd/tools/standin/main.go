@@ -3,7 +3,7 @@
 //	go run ./cmd/tools/standin DIR
 //	LD_LIBRARY_PATH=DIR rpp-node gpu check cuda:0
 //
-// It needs Linux and a C compiler, but nothing from NVIDIA. It copies itself into DIR, because the
+// It needs Linux and a C23 compiler, but nothing from NVIDIA. It copies itself into DIR, because the
 // library runs 'standin -compile' for each module that a program loads. Compiled modules are kept in
 // the user's cache folder, under a hash of their C code.
 //

@@ -98,7 +98,7 @@ func entry(name, body string) string {
 func TestStandIn(t *testing.T) {
 	dir := testenv.CUDAStandIn(t)
 	program := filepath.Join(dir, "script")
-	if out, err := exec.Command("cc", "-o", program, "testdata/script.c", "-L"+dir, "-l:libcuda.so.1").CombinedOutput(); err != nil {
+	if out, err := exec.Command("cc", "-std=gnu23", "-Wall", "-Wextra", "-Werror", "-o", program, "testdata/script.c", "-L"+dir, "-l:libcuda.so.1").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	module, sequences := ".version 6.4 .target sm_60 .address_size 64 .const .align 8 .b8 table[8] = {1, 2, 3, 4, 133, 6, 7, 8};", slices.Sorted(maps.Keys(instructions))

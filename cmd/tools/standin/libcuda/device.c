@@ -3,7 +3,7 @@
 
 #include <stdarg.h>
 
-__thread long context;
+thread_local long context;
 int sticky;
 static long cards; // 0 until cuInit has succeeded
 

@@ -70,7 +70,7 @@ static void place(u32 index[3], const u32 size[3], u64 n) {
 
 // execute returns 0 or a fault. A fault is sticky, so the fibers that it leaves waiting never run again.
 int execute(const struct kernel *k, struct thread launch) {
-  static u8 shared[MAX_SHARED_BYTES] __attribute__((aligned(256)));
+  alignas(256) static u8 shared[MAX_SHARED_BYTES];
   static struct thread threads[MAX_THREADS];
   const u32 count = launch.ntid[0] * launch.ntid[1] * launch.ntid[2];
   const u64 blocks = (u64)launch.nctaid[0] * launch.nctaid[1] * launch.nctaid[2];

@@ -1,7 +1,6 @@
 // The interface between the library and the C code that package ptx makes of a module.
-#include <stdbool.h>
 
-typedef _Bool u1;
+typedef bool u1;
 typedef unsigned char u8;
 typedef unsigned short u16;
 typedef unsigned u32;

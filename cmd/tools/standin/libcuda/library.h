@@ -28,8 +28,8 @@ enum { CARD_MIB = 24 << 10, MAX_SHARED_BYTES = 48 << 10, CAPABILITY = 89 };
   if (sticky) return sticky
 
 // device.c
-extern __thread long context; // the number of the GPU, plus 1
-extern int sticky;            // the error with which every further call fails
+extern thread_local long context; // the number of the GPU, plus 1
+extern int sticky;                // the error with which every further call fails
 long setting(const char *name, long otherwise);
 int complain(int status, const char *format, ...) __attribute__((format(printf, 2, 3)));
 

@@ -24,7 +24,7 @@ static bool compile(const char *ptx, char answer[PATH_MAX]) {
   posix_spawn_file_actions_adddup2(&files, out, 1);
   posix_spawn_file_actions_adddup2(&files, out, 2);
   pid_t child;
-  if (pwrite(in, ptx, strlen(ptx), 0) < 0 || posix_spawn(&child, program, &files, 0, (char *[]){program, "-compile", 0}, environ))
+  if (pwrite(in, ptx, strlen(ptx), 0) < 0 || posix_spawn(&child, program, &files, 0, (char *[]){program, "-compile", nullptr}, environ))
     dprintf(out, "cannot start %s", program);
   else
     TEMP_FAILURE_RETRY(waitpid(child, &status, 0));
@@ -35,7 +35,7 @@ static bool compile(const char *ptx, char answer[PATH_MAX]) {
   return status == 0;
 }
 
-// load returns the kernels of a module, or 0 and a message. Compiled code stays loaded, so that a process
+// load returns the kernels of a module, or nullptr and a message. Compiled code stays loaded, so that a process
 // that opens a GPU again does not translate its modules again.
 static const struct kernel *load(const char *ptx, char message[PATH_MAX]) {
   static struct loaded {
@@ -45,12 +45,12 @@ static const struct kernel *load(const char *ptx, char message[PATH_MAX]) {
   } *all;
   const char *target = strstr(ptx, ".target sm_");
   if (!target || atoi(target + strlen(".target sm_")) > setting("CAPABILITY", CAPABILITY))
-    return strcpy(message, "the target of the module is newer than the card"), NULL;
+    return strcpy(message, "the target of the module is newer than the card"), nullptr;
   for (struct loaded *m = all; m; m = m->next)
     if (!strcmp(m->ptx, ptx)) return m->kernels;
-  if (!compile(ptx, message)) return 0;
+  if (!compile(ptx, message)) return nullptr;
   void *library = dlopen(message, RTLD_NOW);
-  if (!library) return snprintf(message, PATH_MAX, "%s", dlerror()), NULL;
+  if (!library) return snprintf(message, PATH_MAX, "%s", dlerror()), nullptr;
   struct loaded *m = malloc(sizeof *m);
   *m = (struct loaded){all, strdup(ptx), dlsym(library, "kernels")};
   return (all = m)->kernels;

@@ -58,8 +58,8 @@ static void await(struct stream *s, struct event e) {
 int enqueue(struct stream *s, struct operation *op, const char *kind, const char *detail) {
   if (!streamExists(s)) return free(op), INVALID_HANDLE;
   for (struct stream *other = standard.next; other && !s; other = other->next)
-    if (other->blocking) await(&standard, (struct event){other, other->latestID});
-  if (s && s->blocking) await(s, (struct event){&standard, standard.latestID});
+    if (other->blocking) await(&standard, (struct event){.stream = other, .id = other->latestID});
+  if (s && s->blocking) await(s, (struct event){.stream = &standard, .id = standard.latestID});
   append(s ?: &standard, op, kind, detail);
   return 0;
 }
@@ -99,7 +99,7 @@ static int finish(struct event e) {
 int finishStream(struct stream *s) {
   if (!streamExists(s)) return INVALID_HANDLE;
   s = s ?: &standard;
-  return finish((struct event){s, s->latestID});
+  return finish((struct event){.stream = s, .id = s->latestID});
 }
 
 int finishAll(void) {
@@ -177,7 +177,7 @@ EXPORT int cuEventRecord(struct event *e, struct stream *s) {
     enqueue(s, &stamp->operation, "stamp", "");
   }
   s = s ?: &standard;
-  *e = (struct event){s, s->latestID, e->timed};
+  *e = (struct event){.stream = s, .id = s->latestID, .timed = e->timed};
   return 0;
 }
 

@@ -19,7 +19,7 @@ int cuLaunchKernel(handle, unsigned, unsigned, unsigned, unsigned, unsigned, uns
 #define IS(word) !strcmp(*argv, word)
 #define NUMBER strtoul(*++argv, 0, 0)
 
-int main(int argc, char **argv) {
+int main(int, char **argv) {
   enum { BYTES = 1024 };
   static char ptx[1 << 16];
   static unsigned pageable[BYTES / 4];
@@ -41,7 +41,7 @@ int main(int argc, char **argv) {
     else if (IS("await")) CHECK(cuStreamWaitEvent(stream, event, 0));
     else if (IS("wait")) CHECK(cuStreamSynchronize(stream));
     else if (IS("free")) CHECK(cuMemFree_v2(card));
-    else if (IS("load")) CHECK(!fread(ptx, 1, sizeof ptx - 1, stdin) ?: cuModuleLoadData(&module, ptx));
+    else if (IS("load")) CHECK(fread(ptx, 1, sizeof ptx - 1, stdin) ? cuModuleLoadData(&module, ptx) : 1);
     else { // A kernel's name launches two columns of one block of four threads.
       CHECK(cuModuleGetFunction(&kernel, module, *argv));
       CHECK(cuLaunchKernel(kernel, 1, 2, 1, 4, 1, 1, 0, stream, (void *[]){&card}, 0));
