@@ -168,12 +168,12 @@ fuzz: ## run every fuzz target for FUZZTIME (default: 5s)
 
 web := cluster/console/web
 $(web)/node_modules: $(web)/package-lock.json
-	npm ci --silent --prefix $(web)
+	npm ci --loglevel=error --prefix $(web)
 
 bin/tools/actionlint: Makefile
 	GOBIN='$(CURDIR)/$(@D)' go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 
-lint: $(web)/node_modules bin/tools/actionlint ## check go.mod, and run vet, staticcheck, shellcheck, actionlint, tsc and oxlint (needs Node 20 and shellcheck)
+lint: $(web)/node_modules bin/tools/actionlint ## check go.mod, and run vet, staticcheck, shellcheck, actionlint, tsc and oxlint (needs Node.js 26 and shellcheck)
 	.ci/lint
 
 licence-check: ## check that every compiled module has an allowed licence
@@ -185,7 +185,7 @@ vuln: ## scan for known vulnerabilities; VULNDB names an offline database as a z
 ##### Generate
 
 .PHONY: generate nonces
-generate: ## run all generators (needs clang-15 and npm)
+generate: ## run all generators (needs clang-15 and Node.js 26)
 	go generate ./...
 
 generate-check: ## fail if a generated file differs from the output of its generator

@@ -13,5 +13,5 @@
 package console
 
 //go:generate go run ./internal/gen
-//go:generate npm ci --silent --prefix web
+//go:generate npm ci --loglevel=error --prefix web
 //go:generate go run -C web .

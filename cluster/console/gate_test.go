@@ -104,7 +104,7 @@ func TestConsoleGate(t *testing.T) {
 func TestMeasureConsole(t *testing.T) {
 	paired.Only(t)
 	env := append(browserEnv(t, t.TempDir()), clusterEnv(t, t.TempDir())...)
-	run(t, nil, "npm", "ci", "--silent", "--prefix", "web")
+	run(t, nil, "npm", "ci", "--loglevel=error", "--prefix", "web")
 	script := testenv.Command(t, "npm", "run", "--silent", "--prefix", "web", "costs")
 	script.Env, script.Stderr = append(os.Environ(), env...), os.Stderr
 	requests, inErr := script.StdinPipe()

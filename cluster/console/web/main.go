@@ -19,7 +19,7 @@ func main() {
 	}
 	built := api.Build(api.BuildOptions{
 		EntryPoints: []string{"src/console.tsx", "src/console.css"}, Outdir: "../page", Write: true, Banner: map[string]string{"js": banner},
-		Bundle: true, Format: api.FormatESModule, Target: api.ES2022, MinifyWhitespace: true, MinifyIdentifiers: true, MinifySyntax: true,
+		Bundle: true, Format: api.FormatESModule, Target: api.ES2025, MinifyWhitespace: true, MinifyIdentifiers: true, MinifySyntax: true,
 		LogLevel: api.LogLevelWarning,
 	})
 	if len(built.Errors)+len(built.Warnings) > 0 {

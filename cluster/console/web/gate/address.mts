@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
-import { browser, card, drawn, go, open, sees, waitTimeout } from "./browser.mjs";
+import { browser, card, drawn, go, open, sees, waitTimeout } from "./browser.mts";
 
 /** Checks that a state which the user has set is still there after a visit to another view, and after a reload. */
 async function survives(page: Page, check: () => Promise<unknown>): Promise<void> {

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
-import { browser, desk, drawn, faults, open, waitTimeout } from "./browser.mjs";
-import { found, nodes, start, startNode, stopNode, ticks } from "./cluster.mjs";
-import { leaderOn, successorOn } from "./leader.mjs";
-import { visitUnderLoad } from "./load.mjs";
+import { browser, desk, drawn, faults, open, waitTimeout } from "./browser.mts";
+import { found, nodes, start, startNode, stopNode, ticks } from "./cluster.mts";
+import { leaderOn, successorOn } from "./leader.mts";
+import { visitUnderLoad } from "./load.mts";
 
 /** Opens the reference page: a plain table of 1,000 cells, which the script `fill` replaces. */
 async function openReference(): Promise<Page> {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
-import { card, desk, drawn, inspect, judge, open, sees, shot } from "./browser.mjs";
+import { card, desk, drawn, inspect, judge, open, sees, shot } from "./browser.mts";
 
 /** Moves the mouse along a device's lane, from its end, until the tip has a text. */
 export async function pointAtRun(page: Page, device: string, text: string): Promise<void> {

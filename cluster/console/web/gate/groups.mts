@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { desk, inspect, judge, open, sees, shot } from "./browser.mjs";
-import { dragOver } from "./fleet.mjs";
+import { desk, inspect, judge, open, sees, shot } from "./browser.mts";
+import { dragOver } from "./fleet.mts";
 
 /** Checks the timeline of 16 devices and 32 shards, without and with a comparison. The simulated cluster has both. */
 export async function checkGroups(address: string) {

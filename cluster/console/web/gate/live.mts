@@ -5,10 +5,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
-import { browser, card, faults, judge, open, waitTimeout, sees, shot } from "./browser.mjs";
-import { enrol, folder, nodes, operator, run, start, startNode, stopNode } from "./cluster.mjs";
-import { pointAtRun } from "./fleet.mjs";
-import { compareShards } from "./shards.mjs";
+import { browser, card, faults, judge, open, waitTimeout, sees, shot } from "./browser.mts";
+import { enrol, folder, nodes, operator, run, start, startNode, stopNode } from "./cluster.mts";
+import { pointAtRun } from "./fleet.mts";
+import { compareShards } from "./shards.mts";
 
 const voters = ["voter-1", "voter-2", "voter-3"];
 const state = (page: Page) => page.locator(".figures dd").first().innerText();

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
-import { desk, go, open, waitTimeout } from "./browser.mjs";
-import { openTree } from "./trees.mjs";
+import { desk, go, open, waitTimeout } from "./browser.mts";
+import { openTree } from "./trees.mts";
 
 /** A visit gets a function that waits for a number of updates of the page. */
 type Visit = (page: Page, view: string, updates: (count: number) => Promise<void>) => Promise<void>;

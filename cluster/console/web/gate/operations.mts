@@ -3,8 +3,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
-import { browser, card, checkBothSizes, checkTitle, go, inspect, open, sees } from "./browser.mjs";
-import { folder, run } from "./cluster.mjs";
+import { browser, card, checkBothSizes, checkTitle, go, inspect, open, sees } from "./browser.mts";
+import { folder, run } from "./cluster.mts";
 
 /** Checks the page of the worker that has proved a job of another tenant than acme, as each kind of viewer sees it. */
 export async function checkNodePages(op: Page, acme: Page, foreignJob: string, statusPort: string): Promise<void> {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { Locator, Page } from "playwright-core";
-import { card, checkBothSizes, checkTitle, desk, drawn, go, inspect, open, sees } from "./browser.mjs";
-import { openTree } from "./trees.mjs";
+import { card, checkBothSizes, checkTitle, desk, drawn, go, inspect, open, sees } from "./browser.mts";
+import { openTree } from "./trees.mts";
 
 /** Saves a screenshot for the manual, from the top of the page to the end of an element. */
 export async function picture(page: Page, name: string, last: Locator): Promise<void> {

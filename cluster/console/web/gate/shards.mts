@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
-import { sees } from "./browser.mjs";
+import { sees } from "./browser.mts";
 
 /** A span in the output of 'jobs show --timeline --json'. */
 interface Span {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { card, drawn, open } from "./browser.mjs";
-import { operator, run, start, startNode } from "./cluster.mjs";
-import { picture } from "./pictures.mjs";
+import { card, drawn, open } from "./browser.mts";
+import { operator, run, start, startNode } from "./cluster.mts";
+import { picture } from "./pictures.mts";
 
 const workers = 6;
 

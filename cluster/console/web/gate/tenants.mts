@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import type { Page } from "playwright-core";
-import { card, checkTitle, confirm, drawn, go, inspect, judge, open, sees, shot } from "./browser.mjs";
-import { nodes, operator, run, witness } from "./cluster.mjs";
+import { card, checkTitle, confirm, drawn, go, inspect, judge, open, sees, shot } from "./browser.mts";
+import { nodes, operator, run, witness } from "./cluster.mts";
 
 const legend = async (page: Page) => (await page.locator(".legend > span:has(svg)").allTextContents()).map((text) => text.trim());
 const submit = (seed: number, ...flags: string[]) => run("validator", "proofs", "submit", "--as", "rival", "--family", "pruning", "--witness", witness("pruning", seed), ...flags);

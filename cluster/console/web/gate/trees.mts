@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
-import { desk, go, inspect, open, sees, shot } from "./browser.mjs";
+import { desk, go, inspect, open, sees, shot } from "./browser.mts";
 
 /** Opens the simulated aggregation that has this many inputs. */
 export async function openTree(page: Page, inputs: number) {

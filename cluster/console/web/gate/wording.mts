@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
-import { open, sees } from "./browser.mjs";
+import { open, sees } from "./browser.mts";
 
 const vectors = JSON.parse(readFileSync("../testdata/wording.json", "utf8")) as { shards: { of: number[]; text: string }[]; steps: Record<string, string> };
 
