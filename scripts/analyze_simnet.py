@@ -7,8 +7,6 @@ toolchain. A check also fails if a figure that it needs is missing.
 Exit codes: 0 all checks passed, 1 a check failed, 2 wrong usage or an unreadable summary.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import math

@@ -45,7 +45,6 @@ jobs:
       - uses: actions/checkout@v6
         with: {fetch-depth: 0} # The earlier releases are built from the history.
       - uses: ./.github/actions/tools
-      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/run ${{ matrix.steps }}
 
   # This job does what a newcomer does, with only Go, git and make, and without root. See also macos.yml.

@@ -37,7 +37,6 @@ jobs:
       - uses: actions/checkout@v6
         with: {fetch-depth: 0}
       - uses: ./.github/actions/tools
-      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/prepare ${{ matrix.step }}
       - run: scripts/nightly.sh run ${{ matrix.step }}
       - uses: actions/upload-artifact@v7

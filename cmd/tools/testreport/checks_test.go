@@ -43,8 +43,8 @@ func TestTableOfChecks(t *testing.T) {
 				}
 				targets = append(targets, word)
 			case "needs":
-				if word != "rust" && !strings.Contains(prepare, "\nneed "+word+" ") {
-					t.Errorf("a check needs %s, which .ci/prepare does not install", word)
+				if word != "rust" && !strings.Contains(prepare, "\nneed "+word+" ") && !strings.Contains(prepare, "\nrequire "+word+" ") {
+					t.Errorf("a check needs %s, which .ci/prepare neither installs nor requires", word)
 				}
 			case "inputs":
 				paths = append(paths, strings.TrimSuffix(word, "..."))
