@@ -69,6 +69,7 @@ func (c scratchClone) commit() {
 func TestCargoReusesOnlyABuildOfTheSameSources(t *testing.T) {
 	const source = "prover/rust/lib.rs"
 	const future = "touch -t 209901010000 "
+	const fingerprints = "target/debug/build/crate/1b7a338a/fingerprint"
 	for name, test := range map[string]struct {
 		between, content string
 		reused           bool
@@ -77,7 +78,7 @@ func TestCargoReusesOnlyABuildOfTheSameSources(t *testing.T) {
 		"after a failed command":   {"! .ci/mtimes false", "old", true},
 		"other content":            {"true", "new", false},
 		"written during a command": {".ci/mtimes " + future + source, "old", false},
-		"after another build":      {"mkdir -p target/debug/.fingerprint && " + future + "target/debug/.fingerprint/crate", "old", false},
+		"after another build":      {"mkdir -p " + fingerprints + " && " + future + fingerprints + "/lib-crate", "old", false},
 		"after a killed run":       {"! .ci/mtimes sh -c 'kill -9 $PPID'", "old", false},
 	} {
 		t.Run(name, func(t *testing.T) {
