@@ -39,7 +39,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     # The tests need Debian's packages, and the privilege to create namespaces and TAP devices. In the host's
     # cgroup namespace, they can create a cgroup with a CPU limit. Rust is pinned, so that a new lint fails no change.
-    container: {image: 'rust:1.95-bookworm', options: --privileged --init --cgroupns=host}
+    container: {image: 'rust:1.100-bookworm', options: --privileged --init --cgroupns=host}
     timeout-minutes: ${{ matrix.steps && 240 || 90 }}
     steps:
       - uses: actions/checkout@v6

@@ -18,5 +18,8 @@ jobs:
       - uses: actions/setup-go@v6
         with: {go-version-file: .ci/go-version}
       - run: make demo test test-long DEMO_FLAGS=--aggregate
-      - run: make test-rust conformance
+      - run: |
+          rustup toolchain install 1.100 --component clippy,rustfmt
+          rustup default 1.100
+          make test-rust conformance
         if: ${{ !cancelled() && (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') }}

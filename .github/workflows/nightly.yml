@@ -32,7 +32,7 @@ jobs:
       matrix:
         step: ${{ fromJSON(needs.plan.outputs.steps) }}
     runs-on: ${{ contains(fromJSON(needs.plan.outputs.large), matrix.step) && vars.NIGHTLY_RUNNER || 'ubuntu-24.04' }}
-    container: {image: 'rust:1.95-bookworm', options: --privileged --init --cgroupns=host} # as in changes.yml
+    container: {image: 'rust:1.100-bookworm', options: --privileged --init --cgroupns=host} # as in changes.yml
     steps:
       - uses: actions/checkout@v6
         with: {fetch-depth: 0}

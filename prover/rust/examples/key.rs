@@ -56,7 +56,7 @@ fn prove(directory: &Path) -> Result<(), Box<dyn Error>> {
     }));
     for (request, thread) in threads.into_iter().enumerate() {
         let proof = thread.join().map_err(|_| "a thread has panicked")??;
-        let bytes = postcard::to_allocvec(&proof).map_err(|error| error.to_string())?;
+        let bytes = postcard::to_vec(&proof)?;
         fs::write(directory.join(format!("{request}.proof")), bytes)?;
     }
     println!("{THREADS} threads have made their proofs");
@@ -72,7 +72,7 @@ fn verify(directory: &Path, pinned: Option<Vec<u8>>) -> Result<(), Box<dyn Error
     };
     for request in 0..THREADS {
         let bytes = fs::read(directory.join(format!("{request}.proof")))?;
-        let proof = postcard::from_bytes(&bytes).map_err(|error| error.to_string())?;
+        let proof = postcard::from_bytes_exact(&bytes)?;
         key.verify(&proof, &public_values(request))?;
     }
     println!("Plonky3 accepts all {THREADS} proofs");

@@ -16,7 +16,7 @@ pub(crate) fn accept<P: DeserializeOwned>(
     let proof = tracing::info_span!("decode")
         .in_scope(|| postcard::from_bytes(bytes))
         .map_err(|error| {
-            Error::rejected(format!("the engine's proof cannot be decoded: {error}"))
+            Error::rejected(format!("the engine's proof cannot be decoded: {error:?}"))
         })?;
     let verdict = tracing::info_span!("verify").in_scope(|| guarded(|| verify(&proof)));
     match verdict {

@@ -85,7 +85,7 @@ pub fn without_identity<P>(open: impl FnOnce(PathBuf) -> Result<P, Error>) -> P 
 }
 
 fn bytes(proof: impl Serialize) -> Vec<u8> {
-    postcard::to_allocvec(&proof).unwrap()
+    postcard::to_vec(&proof).unwrap()
 }
 
 fn place(error: Option<Error>) -> [Option<usize>; 3] {

@@ -66,7 +66,7 @@ fn a_table_below_the_cap_gets_upstreams_proof_of_its_own_values() {
             batch!(instances, data = &config, &airs);
             let ours: BatchProof<Config> = rpp::prove_batch(&config, &instances, &data).done();
             let theirs: BatchProof<Config> = batch_stark::prove_batch(&config, &instances, &data).done();
-            assert!(postcard::to_allocvec(&ours) == postcard::to_allocvec(&theirs));
+            assert!(postcard::to_vec(&ours) == postcard::to_vec(&theirs));
         }
         assert_outcomes([2, 0, 0]);
     });

@@ -28,8 +28,8 @@ fn every_way_to_a_proof_gives_upstreams_bytes() {
         let direct = prover.prove_with_preprocessed(&config, air, trace(), &publics, data);
         for proof in [direct, job.wait()].into_iter().chain(resumed) {
             assert_eq!(
-                postcard::to_allocvec(&proof.unwrap()),
-                postcard::to_allocvec(&expected)
+                postcard::to_vec(&proof.unwrap()),
+                postcard::to_vec(&expected)
             );
         }
     }

@@ -74,7 +74,7 @@ fn assert_behaves_as_upstream(air: &Counter, trace: &RowMajorMatrix<F>, publics:
         catch_unwind(AssertUnwindSafe(|| {
             let proof = prove(&config(), air, trace.clone(), publics);
             proof
-                .map(|proof| postcard::to_allocvec(&proof))
+                .map(|proof| postcard::to_vec(&proof))
                 .map_err(|error| error.to_string())
         }))
         .map_err(|panic| panic.downcast_ref::<String>().cloned())

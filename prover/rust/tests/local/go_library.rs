@@ -94,5 +94,5 @@ fn plonky3_accepts_the_go_proof_and_makes_the_same_bytes() {
     verify_batch(&config, &airs, &proof, &[vec![], vec![]], &data.common).unwrap();
 
     let own = prove_batch(&config, &instances, &data).unwrap();
-    assert!(postcard::to_allocvec(&own).unwrap() == bytes);
+    assert!(postcard::to_vec(&own).unwrap() == bytes);
 }

@@ -53,7 +53,7 @@ pub fn trace(rows: usize, change: fn(Goldilocks) -> Goldilocks) -> RowMajorMatri
 }
 
 pub fn bytes(proof: impl Serialize) -> Vec<u8> {
-    postcard::to_allocvec(&proof).unwrap()
+    postcard::to_vec(&proof).unwrap()
 }
 
 #[test]

@@ -12,7 +12,7 @@ use super::rpp;
 use crate::isolation::{Isolated, assert_outcomes};
 
 fn assert_same<P: Serialize>(ours: [P; 2], theirs: P) {
-    let bytes = |proof: &P| postcard::to_allocvec(proof).unwrap();
+    let bytes = |proof: &P| postcard::to_vec(proof).unwrap();
     assert!(ours.iter().all(|proof| bytes(proof) == bytes(&theirs)));
 }
 

@@ -44,7 +44,7 @@ fn a_replaced_configuration_gets_its_own_proof() {
     let mut prove = |raised, cached_rows| {
         *place = config(raised, cached_rows);
         let proof = prover.prove(&*place, &PLAIN, Counter::trace(), &[F::ZERO]);
-        postcard::to_allocvec(&proof.unwrap()).unwrap()
+        postcard::to_vec(&proof.unwrap()).unwrap()
     };
     for number in 0..9 {
         for (old, new) in [(None, Some(number)), (Some(number), None)] {

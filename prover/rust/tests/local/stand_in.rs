@@ -138,8 +138,8 @@ fn assert_own_types_are_proved(prover: &Prover) {
     let ours = key.unwrap().submit(&Counter::trace(), PUBLICS);
     let theirs = p3_uni_stark_08::prove(&standard, &PLAIN, Counter::trace(), PUBLICS);
     assert_eq!(
-        postcard::to_allocvec(&ours.unwrap().wait().unwrap()),
-        postcard::to_allocvec(&theirs.unwrap())
+        postcard::to_vec(&ours.unwrap().wait().unwrap()),
+        postcard::to_vec(&theirs.unwrap())
     );
 
     let own = uniform::<Own<StdRng>, 16>(6, 2);
@@ -314,8 +314,8 @@ fn assert_drop_in_proves() {
     let ours = prove(&own_config(), &PLAIN, Counter::trace(), PUBLICS);
     let theirs = p3_uni_stark_08::prove(&circuits::config(), &PLAIN, Counter::trace(), PUBLICS);
     assert_eq!(
-        postcard::to_allocvec(&ours.unwrap()),
-        postcard::to_allocvec(&theirs.unwrap())
+        postcard::to_vec(&ours.unwrap()),
+        postcard::to_vec(&theirs.unwrap())
     );
 }
 

@@ -193,5 +193,5 @@ pub fn read_number(proof: &[u8], start: usize) -> Option<(u64, usize)> {
 }
 
 pub fn number(value: u64) -> Vec<u8> {
-    postcard::to_allocvec(&value).expect("every integer has an encoding")
+    postcard::to_vec(&value).expect("every integer has an encoding")
 }

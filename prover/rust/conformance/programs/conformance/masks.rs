@@ -3,7 +3,7 @@
 //! This file shares no code with the engine or the crate.
 
 use aes::Aes256;
-use aes::cipher::{BlockEncrypt, KeyInit};
+use aes::cipher::{BlockCipherEncrypt, KeyInit};
 use rpp_p3_conformance::case::Case;
 use rpp_p3_conformance::replay::Draws;
 

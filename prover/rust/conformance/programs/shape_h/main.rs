@@ -53,8 +53,7 @@ fn run(arguments: &[String]) -> Result<(), String> {
                      prove: &dyn Fn() -> Result<BatchProof<Config>, String>| {
         println!("set up in {:.1?}", start.elapsed());
         if let Some(global) = &common.preprocessed {
-            let key =
-                postcard::to_allocvec(&global.commitment).map_err(|error| error.to_string())?;
+            let key = postcard::to_vec(&global.commitment).map_err(|error| error.to_string())?;
             println!(
                 "key {}",
                 String::from_iter(key.iter().map(|byte| format!("{byte:02x}")))

@@ -54,7 +54,7 @@ macro_rules! sample {
         let sizes = $traces.map(|trace| size_of_val(trace.values.as_slice()));
         let ($proof, prove) = timed(|| $prove.expect("proving failed"));
         let ((), verify) = timed(|| $verify.expect("the proof was refused"));
-        let encoded = postcard::to_allocvec(&$proof).expect("every proof has an encoding");
+        let encoded = postcard::to_vec(&$proof).expect("every proof has an encoding");
         Sample {
             prove,
             verify,

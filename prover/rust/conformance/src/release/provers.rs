@@ -10,7 +10,7 @@ pub(super) fn trace<F: Field>(table: &Table) -> RowMajorMatrix<F> {
 }
 
 pub(super) fn encoded(proof: Result<impl serde::Serialize, String>) -> Result<Vec<u8>, String> {
-    postcard::to_allocvec(&proof?).map_err(|error| error.to_string())
+    postcard::to_vec(&proof?).map_err(|error| error.to_string())
 }
 
 /// Expands to the encoded proof of what `prepare` returned, by Plonky3 or by the given `Prover`.

@@ -86,14 +86,14 @@ macro_rules! trees {
 macro_rules! verify {
     (Uni, $prepared:ident, $bytes:ident) => {{
         let (config, air, _, key) = &$prepared;
-        let proof = postcard::from_bytes($bytes).map_err(|error| error.to_string())?;
+        let proof = postcard::from_bytes($bytes).map_err(|error| format!("{error:?}"))?;
         p3::uni_stark::verify_with_preprocessed(config, air, &proof, &air.publics(), key.as_ref())
             .map(|()| Vec::new())
             .map_err(|error| format!("{error:?}"))
     }};
     (Batch, $prepared:ident, $bytes:ident) => {{
         let (config, airs, publics, data) = &$prepared;
-        let proof = postcard::from_bytes($bytes).map_err(|error| error.to_string())?;
+        let proof = postcard::from_bytes($bytes).map_err(|error| format!("{error:?}"))?;
         p3::batch_stark::verify_batch(config, airs, &proof, publics, &data.common)
             .map(|()| Vec::new())
             .map_err(|error| format!("{error:?}"))

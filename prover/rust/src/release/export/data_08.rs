@@ -188,7 +188,7 @@ mod tests {
         let parameters = config::parameters(config, &reading, Kind::Uni).unwrap();
         let salts = copies::salt_words::<SC>(Erased::new(&data), &parameters).unwrap();
         let level = |depth| copies::level::<SC>(Erased::new(&data), &parameters, depth);
-        let root = postcard::to_allocvec(&cap).unwrap();
+        let root = postcard::to_vec(&cap).unwrap();
         assert_eq!(as_bytes(&level(0).unwrap()), &root[1..]);
         assert_eq!((level(6).unwrap().len(), level(9)), (8 << 6, None));
         // The text of the data is a slow second way to the same values.

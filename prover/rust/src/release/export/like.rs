@@ -202,7 +202,7 @@ fn open<SC: StarkGenericConfig>(config: &SC, data: &Data<SC>) -> Option<Vec<u8>>
             .pcs()
             .open(requests, &mut config.initialise_challenger()),
     )?;
-    postcard::to_allocvec(&opening).ok()
+    postcard::to_vec(&opening).ok()
 }
 
 /// Implements `StandIn::fri_salt` for the stand-in's own type.

@@ -257,7 +257,7 @@ pub(crate) fn encode_commitment(
     let Some(commitment) = commitment else {
         return Ok(Vec::new());
     };
-    let mut encoded = postcard::to_allocvec(commitment);
+    let mut encoded = postcard::to_vec(commitment).map_err(Box::from);
     if IS_06 {
         let parameters = parameters()?;
         if parameters.suite.is_poseidon2() {
@@ -266,14 +266,14 @@ pub(crate) fn encode_commitment(
     }
     encoded.map_err(|error| {
         Error::invalid(format!(
-            "the preprocessed commitment cannot be encoded: {error}"
+            "the preprocessed commitment cannot be encoded: {error:?}"
         ))
     })
 }
 
 /// Converts a cap of field elements. Plonky3 0.6 writes an element as a varint, and later releases
 /// as four or eight bytes.
-fn with_fixed_widths(cap: &[u8], prime: Prime) -> postcard::Result<Vec<u8>> {
+fn with_fixed_widths(cap: &[u8], prime: Prime) -> Result<Vec<u8>, Box<dyn std::error::Error>> {
     let digests: Vec<[u8; 32]> = if prime == Prime::Goldilocks {
         let cap: Vec<[u64; 4]> = postcard::from_bytes(cap)?;
         let bytes = |digest: &[u64; 4]| from_fn(|i| digest[i / 8].to_le_bytes()[i % 8]);
@@ -283,5 +283,5 @@ fn with_fixed_widths(cap: &[u8], prime: Prime) -> postcard::Result<Vec<u8>> {
         let bytes = |digest: &[u32; 8]| from_fn(|i| digest[i / 4].to_le_bytes()[i % 4]);
         cap.iter().map(bytes).collect()
     };
-    postcard::to_allocvec(&digests)
+    Ok(postcard::to_vec(&digests)?)
 }

@@ -150,6 +150,6 @@ where
     }
 
     pub(crate) fn encode_cap(cap: Vec<[W; DIGEST]>) -> Option<Vec<u8>> {
-        postcard::to_allocvec(&MerkleCap::<F, _>::new(cap)).ok()
+        postcard::to_vec(&MerkleCap::<F, _>::new(cap)).ok()
     }
 }
