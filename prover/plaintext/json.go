@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"io"
@@ -28,9 +30,10 @@ func ExplainJSON(err error, text []byte) string {
 		}
 		return mismatch.Field + ": " + found
 	case errors.As(err, &syntax):
-		// A json.Decoder counts from the start of its current value. Unmarshal counts from the start of the text.
-		if errors.As(json.Unmarshal(text, new(struct{})), &syntax) {
-			return explainSyntax(syntax, text)
+		// Only this error has the offset at which the wrong character begins, counted from the start of the text.
+		again := jsonv2.Unmarshal(text, new(jsontext.Value), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+		if exact, ok := errors.AsType[*jsontext.SyntacticError](again); ok {
+			return explainSyntax(exact, text)
 		}
 	}
 	return strings.TrimPrefix(err.Error(), "json: ")
@@ -62,14 +65,14 @@ func jsonKind(t reflect.Type) string {
 	return "an object"
 }
 
-func explainSyntax(e *json.SyntaxError, text []byte) string {
+func explainSyntax(e *jsontext.SyntacticError, text []byte) string {
 	if line := FenceLine(text); line > 0 {
 		return fmt.Sprintf("line %d: %s", line, FenceAdvice)
 	}
-	at := min(max(int(e.Offset)-1, 0), len(text))
-	why := e.Error()
+	at := min(int(e.ByteOffset), len(text))
+	why := e.Err.Error()
 	switch r, _ := utf8.DecodeRune(text[at:]); {
-	case !strings.HasPrefix(why, "invalid character"):
+	case errors.Is(e, io.ErrUnexpectedEOF):
 		return "unexpected EOF: the JSON text ends early"
 	case r == '/' || r == '#':
 		why = "JSON has no comments; remove the comment"

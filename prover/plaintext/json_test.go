@@ -16,6 +16,8 @@ func TestExplainJSON(t *testing.T) {
 		`{"inner":[]}`:            "inner: found an array, want an object",
 		`7`:                       "found a number, want an object",
 		`{"inner":`:               "unexpected EOF: the JSON text ends early",
+		"{\n\"C:\\dir\":1}":       "line 2: invalid escape sequence `\\d` in string",
+		"{\n\"a\":1 // note\n}":   "line 2: JSON has no comments; remove the comment",
 		"{\n# note\n}":            "line 2: JSON has no comments; remove the comment",
 		"{\u201cinner\u201d:{}}":  "found a typographic quotation mark (U+201C); type plain quotation marks",
 		"{\n\n\u00a0}":            "line 3: found a non-breaking space (U+00A0); type a plain space",
