@@ -227,9 +227,14 @@ func TestSlowBody(t *testing.T) {
 		defer c.Close()
 		io.WriteString(c, "POST /rpp.v1.JobService/List HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 9\r\n\r\n{")
 		started := time.Now()
-		io.ReadAll(c)
+		io.ReadAll(readUntil{c, "too slowly"})
 		if took := time.Since(started); took != readTimeout || d.count() != 0 {
 			t.Errorf("over after %v, %d calls", took, d.count())
+		}
+		// net/http keeps a connection with an unread body for half a second, so that no reset destroys the answer.
+		io.ReadAll(c)
+		if took := time.Since(started); took > readTimeout+500*time.Millisecond {
+			t.Errorf("the connection has ended after %v", took)
 		}
 	})
 }

@@ -106,7 +106,11 @@ func TestJobIsSplitBeforeTheLeaderHasStoredItsWitness(t *testing.T) {
 		if leader.replica.Has(fsm.Digest(resp.Job.Spec.WitnessDigest)) {
 			t.Fatal("the leader's write was not slow")
 		}
-		if len(roles) != 2 || <-roles|<-roles != device.Coordinates|device.Helps {
+		if len(roles) != 2 {
+			t.Fatalf("%d devices have begun, want 2", len(roles))
+		}
+		first, second := <-roles, <-roles
+		if first|second != device.Coordinates|device.Helps {
 			t.Error("a coordinator and a helper have not both begun")
 		}
 		time.Sleep(5 * slowSync)

@@ -35,6 +35,7 @@ const CLUSTER_VARIABLES: &[&str] = &[
     "RPP_MAX_WORKERS",
     "RPP_PASSPHRASE",
     "RPP_PEERS",
+    "RPP_REMOVED_EXIT_CODE",
     "RPP_TOKEN",
     "RPP_TOKEN_FILE",
 ];
