@@ -4,9 +4,8 @@ import (
 	"context"
 	"strings"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 )
 
 // Audit is the backend of AuditService. ReadAudit sends the requested records of this node's audit log, oldest first.
@@ -19,7 +18,7 @@ type Audit interface {
 // auditService handles the RPCs of AuditService. It validates each request, and passes it to the Audit backend.
 type auditService struct{ s *Server }
 
-func (a auditService) ReadAudit(ctx context.Context, r *rppv1.ReadAuditRequest, out *connect.ServerStream[rppv1.ReadAuditResponse]) error {
+func (a auditService) ReadAudit(ctx context.Context, r *rppv1.ReadAuditRequest, out rppv1connect.AuditServiceReadAuditServerStream) error {
 	if err := checkPeriod(r.SinceMs, r.UntilMs); err != nil {
 		return a.s.toWire(ctx, err)
 	}

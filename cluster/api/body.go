@@ -2,13 +2,12 @@ package api
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
 	"os"
 	"time"
 
-	"connectrpc.com/connect"
+	"connectrpc.com/connect/v2"
 
 	"rpp-node/cluster/fault"
 )
@@ -109,8 +108,8 @@ func (p *minRateEnforcer) afterRead(n int, err error) error {
 	case err == io.EOF: // On HTTP/1.1, a deadline that outlived the body would cancel the call itself.
 		p.control.SetReadDeadline(time.Time{})
 	case errors.Is(err, os.ErrDeadlineExceeded):
-		return connect.NewError(connect.CodeDeadlineExceeded, fmt.Errorf(
-			"the request body arrived too slowly: the node's limit is %d KiB every %s", uploadStepBytes>>10, readTimeout))
+		return connect.Errorf(connect.CodeDeadlineExceeded,
+			"the request body arrived too slowly: the node's limit is %d KiB every %s", uploadStepBytes>>10, readTimeout)
 	case p.bytesSinceExtension >= uploadStepBytes:
 		p.extendDeadline()
 	}

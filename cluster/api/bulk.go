@@ -2,12 +2,11 @@ package api
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"net/http"
 	"sync"
 
-	"connectrpc.com/connect"
+	"connectrpc.com/connect/v2"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -21,8 +20,8 @@ import (
 const bulkBytesMin = 1 << 20
 
 // readBulk reads the body into c.bulkBody if it is uncompressed protobuf (not gRPC) of a known length, and is large or
-// may contain a secret. The connect library then sees an empty body and decodes an empty message, which the interceptor
-// decodeBulk fills. If the read fails, connect gets the error when it reads the body.
+// may contain a secret. The connect library then sees an empty body and decodes an empty message, which decodeBulk
+// fills. If the read fails, connect gets the error when it reads the body.
 //
 // A secret takes this path so that its buffer can be wiped: c.recycle wipes the buffer and returns it to the pool.
 func (c *call) readBulk(r *http.Request, buffers *bufferPool) {
@@ -75,17 +74,15 @@ func (e drainedBody) Read(p []byte) (int, error) {
 	return e.ReadCloser.Read(p)
 }
 
-// decodeBulk fills a request from the body that readBulk has read.
-func decodeBulk(next connect.UnaryFunc) connect.UnaryFunc {
-	return func(ctx context.Context, req connect.AnyRequest) (connect.AnyResponse, error) {
-		if m, ok := req.Any().(proto.Message); ok && callOf(ctx).bulkBody != nil {
-			if err := unmarshalSharing(callOf(ctx).bulkBody, m); err != nil {
-				wipeRefusedRequest(ctx, m)
-				return nil, connect.NewError(connect.CodeInvalidArgument, fmt.Errorf("unmarshal message: %w", err))
-			}
+// decodeBulk fills a request from the body that readBulk has read, if there is one.
+func decodeBulk(ctx context.Context, request any) error {
+	if m, ok := request.(proto.Message); ok && callOf(ctx).bulkBody != nil {
+		if err := unmarshalSharing(callOf(ctx).bulkBody, m); err != nil {
+			wipeRefusedRequest(ctx, m)
+			return connect.Errorf(connect.CodeInvalidArgument, "unmarshal message: %v", err)
 		}
-		return next(ctx, req)
 	}
+	return nil
 }
 
 // wipeRefusedRequest wipes a secret request that is refused before a backend has seen it.

@@ -3,9 +3,8 @@ package api
 import (
 	"context"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 )
 
 // Capacity is the backend of CapacityService, which provides data for capacity planning. ReadLoad sends the load that
@@ -17,7 +16,7 @@ type Capacity interface {
 // capacityService handles the RPCs of CapacityService. It validates each request, and passes it to the Capacity backend.
 type capacityService struct{ s *Server }
 
-func (c capacityService) ReadLoad(ctx context.Context, req *rppv1.ReadLoadRequest, out *connect.ServerStream[rppv1.ReadLoadResponse]) error {
+func (c capacityService) ReadLoad(ctx context.Context, req *rppv1.ReadLoadRequest, out rppv1connect.CapacityServiceReadLoadServerStream) error {
 	if err := checkPeriod(req.SinceMs, req.UntilMs); err != nil {
 		return c.s.toWire(ctx, err)
 	}

@@ -4,15 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"io"
 	"math/rand"
 	"net/http"
 	"strings"
 	"sync"
 	"time"
 
-	"connectrpc.com/connect"
-	"connectrpc.com/grpchealth"
+	"connectrpc.com/connect/v2"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
@@ -92,7 +90,7 @@ type Client struct {
 	Peer       internalv1connect.PeerServiceClient
 	Workers    internalv1connect.WorkerServiceClient
 	Shards     internalv1connect.ShardServiceClient
-	Health     *grpchealth.Client
+	Health     HealthClient
 
 	http            *http.Client
 	waitsOnOverload bool // ClientConfig.WaitOnOverload
@@ -132,26 +130,23 @@ func NewClient(c ClientConfig) *Client {
 		client.checks = &nodeChecks{turn: make(chan struct{}, 1)}
 	}
 	client.SetAddresses(c.Addresses)
-	httpClient := addressingClient{client}
-	options := connect.WithClientOptions(
-		connect.WithInterceptors(retryInterceptor{client}),
-		connect.WithAcceptCompression("gzip", nil, nil), // The nil arguments disable gzip.
-	)
-	client.Jobs = rppv1connect.NewJobServiceClient(httpClient, placeholderURL, options)
-	client.Cluster = rppv1connect.NewClusterServiceClient(httpClient, placeholderURL, options)
-	client.Keys = rppv1connect.NewKeyServiceClient(httpClient, placeholderURL, options)
-	client.Circuits = rppv1connect.NewCircuitServiceClient(httpClient, placeholderURL, options)
-	client.Aggregates = rppv1connect.NewAggregateServiceClient(httpClient, placeholderURL, options)
-	client.Tenants = rppv1connect.NewTenantServiceClient(httpClient, placeholderURL, options)
-	client.Incidents = rppv1connect.NewIncidentServiceClient(httpClient, placeholderURL, options)
-	client.Control = rppv1connect.NewControlServiceClient(httpClient, placeholderURL, options)
-	client.Capacity = rppv1connect.NewCapacityServiceClient(httpClient, placeholderURL, options)
-	client.Audit = rppv1connect.NewAuditServiceClient(httpClient, placeholderURL, options)
-	client.Join = internalv1connect.NewJoinServiceClient(httpClient, placeholderURL, options)
-	client.Peer = peerClient{internalv1connect.NewPeerServiceClient(httpClient, placeholderURL, options)}
-	client.Workers = internalv1connect.NewWorkerServiceClient(httpClient, placeholderURL, options)
-	client.Shards = internalv1connect.NewShardServiceClient(httpClient, placeholderURL, options, pieces.ReuseBuffers())
-	client.Health = grpchealth.NewClient(httpClient, placeholderURL, options)
+	retrying := newRetryTransport(client)
+	calls := connect.NewClient(retrying)
+	client.Jobs = rppv1connect.NewJobServiceClient(calls)
+	client.Cluster = rppv1connect.NewClusterServiceClient(calls)
+	client.Keys = rppv1connect.NewKeyServiceClient(calls)
+	client.Circuits = rppv1connect.NewCircuitServiceClient(calls)
+	client.Aggregates = rppv1connect.NewAggregateServiceClient(calls)
+	client.Tenants = rppv1connect.NewTenantServiceClient(calls)
+	client.Incidents = rppv1connect.NewIncidentServiceClient(calls)
+	client.Control = rppv1connect.NewControlServiceClient(calls)
+	client.Capacity = rppv1connect.NewCapacityServiceClient(calls)
+	client.Audit = rppv1connect.NewAuditServiceClient(calls)
+	client.Join = internalv1connect.NewJoinServiceClient(calls)
+	client.Peer = peerClient{internalv1connect.NewPeerServiceClient(calls)}
+	client.Workers = internalv1connect.NewWorkerServiceClient(calls)
+	client.Shards = internalv1connect.NewShardServiceClient(connect.NewClient(retrying, pieces.ReuseBuffers))
+	client.Health = HealthClient{calls}
 	return client
 }
 
@@ -249,6 +244,7 @@ type addressingClient struct{ c *Client }
 var errNoAddress = errors.New("no node address is known")
 
 func (a addressingClient) Do(r *http.Request) (*http.Response, error) {
+	r = r.WithContext(r.Context().Value(requestContextKey{}).(context.Context)) // See withRequestContext.
 	current, _ := r.Context().Value(attemptKey{}).(attempt)
 	address := cmp.Or(current.address, a.c.Address())
 	if address == "" {
@@ -284,15 +280,4 @@ func (a addressingClient) Do(r *http.Request) (*http.Response, error) {
 		resp.Body = http.MaxBytesReader(nil, resp.Body, rt.responseBytesMax)
 	}
 	return resp, err
-}
-
-// faultStream converts the errors of a stream's Receive, except io.EOF, to *fault.Error.
-type faultStream struct{ connect.StreamingClientConn }
-
-func (t faultStream) Receive(m any) error {
-	err := t.StreamingClientConn.Receive(m)
-	if err == nil || errors.Is(err, io.EOF) {
-		return err
-	}
-	return FromError(err)
 }

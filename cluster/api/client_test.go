@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"errors"
+	mathrand "math/rand"
 	"net"
 	"net/http"
 	"sync"
@@ -10,9 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	mathrand "math/rand"
-
-	"connectrpc.com/connect"
+	"connectrpc.com/connect/v2/connecthttp"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -39,7 +38,7 @@ func (a *answers) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // refusing answers with an error the first n times, then well.
 func refusing(n int, err error) *answers {
-	writer := connect.NewErrorWriter()
+	writer := connecthttp.NewErrorWriter()
 	a := &answers{}
 	a.answer = func(_ string, w http.ResponseWriter, r *http.Request) error {
 		if len(a.asked) <= n {
@@ -124,7 +123,7 @@ func TestClientTriesAgain(t *testing.T) {
 
 // A node that does not answer is left for the next; the advised leader comes first.
 func TestClientMovesOn(t *testing.T) {
-	writer := connect.NewErrorWriter()
+	writer := connecthttp.NewErrorWriter()
 	a := &answers{answer: func(host string, w http.ResponseWriter, r *http.Request) error {
 		switch host {
 		case "a:1":
@@ -180,7 +179,7 @@ func TestClientGivesUp(t *testing.T) {
 
 // The error of a call does not depend on which voter happened to be tried last.
 func TestClientReportsTheAnswerOfTheRunningVoter(t *testing.T) {
-	writer := connect.NewErrorWriter()
+	writer := connecthttp.NewErrorWriter()
 	for timeout := time.Second; timeout < 12*time.Second; timeout += 700 * time.Millisecond {
 		for want, answersLeft := range map[fault.Code]int{fault.CodeNoLeader: 1 << 30, fault.CodeUnreachable: 1} {
 			a := &answers{answer: func(host string, w http.ResponseWriter, r *http.Request) error {

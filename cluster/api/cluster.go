@@ -5,9 +5,10 @@ import (
 	"errors"
 	"io"
 
-	"connectrpc.com/connect"
+	"connectrpc.com/connect/v2"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/internal/redact"
 )
 
@@ -23,7 +24,7 @@ func (c clusterService) Status(ctx context.Context, req *rppv1.StatusRequest) (*
 		}
 		// OtherJob is a second job that a scheduling decision mentions, and may belong to another tenant. A node
 		// may pass the status on to a tenant, so it gets that field only if it says with redact.Header that it filters it.
-		call, _ := connect.CallInfoForHandlerContext(ctx)
+		call, _ := connect.CallInfoForServerContext(ctx)
 		if caller.Role.Node() && call.RequestHeader().Get(redact.Header) == "" {
 			for _, d := range res.Decisions {
 				d.OtherJob = nil
@@ -61,11 +62,11 @@ func (c clusterService) ListQuarantine(ctx context.Context, req *rppv1.ListQuara
 	})
 }
 
-func (c clusterService) Backup(ctx context.Context, req *rppv1.BackupRequest, out *connect.ServerStream[rppv1.BackupResponse]) error {
+func (c clusterService) Backup(ctx context.Context, req *rppv1.BackupRequest, out rppv1connect.ClusterServiceBackupServerStream) error {
 	return c.s.streamError(ctx, c.s.Cluster.Backup(ctx, CallerOf(ctx), req, out.Send))
 }
 
-func (c clusterService) BackupVoter(ctx context.Context, req *rppv1.BackupVoterRequest, out *connect.ServerStream[rppv1.BackupVoterResponse]) error {
+func (c clusterService) BackupVoter(ctx context.Context, req *rppv1.BackupVoterRequest, out rppv1connect.ClusterServiceBackupVoterServerStream) error {
 	if err := checkBackupVoter(req); err != nil {
 		return c.s.streamError(ctx, err)
 	}
@@ -76,19 +77,20 @@ func (c clusterService) RecordBackup(ctx context.Context, req *rppv1.RecordBacku
 	return handleUnary(ctx, c.s, req, checkRecordBackup, c.s.Cluster.RecordBackup)
 }
 
-func (c clusterService) Restore(ctx context.Context, in *connect.ClientStream[rppv1.RestoreRequest]) (*rppv1.RestoreResponse, error) {
+func (c clusterService) Restore(ctx context.Context, in rppv1connect.ClusterServiceRestoreServerStream) (*rppv1.RestoreResponse, error) {
 	var checker restoreChecker
 	res, err := c.s.Cluster.Restore(ctx, CallerOf(ctx), func() (*rppv1.RestoreRequest, error) {
-		if in.Receive() {
-			if err := checker.check(in.Msg()); err != nil {
-				return nil, err
-			}
-			return in.Msg(), nil
+		m, err := in.Receive()
+		if errors.Is(err, io.EOF) {
+			return nil, checker.end() // io.EOF if the backup is complete
 		}
-		if err := in.Err(); err != nil && !errors.Is(err, io.EOF) {
+		if err == nil {
+			err = checker.check(m)
+		}
+		if err != nil {
 			return nil, err
 		}
-		return nil, checker.end() // io.EOF if the backup is complete
+		return m, nil
 	})
 	if err != nil {
 		return nil, c.s.toWire(ctx, err)

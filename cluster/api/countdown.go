@@ -3,8 +3,6 @@ package api
 import (
 	"time"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
@@ -18,8 +16,8 @@ type deadlineCountdown struct {
 
 // countdownOf starts the countdown for a request. It returns nil unless the request submits a job with a valid deadline,
 // so that an invalid deadline reaches the server unchanged.
-func countdownOf(req connect.AnyRequest) *deadlineCountdown {
-	r, _ := req.Any().(*rppv1.SubmitRequest)
+func countdownOf(req any) *deadlineCountdown {
+	r, _ := req.(*rppv1.SubmitRequest)
 	ms := r.GetDeadlineInMs()
 	if ms <= 0 || ms > DeadlineMax.Milliseconds() {
 		return nil

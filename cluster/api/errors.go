@@ -3,14 +3,14 @@ package api
 import (
 	"context"
 	"errors"
-	"math"
 	"net"
 	"net/http"
 	"strconv"
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
+	"connectrpc.com/connect/v2"
+	"connectrpc.com/connect/v2/connectproto"
 	"golang.org/x/net/http2"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -22,8 +22,8 @@ import (
 // The fault code, the remedy and the retry delay travel in an rppv1.ErrorDetail. toWire encodes an error, and FromError
 // decodes it.
 
-// Headers of an error response. gRPC sends them as trailers. A Connect stream has them in its last message, and
-// writeError also sets them as headers.
+// Headers of an error response (see errorHeaders). gRPC sends them as trailers. A Connect stream has them in its last
+// message, and writeError also sets them as headers.
 const (
 	headerCode       = "Rpp-Code"
 	headerRetryAfter = "Retry-After"
@@ -73,25 +73,44 @@ func toWire(err error, leader string) *connect.Error {
 	if !errors.As(err, &e) {
 		switch {
 		case errors.Is(err, context.Canceled):
-			return connect.NewError(connect.CodeCanceled, errors.New("cancelled"))
+			return connect.NewError(connect.CodeCanceled, "cancelled")
 		case errors.Is(err, context.DeadlineExceeded):
-			return connect.NewError(connect.CodeDeadlineExceeded, errors.New("the call's deadline has passed"))
+			return connect.NewError(connect.CodeDeadlineExceeded, "the call's deadline has passed")
 		}
 		e = fault.New(fault.CodeInternal, "the node had an internal error")
 	}
-	out := connect.NewError(wireStatusByKind[e.Kind].code, errors.New(plaintext.Screen(e.Message, messageBytesMax)))
+	out := connect.NewError(wireStatusByKind[e.Kind].code, plaintext.Screen(e.Message, messageBytesMax))
 	detail := &rppv1.ErrorDetail{Code: string(e.Code), Remedy: e.Remedy, RetryAfterMs: e.RetryAfter.Milliseconds()}
 	if e.Code == fault.CodeNoLeader {
 		detail.Leader = leader
 	}
-	if d, err := connect.NewErrorDetail(detail); err == nil {
-		out.AddDetail(d)
-	}
-	out.Meta().Set(headerCode, string(e.Code))
-	if e.RetryAfter > 0 {
-		out.Meta().Set(headerRetryAfter, strconv.Itoa(int(math.Ceil(e.RetryAfter.Seconds()))))
+	if d, err := connectproto.NewErrorDetail(detail); err == nil {
+		out = out.WithDetail(d)
 	}
 	return out
+}
+
+// errorHeaders returns the headers that repeat the detail of an error. An error of another node has none.
+func errorHeaders(err *connect.Error) http.Header {
+	detail := detailOf(err)
+	if detail == nil || err.IsRemote() {
+		return nil
+	}
+	h := http.Header{headerCode: {detail.Code}}
+	if detail.RetryAfterMs > 0 {
+		h.Set(headerRetryAfter, strconv.FormatInt((detail.RetryAfterMs+999)/1000, 10))
+	}
+	return h
+}
+
+// asOwn returns a copy of an error that the connect library sends in full. Otherwise the library would replace the error
+// of a call to another node with an empty internal error.
+func asOwn(err *connect.Error) *connect.Error {
+	own := connect.NewError(err.Code(), err.Message())
+	for _, d := range err.Details() {
+		own = own.WithDetail(d)
+	}
+	return own
 }
 
 // FromError converts the error of a call to the *fault.Error that the server has returned. An error without an
@@ -137,8 +156,9 @@ func FromError(err error) *fault.Error {
 // isTruncated reports whether a response was cut off by a stream reset or inside a message. For example, a forwarding
 // voter may have lost its connection to the leader, or may be shutting down.
 func isTruncated(err *connect.Error) bool {
+	isFromServer := err.Unwrap() == nil // A cause is never sent. IsRemote is true for every error of a client.
 	return errors.As(err, new(http2.StreamError)) ||
-		!connect.IsWireError(err) && strings.Contains(err.Message(), "incomplete envelope") // the connection ended inside a message
+		!isFromServer && strings.Contains(err.Message(), "incomplete envelope") // the connection ended inside a message
 }
 
 // faultCodeByConnectCode gives the fault code for an error that has no rppv1.ErrorDetail.
@@ -172,7 +192,7 @@ func kindOf(code string, connectCode connect.Code) fault.Kind {
 // detailOf returns the rppv1.ErrorDetail of an error, or nil if there is none.
 func detailOf(err *connect.Error) *rppv1.ErrorDetail {
 	for _, d := range err.Details() {
-		if v, e := d.Value(); e == nil {
+		if v, e := connectproto.UnmarshalErrorDetail(d); e == nil {
 			if detail, ok := v.(*rppv1.ErrorDetail); ok && detail.Code != "" {
 				return detail
 			}

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,7 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/connect"
+	"connectrpc.com/connect/v2"
+	"connectrpc.com/connect/v2/connecthttp"
+	"connectrpc.com/connect/v2/connectproto"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
@@ -21,11 +24,27 @@ import (
 	"rpp-node/cluster/test/poll"
 )
 
-var protocols = map[string]connect.ClientOption{
-	"connect":  connect.WithClientOptions(),
-	"json":     connect.WithProtoJSON(),
-	"grpc":     connect.WithGRPC(),
-	"grpc-web": connect.WithGRPCWeb(),
+var protocols = map[string]connecthttp.Option{
+	"connect":  connecthttp.WithSendCodec(connect.CodecNameProto),
+	"json":     connecthttp.WithProtoJSON(),
+	"grpc":     connecthttp.WithGRPC(),
+	"grpc-web": connecthttp.WithGRPCWeb(),
+}
+
+// plainClient calls a node as a program does that knows only the .proto files.
+func plainClient(c *http.Client, n *node, options ...connecthttp.Option) *connect.Client {
+	return connect.NewClient(connecthttp.NewTransport(c, "https://"+n.address, options...))
+}
+
+// drain reads a stream to its end, and counts its messages.
+func drain[M any](stream interface{ Receive() (*M, error) }) (count int, _ error) {
+	for _, err := range Messages(stream) {
+		if err != nil {
+			return count, err
+		}
+		count++
+	}
+	return count, nil
 }
 
 // Every code comes back whole through every protocol, from a call and from a stream.
@@ -34,31 +53,67 @@ func TestErrorsCrossTheWire(t *testing.T) {
 	n.backend.tenants[job(1)] = nil
 	client := w.http(identity.Operator, "")
 	for name, option := range protocols {
-		jobs := rppv1connect.NewJobServiceClient(client, "https://"+n.address, option)
+		jobs := rppv1connect.NewJobServiceClient(plainClient(client, n, option))
 		for _, code := range fault.Codes() {
 			sent := fault.New(code, "what happened to %s", "ünïcode").After(1500 * time.Millisecond)
 			n.backend.set(func(d *fakeBackend) { d.fail = fmt.Errorf("wrapped: %w", sent) })
 
-			_, err := jobs.Get(context.Background(), &rppv1.GetRequest{Id: digest(1)})
+			ctx, info := connect.NewClientContext(t.Context())
+			_, err := jobs.Get(ctx, &rppv1.GetRequest{Id: digest(1)})
 			same(t, name+" call", FromError(err), sent)
-			var asSent *connect.Error
-			if errors.As(err, &asSent); asSent.Meta().Get(headerRetryAfter) != "2" {
-				t.Errorf("%s %s: Retry-After %q, want 2", name, code, asSent.Meta().Get(headerRetryAfter))
+			if got := cmp.Or(info.ResponseHeader().Get(headerRetryAfter), info.ResponseTrailer().Get(headerRetryAfter)); got != "2" {
+				t.Errorf("%s %s: Retry-After %q, want 2", name, code, got)
 			}
 			if got := n.observed.last(); got != string(code) {
 				t.Errorf("%s: the observer saw %q, want %q", name, got, code)
 			}
 
-			stream, err := jobs.Watch(context.Background(), &rppv1.WatchRequest{Id: digest(1)})
+			stream, err := jobs.Watch(ctx, &rppv1.WatchRequest{Id: digest(1)})
 			if err == nil {
-				for stream.Receive() {
+				if _, err = stream.Receive(); err == nil {
 					t.Errorf("%s %s: a message came", name, code)
 				}
-				err = stream.Err()
 				stream.Close()
 			}
 			same(t, name+" stream", FromError(err), sent)
+			if got := info.ResponseTrailer().Get(headerCode); got != string(code) {
+				t.Errorf("%s %s: the stream's code is %q", name, code, got)
+			}
 		}
+	}
+}
+
+// A refusal that precedes the handler has the same headers or trailers as the error of a handler.
+func TestRefusalsHaveTheirCode(t *testing.T) {
+	w, n := solo(t)
+	for name, option := range protocols {
+		jobs := rppv1connect.NewJobServiceClient(plainClient(w.http(identity.Anonymous, ""), n, option))
+		ctx, info := connect.NewClientContext(t.Context())
+		_, err := jobs.Get(ctx, &rppv1.GetRequest{})
+		wantFault(t, FromError(err), fault.CodeUnauthenticated)
+		if got := cmp.Or(info.ResponseHeader().Get(headerCode), info.ResponseTrailer().Get(headerCode)); got != string(fault.CodeUnauthenticated) {
+			t.Errorf("%s: the call's code is %q", name, got)
+		}
+		stream, err := jobs.Watch(ctx, &rppv1.WatchRequest{})
+		if err == nil {
+			_, err = drain(stream)
+		}
+		wantFault(t, FromError(err), fault.CodeUnauthenticated)
+		if got := info.ResponseTrailer().Get(headerCode); got != string(fault.CodeUnauthenticated) {
+			t.Errorf("%s: the stream's code is %q", name, got)
+		}
+	}
+}
+
+// A backend may return the error of its own call to another node.
+func TestErrorOfAnotherNodeIsPassedOn(t *testing.T) {
+	w, n := solo(t)
+	client, sent := w.client(identity.Operator, "", n), fault.New(fault.CodeNotFinalised, "far away").After(time.Second)
+	var err error = sent
+	for range 2 {
+		n.backend.set(func(d *fakeBackend) { d.fail = err })
+		_, err = client.Cluster.Members(t.Context(), &rppv1.MembersRequest{})
+		same(t, "the call", FromError(err), sent)
 	}
 }
 
@@ -140,11 +195,11 @@ func TestFromErrorWithoutDetail(t *testing.T) {
 		err  error
 		code fault.Code
 	}{
-		{connect.NewError(connect.CodeInvalidArgument, errors.New("x")), fault.CodeField},
-		{connect.NewError(connect.CodeResourceExhausted, errors.New("x")), fault.CodeTooBig},
-		{connect.NewError(connect.CodeUnavailable, errors.New("x")), fault.CodeUnreachable},
-		{connect.NewError(connect.CodeUnimplemented, errors.New("x")), fault.CodeVersion},
-		{connect.NewError(connect.CodeOutOfRange, errors.New("x")), fault.CodeInternal},
+		{connect.NewError(connect.CodeInvalidArgument, "x"), fault.CodeField},
+		{connect.NewError(connect.CodeResourceExhausted, "x"), fault.CodeTooBig},
+		{connect.NewError(connect.CodeUnavailable, "x"), fault.CodeUnreachable},
+		{connect.NewError(connect.CodeUnimplemented, "x"), fault.CodeVersion},
+		{connect.NewError(connect.CodeOutOfRange, "x"), fault.CodeInternal},
 		{context.Canceled, fault.CodeUnreachable},
 		{errors.New("x"), fault.CodeUnreachable},
 	} {
@@ -159,12 +214,12 @@ func TestFromErrorWithoutDetail(t *testing.T) {
 
 // A newer release may have codes that this one does not know.
 func TestFromErrorWithANewCode(t *testing.T) {
-	sent := connect.NewError(connect.CodeUnavailable, errors.New("x"))
-	d, err := connect.NewErrorDetail(&rppv1.ErrorDetail{Code: "C599-new", RetryAfterMs: 5})
+	sent := connect.NewError(connect.CodeUnavailable, "x")
+	d, err := connectproto.NewErrorDetail(&rppv1.ErrorDetail{Code: "C599-new", RetryAfterMs: 5})
 	if err != nil {
 		t.Fatal(err)
 	}
-	sent.AddDetail(d)
+	sent = sent.WithDetail(d)
 	if got := FromError(sent); got.Code != "C599-new" || got.Kind != fault.Unavailable || got.RetryAfter != 5*time.Millisecond {
 		t.Errorf("got %+v", got)
 	}

@@ -3,13 +3,12 @@ package api
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
-	"connectrpc.com/connect"
-	"connectrpc.com/grpchealth"
+	"connectrpc.com/connect/v2"
 
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/internal/stretch"
 )
 
@@ -57,7 +56,7 @@ func (c *Client) tryWithFailover(ctx context.Context, address string, try func(c
 	}
 	c.Avoid(address, slow.better)
 	// Unlike a *fault.Error, this error does not claim that the request was never sent.
-	return connect.NewError(connect.CodeUnavailable, fmt.Errorf("%s: %w", address, slow))
+	return connect.Errorf(connect.CodeUnavailable, "%s: %v", address, slow).WithCause(slow)
 }
 
 // betterNode returns a node that answers while the node at address does not, or an empty string.
@@ -128,6 +127,6 @@ func (c *Client) checkNode(ctx context.Context, address string) error {
 	own, cancel := context.WithCancel(context.WithValue(context.Background(), singleAttemptKey{}, true))
 	defer cancel()
 	defer context.AfterFunc(ctx, cancel)()
-	_, err := c.Health.Check(context.WithValue(own, attemptKey{}, attempt{address: address}), &grpchealth.CheckRequest{})
+	_, err := c.Health.Check(context.WithValue(own, attemptKey{}, attempt{address: address}), &internalv1.HealthCheckRequest{})
 	return err
 }

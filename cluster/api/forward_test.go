@@ -33,7 +33,7 @@ func TestFollowerPassesOn(t *testing.T) {
 	leader.backend.tenants[job(1)] = []string{"one"}
 	client := w.http(identity.Validator, "one")
 	for name, option := range protocols {
-		jobs := rppv1connect.NewJobServiceClient(client, "https://"+follower.address, option)
+		jobs := rppv1connect.NewJobServiceClient(plainClient(client, follower, option))
 		if _, err := jobs.Submit(context.Background(), submit("pruning")); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
@@ -48,12 +48,8 @@ func TestFollowerPassesOn(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		count := 0
-		for stream.Receive() {
-			count++
-		}
-		if stream.Err() != nil || count != 1 {
-			t.Errorf("%s: %d messages, %v", name, count, stream.Err())
+		if count, err := drain(stream); err != nil || count != 1 {
+			t.Errorf("%s: %d messages, %v", name, count, err)
 		}
 		stream.Close()
 
@@ -83,7 +79,7 @@ func TestTenantGetsNoUnfilteredAnswer(t *testing.T) {
 	leader.backend.tenants[job(1)] = []string{"one"}
 	for name, option := range protocols {
 		t.Run(name, func(t *testing.T) {
-			jobs := rppv1connect.NewJobServiceClient(w.http(identity.Validator, "one"), "https://"+follower.address, option)
+			jobs := rppv1connect.NewJobServiceClient(plainClient(w.http(identity.Validator, "one"), follower, option))
 			_, err := jobs.Get(t.Context(), &rppv1.GetRequest{Id: digest(1)})
 			wantFault(t, FromError(err), fault.CodeOldRelease)
 			// The leader's errors still arrive, also where the protocol sends them with the status 200.
@@ -94,13 +90,14 @@ func TestTenantGetsNoUnfilteredAnswer(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if stream.Receive() {
-					t.Errorf("the tenant has got %v", stream.Msg())
+				m, err := stream.Receive()
+				if err == nil {
+					t.Errorf("the tenant has got %v", m)
 				}
-				wantFault(t, FromError(stream.Err()), want)
+				wantFault(t, FromError(err), want)
 				stream.Close()
 			}
-			operator := rppv1connect.NewJobServiceClient(w.http(identity.Operator, ""), "https://"+follower.address, option)
+			operator := rppv1connect.NewJobServiceClient(plainClient(w.http(identity.Operator, ""), follower, option))
 			if _, err := operator.Get(t.Context(), &rppv1.GetRequest{Id: digest(1)}); err != nil {
 				t.Errorf("an operator, who may read everything: %v", err)
 			}
@@ -461,8 +458,8 @@ func TestSessionIsWithTheLeaderOnly(t *testing.T) {
 		}
 		s.Send(&internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: &internalv1.Hello{Version: "v1"}}})
 		_, err = s.Receive()
-		s.CloseRequest()
-		s.CloseResponse()
+		s.CloseSend()
+		s.Close()
 		return err
 	}
 	err := open()

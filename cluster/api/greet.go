@@ -4,8 +4,7 @@ import (
 	"context"
 	"time"
 
-	"connectrpc.com/grpchealth"
-
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/internal/stretch"
 )
 
@@ -19,6 +18,6 @@ const greetTimeout = 3 * time.Second
 func (c *Client) Greet(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(greetTimeout))
 	defer cancel()
-	_, err := c.Health.Check(ctx, &grpchealth.CheckRequest{})
+	_, err := c.Health.Check(ctx, &internalv1.HealthCheckRequest{})
 	return err
 }

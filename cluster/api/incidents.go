@@ -4,9 +4,8 @@ import (
 	"context"
 	"encoding/hex"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 )
 
 // Incidents is the backend of IncidentService, with which an operator responds to a suspected fault. Contain opens an
@@ -28,7 +27,7 @@ func (i incidentService) Contain(ctx context.Context, req *rppv1.ContainRequest)
 	return handleUnary(ctx, i.s, req, i.s.checkContain, i.s.Incidents.Contain)
 }
 
-func (i incidentService) Recheck(ctx context.Context, req *rppv1.RecheckRequest, out *connect.ServerStream[rppv1.RecheckResponse]) error {
+func (i incidentService) Recheck(ctx context.Context, req *rppv1.RecheckRequest, out rppv1connect.IncidentServiceRecheckServerStream) error {
 	if err := checkName("id", req.Id); err != nil {
 		return i.s.toWire(ctx, err)
 	}

@@ -3,9 +3,8 @@ package api
 import (
 	"context"
 
-	"connectrpc.com/connect"
-
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 )
 
 // jobService serves JobService. Each handler validates the request, checks that the caller may access its tenant and
@@ -50,7 +49,7 @@ func (j jobService) checkJobLookup(ctx context.Context, id []byte, tenant *strin
 	return j.s.checkJobVisible(ctx, id)
 }
 
-func (j jobService) Watch(ctx context.Context, req *rppv1.WatchRequest, out *connect.ServerStream[rppv1.WatchResponse]) error {
+func (j jobService) Watch(ctx context.Context, req *rppv1.WatchRequest, out rppv1connect.JobServiceWatchServerStream) error {
 	if err := checkWatch(req); err != nil {
 		return j.s.toWire(ctx, err)
 	}

@@ -3,12 +3,16 @@ package api
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
+	"encoding/json"
 	"errors"
+	"maps"
 	"net/http"
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
+	"connectrpc.com/connect/v2"
+	"connectrpc.com/connect/v2/connecthttp"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
@@ -253,17 +257,45 @@ func (s *Server) writeError(w *responseWriter, r *http.Request, err error) {
 		return
 	}
 	sent := s.toWire(r.Context(), err)
-	w.errorCode = sent.Meta().Get(headerCode)
-	if strings.HasPrefix(strings.ToLower(r.Header.Get("Content-Type")), "application/connect+") {
-		// In Connect's streaming protocol, errorWriter puts the error only into the body, so the headers are set here.
-		// In the other protocols it sets them as headers or trailers, and they must not appear twice.
-		for _, h := range []string{headerCode, headerRetryAfter} {
-			if v := sent.Meta().Get(h); v != "" {
-				w.Header().Set(h, v)
-			}
+	headers := errorHeaders(sent)
+	w.errorCode = detailOf(sent).GetCode()
+	// errorWriter sends no headers of its own, so they are added where the caller's protocol expects them.
+	var out http.ResponseWriter = w
+	contentType, isPost := strings.ToLower(r.Header.Get("Content-Type")), r.Method == http.MethodPost
+	switch {
+	case isPost && strings.HasPrefix(contentType, "application/grpc") && !strings.HasPrefix(contentType, "application/grpc-web"):
+		for name, values := range headers {
+			w.Header()[http.TrailerPrefix+name] = values
 		}
+	case isPost && strings.HasPrefix(contentType, "application/connect+") && s.errorWriter.IsSupported(r):
+		out = lastMessageWriter{w, headers}
+		fallthrough
+	default:
+		maps.Copy(w.Header(), headers)
 	}
-	s.errorWriter.Write(w, r, sent)
+	s.errorWriter.Write(out, r, asOwn(sent))
+}
+
+// lastMessageWriter adds trailers to the last message of a Connect stream, which it must get in a single Write.
+type lastMessageWriter struct {
+	http.ResponseWriter
+	trailers http.Header
+}
+
+func (w lastMessageWriter) Write(envelope []byte) (int, error) {
+	const prefixBytes = 5 // the flags and the length
+	last := struct {
+		Error    json.RawMessage `json:"error"`
+		Metadata http.Header     `json:"metadata,omitempty"`
+	}{Metadata: w.trailers}
+	if err := json.Unmarshal(envelope[prefixBytes:], &last); err != nil {
+		return 0, err
+	}
+	text, err := json.Marshal(last)
+	if err == nil {
+		_, err = w.ResponseWriter.Write(append(binary.BigEndian.AppendUint32([]byte{envelope[0]}, uint32(len(text))), text...))
+	}
+	return len(envelope), err
 }
 
 // isClientStream reports whether the caller sends a stream of messages. Each message is then bounded, but the whole
@@ -274,7 +306,7 @@ func (r *route) isClientStream() bool {
 
 // readLimitOptions bounds the size of each message that the connect library reads. The content type is not known here,
 // so it uses the larger limit, which is that of JSON.
-func readLimitOptions(spec connect.Spec) []connect.HandlerOption {
+func readLimitOptions(spec connect.Spec) []connecthttp.Option {
 	rt := routes[spec.Procedure]
-	return []connect.HandlerOption{connect.WithReadMaxBytes(int(rt.bodyLimit("json")))}
+	return []connecthttp.Option{connecthttp.WithReadMaxBytes(int(rt.bodyLimit("json")))}
 }

@@ -29,15 +29,14 @@ func TestAForwardedErrorIsCountedWithItsCode(t *testing.T) {
 	follower := w.node(identity.Voter)
 	client := w.http(identity.Operator, "")
 	for name, option := range protocols {
-		jobs := rppv1connect.NewJobServiceClient(client, "https://"+follower.address, option)
+		jobs := rppv1connect.NewJobServiceClient(plainClient(client, follower, option))
 		_, err := jobs.List(context.Background(), &rppv1.ListRequest{SinceMs: -1})
 		wantFault(t, FromError(err), fault.CodeField)
 		stream, err := jobs.Watch(context.Background(), &rppv1.WatchRequest{Id: []byte{1}})
 		if err == nil {
-			for stream.Receive() {
+			if _, err = stream.Receive(); err == nil {
 				t.Errorf("%s: a message came", name)
 			}
-			err = stream.Err()
 			stream.Close()
 		}
 		wantFault(t, FromError(err), fault.CodeField)

@@ -6,9 +6,10 @@ import (
 	"io"
 	"time"
 
-	"connectrpc.com/connect"
+	"connectrpc.com/connect/v2"
 
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/internal/pacing"
 )
 
@@ -97,14 +98,25 @@ func (p peerService) ReadHistory(ctx context.Context, req *internalv1.ReadHistor
 // helper also calls it, to download the traces or the quotient from an earlier participant.
 type shardService struct{ s *Server }
 
-func (h shardService) Conduct(ctx context.Context, stream *connect.BidiStream[internalv1.Piece, internalv1.Piece]) error {
-	return h.s.streamError(ctx, h.s.Shards.Conduct(ctx, CallerOf(ctx), stream))
+func (h shardService) Conduct(ctx context.Context, stream internalv1connect.ShardServiceConductServerStream) error {
+	return h.s.streamError(ctx, h.s.Shards.Conduct(ctx, CallerOf(ctx), pieceStream{stream}))
+}
+
+// pieceStream reports the end of the caller's pieces as an error of the call. A plain io.EOF would count as an internal error.
+type pieceStream struct{ ShardStream }
+
+func (p pieceStream) Receive() (*internalv1.Piece, error) {
+	m, err := p.ShardStream.Receive()
+	if err == io.EOF {
+		return nil, connect.NewError(connect.CodeUnknown, err.Error()).WithCause(err)
+	}
+	return m, err
 }
 
 // workerService serves WorkerService. Session is a worker's long-lived stream to the leader.
 type workerService struct{ s *Server }
 
-func (w workerService) Session(ctx context.Context, stream *connect.BidiStream[internalv1.WorkerMessage, internalv1.LeaderMessage]) error {
+func (w workerService) Session(ctx context.Context, stream internalv1connect.WorkerServiceSessionServerStream) error {
 	// Pacing sends large messages in fragments, so that a proof on a slow link does not delay the heartbeats.
 	paced := pacing.NewLeaderEnd(stream, peerProofBodyMax+journalBytesMax, &w.s.transfers, time.Now)
 	defer paced.Close()

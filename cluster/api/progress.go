@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"connectrpc.com/connect"
+	"connectrpc.com/connect/v2"
 
 	"rpp-node/cluster/identity"
 )
@@ -63,21 +63,44 @@ func (p *progressReporter) stop() {
 
 // withHandlerTimeout is an interceptor that applies the route's timeout to a unary handler. The timeout starts when the
 // request has arrived, and does not cover the sending of the answer, so a slow link uses none of it.
-func withHandlerTimeout(next connect.UnaryFunc) connect.UnaryFunc {
-	return func(ctx context.Context, req connect.AnyRequest) (connect.AnyResponse, error) {
+func withHandlerTimeout(next connect.ServerFunc) connect.ServerFunc {
+	return func(ctx context.Context, spec connect.Spec, stream connect.ServerStream) error {
 		rt := callOf(ctx).route
-		if rt == nil || rt.timeout == 0 {
-			return next(ctx, req)
+		if rt.timeout == 0 {
+			return next(ctx, spec, stream)
 		}
-		limited, cancel := context.WithTimeout(ctx, rt.timeout)
-		defer cancel()
-		resp, err := next(limited, req)
+		call := &timedCall{Context: ctx, ServerStream: stream, timeout: rt.timeout, cancel: func() {}}
+		defer func() { call.cancel() }()
+		err := next(call, spec, call)
 		// If the route's timeout has expired, and not the caller's deadline, the error names the node's limit.
-		if limited.Err() != nil && ctx.Err() == nil && connect.CodeOf(err) == connect.CodeDeadlineExceeded {
-			err = connect.NewError(connect.CodeDeadlineExceeded, fmt.Errorf("the call was not finished within the node's limit of %s", rt.timeout))
+		if call.Err() == context.DeadlineExceeded && ctx.Err() == nil && connect.CodeOf(err) == connect.CodeDeadlineExceeded {
+			err = connect.Errorf(connect.CodeDeadlineExceeded, "the call was not finished within the node's limit of %s", rt.timeout)
 		}
-		return resp, err
+		return err
 	}
+}
+
+// timedCall is both the stream and the context of a unary call. An interceptor must pass the context on before the
+// request has arrived, so Receive adds the deadline later. The generated code does not use the context before then.
+// Receive also decodes a body that has bypassed the connect library.
+type timedCall struct {
+	context.Context
+	connect.ServerStream
+	timeout time.Duration
+	cancel  context.CancelFunc
+}
+
+func (c *timedCall) Receive(request any) error {
+	if err := c.ServerStream.Receive(request); err != nil {
+		return err
+	}
+	c.Context, c.cancel = context.WithTimeout(c.Context, c.timeout)
+	return decodeBulk(c, request)
+}
+
+func (c *timedCall) Send(response any) error {
+	c.cancel()
+	return c.ServerStream.Send(response)
 }
 
 var errForwardingStalled = errors.New("the forwarded call made no progress")

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"testing"
 
-	"connectrpc.com/connect"
+	"connectrpc.com/connect/v2/connecthttp"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -17,7 +17,7 @@ func TestClusterWithoutARecordDoesNotRunAUniqueCallTwice(t *testing.T) {
 	runs := 0
 	forgetful := &answers{answer: func(_ string, w http.ResponseWriter, r *http.Request) error {
 		if routes[r.URL.Path] == nil {
-			return connect.NewErrorWriter().Write(w, r, toWire(fault.New(fault.CodeNotFinalised, "x"), ""))
+			return connecthttp.NewErrorWriter().Write(w, r, toWire(fault.New(fault.CodeNotFinalised, "x"), ""))
 		}
 		runs++
 		return io.ErrUnexpectedEOF
@@ -39,7 +39,7 @@ func TestUncertaintyOutlastsLaterRefusals(t *testing.T) {
 		if len(a.asked) == 1 {
 			code = fault.CodeNoQuorum
 		}
-		return connect.NewErrorWriter().Write(w, r, toWire(fault.New(code, "x"), ""))
+		return connecthttp.NewErrorWriter().Write(w, r, toWire(fault.New(code, "x"), ""))
 	}
 	virtual(t, a, false, func(c *Client) {
 		req := &rppv1.DrainRequest{}

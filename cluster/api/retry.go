@@ -8,55 +8,27 @@ import (
 	"strings"
 	"time"
 
-	"connectrpc.com/connect"
+	"connectrpc.com/connect/v2"
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/wait"
 )
 
-// retryInterceptor retries the unary calls of a Client, as the comment of Client describes. For streams, it only
-// converts the errors.
-type retryInterceptor struct{ c *Client }
-
-func (t retryInterceptor) WrapUnary(next connect.UnaryFunc) connect.UnaryFunc {
-	return func(ctx context.Context, req connect.AnyRequest) (connect.AnyResponse, error) {
-		if req.Spec().IsClient && ctx.Value(singleAttemptKey{}) == nil {
-			return t.c.callWithRetry(ctx, req, next)
-		}
-		return next(ctx, req)
-	}
-}
-
-func (t retryInterceptor) WrapStreamingClient(next connect.StreamingClientFunc) connect.StreamingClientFunc {
-	return func(ctx context.Context, spec connect.Spec) connect.StreamingClientConn {
-		return faultStream{next(ctx, spec)}
-	}
-}
-
-func (retryInterceptor) WrapStreamingHandler(next connect.StreamingHandlerFunc) connect.StreamingHandlerFunc {
-	return next
-}
-
 // callWithRetry makes a unary call. If ctx has neither a deadline nor a StallLimit (a limit on the time without
 // progress), the client's own StallLimit applies.
-func (c *Client) callWithRetry(ctx context.Context, req connect.AnyRequest, next connect.UnaryFunc) (connect.AnyResponse, error) {
+func (c *Client) callWithRetry(ctx context.Context, procedure string, req any, try func(context.Context) error) error {
 	if _, hasDeadline := ctx.Deadline(); !hasDeadline && stallLimitOf(ctx).After == 0 {
 		ctx = WithStallLimit(ctx, c.stallLimit)
 	}
-	r := c.newRetryState(req.Spec().Procedure)
-	rt := routes[req.Spec().Procedure]
-	r.queue = c.queues.of(rt, req.Any())
+	r := c.newRetryState(procedure)
+	rt := routes[procedure]
+	r.queue = c.queues.of(rt, req)
 	r.movable = r.safety != unrepeatable && rt.timeout != longWaitTimeout // A long call would lose much work.
 	// A job's deadline is a duration in the request. It is shortened before each retry, and restored at the end.
 	r.deadline = countdownOf(req)
 	defer r.deadline.restore()
-	var res connect.AnyResponse
-	err := r.run(ctx, func(ctx context.Context) (err error) {
-		res, err = next(ctx, req)
-		return err
-	})
-	return res, err
+	return r.run(ctx, try)
 }
 
 // Stream runs a streaming call with the retry rules of unary calls, except that ClientConfig.StallLimit does not apply.

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"errors"
@@ -10,8 +11,8 @@ import (
 	"runtime/debug"
 	"time"
 
-	"connectrpc.com/connect"
-	"connectrpc.com/grpchealth"
+	"connectrpc.com/connect/v2"
+	"connectrpc.com/connect/v2/connecthttp"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
@@ -104,7 +105,7 @@ type Config struct {
 	Capacity Capacity
 
 	// Health answers gRPC health checks.
-	Health grpchealth.Checker
+	Health Health
 
 	// BodyBytes bounds the total size of the users' large request bodies in memory. Zero means 128 MiB.
 	BodyBytes int64
@@ -125,7 +126,7 @@ type Server struct {
 	buffers      bufferPool
 	transfers    share.Budget // the fragmented messages of all workers' sessions
 	mux          *http.ServeMux
-	errorWriter  *connect.ErrorWriter
+	errorWriter  *connecthttp.ErrorWriter
 	httpLog      *log.Logger
 
 	leaderWatches leaderWatches
@@ -159,67 +160,94 @@ func New(c Config) (*Server, error) {
 	for _, f := range c.Families {
 		s.families[f] = true
 	}
-	s.errorWriter = connect.NewErrorWriter()
+	s.errorWriter = connecthttp.NewErrorWriter()
 	s.mountServices()
 	return s, nil
 }
 
 // mountServices registers the handler of each service that has a backend.
 func (s *Server) mountServices() {
-	options := connect.WithHandlerOptions(s.handlerOptions()...)
-	s.mux.Handle(rppv1connect.NewJobServiceHandler(jobService{s}, options))
-	s.mux.Handle(rppv1connect.NewClusterServiceHandler(clusterService{s}, options))
-	s.mux.Handle(rppv1connect.NewKeyServiceHandler(keyService{s}, options))
+	server := connect.NewServer(sendErrors, s.recoverPanics, withHandlerTimeout)
+	rppv1connect.RegisterJobServiceHandler(server, jobService{s})
+	rppv1connect.RegisterClusterServiceHandler(server, clusterService{s})
+	rppv1connect.RegisterKeyServiceHandler(server, keyService{s})
 	if s.Circuits != nil {
-		s.mux.Handle(rppv1connect.NewCircuitServiceHandler(circuitService{s}, options))
+		rppv1connect.RegisterCircuitServiceHandler(server, circuitService{s})
 	}
 	if s.Aggregates != nil {
-		s.mux.Handle(rppv1connect.NewAggregateServiceHandler(aggregateService{s}, options))
+		rppv1connect.RegisterAggregateServiceHandler(server, aggregateService{s})
 	}
 	if s.Tenants != nil {
-		s.mux.Handle(rppv1connect.NewTenantServiceHandler(tenantService{s}, options))
+		rppv1connect.RegisterTenantServiceHandler(server, tenantService{s})
 	}
 	if s.Incidents != nil {
-		s.mux.Handle(rppv1connect.NewIncidentServiceHandler(incidentService{s}, options))
+		rppv1connect.RegisterIncidentServiceHandler(server, incidentService{s})
 	}
 	if s.Control != nil {
-		s.mux.Handle(rppv1connect.NewControlServiceHandler(controlService{s}, options))
+		rppv1connect.RegisterControlServiceHandler(server, controlService{s})
 	}
 	if s.Capacity != nil {
-		s.mux.Handle(rppv1connect.NewCapacityServiceHandler(capacityService{s}, options))
+		rppv1connect.RegisterCapacityServiceHandler(server, capacityService{s})
 	}
 	if s.Audit != nil {
-		s.mux.Handle(rppv1connect.NewAuditServiceHandler(auditService{s}, options))
+		rppv1connect.RegisterAuditServiceHandler(server, auditService{s})
 	}
-	s.mux.Handle(internalv1connect.NewJoinServiceHandler(joinService{s}, options))
-	s.mux.Handle(internalv1connect.NewPeerServiceHandler(peerService{s}, options))
-	s.mux.Handle(internalv1connect.NewWorkerServiceHandler(workerService{s}, options))
+	internalv1connect.RegisterJoinServiceHandler(server, joinService{s})
+	internalv1connect.RegisterPeerServiceHandler(server, peerService{s})
+	internalv1connect.RegisterWorkerServiceHandler(server, workerService{s})
 	if s.Shards != nil {
-		s.mux.Handle(internalv1connect.NewShardServiceHandler(shardService{s}, options))
+		internalv1connect.RegisterShardServiceHandler(server, shardService{s})
 	}
-	s.mux.Handle(grpchealth.NewHandler(s.Health, options))
-}
-
-// handlerOptions returns the options that the handlers of all services share.
-func (s *Server) handlerOptions() []connect.HandlerOption {
-	return append([]connect.HandlerOption{
-		connect.WithConditionalHandlerOptions(readLimitOptions),
-		connect.WithRecover(s.handlePanic),
-		connect.WithInterceptors(connect.UnaryInterceptorFunc(withHandlerTimeout), connect.UnaryInterceptorFunc(decodeBulk)),
+	registerHealth(server, s.Health)
+	connecthttp.Mount(s.mux, server,
+		connecthttp.WithConditionalOptions(readLimitOptions),
+		connecthttp.WithCodecs(&binaryCodec{}, strictJSON{}),
 		// This disables gzip. Witnesses and proofs do not compress, and a decompressed body would be larger than the
 		// bytes that admission has counted.
-		connect.WithCompression("gzip", nil, nil),
-	}, jsonCodecs...)
+		connecthttp.WithCompressors(),
+	)
 }
 
 // BodyBytesHeld returns how many bytes of request bodies the calls in progress have received. It does not count client
 // streams, or calls that this node forwards to the leader.
 func (s *Server) BodyBytesHeld() int64 { return s.admission.heldBytes() }
 
-// handlePanic logs a backend's panic and turns it into an internal error, so that only the call fails.
-func (s *Server) handlePanic(_ context.Context, spec connect.Spec, _ http.Header, panicked any) error {
-	s.Log.Error("a call panicked", "route", spec.Procedure, "panic", crash.Redact(panicked), "stack", crash.Redact(string(debug.Stack())))
-	return toWire(fault.New(fault.CodeInternal, "the node had an internal error"), "")
+// sendErrors is an interceptor that makes the connect library send a handler's error in full, and with its headers.
+func sendErrors(next connect.ServerFunc) connect.ServerFunc {
+	return func(ctx context.Context, spec connect.Spec, stream connect.ServerStream) error {
+		err := next(ctx, spec, stream)
+		sent, ok := errors.AsType[*connect.Error](err)
+		if !ok {
+			return err
+		}
+		info, _ := connect.CallInfoForServerContext(ctx)
+		to := info.ResponseTrailer()
+		if info.Protocol == connect.ProtocolNameConnect && spec.StreamType == connect.StreamTypeUnary {
+			to = info.ResponseHeader()
+		}
+		for name, values := range errorHeaders(sent) {
+			to.SetValues(name, values)
+		}
+		return asOwn(sent)
+	}
+}
+
+// recoverPanics is an interceptor that logs a backend's panic and turns it into an internal error, so that only the
+// call fails.
+func (s *Server) recoverPanics(next connect.ServerFunc) connect.ServerFunc {
+	return func(ctx context.Context, spec connect.Spec, stream connect.ServerStream) (err error) {
+		defer func() {
+			switch panicked := recover(); panicked {
+			case nil:
+			case http.ErrAbortHandler:
+				panic(panicked)
+			default:
+				s.Log.Error("a call panicked", "route", spec.Procedure, "panic", crash.Redact(panicked), "stack", crash.Redact(string(debug.Stack())))
+				err = toWire(fault.New(fault.CodeInternal, "the node had an internal error"), "")
+			}
+		}()
+		return next(ctx, spec, stream)
+	}
 }
 
 // toWire converts an error to the form that is sent to the caller, using the function of the same name, and records its
@@ -232,10 +260,7 @@ func (s *Server) toWire(ctx context.Context, err error) *connect.Error {
 	address, _ := s.Leader()
 	sent := toWire(err, address)
 	c := callOf(ctx)
-	c.errorCode = sent.Meta().Get(headerCode)
-	if c.errorCode == "" {
-		c.errorCode = sent.Code().String()
-	}
+	c.errorCode = cmp.Or(detailOf(sent).GetCode(), sent.Code().String())
 	if sent.Code() == connect.CodeInternal {
 		s.Log.Error("a call failed", "route", c.route.action, "err", err)
 	}

@@ -288,11 +288,15 @@ func TestOwnWorkIsNoStall(t *testing.T) {
 		}
 		defer stream.Close()
 		messages := 0
-		for ; stream.Receive(); messages++ {
+		for _, err := range Messages(stream) {
+			if err != nil {
+				t.Fatalf("after %d messages: %v", messages, err)
+			}
+			messages++
 			time.Sleep(time.Minute)
 		}
-		if messages != 2 || stream.Err() != nil {
-			t.Errorf("after %d messages: %v", messages, stream.Err())
+		if messages != 2 {
+			t.Errorf("the stream has ended after %d messages", messages)
 		}
 	})
 }

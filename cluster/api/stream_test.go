@@ -16,8 +16,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-	"connectrpc.com/grpchealth"
+	"connectrpc.com/connect/v2"
+	"connectrpc.com/connect/v2/connecthttp"
 
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -35,8 +35,11 @@ func TestWatchEndsWithItsCaller(t *testing.T) {
 		ctx, cancel := context.WithCancel(context.Background())
 		n.backend.watch <- &rppv1.WatchResponse{Sequence: 1}
 		s, err := w.client(identity.Operator, "", at).Jobs.Watch(ctx, &rppv1.WatchRequest{Id: digest(1)})
-		if err != nil || !s.Receive() {
-			t.Fatal(err, s.Err())
+		if err == nil {
+			_, err = s.Receive()
+		}
+		if err != nil {
+			t.Fatal(err)
 		}
 		cancel()
 		n.backend.watched.Wait()
@@ -63,8 +66,8 @@ func TestSessionChecksEveryMessage(t *testing.T) {
 	}
 	_, err = s.Receive()
 	wantFault(t, err, fault.CodeField)
-	s.CloseRequest()
-	s.CloseResponse()
+	s.CloseSend()
+	s.Close()
 	if n.backend.count() != 1 {
 		t.Errorf("%d messages reached the backend", n.backend.count())
 	}
@@ -79,22 +82,25 @@ func TestBackupStreams(t *testing.T) {
 	defer s.Close()
 	var data []byte
 	var last []byte
-	for s.Receive() {
-		data, last = append(data, s.Msg().Data...), s.Msg().Digest
+	for m, err := range Messages(s) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		data, last = append(data, m.Data...), m.Digest
 	}
-	if s.Err() != nil || string(data) != "state" || len(last) != 32 {
-		t.Errorf("%q, digest %x, %v", data, last, s.Err())
+	if string(data) != "state" || len(last) != 32 {
+		t.Errorf("%q, digest %x", data, last)
 	}
 }
 
 func TestGRPCHealth(t *testing.T) {
 	w, n := solo(t)
-	c := grpchealth.NewClient(w.http(identity.Worker, ""), "https://"+n.address, connect.WithGRPC())
-	res, err := c.Check(ctx, &grpchealth.CheckRequest{})
-	if err != nil || res.Status != grpchealth.StatusServing {
+	c := HealthClient{plainClient(w.http(identity.Worker, ""), n, connecthttp.WithGRPC())}
+	res, err := c.Check(ctx, &internalv1.HealthCheckRequest{})
+	if err != nil || res.Status != internalv1.HealthCheckResponse_SERVING_STATUS_SERVING {
 		t.Errorf("%v, %v", res, err)
 	}
-	_, err = grpchealth.NewClient(w.http(identity.Anonymous, ""), "https://"+n.address).Check(ctx, &grpchealth.CheckRequest{})
+	_, err = HealthClient{plainClient(w.http(identity.Anonymous, ""), n)}.Check(ctx, &internalv1.HealthCheckRequest{})
 	if connect.CodeOf(err) != connect.CodeUnauthenticated {
 		t.Errorf("without a certificate: %v", err)
 	}
@@ -136,7 +142,7 @@ func bubble(t *testing.T, test func(t *testing.T, d *fakeBackend, p *pipes, s *S
 			},
 			Verify: func([]*x509.Certificate) (identity.Identity, error) { return identity.Identity{}, nil }, Leader: func() (string, bool) { return "", true }, Transport: http.DefaultTransport,
 			Jobs: d, Cluster: d, Keys: d, Joiner: d, Peer: d, Workers: d,
-			Health: grpchealth.NewStaticChecker(), Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
+			Health: alwaysServing{}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
 		})
 		if err != nil {
 			t.Fatal(err)

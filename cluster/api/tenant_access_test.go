@@ -130,9 +130,8 @@ func TestAnotherTenantsJobDoesNotExist(t *testing.T) {
 				return err
 			}
 			defer s.Close()
-			for s.Receive() {
-			}
-			return s.Err()
+			_, err = drain(s)
+			return err
 		},
 	}
 	stranger := w.client(identity.Validator, "one", n)

@@ -146,10 +146,13 @@ func (w *jobWatch) stream(ctx context.Context) error {
 		return err
 	}
 	defer stream.Close()
-	for stream.Receive() {
-		if err := w.report(stream.Msg().Job); err != nil || w.ended() {
+	for m, err := range Messages(stream) {
+		if err != nil {
+			return err
+		}
+		if err := w.report(m.Job); err != nil || w.ended() {
 			return err
 		}
 	}
-	return stream.Err()
+	return nil
 }

@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"connectrpc.com/grpchealth"
 	"go.uber.org/goleak"
 
 	"rpp-node/cluster/fault"
@@ -104,7 +103,7 @@ func (w *world) node(role identity.Role, change ...func(*Config)) *node {
 			return w.leader.address, w.leader == n
 		},
 		Jobs: n.backend, Cluster: n.backend, Keys: n.backend, Circuits: circuitBackend{n.backend}, Aggregates: aggregateBackend{n.backend}, Tenants: tenantBackend{n.backend}, Incidents: n.backend, Control: n.backend, Audit: n.backend, Capacity: n.backend, Joiner: n.backend, Peer: n.backend, Workers: n.backend, Shards: n.backend,
-		Health: grpchealth.NewStaticChecker(), Log: quiet, Observer: n.observed,
+		Health: alwaysServing{}, Log: quiet, Observer: n.observed,
 	}
 	for _, c := range change {
 		c(&config)
@@ -160,6 +159,10 @@ func solo(t testing.TB, change ...func(*Config)) (*world, *node) {
 	w.lead(n)
 	return w, n
 }
+
+type alwaysServing struct{}
+
+func (alwaysServing) Serving(string) (bool, error) { return true, nil }
 
 // observer remembers how requests ended.
 type observer struct {

@@ -2,10 +2,8 @@ package backup
 
 import (
 	"bytes"
-	"cmp"
 	"io"
 
-	"connectrpc.com/connect"
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/fault"
@@ -64,18 +62,12 @@ func errDamagedInTransit() error {
 }
 
 // receive passes a stream to read, and then checks that it is complete. Its digest must equal want, unless want is empty.
-func receive[M any, C interface {
-	*M
-	chunk
-}](stream *connect.ServerStreamForClient[M], want []byte, read func(*incoming) error) error {
+func receive[C chunk](stream interface {
+	Receive() (C, error)
+	io.Closer
+}, want []byte, read func(*incoming) error) error {
 	defer stream.Close()
-	in := &incoming{hash: blake3.New()}
-	in.next = func() (chunk, error) {
-		if stream.Receive() {
-			return C(stream.Msg()), nil
-		}
-		return nil, cmp.Or(stream.Err(), io.EOF)
-	}
+	in := &incoming{hash: blake3.New(), next: func() (chunk, error) { return stream.Receive() }}
 	err := read(in)
 	if err == nil {
 		_, err = io.Copy(io.Discard, in)

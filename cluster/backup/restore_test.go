@@ -11,7 +11,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
+	"connectrpc.com/connect/v2"
+	"connectrpc.com/connect/v2/connecthttp"
+	"connectrpc.com/connect/v2/connectproto"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -33,28 +35,29 @@ type target struct {
 	present []byte // the cluster's own state, as Backup sends it
 }
 
-func (c *target) Backup(_ context.Context, _ *rppv1.BackupRequest, stream *connect.ServerStream[rppv1.BackupResponse]) error {
+func (c *target) Backup(_ context.Context, _ *rppv1.BackupRequest, stream rppv1connect.ClusterServiceBackupServerStream) error {
 	digest := fsm.DigestOf(c.present)
 	return stream.Send(&rppv1.BackupResponse{Data: c.present, Digest: digest[:]})
 }
 
 func (c *target) RoundTrip(r *http.Request) (*http.Response, error) {
 	c.calls++
-	_, handler := rppv1connect.NewClusterServiceHandler(c)
+	mux := http.NewServeMux()
+	services := connect.NewServer()
+	rppv1connect.RegisterClusterServiceHandler(services, c)
+	connecthttp.Mount(mux, services, connecthttp.WithReadMaxBytes(0))
 	w := httptest.NewRecorder()
-	handler.ServeHTTP(w, r)
+	mux.ServeHTTP(w, r)
 	return w.Result(), nil
 }
 
 func (c *target) RestoreProof(_ context.Context, r *rppv1.RestoreProofRequest) (*rppv1.RestoreProofResponse, error) {
 	if c.refusal != "" {
-		detail, err := connect.NewErrorDetail(&rppv1.ErrorDetail{Code: string(c.refusal)})
+		detail, err := connectproto.NewErrorDetail(&rppv1.ErrorDetail{Code: string(c.refusal)})
 		if err != nil {
 			return nil, err
 		}
-		refusal := connect.NewError(connect.CodeFailedPrecondition, nil)
-		refusal.AddDetail(detail)
-		return nil, refusal
+		return nil, connect.NewError(connect.CodeFailedPrecondition, "").WithDetail(detail)
 	}
 	digest := fsm.Digest(r.Digest)
 	if len(r.ProofFile) > 0 {
@@ -64,11 +67,14 @@ func (c *target) RestoreProof(_ context.Context, r *rppv1.RestoreProofRequest) (
 	return &rppv1.RestoreProofResponse{Stored: c.files[digest] != nil}, nil
 }
 
-func (c *target) Restore(_ context.Context, stream *connect.ClientStream[rppv1.RestoreRequest]) (*rppv1.RestoreResponse, error) {
-	for stream.Receive() {
-		c.state = append(c.state, stream.Msg().Data...)
+func (c *target) Restore(_ context.Context, stream rppv1connect.ClusterServiceRestoreServerStream) (*rppv1.RestoreResponse, error) {
+	for m, err := range api.Messages(stream) {
+		if err != nil {
+			return nil, err
+		}
+		c.state = append(c.state, m.Data...)
 	}
-	return &rppv1.RestoreResponse{}, stream.Err()
+	return &rppv1.RestoreResponse{}, nil
 }
 
 // restore sends the sample to the target, as an operator of the named cluster.

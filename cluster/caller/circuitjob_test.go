@@ -3,7 +3,6 @@ package caller
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -12,7 +11,9 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"connectrpc.com/connect"
+	"connectrpc.com/connect/v2"
+	"connectrpc.com/connect/v2/connecthttp"
+	"connectrpc.com/connect/v2/connectproto"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -48,15 +49,14 @@ func (l *forgetful) Get(context.Context, *rppv1.GetRequest) (*rppv1.GetResponse,
 	return &rppv1.GetResponse{Job: &rppv1.Job{Id: l.id[:], State: rppv1.JobState_JOB_STATE_ACCEPTED}}, nil
 }
 
-func (l *forgetful) Watch(_ context.Context, _ *rppv1.WatchRequest, stream *connect.ServerStream[rppv1.WatchResponse]) error {
+func (l *forgetful) Watch(_ context.Context, _ *rppv1.WatchRequest, stream rppv1connect.JobServiceWatchServerStream) error {
 	if l.full.Swap(false) {
-		refusal := connect.NewError(connect.CodeResourceExhausted, errors.New("too many streams"))
-		detail, err := connect.NewErrorDetail(&rppv1.ErrorDetail{Code: string(fault.CodeOverload)})
+		refusal := connect.NewError(connect.CodeResourceExhausted, "too many streams")
+		detail, err := connectproto.NewErrorDetail(&rppv1.ErrorDetail{Code: string(fault.CodeOverload)})
 		if err != nil {
 			return err
 		}
-		refusal.AddDetail(detail)
-		return refusal
+		return refusal.WithDetail(detail)
 	}
 	<-l.attended
 	<-l.attended
@@ -85,7 +85,9 @@ func TestWaitRevivesAJobThatMissedItsCaller(t *testing.T) {
 		2 + maxRevivals: rppv1.JobState_JOB_STATE_FAILED,
 	} {
 		leader, mux := &forgetful{needed: needed, attended: make(chan struct{})}, http.NewServeMux()
-		mux.Handle(rppv1connect.NewJobServiceHandler(leader))
+		services := connect.NewServer()
+		rppv1connect.RegisterJobServiceHandler(services, leader)
+		connecthttp.Mount(mux, services, connecthttp.WithReadMaxBytes(0))
 		server := httptest.NewUnstartedServer(mux)
 		server.EnableHTTP2 = true
 		server.StartTLS()

@@ -78,9 +78,12 @@ func TestRolesAndTenants(t *testing.T) {
 			return err
 		}
 		defer s.Close()
-		for s.Receive() {
+		for _, err := range api.Messages(s) {
+			if err != nil {
+				return err
+			}
 		}
-		return s.Err()
+		return nil
 	}
 	const mayNot = "nobody"
 	digest := blake3.Sum256(nil)
@@ -144,9 +147,12 @@ func TestRolesAndTenants(t *testing.T) {
 				return err
 			}
 			defer s.Close()
-			for s.Receive() {
+			for _, err := range api.Messages(s) {
+				if err != nil {
+					return err
+				}
 			}
-			return s.Err()
+			return nil
 		}},
 		"coverage": {"acme other operator auditor worker voter", func(ctx context.Context, c *api.Client) error {
 			_, err := c.Keys.Coverage(ctx, &rppv1.CoverageRequest{})

@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"fmt"
+	"io"
 	"net/http"
 	"reflect"
 	"regexp"
@@ -61,19 +62,14 @@ func (c apiCall) answer(ctx context.Context, fill func(protoreflect.Message)) st
 	if err, failed := out[1].Interface().(error); failed {
 		return errorText(err)
 	}
-	stream, isStream := out[0].Interface().(interface {
-		Receive() bool
-		Err() error
-		Close() error
-	})
-	if !isStream {
-		return protojson.Format(out[0].Interface().(proto.Message))
+	if stream, isStream := out[0].Interface().(io.Closer); isStream {
+		defer stream.Close()
+		out = out[0].MethodByName("Receive").Call(nil)
+		if err, failed := out[1].Interface().(error); failed {
+			return errorText(err)
+		}
 	}
-	defer stream.Close()
-	if !stream.Receive() {
-		return errorText(stream.Err())
-	}
-	return protojson.Format(out[0].MethodByName("Msg").Call(nil)[0].Interface().(proto.Message))
+	return protojson.Format(out[0].Interface().(proto.Message))
 }
 
 func errorText(err error) string {

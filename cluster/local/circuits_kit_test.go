@@ -15,6 +15,7 @@ import (
 	"strings"
 	"testing"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/test/poll"
@@ -235,10 +236,13 @@ func (w *world) backup(ctx context.Context, t *testing.T) *rppv1.RestoreRequest 
 	t.Helper()
 	backup := &rppv1.RestoreRequest{}
 	stream := must(w.op.Cluster.Backup(ctx, &rppv1.BackupRequest{}))(t)
-	for stream.Receive() {
-		backup.Data, backup.Digest = append(backup.Data, stream.Msg().Data...), stream.Msg().Digest
+	for m, err := range api.Messages(stream) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		backup.Data, backup.Digest = append(backup.Data, m.Data...), m.Digest
 	}
-	if err := errors.Join(stream.Err(), stream.Close()); err != nil {
+	if err := stream.Close(); err != nil {
 		t.Fatal(err)
 	}
 	backup.Size = uint64(len(backup.Data))
@@ -264,10 +268,13 @@ func (w *world) restore(ctx context.Context, t *testing.T, backup *rppv1.Restore
 func (w *world) recheck(ctx context.Context, t *testing.T, id string) (checked *rppv1.Incident) {
 	t.Helper()
 	stream := must(w.op.Incidents.Recheck(ctx, &rppv1.RecheckRequest{Id: id}))(t)
-	for stream.Receive() {
-		checked = stream.Msg().Incident
+	for m, err := range api.Messages(stream) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		checked = m.Incident
 	}
-	if err := errors.Join(stream.Err(), stream.Close()); err != nil {
+	if err := stream.Close(); err != nil {
 		t.Fatal(err)
 	}
 	return checked

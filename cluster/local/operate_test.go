@@ -247,13 +247,16 @@ func TestBackupAndRestore(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for s.Receive() {
-		backup = append(backup, s.Msg().Data...)
-		if s.Msg().Digest != nil {
-			digest = s.Msg().Digest
+	for m, err := range api.Messages(s) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		backup = append(backup, m.Data...)
+		if m.Digest != nil {
+			digest = m.Digest
 		}
 	}
-	if err := errors.Join(s.Err(), s.Close()); err != nil || len(digest) != 32 {
+	if err := s.Close(); err != nil || len(digest) != 32 {
 		t.Fatalf("%v, digest %x", err, digest)
 	}
 	late, _, err := proofOf(ctx, v, w.witness(t))

@@ -310,17 +310,20 @@ func (w *world) servesRecords(ctx context.Context, t *testing.T, dir string) {
 		}
 		defer stream.Close()
 		var got load.Recording
-		for stream.Receive() {
-			if err := got.Append(stream.Msg().Lines); err != nil {
+		for m, err := range api.Messages(stream) {
+			if err != nil {
+				return err
+			}
+			if err := got.Append(m.Lines); err != nil {
 				return err
 			}
 		}
 		for _, job := range want.Jobs {
 			if !slices.ContainsFunc(got.Jobs, func(j load.Job) bool { return j.AtMS == job.AtMS && j.Key == job.Key }) {
-				return errors.Join(fmt.Errorf("the job %s is missing", job.Key), stream.Err())
+				return fmt.Errorf("the job %s is missing", job.Key)
 			}
 		}
-		return stream.Err()
+		return nil
 	})
 
 	keys, err := v.Keys.ListValidators(ctx, &rppv1.ListValidatorsRequest{Own: true})

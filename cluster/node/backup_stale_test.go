@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/backup"
 	"rpp-node/cluster/bootstrap"
@@ -62,9 +63,12 @@ func (l *life) askVoterFor(c *caller.Caller, file []byte) error {
 		return err
 	}
 	defer stream.Close()
-	for stream.Receive() {
+	for _, err := range api.Messages(stream) {
+		if err != nil {
+			return err
+		}
 	}
-	return stream.Err()
+	return nil
 }
 
 // A voter that restarts without a leader does not know which entries are committed, so it has applied none of them.

@@ -92,10 +92,10 @@ func (w *world) recording(ctx context.Context) *load.Recording {
 	check(w.t, err)
 	defer stream.Close()
 	r := &load.Recording{}
-	for stream.Receive() {
-		check(w.t, r.Append(stream.Msg().Lines))
+	for m, err := range api.Messages(stream) {
+		check(w.t, err)
+		check(w.t, r.Append(m.Lines))
 	}
-	check(w.t, stream.Err())
 	return r
 }
 

@@ -12,7 +12,8 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"connectrpc.com/connect"
+	"connectrpc.com/connect/v2"
+	"connectrpc.com/connect/v2/connecthttp"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
@@ -49,7 +50,9 @@ func (h *holder) at(t *testing.T, w *world, role identity.Role) string {
 		Certificates: []tls.Certificate{{Certificate: identity.EncodeChain(chain), PrivateKey: key}}, NextProtos: []string{"h2"}, MinVersion: tls.VersionTLS13,
 	})
 	mux := http.NewServeMux()
-	mux.Handle(internalv1connect.NewPeerServiceHandler(h))
+	services := connect.NewServer()
+	internalv1connect.RegisterPeerServiceHandler(services, h)
+	connecthttp.Mount(mux, services, connecthttp.WithReadMaxBytes(0))
 	s := &http.Server{Handler: mux, ErrorLog: log.New(io.Discard, "", 0), Protocols: new(http.Protocols)}
 	s.Protocols.SetHTTP2(true)
 	go s.Serve(l)
@@ -87,7 +90,7 @@ func TestNextHolderIsAsked(t *testing.T) {
 			"a size of zero": answer(nil, 0, 0),
 			"a vast size":    answer(file, 1<<31, 1<<62),
 			"an error": func() (*internalv1.ChunkResponse, error) {
-				return nil, connect.NewError(connect.CodeInternal, io.ErrUnexpectedEOF)
+				return nil, connect.NewError(connect.CodeInternal, io.ErrUnexpectedEOF.Error())
 			},
 		} {
 			t.Log("the liar answers with", name)

@@ -11,10 +11,10 @@ import (
 	"sync"
 	"time"
 
-	"connectrpc.com/grpchealth"
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/identity"
@@ -99,7 +99,7 @@ func (u *tenantUser) readAll(ctx context.Context, node string, destroy bool) {
 		switch {
 		case route == identity.JobWatch: // See follow.
 		case route == identity.HealthCheck || route == identity.HealthWatch: // Both have the same answer.
-			resp, err := c.Health.Check(ctx, &grpchealth.CheckRequest{})
+			resp, err := c.Health.Check(ctx, &internalv1.HealthCheckRequest{})
 			u.keep(string(route), fmt.Append(nil, resp), err)
 		case destroy || !slices.Contains(destructiveRoutes, route):
 			u.callRoute(ctx, c, route)

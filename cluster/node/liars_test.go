@@ -108,11 +108,12 @@ func TestLeaderLies(t *testing.T) {
 		incident := contained.Incident
 		again, err := w.op.Incidents.Recheck(ctx, &rppv1.RecheckRequest{Id: incident.Id})
 		check(t, err)
-		for again.Receive() {
-			incident = again.Msg().Incident
+		for m, err := range api.Messages(again) {
+			check(t, err)
+			incident = m.Incident
 		}
-		if err := again.Err(); err != nil || incident == nil || len(incident.Suspects) != 1 || fsm.JobID(incident.Suspects[0]) != job {
-			t.Errorf("verified again: %v, %v; want that job %s is no proof", incident, err, job)
+		if incident == nil || len(incident.Suspects) != 1 || fsm.JobID(incident.Suspects[0]) != job {
+			t.Errorf("verified again: %v; want that job %s is no proof", incident, job)
 		}
 		if _, err := w.op.Incidents.Lift(ctx, &rppv1.LiftRequest{Id: contained.Incident.Id}); err != nil {
 			t.Fatal(api.FromError(err))

@@ -264,8 +264,8 @@ func (s *losses) incidents() {
 				return err
 			}
 			defer stream.Close()
-			stream.Receive() // There are no proofs, so the first message has the result.
-			return stream.Err()
+			_, err = stream.Receive() // There are no proofs, so the first message has the result.
+			return err
 		})
 	}, "incident.recheck")
 	lost(s, c.Lift, &rppv1.LiftRequest{Id: id}, "incident.lift")

@@ -46,8 +46,8 @@ func TestNodeOfAnOldReleaseIsRefused(t *testing.T) {
 		session := func(version uint32) error {
 			stream, err := worker.Workers.Session(ctx)
 			check(t, err)
-			defer stream.CloseResponse()
-			defer stream.CloseRequest()
+			defer stream.Close()
+			defer stream.CloseSend()
 			check(t, stream.Send(&internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: &internalv1.Hello{CommandVersion: version}}}))
 			_, err = stream.Receive()
 			return err

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -13,9 +14,11 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
-	"connectrpc.com/grpchealth"
+	"connectrpc.com/connect/v2"
+	"connectrpc.com/connect/v2/connecthttp"
 
+	"rpp-node/cluster/api"
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/health"
 	"rpp-node/cluster/identity"
@@ -65,11 +68,14 @@ func TestRecordedLoad(t *testing.T) {
 			defer stream.Close()
 			var r load.Recording
 			var missing string
-			for err == nil && stream.Receive() {
-				missing, err = missing+stream.Msg().Missing, r.Append(stream.Msg().Lines)
+			for m, err := range api.Messages(stream) {
+				if err := cmp.Or(err, r.Append(m.GetLines())); err != nil {
+					return err
+				}
+				missing += m.Missing
 			}
-			if err != nil || stream.Err() != nil || missing != others[1] || len(r.Jobs) != 1 || r.Jobs[0].Outcome != load.Released || len(r.Fleets) == 0 {
-				return fmt.Errorf("%+v without %q: %v, %v", r, missing, err, stream.Err())
+			if missing != others[1] || len(r.Jobs) != 1 || r.Jobs[0].Outcome != load.Released || len(r.Fleets) == 0 {
+				return fmt.Errorf("%+v without %q", r, missing)
 			}
 			return nil
 		})
@@ -97,27 +103,34 @@ func TestHealthIsWatched(t *testing.T) {
 			DialContext:       func(ctx context.Context, _, address string) (net.Conn, error) { return dial(ctx, address) },
 		}}
 		defer h.CloseIdleConnections()
-		c := grpchealth.NewClient(h, "https://"+w.node("voter-1").APIAddress(), connect.WithGRPC())
+		c := connect.NewClient(connecthttp.NewTransport(h, "https://"+w.node("voter-1").APIAddress(), connecthttp.WithGRPC()))
 		ctx, cancel := context.WithTimeout(ctx, time.Minute)
 		defer cancel()
 
-		if e := <-c.Watch(ctx, &grpchealth.CheckRequest{Service: "rpp.v1.Nothing"}); connect.CodeOf(e.Err) != connect.CodeNotFound {
-			t.Errorf("a service that is none: %v, %v", e.Response, e.Err)
+		watch := func(service string) connect.ClientStream {
+			spec := connect.Spec{Procedure: "/grpc.health.v1.Health/Watch", StreamType: connect.StreamTypeServer}
+			stream, err := c.CallServerStream(ctx, spec, &internalv1.HealthCheckRequest{Service: service})
+			check(t, err)
+			return stream
 		}
-		events := c.Watch(ctx, &grpchealth.CheckRequest{Service: "rpp.v1.JobService"})
-		told := func(want grpchealth.Status) error {
-			for e := range events {
-				if e.Err != nil || e.Response.Status == want {
-					return e.Err
+		var event internalv1.HealthCheckResponse
+		if err := watch("rpp.v1.Nothing").Receive(&event); connect.CodeOf(err) != connect.CodeNotFound {
+			t.Errorf("a service that is none: %v, %v", &event, err)
+		}
+		events := watch("rpp.v1.JobService")
+		defer events.Close()
+		told := func(want internalv1.HealthCheckResponse_ServingStatus) error {
+			for {
+				if err := events.Receive(&event); err != nil || event.Status == want {
+					return err
 				}
 			}
-			return fmt.Errorf("the stream has ended: %w", ctx.Err())
 		}
-		check(t, told(grpchealth.StatusServing))
+		check(t, told(internalv1.HealthCheckResponse_SERVING_STATUS_SERVING))
 		w.kill("voter-2")
-		check(t, told(grpchealth.StatusNotServing))
+		check(t, told(internalv1.HealthCheckResponse_SERVING_STATUS_NOT_SERVING))
 		w.open("voter-2")
-		check(t, told(grpchealth.StatusServing))
+		check(t, told(internalv1.HealthCheckResponse_SERVING_STATUS_SERVING))
 	})
 }
 

@@ -11,7 +11,7 @@ import (
 
 func decodePiece(t *testing.T, r *receiver, encoded []byte) *internalv1.Piece {
 	r.piece = new(internalv1.Piece)
-	if err := (codec{}).Unmarshal(encoded, r); err != nil {
+	if err := r.UnmarshalBinary(encoded); err != nil {
 		t.Fatal(err)
 	}
 	return r.piece
@@ -48,7 +48,7 @@ func TestLongTransferAllocatesNoData(t *testing.T) {
 		t.Errorf("the pieces have used %d buffers, want 2", len(buffers))
 	}
 	for _, damaged := range [][]byte{encoded[:1], encoded[:3], encoded[:len(encoded)-1]} {
-		if (codec{}).Unmarshal(damaged, &r) == nil {
+		if r.UnmarshalBinary(damaged) == nil {
 			t.Errorf("the first %d bytes of a piece are accepted", len(damaged))
 		}
 	}

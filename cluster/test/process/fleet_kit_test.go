@@ -259,11 +259,11 @@ func (f *fleet) membershipBytes() int {
 	f.must(err)
 	defer stream.Close()
 	var file []io.Reader
-	for stream.Receive() {
-		file = append(file, bytes.NewReader(stream.Msg().Data))
-	}
-	if err := stream.Err(); err != nil {
-		f.t.Fatal(api.FromError(err))
+	for m, err := range api.Messages(stream) {
+		if err != nil {
+			f.t.Fatal(api.FromError(err))
+		}
+		file = append(file, bytes.NewReader(m.Data))
 	}
 	got, err := backup.Decode(io.MultiReader(file...), fsm.Records{})
 	f.must(err)

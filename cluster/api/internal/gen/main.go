@@ -25,12 +25,8 @@ const (
 	module = "rpp-node/cluster/api/" + root
 )
 
-// plugins maps each plugin to its options. With "simple", calls take and return plain messages. Go would otherwise
-// compile connect's generic wrappers again in every package that can reach a client.
-var plugins = map[string]string{
-	"protoc-gen-go":         "module=" + module,
-	"protoc-gen-connect-go": "module=" + module + ",simple",
-}
+// plugins are the tools of go.mod that generate the code.
+var plugins = []string{"protoc-gen-go", "protoc-gen-connect-go"}
 
 func main() {
 	if err := generate(); err != nil {
@@ -55,7 +51,7 @@ func generate() error {
 	for _, f := range files {
 		all = append(all, protodesc.ToFileDescriptorProto(protoreflect.FileDescriptor(f)))
 	}
-	for plugin := range plugins {
+	for _, plugin := range plugins {
 		if err := run(plugin, names, all); err != nil {
 			return fmt.Errorf("%s: %w", plugin, err)
 		}
@@ -80,7 +76,7 @@ func protoFileNames() ([]string, error) {
 func run(plugin string, names []string, files []*descriptorpb.FileDescriptorProto) error {
 	request, err := proto.Marshal(&pluginpb.CodeGeneratorRequest{
 		FileToGenerate: names,
-		Parameter:      proto.String(plugins[plugin]),
+		Parameter:      new("module=" + module),
 		ProtoFile:      files,
 	})
 	if err != nil {

@@ -6,10 +6,9 @@ import (
 	"io"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/pacing"
 	"rpp-node/cluster/worker"
@@ -50,7 +49,7 @@ func (s sessions) Session(ctx context.Context) (worker.Stream, error) {
 type session struct {
 	dh     *Host
 	turn   uint64
-	stream *connect.BidiStreamForClientSimple[internalv1.WorkerMessage, internalv1.LeaderMessage]
+	stream internalv1connect.WorkerServiceSessionClientStream
 	cancel context.CancelFunc
 }
 
@@ -86,5 +85,5 @@ func (s *session) failed(err error) error {
 // request body even after the context is cancelled.
 func (s *session) Close() error {
 	s.cancel()
-	return s.stream.CloseRequest()
+	return s.stream.CloseSend()
 }

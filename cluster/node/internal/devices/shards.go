@@ -5,10 +5,9 @@ import (
 	"sync"
 	"time"
 
-	"connectrpc.com/connect"
-
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/transport"
@@ -42,22 +41,22 @@ func (h helpers) OpenLink(ctx context.Context, to *internalv1.Seat) (worker.Link
 		cancel()
 		return nil, api.FromError(err)
 	}
-	return &link{BidiStreamForClientSimple: stream, cancel: cancel}, nil
+	return &link{stream: stream, cancel: cancel}, nil
 }
 
 // link is a coordinator's end of a stream to a helper.
 type link struct {
-	*connect.BidiStreamForClientSimple[internalv1.Piece, internalv1.Piece]
-	cancel  context.CancelFunc
-	closed  sync.Once
-	reading sync.Mutex // connect forbids Receive and CloseResponse at the same time
+	stream internalv1connect.ShardServiceConductClientStream
+	cancel context.CancelFunc
+	closed sync.Once
 }
+
+// Send sends a piece to the helper.
+func (l *link) Send(m *internalv1.Piece) error { return l.stream.Send(m) }
 
 // Receive returns the next piece from the helper. Its data is reused (see pieces.ReuseBuffers).
 func (l *link) Receive() (*internalv1.Piece, error) {
-	l.reading.Lock()
-	defer l.reading.Unlock()
-	m, err := l.BidiStreamForClientSimple.Receive()
+	m, err := l.stream.Receive()
 	if err != nil {
 		return nil, api.FromError(err)
 	}
@@ -71,11 +70,9 @@ const linger = time.Second
 func (l *link) Close() {
 	l.closed.Do(func() {
 		time.AfterFunc(linger, func() {
-			l.cancel() // ends a Receive that is waiting
-			l.reading.Lock()
-			defer l.reading.Unlock()
-			_ = l.CloseResponse() // releases the connection's flow-control window
+			l.cancel()           // ends a Receive that is waiting
+			_ = l.stream.Close() // releases the connection's flow-control window
 		})
-		_ = l.CloseRequest() // the reset ends it in any case
+		_ = l.stream.CloseSend() // the reset ends it in any case
 	})
 }

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"connectrpc.com/connect"
+	"connectrpc.com/connect/v2"
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
@@ -48,7 +48,7 @@ func TestCallsAreBoundedInNumberAndTime(t *testing.T) {
 }
 
 func TestUnreachableNodeIsNamed(t *testing.T) {
-	err := explain(connect.NewError(connect.CodeUnavailable, errors.New("refused")), "w1")
+	err := explain(connect.NewError(connect.CodeUnavailable, "refused"), "w1")
 	if !fault.Is(err, fault.CodeUnreachable) || !strings.Contains(err.Error(), "w1 cannot be reached") || errors.Unwrap(err) != nil {
 		t.Error(err)
 	}

@@ -3,7 +3,7 @@ package status
 import (
 	"testing"
 
-	"connectrpc.com/connect"
+	"connectrpc.com/connect/v2"
 )
 
 func TestServedServices(t *testing.T) {

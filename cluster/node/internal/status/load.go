@@ -121,12 +121,13 @@ func (lr *LoadRecorder) relayLoad(ctx context.Context, voter fsm.NodeID, req *rp
 		return false
 	}
 	defer stream.Close()
-	for ; stream.Receive(); silence.Reset(loadMessageTimeout) {
-		if silence.Stop(); send(stream.Msg()) != nil {
+	for m, err := range api.Messages(stream) {
+		if silence.Stop(); err != nil || send(m) != nil {
 			return false
 		}
+		silence.Reset(loadMessageTimeout)
 	}
-	return stream.Err() == nil
+	return true
 }
 
 // Expire deletes the records whose retention period has ended.

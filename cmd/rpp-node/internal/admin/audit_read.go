@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/datadir"
@@ -72,12 +73,15 @@ func ReadAudit(ctx context.Context, to *caller.Caller, req *rppv1.ReadAuditReque
 		return err
 	}
 	defer stream.Close()
-	for stream.Receive() {
-		if err := each(stream.Msg().Lines); err != nil {
+	for m, err := range api.Messages(stream) {
+		if err != nil {
+			return err
+		}
+		if err := each(m.Lines); err != nil {
 			return err
 		}
 	}
-	return stream.Err()
+	return nil
 }
 
 // TimeRange holds the flags that select audit records by time.

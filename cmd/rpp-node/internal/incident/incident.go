@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/caller"
@@ -91,15 +92,14 @@ func recheckOnce(ctx context.Context, to *caller.Caller, id string) (suspects []
 		return nil, nil, err
 	}
 	defer stream.Close()
-	for stream.Receive() {
-		m := stream.Msg()
+	for m, err := range api.Messages(stream) {
+		if err != nil {
+			return nil, nil, err
+		}
 		if m.Suspect != nil {
 			suspects = append(suspects, m.Suspect)
 		}
 		final = m.Incident
-	}
-	if err := stream.Err(); err != nil {
-		return nil, nil, err
 	}
 	if final == nil {
 		return nil, nil, fmt.Errorf("the leader's response ended before the verification was complete")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/caller"
@@ -99,15 +100,18 @@ func receiveLoad(ctx context.Context, from *caller.Caller, req *rppv1.ReadLoadRe
 		return err
 	}
 	defer stream.Close()
-	for stream.Receive() {
-		if err := r.Append(stream.Msg().Lines); err != nil {
+	for m, err := range api.Messages(stream) {
+		if err != nil {
 			return err
 		}
-		if voter := stream.Msg().Missing; voter != "" {
+		if err := r.Append(m.Lines); err != nil {
+			return err
+		}
+		if voter := m.Missing; voter != "" {
 			r.Missing = append(r.Missing, voter)
 		}
 	}
-	return stream.Err()
+	return nil
 }
 
 func isLive(name string) bool { return strings.EqualFold(strings.TrimSpace(name), live) }

@@ -5,21 +5,12 @@
 package internalv1connect
 
 import (
-	connect "connectrpc.com/connect"
+	connect "connectrpc.com/connect/v2"
 	context "context"
-	errors "errors"
-	http "net/http"
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
 	v1 "rpp-node/cluster/api/proto/rpp/v1"
-	strings "strings"
+	sync "sync"
 )
-
-// This is a compile-time assertion to ensure that this generated file and the connect package are
-// compatible. If you get a compiler error that this constant is not defined, this code was
-// generated with a version of connect newer than the one compiled into your binary. You can fix the
-// problem by either regenerating this code with an older version of connect or updating the connect
-// version compiled into your binary.
-const _ = connect.IsAtLeastVersion1_13_0
 
 const (
 	// JoinServiceName is the fully-qualified name of the JoinService service.
@@ -32,59 +23,66 @@ const (
 	ShardServiceName = "rpp.internal.v1.ShardService"
 )
 
-// These constants are the fully-qualified names of the RPCs defined in this package. They're
-// exposed at runtime as Spec.Procedure and as the final two segments of the HTTP route.
+// These constants are the procedure names of the RPCs defined in this package. They're exposed at
+// runtime as Spec.Procedure and as the final two segments of the HTTP route.
 //
 // Note that these are different from the fully-qualified method names used by
 // google.golang.org/protobuf/reflect/protoreflect. To convert from these constants to
 // reflection-formatted method names, remove the leading slash and convert the remaining slash to a
 // period.
 const (
-	// JoinServiceJoinProcedure is the fully-qualified name of the JoinService's Join RPC.
+	// JoinServiceJoinProcedure is the procedure name of the JoinService's Join RPC.
 	JoinServiceJoinProcedure = "/rpp.internal.v1.JoinService/Join"
-	// PeerServiceRenewProcedure is the fully-qualified name of the PeerService's Renew RPC.
+	// PeerServiceRenewProcedure is the procedure name of the PeerService's Renew RPC.
 	PeerServiceRenewProcedure = "/rpp.internal.v1.PeerService/Renew"
-	// PeerServiceAdmitOperatorProcedure is the fully-qualified name of the PeerService's AdmitOperator
-	// RPC.
+	// PeerServiceAdmitOperatorProcedure is the procedure name of the PeerService's AdmitOperator RPC.
 	PeerServiceAdmitOperatorProcedure = "/rpp.internal.v1.PeerService/AdmitOperator"
-	// PeerServiceRenewIssuerProcedure is the fully-qualified name of the PeerService's RenewIssuer RPC.
+	// PeerServiceRenewIssuerProcedure is the procedure name of the PeerService's RenewIssuer RPC.
 	PeerServiceRenewIssuerProcedure = "/rpp.internal.v1.PeerService/RenewIssuer"
-	// PeerServiceOfferIssuerProcedure is the fully-qualified name of the PeerService's OfferIssuer RPC.
+	// PeerServiceOfferIssuerProcedure is the procedure name of the PeerService's OfferIssuer RPC.
 	PeerServiceOfferIssuerProcedure = "/rpp.internal.v1.PeerService/OfferIssuer"
-	// PeerServiceReadTrustProcedure is the fully-qualified name of the PeerService's ReadTrust RPC.
+	// PeerServiceReadTrustProcedure is the procedure name of the PeerService's ReadTrust RPC.
 	PeerServiceReadTrustProcedure = "/rpp.internal.v1.PeerService/ReadTrust"
-	// PeerServiceReadHistoryProcedure is the fully-qualified name of the PeerService's ReadHistory RPC.
+	// PeerServiceReadHistoryProcedure is the procedure name of the PeerService's ReadHistory RPC.
 	PeerServiceReadHistoryProcedure = "/rpp.internal.v1.PeerService/ReadHistory"
-	// PeerServiceStoreWitnessProcedure is the fully-qualified name of the PeerService's StoreWitness
-	// RPC.
+	// PeerServiceStoreWitnessProcedure is the procedure name of the PeerService's StoreWitness RPC.
 	PeerServiceStoreWitnessProcedure = "/rpp.internal.v1.PeerService/StoreWitness"
-	// PeerServiceStoreCircuitProcedure is the fully-qualified name of the PeerService's StoreCircuit
-	// RPC.
+	// PeerServiceStoreCircuitProcedure is the procedure name of the PeerService's StoreCircuit RPC.
 	PeerServiceStoreCircuitProcedure = "/rpp.internal.v1.PeerService/StoreCircuit"
-	// PeerServiceReceiptProcedure is the fully-qualified name of the PeerService's Receipt RPC.
+	// PeerServiceReceiptProcedure is the procedure name of the PeerService's Receipt RPC.
 	PeerServiceReceiptProcedure = "/rpp.internal.v1.PeerService/Receipt"
-	// PeerServiceChunkProcedure is the fully-qualified name of the PeerService's Chunk RPC.
+	// PeerServiceChunkProcedure is the procedure name of the PeerService's Chunk RPC.
 	PeerServiceChunkProcedure = "/rpp.internal.v1.PeerService/Chunk"
-	// PeerServiceCountFilesProcedure is the fully-qualified name of the PeerService's CountFiles RPC.
+	// PeerServiceCountFilesProcedure is the procedure name of the PeerService's CountFiles RPC.
 	PeerServiceCountFilesProcedure = "/rpp.internal.v1.PeerService/CountFiles"
-	// PeerServiceKeepFilesProcedure is the fully-qualified name of the PeerService's KeepFiles RPC.
+	// PeerServiceKeepFilesProcedure is the procedure name of the PeerService's KeepFiles RPC.
 	PeerServiceKeepFilesProcedure = "/rpp.internal.v1.PeerService/KeepFiles"
-	// PeerServiceReadIndexProcedure is the fully-qualified name of the PeerService's ReadIndex RPC.
+	// PeerServiceReadIndexProcedure is the procedure name of the PeerService's ReadIndex RPC.
 	PeerServiceReadIndexProcedure = "/rpp.internal.v1.PeerService/ReadIndex"
-	// PeerServiceNoteFetchedProcedure is the fully-qualified name of the PeerService's NoteFetched RPC.
+	// PeerServiceNoteFetchedProcedure is the procedure name of the PeerService's NoteFetched RPC.
 	PeerServiceNoteFetchedProcedure = "/rpp.internal.v1.PeerService/NoteFetched"
-	// PeerServiceGossipKeyProcedure is the fully-qualified name of the PeerService's GossipKey RPC.
+	// PeerServiceGossipKeyProcedure is the procedure name of the PeerService's GossipKey RPC.
 	PeerServiceGossipKeyProcedure = "/rpp.internal.v1.PeerService/GossipKey"
-	// PeerServiceReportProcedure is the fully-qualified name of the PeerService's Report RPC.
+	// PeerServiceReportProcedure is the procedure name of the PeerService's Report RPC.
 	PeerServiceReportProcedure = "/rpp.internal.v1.PeerService/Report"
-	// PeerServiceTimelineProcedure is the fully-qualified name of the PeerService's Timeline RPC.
+	// PeerServiceTimelineProcedure is the procedure name of the PeerService's Timeline RPC.
 	PeerServiceTimelineProcedure = "/rpp.internal.v1.PeerService/Timeline"
-	// PeerServiceTakeProfileProcedure is the fully-qualified name of the PeerService's TakeProfile RPC.
+	// PeerServiceTakeProfileProcedure is the procedure name of the PeerService's TakeProfile RPC.
 	PeerServiceTakeProfileProcedure = "/rpp.internal.v1.PeerService/TakeProfile"
-	// WorkerServiceSessionProcedure is the fully-qualified name of the WorkerService's Session RPC.
+	// WorkerServiceSessionProcedure is the procedure name of the WorkerService's Session RPC.
 	WorkerServiceSessionProcedure = "/rpp.internal.v1.WorkerService/Session"
-	// ShardServiceConductProcedure is the fully-qualified name of the ShardService's Conduct RPC.
+	// ShardServiceConductProcedure is the procedure name of the ShardService's Conduct RPC.
 	ShardServiceConductProcedure = "/rpp.internal.v1.ShardService/Conduct"
+)
+
+var (
+	joinServiceJoinSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("JoinService").Methods().ByName("Join"),
+			Procedure:  JoinServiceJoinProcedure,
+		}
+	})
 )
 
 // JoinServiceClient is a client for the rpp.internal.v1.JoinService service.
@@ -92,38 +90,10 @@ type JoinServiceClient interface {
 	Join(context.Context, *internalv1.JoinRequest) (*internalv1.JoinResponse, error)
 }
 
-// NewJoinServiceClient constructs a client for the rpp.internal.v1.JoinService service. By default,
-// it uses the Connect protocol with the binary Protobuf Codec, asks for gzipped responses, and
-// sends uncompressed requests. To use the gRPC or gRPC-Web protocols, supply the connect.WithGRPC()
-// or connect.WithGRPCWeb() options.
-//
-// The URL supplied here should be the base URL for the Connect or gRPC server (for example,
-// http://api.acme.com or https://acme.com/grpc).
-func NewJoinServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...connect.ClientOption) JoinServiceClient {
-	baseURL = strings.TrimRight(baseURL, "/")
-	joinServiceMethods := internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("JoinService").Methods()
-	return &joinServiceClient{
-		join: connect.NewClient[internalv1.JoinRequest, internalv1.JoinResponse](
-			httpClient,
-			baseURL+JoinServiceJoinProcedure,
-			connect.WithSchema(joinServiceMethods.ByName("Join")),
-			connect.WithClientOptions(opts...),
-		),
-	}
-}
-
-// joinServiceClient implements JoinServiceClient.
-type joinServiceClient struct {
-	join *connect.Client[internalv1.JoinRequest, internalv1.JoinResponse]
-}
-
-// Join calls rpp.internal.v1.JoinService.Join.
-func (c *joinServiceClient) Join(ctx context.Context, req *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
-	response, err := c.join.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
+// NewJoinServiceClient constructs a client for the rpp.internal.v1.JoinService service. Multiple
+// service clients may share a single connect.Client.
+func NewJoinServiceClient(client *connect.Client) JoinServiceClient {
+	return &joinServiceClient{client: client}
 }
 
 // JoinServiceHandler is an implementation of the rpp.internal.v1.JoinService service.
@@ -131,35 +101,176 @@ type JoinServiceHandler interface {
 	Join(context.Context, *internalv1.JoinRequest) (*internalv1.JoinResponse, error)
 }
 
-// NewJoinServiceHandler builds an HTTP handler from the service implementation. It returns the path
-// on which to mount the handler and the handler itself.
-//
-// By default, handlers support the Connect, gRPC, and gRPC-Web protocols with the binary Protobuf
-// and JSON codecs. They also support gzip compression.
-func NewJoinServiceHandler(svc JoinServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
-	joinServiceMethods := internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("JoinService").Methods()
-	joinServiceJoinHandler := connect.NewUnaryHandlerSimple(
-		JoinServiceJoinProcedure,
-		svc.Join,
-		connect.WithSchema(joinServiceMethods.ByName("Join")),
-		connect.WithHandlerOptions(opts...),
+// RegisterJoinServiceHandler registers svc as the rpp.internal.v1.JoinService implementation on
+// server.
+func RegisterJoinServiceHandler(server *connect.Server, svc JoinServiceHandler) {
+	adapter := joinServiceHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: joinServiceJoinSpec(), Handler: adapter.join},
 	)
-	return "/rpp.internal.v1.JoinService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case JoinServiceJoinProcedure:
-			joinServiceJoinHandler.ServeHTTP(w, r)
-		default:
-			http.NotFound(w, r)
-		}
-	})
 }
 
 // UnimplementedJoinServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedJoinServiceHandler struct{}
 
 func (UnimplementedJoinServiceHandler) Join(context.Context, *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.JoinService.Join is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.JoinService.Join is not implemented")
 }
+
+type joinServiceClient struct {
+	client *connect.Client
+}
+
+func (c *joinServiceClient) Join(ctx context.Context, req *internalv1.JoinRequest) (*internalv1.JoinResponse, error) {
+	var res internalv1.JoinResponse
+	if err := c.client.CallUnary(ctx, joinServiceJoinSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+type joinServiceHandler struct{ svc JoinServiceHandler }
+
+func (h joinServiceHandler) join(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.JoinRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Join(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+var (
+	peerServiceRenewSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("Renew"),
+			Procedure:  PeerServiceRenewProcedure,
+		}
+	})
+	peerServiceAdmitOperatorSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("AdmitOperator"),
+			Procedure:  PeerServiceAdmitOperatorProcedure,
+		}
+	})
+	peerServiceRenewIssuerSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("RenewIssuer"),
+			Procedure:  PeerServiceRenewIssuerProcedure,
+		}
+	})
+	peerServiceOfferIssuerSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("OfferIssuer"),
+			Procedure:  PeerServiceOfferIssuerProcedure,
+		}
+	})
+	peerServiceReadTrustSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("ReadTrust"),
+			Procedure:  PeerServiceReadTrustProcedure,
+		}
+	})
+	peerServiceReadHistorySpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("ReadHistory"),
+			Procedure:  PeerServiceReadHistoryProcedure,
+		}
+	})
+	peerServiceStoreWitnessSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("StoreWitness"),
+			Procedure:  PeerServiceStoreWitnessProcedure,
+		}
+	})
+	peerServiceStoreCircuitSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("StoreCircuit"),
+			Procedure:  PeerServiceStoreCircuitProcedure,
+		}
+	})
+	peerServiceReceiptSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("Receipt"),
+			Procedure:  PeerServiceReceiptProcedure,
+		}
+	})
+	peerServiceChunkSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("Chunk"),
+			Procedure:  PeerServiceChunkProcedure,
+		}
+	})
+	peerServiceCountFilesSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("CountFiles"),
+			Procedure:  PeerServiceCountFilesProcedure,
+		}
+	})
+	peerServiceKeepFilesSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("KeepFiles"),
+			Procedure:  PeerServiceKeepFilesProcedure,
+		}
+	})
+	peerServiceReadIndexSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("ReadIndex"),
+			Procedure:  PeerServiceReadIndexProcedure,
+		}
+	})
+	peerServiceNoteFetchedSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("NoteFetched"),
+			Procedure:  PeerServiceNoteFetchedProcedure,
+		}
+	})
+	peerServiceGossipKeySpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("GossipKey"),
+			Procedure:  PeerServiceGossipKeyProcedure,
+		}
+	})
+	peerServiceReportSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("Report"),
+			Procedure:  PeerServiceReportProcedure,
+		}
+	})
+	peerServiceTimelineSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("Timeline"),
+			Procedure:  PeerServiceTimelineProcedure,
+		}
+	})
+	peerServiceTakeProfileSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods().ByName("TakeProfile"),
+			Procedure:  PeerServiceTakeProfileProcedure,
+		}
+	})
+)
 
 // PeerServiceClient is a client for the rpp.internal.v1.PeerService service.
 type PeerServiceClient interface {
@@ -207,310 +318,10 @@ type PeerServiceClient interface {
 	TakeProfile(context.Context, *v1.ProfileRequest) (*v1.ProfileResponse, error)
 }
 
-// NewPeerServiceClient constructs a client for the rpp.internal.v1.PeerService service. By default,
-// it uses the Connect protocol with the binary Protobuf Codec, asks for gzipped responses, and
-// sends uncompressed requests. To use the gRPC or gRPC-Web protocols, supply the connect.WithGRPC()
-// or connect.WithGRPCWeb() options.
-//
-// The URL supplied here should be the base URL for the Connect or gRPC server (for example,
-// http://api.acme.com or https://acme.com/grpc).
-func NewPeerServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...connect.ClientOption) PeerServiceClient {
-	baseURL = strings.TrimRight(baseURL, "/")
-	peerServiceMethods := internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods()
-	return &peerServiceClient{
-		renew: connect.NewClient[internalv1.RenewRequest, internalv1.RenewResponse](
-			httpClient,
-			baseURL+PeerServiceRenewProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("Renew")),
-			connect.WithClientOptions(opts...),
-		),
-		admitOperator: connect.NewClient[internalv1.AdmitOperatorRequest, internalv1.AdmitOperatorResponse](
-			httpClient,
-			baseURL+PeerServiceAdmitOperatorProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("AdmitOperator")),
-			connect.WithClientOptions(opts...),
-		),
-		renewIssuer: connect.NewClient[internalv1.RenewIssuerRequest, internalv1.RenewIssuerResponse](
-			httpClient,
-			baseURL+PeerServiceRenewIssuerProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("RenewIssuer")),
-			connect.WithClientOptions(opts...),
-		),
-		offerIssuer: connect.NewClient[internalv1.OfferIssuerRequest, internalv1.OfferIssuerResponse](
-			httpClient,
-			baseURL+PeerServiceOfferIssuerProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("OfferIssuer")),
-			connect.WithClientOptions(opts...),
-		),
-		readTrust: connect.NewClient[internalv1.ReadTrustRequest, internalv1.ReadTrustResponse](
-			httpClient,
-			baseURL+PeerServiceReadTrustProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("ReadTrust")),
-			connect.WithClientOptions(opts...),
-		),
-		readHistory: connect.NewClient[internalv1.ReadHistoryRequest, internalv1.ReadHistoryResponse](
-			httpClient,
-			baseURL+PeerServiceReadHistoryProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("ReadHistory")),
-			connect.WithClientOptions(opts...),
-		),
-		storeWitness: connect.NewClient[internalv1.StoreWitnessRequest, internalv1.StoreWitnessResponse](
-			httpClient,
-			baseURL+PeerServiceStoreWitnessProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("StoreWitness")),
-			connect.WithClientOptions(opts...),
-		),
-		storeCircuit: connect.NewClient[internalv1.StoreCircuitRequest, internalv1.StoreCircuitResponse](
-			httpClient,
-			baseURL+PeerServiceStoreCircuitProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("StoreCircuit")),
-			connect.WithClientOptions(opts...),
-		),
-		receipt: connect.NewClient[internalv1.ReceiptRequest, internalv1.ReceiptResponse](
-			httpClient,
-			baseURL+PeerServiceReceiptProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("Receipt")),
-			connect.WithClientOptions(opts...),
-		),
-		chunk: connect.NewClient[internalv1.ChunkRequest, internalv1.ChunkResponse](
-			httpClient,
-			baseURL+PeerServiceChunkProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("Chunk")),
-			connect.WithClientOptions(opts...),
-		),
-		countFiles: connect.NewClient[internalv1.CountFilesRequest, internalv1.CountFilesResponse](
-			httpClient,
-			baseURL+PeerServiceCountFilesProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("CountFiles")),
-			connect.WithClientOptions(opts...),
-		),
-		keepFiles: connect.NewClient[internalv1.KeepFilesRequest, internalv1.KeepFilesResponse](
-			httpClient,
-			baseURL+PeerServiceKeepFilesProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("KeepFiles")),
-			connect.WithClientOptions(opts...),
-		),
-		readIndex: connect.NewClient[internalv1.ReadIndexRequest, internalv1.ReadIndexResponse](
-			httpClient,
-			baseURL+PeerServiceReadIndexProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("ReadIndex")),
-			connect.WithClientOptions(opts...),
-		),
-		noteFetched: connect.NewClient[internalv1.NoteFetchedRequest, internalv1.NoteFetchedResponse](
-			httpClient,
-			baseURL+PeerServiceNoteFetchedProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("NoteFetched")),
-			connect.WithClientOptions(opts...),
-		),
-		gossipKey: connect.NewClient[internalv1.GossipKeyRequest, internalv1.GossipKeyResponse](
-			httpClient,
-			baseURL+PeerServiceGossipKeyProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("GossipKey")),
-			connect.WithClientOptions(opts...),
-		),
-		report: connect.NewClient[internalv1.ReportRequest, internalv1.ReportResponse](
-			httpClient,
-			baseURL+PeerServiceReportProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("Report")),
-			connect.WithClientOptions(opts...),
-		),
-		timeline: connect.NewClient[internalv1.TimelineRequest, internalv1.TimelineResponse](
-			httpClient,
-			baseURL+PeerServiceTimelineProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("Timeline")),
-			connect.WithClientOptions(opts...),
-		),
-		takeProfile: connect.NewClient[v1.ProfileRequest, v1.ProfileResponse](
-			httpClient,
-			baseURL+PeerServiceTakeProfileProcedure,
-			connect.WithSchema(peerServiceMethods.ByName("TakeProfile")),
-			connect.WithClientOptions(opts...),
-		),
-	}
-}
-
-// peerServiceClient implements PeerServiceClient.
-type peerServiceClient struct {
-	renew         *connect.Client[internalv1.RenewRequest, internalv1.RenewResponse]
-	admitOperator *connect.Client[internalv1.AdmitOperatorRequest, internalv1.AdmitOperatorResponse]
-	renewIssuer   *connect.Client[internalv1.RenewIssuerRequest, internalv1.RenewIssuerResponse]
-	offerIssuer   *connect.Client[internalv1.OfferIssuerRequest, internalv1.OfferIssuerResponse]
-	readTrust     *connect.Client[internalv1.ReadTrustRequest, internalv1.ReadTrustResponse]
-	readHistory   *connect.Client[internalv1.ReadHistoryRequest, internalv1.ReadHistoryResponse]
-	storeWitness  *connect.Client[internalv1.StoreWitnessRequest, internalv1.StoreWitnessResponse]
-	storeCircuit  *connect.Client[internalv1.StoreCircuitRequest, internalv1.StoreCircuitResponse]
-	receipt       *connect.Client[internalv1.ReceiptRequest, internalv1.ReceiptResponse]
-	chunk         *connect.Client[internalv1.ChunkRequest, internalv1.ChunkResponse]
-	countFiles    *connect.Client[internalv1.CountFilesRequest, internalv1.CountFilesResponse]
-	keepFiles     *connect.Client[internalv1.KeepFilesRequest, internalv1.KeepFilesResponse]
-	readIndex     *connect.Client[internalv1.ReadIndexRequest, internalv1.ReadIndexResponse]
-	noteFetched   *connect.Client[internalv1.NoteFetchedRequest, internalv1.NoteFetchedResponse]
-	gossipKey     *connect.Client[internalv1.GossipKeyRequest, internalv1.GossipKeyResponse]
-	report        *connect.Client[internalv1.ReportRequest, internalv1.ReportResponse]
-	timeline      *connect.Client[internalv1.TimelineRequest, internalv1.TimelineResponse]
-	takeProfile   *connect.Client[v1.ProfileRequest, v1.ProfileResponse]
-}
-
-// Renew calls rpp.internal.v1.PeerService.Renew.
-func (c *peerServiceClient) Renew(ctx context.Context, req *internalv1.RenewRequest) (*internalv1.RenewResponse, error) {
-	response, err := c.renew.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// AdmitOperator calls rpp.internal.v1.PeerService.AdmitOperator.
-func (c *peerServiceClient) AdmitOperator(ctx context.Context, req *internalv1.AdmitOperatorRequest) (*internalv1.AdmitOperatorResponse, error) {
-	response, err := c.admitOperator.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// RenewIssuer calls rpp.internal.v1.PeerService.RenewIssuer.
-func (c *peerServiceClient) RenewIssuer(ctx context.Context, req *internalv1.RenewIssuerRequest) (*internalv1.RenewIssuerResponse, error) {
-	response, err := c.renewIssuer.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// OfferIssuer calls rpp.internal.v1.PeerService.OfferIssuer.
-func (c *peerServiceClient) OfferIssuer(ctx context.Context, req *internalv1.OfferIssuerRequest) (*internalv1.OfferIssuerResponse, error) {
-	response, err := c.offerIssuer.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// ReadTrust calls rpp.internal.v1.PeerService.ReadTrust.
-func (c *peerServiceClient) ReadTrust(ctx context.Context, req *internalv1.ReadTrustRequest) (*internalv1.ReadTrustResponse, error) {
-	response, err := c.readTrust.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// ReadHistory calls rpp.internal.v1.PeerService.ReadHistory.
-func (c *peerServiceClient) ReadHistory(ctx context.Context, req *internalv1.ReadHistoryRequest) (*internalv1.ReadHistoryResponse, error) {
-	response, err := c.readHistory.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// StoreWitness calls rpp.internal.v1.PeerService.StoreWitness.
-func (c *peerServiceClient) StoreWitness(ctx context.Context, req *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error) {
-	response, err := c.storeWitness.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// StoreCircuit calls rpp.internal.v1.PeerService.StoreCircuit.
-func (c *peerServiceClient) StoreCircuit(ctx context.Context, req *internalv1.StoreCircuitRequest) (*internalv1.StoreCircuitResponse, error) {
-	response, err := c.storeCircuit.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Receipt calls rpp.internal.v1.PeerService.Receipt.
-func (c *peerServiceClient) Receipt(ctx context.Context, req *internalv1.ReceiptRequest) (*internalv1.ReceiptResponse, error) {
-	response, err := c.receipt.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Chunk calls rpp.internal.v1.PeerService.Chunk.
-func (c *peerServiceClient) Chunk(ctx context.Context, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
-	response, err := c.chunk.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// CountFiles calls rpp.internal.v1.PeerService.CountFiles.
-func (c *peerServiceClient) CountFiles(ctx context.Context, req *internalv1.CountFilesRequest) (*internalv1.CountFilesResponse, error) {
-	response, err := c.countFiles.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// KeepFiles calls rpp.internal.v1.PeerService.KeepFiles.
-func (c *peerServiceClient) KeepFiles(ctx context.Context, req *internalv1.KeepFilesRequest) (*internalv1.KeepFilesResponse, error) {
-	response, err := c.keepFiles.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// ReadIndex calls rpp.internal.v1.PeerService.ReadIndex.
-func (c *peerServiceClient) ReadIndex(ctx context.Context, req *internalv1.ReadIndexRequest) (*internalv1.ReadIndexResponse, error) {
-	response, err := c.readIndex.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// NoteFetched calls rpp.internal.v1.PeerService.NoteFetched.
-func (c *peerServiceClient) NoteFetched(ctx context.Context, req *internalv1.NoteFetchedRequest) (*internalv1.NoteFetchedResponse, error) {
-	response, err := c.noteFetched.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// GossipKey calls rpp.internal.v1.PeerService.GossipKey.
-func (c *peerServiceClient) GossipKey(ctx context.Context, req *internalv1.GossipKeyRequest) (*internalv1.GossipKeyResponse, error) {
-	response, err := c.gossipKey.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Report calls rpp.internal.v1.PeerService.Report.
-func (c *peerServiceClient) Report(ctx context.Context, req *internalv1.ReportRequest) (*internalv1.ReportResponse, error) {
-	response, err := c.report.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Timeline calls rpp.internal.v1.PeerService.Timeline.
-func (c *peerServiceClient) Timeline(ctx context.Context, req *internalv1.TimelineRequest) (*internalv1.TimelineResponse, error) {
-	response, err := c.timeline.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// TakeProfile calls rpp.internal.v1.PeerService.TakeProfile.
-func (c *peerServiceClient) TakeProfile(ctx context.Context, req *v1.ProfileRequest) (*v1.ProfileResponse, error) {
-	response, err := c.takeProfile.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
+// NewPeerServiceClient constructs a client for the rpp.internal.v1.PeerService service. Multiple
+// service clients may share a single connect.Client.
+func NewPeerServiceClient(client *connect.Client) PeerServiceClient {
+	return &peerServiceClient{client: client}
 }
 
 // PeerServiceHandler is an implementation of the rpp.internal.v1.PeerService service.
@@ -559,309 +370,602 @@ type PeerServiceHandler interface {
 	TakeProfile(context.Context, *v1.ProfileRequest) (*v1.ProfileResponse, error)
 }
 
-// NewPeerServiceHandler builds an HTTP handler from the service implementation. It returns the path
-// on which to mount the handler and the handler itself.
-//
-// By default, handlers support the Connect, gRPC, and gRPC-Web protocols with the binary Protobuf
-// and JSON codecs. They also support gzip compression.
-func NewPeerServiceHandler(svc PeerServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
-	peerServiceMethods := internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("PeerService").Methods()
-	peerServiceRenewHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceRenewProcedure,
-		svc.Renew,
-		connect.WithSchema(peerServiceMethods.ByName("Renew")),
-		connect.WithHandlerOptions(opts...),
+// RegisterPeerServiceHandler registers svc as the rpp.internal.v1.PeerService implementation on
+// server.
+func RegisterPeerServiceHandler(server *connect.Server, svc PeerServiceHandler) {
+	adapter := peerServiceHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: peerServiceRenewSpec(), Handler: adapter.renew},
+		connect.Method{Spec: peerServiceAdmitOperatorSpec(), Handler: adapter.admitOperator},
+		connect.Method{Spec: peerServiceRenewIssuerSpec(), Handler: adapter.renewIssuer},
+		connect.Method{Spec: peerServiceOfferIssuerSpec(), Handler: adapter.offerIssuer},
+		connect.Method{Spec: peerServiceReadTrustSpec(), Handler: adapter.readTrust},
+		connect.Method{Spec: peerServiceReadHistorySpec(), Handler: adapter.readHistory},
+		connect.Method{Spec: peerServiceStoreWitnessSpec(), Handler: adapter.storeWitness},
+		connect.Method{Spec: peerServiceStoreCircuitSpec(), Handler: adapter.storeCircuit},
+		connect.Method{Spec: peerServiceReceiptSpec(), Handler: adapter.receipt},
+		connect.Method{Spec: peerServiceChunkSpec(), Handler: adapter.chunk},
+		connect.Method{Spec: peerServiceCountFilesSpec(), Handler: adapter.countFiles},
+		connect.Method{Spec: peerServiceKeepFilesSpec(), Handler: adapter.keepFiles},
+		connect.Method{Spec: peerServiceReadIndexSpec(), Handler: adapter.readIndex},
+		connect.Method{Spec: peerServiceNoteFetchedSpec(), Handler: adapter.noteFetched},
+		connect.Method{Spec: peerServiceGossipKeySpec(), Handler: adapter.gossipKey},
+		connect.Method{Spec: peerServiceReportSpec(), Handler: adapter.report},
+		connect.Method{Spec: peerServiceTimelineSpec(), Handler: adapter.timeline},
+		connect.Method{Spec: peerServiceTakeProfileSpec(), Handler: adapter.takeProfile},
 	)
-	peerServiceAdmitOperatorHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceAdmitOperatorProcedure,
-		svc.AdmitOperator,
-		connect.WithSchema(peerServiceMethods.ByName("AdmitOperator")),
-		connect.WithHandlerOptions(opts...),
-	)
-	peerServiceRenewIssuerHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceRenewIssuerProcedure,
-		svc.RenewIssuer,
-		connect.WithSchema(peerServiceMethods.ByName("RenewIssuer")),
-		connect.WithHandlerOptions(opts...),
-	)
-	peerServiceOfferIssuerHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceOfferIssuerProcedure,
-		svc.OfferIssuer,
-		connect.WithSchema(peerServiceMethods.ByName("OfferIssuer")),
-		connect.WithHandlerOptions(opts...),
-	)
-	peerServiceReadTrustHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceReadTrustProcedure,
-		svc.ReadTrust,
-		connect.WithSchema(peerServiceMethods.ByName("ReadTrust")),
-		connect.WithHandlerOptions(opts...),
-	)
-	peerServiceReadHistoryHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceReadHistoryProcedure,
-		svc.ReadHistory,
-		connect.WithSchema(peerServiceMethods.ByName("ReadHistory")),
-		connect.WithHandlerOptions(opts...),
-	)
-	peerServiceStoreWitnessHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceStoreWitnessProcedure,
-		svc.StoreWitness,
-		connect.WithSchema(peerServiceMethods.ByName("StoreWitness")),
-		connect.WithHandlerOptions(opts...),
-	)
-	peerServiceStoreCircuitHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceStoreCircuitProcedure,
-		svc.StoreCircuit,
-		connect.WithSchema(peerServiceMethods.ByName("StoreCircuit")),
-		connect.WithHandlerOptions(opts...),
-	)
-	peerServiceReceiptHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceReceiptProcedure,
-		svc.Receipt,
-		connect.WithSchema(peerServiceMethods.ByName("Receipt")),
-		connect.WithHandlerOptions(opts...),
-	)
-	peerServiceChunkHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceChunkProcedure,
-		svc.Chunk,
-		connect.WithSchema(peerServiceMethods.ByName("Chunk")),
-		connect.WithHandlerOptions(opts...),
-	)
-	peerServiceCountFilesHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceCountFilesProcedure,
-		svc.CountFiles,
-		connect.WithSchema(peerServiceMethods.ByName("CountFiles")),
-		connect.WithHandlerOptions(opts...),
-	)
-	peerServiceKeepFilesHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceKeepFilesProcedure,
-		svc.KeepFiles,
-		connect.WithSchema(peerServiceMethods.ByName("KeepFiles")),
-		connect.WithHandlerOptions(opts...),
-	)
-	peerServiceReadIndexHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceReadIndexProcedure,
-		svc.ReadIndex,
-		connect.WithSchema(peerServiceMethods.ByName("ReadIndex")),
-		connect.WithHandlerOptions(opts...),
-	)
-	peerServiceNoteFetchedHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceNoteFetchedProcedure,
-		svc.NoteFetched,
-		connect.WithSchema(peerServiceMethods.ByName("NoteFetched")),
-		connect.WithHandlerOptions(opts...),
-	)
-	peerServiceGossipKeyHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceGossipKeyProcedure,
-		svc.GossipKey,
-		connect.WithSchema(peerServiceMethods.ByName("GossipKey")),
-		connect.WithHandlerOptions(opts...),
-	)
-	peerServiceReportHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceReportProcedure,
-		svc.Report,
-		connect.WithSchema(peerServiceMethods.ByName("Report")),
-		connect.WithHandlerOptions(opts...),
-	)
-	peerServiceTimelineHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceTimelineProcedure,
-		svc.Timeline,
-		connect.WithSchema(peerServiceMethods.ByName("Timeline")),
-		connect.WithHandlerOptions(opts...),
-	)
-	peerServiceTakeProfileHandler := connect.NewUnaryHandlerSimple(
-		PeerServiceTakeProfileProcedure,
-		svc.TakeProfile,
-		connect.WithSchema(peerServiceMethods.ByName("TakeProfile")),
-		connect.WithHandlerOptions(opts...),
-	)
-	return "/rpp.internal.v1.PeerService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case PeerServiceRenewProcedure:
-			peerServiceRenewHandler.ServeHTTP(w, r)
-		case PeerServiceAdmitOperatorProcedure:
-			peerServiceAdmitOperatorHandler.ServeHTTP(w, r)
-		case PeerServiceRenewIssuerProcedure:
-			peerServiceRenewIssuerHandler.ServeHTTP(w, r)
-		case PeerServiceOfferIssuerProcedure:
-			peerServiceOfferIssuerHandler.ServeHTTP(w, r)
-		case PeerServiceReadTrustProcedure:
-			peerServiceReadTrustHandler.ServeHTTP(w, r)
-		case PeerServiceReadHistoryProcedure:
-			peerServiceReadHistoryHandler.ServeHTTP(w, r)
-		case PeerServiceStoreWitnessProcedure:
-			peerServiceStoreWitnessHandler.ServeHTTP(w, r)
-		case PeerServiceStoreCircuitProcedure:
-			peerServiceStoreCircuitHandler.ServeHTTP(w, r)
-		case PeerServiceReceiptProcedure:
-			peerServiceReceiptHandler.ServeHTTP(w, r)
-		case PeerServiceChunkProcedure:
-			peerServiceChunkHandler.ServeHTTP(w, r)
-		case PeerServiceCountFilesProcedure:
-			peerServiceCountFilesHandler.ServeHTTP(w, r)
-		case PeerServiceKeepFilesProcedure:
-			peerServiceKeepFilesHandler.ServeHTTP(w, r)
-		case PeerServiceReadIndexProcedure:
-			peerServiceReadIndexHandler.ServeHTTP(w, r)
-		case PeerServiceNoteFetchedProcedure:
-			peerServiceNoteFetchedHandler.ServeHTTP(w, r)
-		case PeerServiceGossipKeyProcedure:
-			peerServiceGossipKeyHandler.ServeHTTP(w, r)
-		case PeerServiceReportProcedure:
-			peerServiceReportHandler.ServeHTTP(w, r)
-		case PeerServiceTimelineProcedure:
-			peerServiceTimelineHandler.ServeHTTP(w, r)
-		case PeerServiceTakeProfileProcedure:
-			peerServiceTakeProfileHandler.ServeHTTP(w, r)
-		default:
-			http.NotFound(w, r)
-		}
-	})
 }
 
 // UnimplementedPeerServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedPeerServiceHandler struct{}
 
 func (UnimplementedPeerServiceHandler) Renew(context.Context, *internalv1.RenewRequest) (*internalv1.RenewResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.Renew is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.Renew is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) AdmitOperator(context.Context, *internalv1.AdmitOperatorRequest) (*internalv1.AdmitOperatorResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.AdmitOperator is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.AdmitOperator is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) RenewIssuer(context.Context, *internalv1.RenewIssuerRequest) (*internalv1.RenewIssuerResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.RenewIssuer is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.RenewIssuer is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) OfferIssuer(context.Context, *internalv1.OfferIssuerRequest) (*internalv1.OfferIssuerResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.OfferIssuer is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.OfferIssuer is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) ReadTrust(context.Context, *internalv1.ReadTrustRequest) (*internalv1.ReadTrustResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.ReadTrust is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.ReadTrust is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) ReadHistory(context.Context, *internalv1.ReadHistoryRequest) (*internalv1.ReadHistoryResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.ReadHistory is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.ReadHistory is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) StoreWitness(context.Context, *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.StoreWitness is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.StoreWitness is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) StoreCircuit(context.Context, *internalv1.StoreCircuitRequest) (*internalv1.StoreCircuitResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.StoreCircuit is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.StoreCircuit is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) Receipt(context.Context, *internalv1.ReceiptRequest) (*internalv1.ReceiptResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.Receipt is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.Receipt is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) Chunk(context.Context, *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.Chunk is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.Chunk is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) CountFiles(context.Context, *internalv1.CountFilesRequest) (*internalv1.CountFilesResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.CountFiles is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.CountFiles is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) KeepFiles(context.Context, *internalv1.KeepFilesRequest) (*internalv1.KeepFilesResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.KeepFiles is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.KeepFiles is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) ReadIndex(context.Context, *internalv1.ReadIndexRequest) (*internalv1.ReadIndexResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.ReadIndex is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.ReadIndex is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) NoteFetched(context.Context, *internalv1.NoteFetchedRequest) (*internalv1.NoteFetchedResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.NoteFetched is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.NoteFetched is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) GossipKey(context.Context, *internalv1.GossipKeyRequest) (*internalv1.GossipKeyResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.GossipKey is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.GossipKey is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) Report(context.Context, *internalv1.ReportRequest) (*internalv1.ReportResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.Report is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.Report is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) Timeline(context.Context, *internalv1.TimelineRequest) (*internalv1.TimelineResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.Timeline is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.Timeline is not implemented")
 }
 
 func (UnimplementedPeerServiceHandler) TakeProfile(context.Context, *v1.ProfileRequest) (*v1.ProfileResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.PeerService.TakeProfile is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.PeerService.TakeProfile is not implemented")
 }
+
+type peerServiceClient struct {
+	client *connect.Client
+}
+
+func (c *peerServiceClient) Renew(ctx context.Context, req *internalv1.RenewRequest) (*internalv1.RenewResponse, error) {
+	var res internalv1.RenewResponse
+	if err := c.client.CallUnary(ctx, peerServiceRenewSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) AdmitOperator(ctx context.Context, req *internalv1.AdmitOperatorRequest) (*internalv1.AdmitOperatorResponse, error) {
+	var res internalv1.AdmitOperatorResponse
+	if err := c.client.CallUnary(ctx, peerServiceAdmitOperatorSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) RenewIssuer(ctx context.Context, req *internalv1.RenewIssuerRequest) (*internalv1.RenewIssuerResponse, error) {
+	var res internalv1.RenewIssuerResponse
+	if err := c.client.CallUnary(ctx, peerServiceRenewIssuerSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) OfferIssuer(ctx context.Context, req *internalv1.OfferIssuerRequest) (*internalv1.OfferIssuerResponse, error) {
+	var res internalv1.OfferIssuerResponse
+	if err := c.client.CallUnary(ctx, peerServiceOfferIssuerSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) ReadTrust(ctx context.Context, req *internalv1.ReadTrustRequest) (*internalv1.ReadTrustResponse, error) {
+	var res internalv1.ReadTrustResponse
+	if err := c.client.CallUnary(ctx, peerServiceReadTrustSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) ReadHistory(ctx context.Context, req *internalv1.ReadHistoryRequest) (*internalv1.ReadHistoryResponse, error) {
+	var res internalv1.ReadHistoryResponse
+	if err := c.client.CallUnary(ctx, peerServiceReadHistorySpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) StoreWitness(ctx context.Context, req *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error) {
+	var res internalv1.StoreWitnessResponse
+	if err := c.client.CallUnary(ctx, peerServiceStoreWitnessSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) StoreCircuit(ctx context.Context, req *internalv1.StoreCircuitRequest) (*internalv1.StoreCircuitResponse, error) {
+	var res internalv1.StoreCircuitResponse
+	if err := c.client.CallUnary(ctx, peerServiceStoreCircuitSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) Receipt(ctx context.Context, req *internalv1.ReceiptRequest) (*internalv1.ReceiptResponse, error) {
+	var res internalv1.ReceiptResponse
+	if err := c.client.CallUnary(ctx, peerServiceReceiptSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) Chunk(ctx context.Context, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
+	var res internalv1.ChunkResponse
+	if err := c.client.CallUnary(ctx, peerServiceChunkSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) CountFiles(ctx context.Context, req *internalv1.CountFilesRequest) (*internalv1.CountFilesResponse, error) {
+	var res internalv1.CountFilesResponse
+	if err := c.client.CallUnary(ctx, peerServiceCountFilesSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) KeepFiles(ctx context.Context, req *internalv1.KeepFilesRequest) (*internalv1.KeepFilesResponse, error) {
+	var res internalv1.KeepFilesResponse
+	if err := c.client.CallUnary(ctx, peerServiceKeepFilesSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) ReadIndex(ctx context.Context, req *internalv1.ReadIndexRequest) (*internalv1.ReadIndexResponse, error) {
+	var res internalv1.ReadIndexResponse
+	if err := c.client.CallUnary(ctx, peerServiceReadIndexSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) NoteFetched(ctx context.Context, req *internalv1.NoteFetchedRequest) (*internalv1.NoteFetchedResponse, error) {
+	var res internalv1.NoteFetchedResponse
+	if err := c.client.CallUnary(ctx, peerServiceNoteFetchedSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) GossipKey(ctx context.Context, req *internalv1.GossipKeyRequest) (*internalv1.GossipKeyResponse, error) {
+	var res internalv1.GossipKeyResponse
+	if err := c.client.CallUnary(ctx, peerServiceGossipKeySpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) Report(ctx context.Context, req *internalv1.ReportRequest) (*internalv1.ReportResponse, error) {
+	var res internalv1.ReportResponse
+	if err := c.client.CallUnary(ctx, peerServiceReportSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) Timeline(ctx context.Context, req *internalv1.TimelineRequest) (*internalv1.TimelineResponse, error) {
+	var res internalv1.TimelineResponse
+	if err := c.client.CallUnary(ctx, peerServiceTimelineSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *peerServiceClient) TakeProfile(ctx context.Context, req *v1.ProfileRequest) (*v1.ProfileResponse, error) {
+	var res v1.ProfileResponse
+	if err := c.client.CallUnary(ctx, peerServiceTakeProfileSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+type peerServiceHandler struct{ svc PeerServiceHandler }
+
+func (h peerServiceHandler) renew(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.RenewRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Renew(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) admitOperator(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.AdmitOperatorRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.AdmitOperator(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) renewIssuer(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.RenewIssuerRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.RenewIssuer(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) offerIssuer(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.OfferIssuerRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.OfferIssuer(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) readTrust(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.ReadTrustRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.ReadTrust(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) readHistory(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.ReadHistoryRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.ReadHistory(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) storeWitness(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.StoreWitnessRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.StoreWitness(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) storeCircuit(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.StoreCircuitRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.StoreCircuit(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) receipt(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.ReceiptRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Receipt(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) chunk(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.ChunkRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Chunk(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) countFiles(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.CountFilesRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.CountFiles(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) keepFiles(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.KeepFilesRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.KeepFiles(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) readIndex(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.ReadIndexRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.ReadIndex(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) noteFetched(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.NoteFetchedRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.NoteFetched(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) gossipKey(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.GossipKeyRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.GossipKey(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) report(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.ReportRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Report(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) timeline(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req internalv1.TimelineRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Timeline(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h peerServiceHandler) takeProfile(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ProfileRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.TakeProfile(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+var (
+	workerServiceSessionSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeBidi,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("WorkerService").Methods().ByName("Session"),
+			Procedure:  WorkerServiceSessionProcedure,
+		}
+	})
+)
 
 // WorkerServiceClient is a client for the rpp.internal.v1.WorkerService service.
 type WorkerServiceClient interface {
-	Session(context.Context) (*connect.BidiStreamForClientSimple[internalv1.WorkerMessage, internalv1.LeaderMessage], error)
+	Session(context.Context) (WorkerServiceSessionClientStream, error)
 }
 
-// NewWorkerServiceClient constructs a client for the rpp.internal.v1.WorkerService service. By
-// default, it uses the Connect protocol with the binary Protobuf Codec, asks for gzipped responses,
-// and sends uncompressed requests. To use the gRPC or gRPC-Web protocols, supply the
-// connect.WithGRPC() or connect.WithGRPCWeb() options.
-//
-// The URL supplied here should be the base URL for the Connect or gRPC server (for example,
-// http://api.acme.com or https://acme.com/grpc).
-func NewWorkerServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...connect.ClientOption) WorkerServiceClient {
-	baseURL = strings.TrimRight(baseURL, "/")
-	workerServiceMethods := internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("WorkerService").Methods()
-	return &workerServiceClient{
-		session: connect.NewClient[internalv1.WorkerMessage, internalv1.LeaderMessage](
-			httpClient,
-			baseURL+WorkerServiceSessionProcedure,
-			connect.WithSchema(workerServiceMethods.ByName("Session")),
-			connect.WithClientOptions(opts...),
-		),
+// NewWorkerServiceClient constructs a client for the rpp.internal.v1.WorkerService service.
+// Multiple service clients may share a single connect.Client.
+func NewWorkerServiceClient(client *connect.Client) WorkerServiceClient {
+	return &workerServiceClient{client: client}
+}
+
+// WorkerServiceSessionClientStream is the client stream for the WorkerService's Session RPC.
+type WorkerServiceSessionClientStream struct {
+	stream connect.ClientStream
+}
+
+// SendHeaders opens the stream and flushes the request headers without a message. The first Send or
+// Receive does this implicitly.
+func (s WorkerServiceSessionClientStream) SendHeaders() error {
+	return s.stream.SendHeaders()
+}
+
+// Send sends a request message to the server.
+func (s WorkerServiceSessionClientStream) Send(req *internalv1.WorkerMessage) error {
+	return s.stream.Send(req)
+}
+
+// CloseSend closes the request side of the stream.
+func (s WorkerServiceSessionClientStream) CloseSend() error {
+	return s.stream.CloseSend()
+}
+
+// Receive returns the next response message from the server.
+func (s WorkerServiceSessionClientStream) Receive() (*internalv1.LeaderMessage, error) {
+	var res internalv1.LeaderMessage
+	if err := s.stream.Receive(&res); err != nil {
+		return nil, err
 	}
+	return &res, nil
 }
 
-// workerServiceClient implements WorkerServiceClient.
-type workerServiceClient struct {
-	session *connect.Client[internalv1.WorkerMessage, internalv1.LeaderMessage]
-}
-
-// Session calls rpp.internal.v1.WorkerService.Session.
-func (c *workerServiceClient) Session(ctx context.Context) (*connect.BidiStreamForClientSimple[internalv1.WorkerMessage, internalv1.LeaderMessage], error) {
-	return c.session.CallBidiStreamSimple(ctx)
+// Close releases the stream's resources. It is idempotent and is typically deferred to clean up a
+// stream abandoned before io.EOF.
+func (s WorkerServiceSessionClientStream) Close() error {
+	return s.stream.Close()
 }
 
 // WorkerServiceHandler is an implementation of the rpp.internal.v1.WorkerService service.
 type WorkerServiceHandler interface {
-	Session(context.Context, *connect.BidiStream[internalv1.WorkerMessage, internalv1.LeaderMessage]) error
+	Session(context.Context, WorkerServiceSessionServerStream) error
 }
 
-// NewWorkerServiceHandler builds an HTTP handler from the service implementation. It returns the
-// path on which to mount the handler and the handler itself.
-//
-// By default, handlers support the Connect, gRPC, and gRPC-Web protocols with the binary Protobuf
-// and JSON codecs. They also support gzip compression.
-func NewWorkerServiceHandler(svc WorkerServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
-	workerServiceMethods := internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("WorkerService").Methods()
-	workerServiceSessionHandler := connect.NewBidiStreamHandler(
-		WorkerServiceSessionProcedure,
-		svc.Session,
-		connect.WithSchema(workerServiceMethods.ByName("Session")),
-		connect.WithHandlerOptions(opts...),
+// RegisterWorkerServiceHandler registers svc as the rpp.internal.v1.WorkerService implementation on
+// server.
+func RegisterWorkerServiceHandler(server *connect.Server, svc WorkerServiceHandler) {
+	adapter := workerServiceHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: workerServiceSessionSpec(), Handler: adapter.session},
 	)
-	return "/rpp.internal.v1.WorkerService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case WorkerServiceSessionProcedure:
-			workerServiceSessionHandler.ServeHTTP(w, r)
-		default:
-			http.NotFound(w, r)
-		}
-	})
+}
+
+// WorkerServiceSessionServerStream is the server stream for the WorkerService's Session RPC.
+type WorkerServiceSessionServerStream struct {
+	stream connect.ServerStream
+}
+
+// Receive returns the next request message from the client.
+func (s WorkerServiceSessionServerStream) Receive() (*internalv1.WorkerMessage, error) {
+	var req internalv1.WorkerMessage
+	if err := s.stream.Receive(&req); err != nil {
+		return nil, err
+	}
+	return &req, nil
+}
+
+// SendHeaders flushes the response headers without a message. The first Send does this implicitly.
+func (s WorkerServiceSessionServerStream) SendHeaders() error {
+	return s.stream.SendHeaders()
+}
+
+// Send sends a response message to the client.
+func (s WorkerServiceSessionServerStream) Send(res *internalv1.LeaderMessage) error {
+	return s.stream.Send(res)
 }
 
 // UnimplementedWorkerServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedWorkerServiceHandler struct{}
 
-func (UnimplementedWorkerServiceHandler) Session(context.Context, *connect.BidiStream[internalv1.WorkerMessage, internalv1.LeaderMessage]) error {
-	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.WorkerService.Session is not implemented"))
+func (UnimplementedWorkerServiceHandler) Session(context.Context, WorkerServiceSessionServerStream) error {
+	return connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.WorkerService.Session is not implemented")
 }
+
+type workerServiceClient struct {
+	client *connect.Client
+}
+
+func (c *workerServiceClient) Session(ctx context.Context) (WorkerServiceSessionClientStream, error) {
+	stream, err := c.client.CallClientStream(ctx, workerServiceSessionSpec())
+	if err != nil {
+		return WorkerServiceSessionClientStream{}, err
+	}
+	return WorkerServiceSessionClientStream{stream: stream}, nil
+}
+
+type workerServiceHandler struct{ svc WorkerServiceHandler }
+
+func (h workerServiceHandler) session(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	return h.svc.Session(ctx, WorkerServiceSessionServerStream{stream: stream})
+}
+
+var (
+	shardServiceConductSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeBidi,
+			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("ShardService").Methods().ByName("Conduct"),
+			Procedure:  ShardServiceConductProcedure,
+		}
+	})
+)
 
 // ShardServiceClient is a client for the rpp.internal.v1.ShardService service.
 type ShardServiceClient interface {
@@ -870,37 +974,49 @@ type ShardServiceClient interface {
 	//
 	// A helper also opens this stream to an earlier participant of its group, to get the attached traces or the
 	// quotient. All answers then carry those bytes; an empty piece says that the sender is waiting for more.
-	Conduct(context.Context) (*connect.BidiStreamForClientSimple[internalv1.Piece, internalv1.Piece], error)
+	Conduct(context.Context) (ShardServiceConductClientStream, error)
 }
 
-// NewShardServiceClient constructs a client for the rpp.internal.v1.ShardService service. By
-// default, it uses the Connect protocol with the binary Protobuf Codec, asks for gzipped responses,
-// and sends uncompressed requests. To use the gRPC or gRPC-Web protocols, supply the
-// connect.WithGRPC() or connect.WithGRPCWeb() options.
-//
-// The URL supplied here should be the base URL for the Connect or gRPC server (for example,
-// http://api.acme.com or https://acme.com/grpc).
-func NewShardServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...connect.ClientOption) ShardServiceClient {
-	baseURL = strings.TrimRight(baseURL, "/")
-	shardServiceMethods := internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("ShardService").Methods()
-	return &shardServiceClient{
-		conduct: connect.NewClient[internalv1.Piece, internalv1.Piece](
-			httpClient,
-			baseURL+ShardServiceConductProcedure,
-			connect.WithSchema(shardServiceMethods.ByName("Conduct")),
-			connect.WithClientOptions(opts...),
-		),
+// NewShardServiceClient constructs a client for the rpp.internal.v1.ShardService service. Multiple
+// service clients may share a single connect.Client.
+func NewShardServiceClient(client *connect.Client) ShardServiceClient {
+	return &shardServiceClient{client: client}
+}
+
+// ShardServiceConductClientStream is the client stream for the ShardService's Conduct RPC.
+type ShardServiceConductClientStream struct {
+	stream connect.ClientStream
+}
+
+// SendHeaders opens the stream and flushes the request headers without a message. The first Send or
+// Receive does this implicitly.
+func (s ShardServiceConductClientStream) SendHeaders() error {
+	return s.stream.SendHeaders()
+}
+
+// Send sends a request message to the server.
+func (s ShardServiceConductClientStream) Send(req *internalv1.Piece) error {
+	return s.stream.Send(req)
+}
+
+// CloseSend closes the request side of the stream.
+func (s ShardServiceConductClientStream) CloseSend() error {
+	return s.stream.CloseSend()
+}
+
+// Receive returns the next response message from the server.
+func (s ShardServiceConductClientStream) Receive() (*internalv1.Piece, error) {
+	var res internalv1.Piece
+	if err := s.stream.Receive(&res); err != nil {
+		return nil, err
 	}
+	return &res, nil
 }
 
-// shardServiceClient implements ShardServiceClient.
-type shardServiceClient struct {
-	conduct *connect.Client[internalv1.Piece, internalv1.Piece]
-}
-
-// Conduct calls rpp.internal.v1.ShardService.Conduct.
-func (c *shardServiceClient) Conduct(ctx context.Context) (*connect.BidiStreamForClientSimple[internalv1.Piece, internalv1.Piece], error) {
-	return c.conduct.CallBidiStreamSimple(ctx)
+// Close releases the stream's resources. It is idempotent and is typically deferred to clean up a
+// stream abandoned before io.EOF.
+func (s ShardServiceConductClientStream) Close() error {
+	return s.stream.Close()
 }
 
 // ShardServiceHandler is an implementation of the rpp.internal.v1.ShardService service.
@@ -910,35 +1026,63 @@ type ShardServiceHandler interface {
 	//
 	// A helper also opens this stream to an earlier participant of its group, to get the attached traces or the
 	// quotient. All answers then carry those bytes; an empty piece says that the sender is waiting for more.
-	Conduct(context.Context, *connect.BidiStream[internalv1.Piece, internalv1.Piece]) error
+	Conduct(context.Context, ShardServiceConductServerStream) error
 }
 
-// NewShardServiceHandler builds an HTTP handler from the service implementation. It returns the
-// path on which to mount the handler and the handler itself.
-//
-// By default, handlers support the Connect, gRPC, and gRPC-Web protocols with the binary Protobuf
-// and JSON codecs. They also support gzip compression.
-func NewShardServiceHandler(svc ShardServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
-	shardServiceMethods := internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("ShardService").Methods()
-	shardServiceConductHandler := connect.NewBidiStreamHandler(
-		ShardServiceConductProcedure,
-		svc.Conduct,
-		connect.WithSchema(shardServiceMethods.ByName("Conduct")),
-		connect.WithHandlerOptions(opts...),
+// RegisterShardServiceHandler registers svc as the rpp.internal.v1.ShardService implementation on
+// server.
+func RegisterShardServiceHandler(server *connect.Server, svc ShardServiceHandler) {
+	adapter := shardServiceHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: shardServiceConductSpec(), Handler: adapter.conduct},
 	)
-	return "/rpp.internal.v1.ShardService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case ShardServiceConductProcedure:
-			shardServiceConductHandler.ServeHTTP(w, r)
-		default:
-			http.NotFound(w, r)
-		}
-	})
+}
+
+// ShardServiceConductServerStream is the server stream for the ShardService's Conduct RPC.
+type ShardServiceConductServerStream struct {
+	stream connect.ServerStream
+}
+
+// Receive returns the next request message from the client.
+func (s ShardServiceConductServerStream) Receive() (*internalv1.Piece, error) {
+	var req internalv1.Piece
+	if err := s.stream.Receive(&req); err != nil {
+		return nil, err
+	}
+	return &req, nil
+}
+
+// SendHeaders flushes the response headers without a message. The first Send does this implicitly.
+func (s ShardServiceConductServerStream) SendHeaders() error {
+	return s.stream.SendHeaders()
+}
+
+// Send sends a response message to the client.
+func (s ShardServiceConductServerStream) Send(res *internalv1.Piece) error {
+	return s.stream.Send(res)
 }
 
 // UnimplementedShardServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedShardServiceHandler struct{}
 
-func (UnimplementedShardServiceHandler) Conduct(context.Context, *connect.BidiStream[internalv1.Piece, internalv1.Piece]) error {
-	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.internal.v1.ShardService.Conduct is not implemented"))
+func (UnimplementedShardServiceHandler) Conduct(context.Context, ShardServiceConductServerStream) error {
+	return connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.ShardService.Conduct is not implemented")
+}
+
+type shardServiceClient struct {
+	client *connect.Client
+}
+
+func (c *shardServiceClient) Conduct(ctx context.Context) (ShardServiceConductClientStream, error) {
+	stream, err := c.client.CallClientStream(ctx, shardServiceConductSpec())
+	if err != nil {
+		return ShardServiceConductClientStream{}, err
+	}
+	return ShardServiceConductClientStream{stream: stream}, nil
+}
+
+type shardServiceHandler struct{ svc ShardServiceHandler }
+
+func (h shardServiceHandler) conduct(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	return h.svc.Conduct(ctx, ShardServiceConductServerStream{stream: stream})
 }

@@ -5,56 +5,117 @@
 package rppv1connect
 
 import (
-	connect "connectrpc.com/connect"
+	connect "connectrpc.com/connect/v2"
 	context "context"
-	errors "errors"
-	http "net/http"
 	v1 "rpp-node/cluster/api/proto/rpp/v1"
-	strings "strings"
+	sync "sync"
 )
-
-// This is a compile-time assertion to ensure that this generated file and the connect package are
-// compatible. If you get a compiler error that this constant is not defined, this code was
-// generated with a version of connect newer than the one compiled into your binary. You can fix the
-// problem by either regenerating this code with an older version of connect or updating the connect
-// version compiled into your binary.
-const _ = connect.IsAtLeastVersion1_13_0
 
 const (
 	// AggregateServiceName is the fully-qualified name of the AggregateService service.
 	AggregateServiceName = "rpp.v1.AggregateService"
 )
 
-// These constants are the fully-qualified names of the RPCs defined in this package. They're
-// exposed at runtime as Spec.Procedure and as the final two segments of the HTTP route.
+// These constants are the procedure names of the RPCs defined in this package. They're exposed at
+// runtime as Spec.Procedure and as the final two segments of the HTTP route.
 //
 // Note that these are different from the fully-qualified method names used by
 // google.golang.org/protobuf/reflect/protoreflect. To convert from these constants to
 // reflection-formatted method names, remove the leading slash and convert the remaining slash to a
 // period.
 const (
-	// AggregateServiceSubmitProcedure is the fully-qualified name of the AggregateService's Submit RPC.
+	// AggregateServiceSubmitProcedure is the procedure name of the AggregateService's Submit RPC.
 	AggregateServiceSubmitProcedure = "/rpp.v1.AggregateService/Submit"
-	// AggregateServiceGetProcedure is the fully-qualified name of the AggregateService's Get RPC.
+	// AggregateServiceGetProcedure is the procedure name of the AggregateService's Get RPC.
 	AggregateServiceGetProcedure = "/rpp.v1.AggregateService/Get"
-	// AggregateServiceListProcedure is the fully-qualified name of the AggregateService's List RPC.
+	// AggregateServiceListProcedure is the procedure name of the AggregateService's List RPC.
 	AggregateServiceListProcedure = "/rpp.v1.AggregateService/List"
-	// AggregateServiceCancelProcedure is the fully-qualified name of the AggregateService's Cancel RPC.
+	// AggregateServiceCancelProcedure is the procedure name of the AggregateService's Cancel RPC.
 	AggregateServiceCancelProcedure = "/rpp.v1.AggregateService/Cancel"
-	// AggregateServiceImportProcedure is the fully-qualified name of the AggregateService's Import RPC.
+	// AggregateServiceImportProcedure is the procedure name of the AggregateService's Import RPC.
 	AggregateServiceImportProcedure = "/rpp.v1.AggregateService/Import"
-	// AggregateServiceListHistoriesProcedure is the fully-qualified name of the AggregateService's
+	// AggregateServiceListHistoriesProcedure is the procedure name of the AggregateService's
 	// ListHistories RPC.
 	AggregateServiceListHistoriesProcedure = "/rpp.v1.AggregateService/ListHistories"
-	// AggregateServiceGetHistoryProcedure is the fully-qualified name of the AggregateService's
-	// GetHistory RPC.
+	// AggregateServiceGetHistoryProcedure is the procedure name of the AggregateService's GetHistory
+	// RPC.
 	AggregateServiceGetHistoryProcedure = "/rpp.v1.AggregateService/GetHistory"
-	// AggregateServiceRemoveHistoryProcedure is the fully-qualified name of the AggregateService's
+	// AggregateServiceRemoveHistoryProcedure is the procedure name of the AggregateService's
 	// RemoveHistory RPC.
 	AggregateServiceRemoveHistoryProcedure = "/rpp.v1.AggregateService/RemoveHistory"
-	// AggregateServiceRewindHistoryProcedure is the fully-qualified name of the AggregateService's
+	// AggregateServiceRewindHistoryProcedure is the procedure name of the AggregateService's
 	// RewindHistory RPC.
 	AggregateServiceRewindHistoryProcedure = "/rpp.v1.AggregateService/RewindHistory"
+)
+
+var (
+	aggregateServiceSubmitSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_aggregates_proto.Services().ByName("AggregateService").Methods().ByName("Submit"),
+			Procedure:  AggregateServiceSubmitProcedure,
+		}
+	})
+	aggregateServiceGetSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_aggregates_proto.Services().ByName("AggregateService").Methods().ByName("Get"),
+			Procedure:        AggregateServiceGetProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	aggregateServiceListSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_aggregates_proto.Services().ByName("AggregateService").Methods().ByName("List"),
+			Procedure:        AggregateServiceListProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	aggregateServiceCancelSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_aggregates_proto.Services().ByName("AggregateService").Methods().ByName("Cancel"),
+			Procedure:  AggregateServiceCancelProcedure,
+		}
+	})
+	aggregateServiceImportSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_aggregates_proto.Services().ByName("AggregateService").Methods().ByName("Import"),
+			Procedure:  AggregateServiceImportProcedure,
+		}
+	})
+	aggregateServiceListHistoriesSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_aggregates_proto.Services().ByName("AggregateService").Methods().ByName("ListHistories"),
+			Procedure:        AggregateServiceListHistoriesProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	aggregateServiceGetHistorySpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_aggregates_proto.Services().ByName("AggregateService").Methods().ByName("GetHistory"),
+			Procedure:        AggregateServiceGetHistoryProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	aggregateServiceRemoveHistorySpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_aggregates_proto.Services().ByName("AggregateService").Methods().ByName("RemoveHistory"),
+			Procedure:  AggregateServiceRemoveHistoryProcedure,
+		}
+	})
+	aggregateServiceRewindHistorySpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_aggregates_proto.Services().ByName("AggregateService").Methods().ByName("RewindHistory"),
+			Procedure:  AggregateServiceRewindHistoryProcedure,
+		}
+	})
 )
 
 // AggregateServiceClient is a client for the rpp.v1.AggregateService service.
@@ -77,170 +138,10 @@ type AggregateServiceClient interface {
 	RewindHistory(context.Context, *v1.RewindHistoryRequest) (*v1.RewindHistoryResponse, error)
 }
 
-// NewAggregateServiceClient constructs a client for the rpp.v1.AggregateService service. By
-// default, it uses the Connect protocol with the binary Protobuf Codec, asks for gzipped responses,
-// and sends uncompressed requests. To use the gRPC or gRPC-Web protocols, supply the
-// connect.WithGRPC() or connect.WithGRPCWeb() options.
-//
-// The URL supplied here should be the base URL for the Connect or gRPC server (for example,
-// http://api.acme.com or https://acme.com/grpc).
-func NewAggregateServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...connect.ClientOption) AggregateServiceClient {
-	baseURL = strings.TrimRight(baseURL, "/")
-	aggregateServiceMethods := v1.File_rpp_v1_aggregates_proto.Services().ByName("AggregateService").Methods()
-	return &aggregateServiceClient{
-		submit: connect.NewClient[v1.SubmitAggregationRequest, v1.SubmitAggregationResponse](
-			httpClient,
-			baseURL+AggregateServiceSubmitProcedure,
-			connect.WithSchema(aggregateServiceMethods.ByName("Submit")),
-			connect.WithClientOptions(opts...),
-		),
-		get: connect.NewClient[v1.GetAggregationRequest, v1.GetAggregationResponse](
-			httpClient,
-			baseURL+AggregateServiceGetProcedure,
-			connect.WithSchema(aggregateServiceMethods.ByName("Get")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		list: connect.NewClient[v1.ListAggregationsRequest, v1.ListAggregationsResponse](
-			httpClient,
-			baseURL+AggregateServiceListProcedure,
-			connect.WithSchema(aggregateServiceMethods.ByName("List")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		cancel: connect.NewClient[v1.CancelAggregationRequest, v1.CancelAggregationResponse](
-			httpClient,
-			baseURL+AggregateServiceCancelProcedure,
-			connect.WithSchema(aggregateServiceMethods.ByName("Cancel")),
-			connect.WithClientOptions(opts...),
-		),
-		_import: connect.NewClient[v1.ImportAggregateRequest, v1.ImportAggregateResponse](
-			httpClient,
-			baseURL+AggregateServiceImportProcedure,
-			connect.WithSchema(aggregateServiceMethods.ByName("Import")),
-			connect.WithClientOptions(opts...),
-		),
-		listHistories: connect.NewClient[v1.ListHistoriesRequest, v1.ListHistoriesResponse](
-			httpClient,
-			baseURL+AggregateServiceListHistoriesProcedure,
-			connect.WithSchema(aggregateServiceMethods.ByName("ListHistories")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		getHistory: connect.NewClient[v1.GetHistoryRequest, v1.GetHistoryResponse](
-			httpClient,
-			baseURL+AggregateServiceGetHistoryProcedure,
-			connect.WithSchema(aggregateServiceMethods.ByName("GetHistory")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		removeHistory: connect.NewClient[v1.RemoveHistoryRequest, v1.RemoveHistoryResponse](
-			httpClient,
-			baseURL+AggregateServiceRemoveHistoryProcedure,
-			connect.WithSchema(aggregateServiceMethods.ByName("RemoveHistory")),
-			connect.WithClientOptions(opts...),
-		),
-		rewindHistory: connect.NewClient[v1.RewindHistoryRequest, v1.RewindHistoryResponse](
-			httpClient,
-			baseURL+AggregateServiceRewindHistoryProcedure,
-			connect.WithSchema(aggregateServiceMethods.ByName("RewindHistory")),
-			connect.WithClientOptions(opts...),
-		),
-	}
-}
-
-// aggregateServiceClient implements AggregateServiceClient.
-type aggregateServiceClient struct {
-	submit        *connect.Client[v1.SubmitAggregationRequest, v1.SubmitAggregationResponse]
-	get           *connect.Client[v1.GetAggregationRequest, v1.GetAggregationResponse]
-	list          *connect.Client[v1.ListAggregationsRequest, v1.ListAggregationsResponse]
-	cancel        *connect.Client[v1.CancelAggregationRequest, v1.CancelAggregationResponse]
-	_import       *connect.Client[v1.ImportAggregateRequest, v1.ImportAggregateResponse]
-	listHistories *connect.Client[v1.ListHistoriesRequest, v1.ListHistoriesResponse]
-	getHistory    *connect.Client[v1.GetHistoryRequest, v1.GetHistoryResponse]
-	removeHistory *connect.Client[v1.RemoveHistoryRequest, v1.RemoveHistoryResponse]
-	rewindHistory *connect.Client[v1.RewindHistoryRequest, v1.RewindHistoryResponse]
-}
-
-// Submit calls rpp.v1.AggregateService.Submit.
-func (c *aggregateServiceClient) Submit(ctx context.Context, req *v1.SubmitAggregationRequest) (*v1.SubmitAggregationResponse, error) {
-	response, err := c.submit.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Get calls rpp.v1.AggregateService.Get.
-func (c *aggregateServiceClient) Get(ctx context.Context, req *v1.GetAggregationRequest) (*v1.GetAggregationResponse, error) {
-	response, err := c.get.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// List calls rpp.v1.AggregateService.List.
-func (c *aggregateServiceClient) List(ctx context.Context, req *v1.ListAggregationsRequest) (*v1.ListAggregationsResponse, error) {
-	response, err := c.list.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Cancel calls rpp.v1.AggregateService.Cancel.
-func (c *aggregateServiceClient) Cancel(ctx context.Context, req *v1.CancelAggregationRequest) (*v1.CancelAggregationResponse, error) {
-	response, err := c.cancel.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Import calls rpp.v1.AggregateService.Import.
-func (c *aggregateServiceClient) Import(ctx context.Context, req *v1.ImportAggregateRequest) (*v1.ImportAggregateResponse, error) {
-	response, err := c._import.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// ListHistories calls rpp.v1.AggregateService.ListHistories.
-func (c *aggregateServiceClient) ListHistories(ctx context.Context, req *v1.ListHistoriesRequest) (*v1.ListHistoriesResponse, error) {
-	response, err := c.listHistories.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// GetHistory calls rpp.v1.AggregateService.GetHistory.
-func (c *aggregateServiceClient) GetHistory(ctx context.Context, req *v1.GetHistoryRequest) (*v1.GetHistoryResponse, error) {
-	response, err := c.getHistory.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// RemoveHistory calls rpp.v1.AggregateService.RemoveHistory.
-func (c *aggregateServiceClient) RemoveHistory(ctx context.Context, req *v1.RemoveHistoryRequest) (*v1.RemoveHistoryResponse, error) {
-	response, err := c.removeHistory.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// RewindHistory calls rpp.v1.AggregateService.RewindHistory.
-func (c *aggregateServiceClient) RewindHistory(ctx context.Context, req *v1.RewindHistoryRequest) (*v1.RewindHistoryResponse, error) {
-	response, err := c.rewindHistory.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
+// NewAggregateServiceClient constructs a client for the rpp.v1.AggregateService service. Multiple
+// service clients may share a single connect.Client.
+func NewAggregateServiceClient(client *connect.Client) AggregateServiceClient {
+	return &aggregateServiceClient{client: client}
 }
 
 // AggregateServiceHandler is an implementation of the rpp.v1.AggregateService service.
@@ -263,132 +164,244 @@ type AggregateServiceHandler interface {
 	RewindHistory(context.Context, *v1.RewindHistoryRequest) (*v1.RewindHistoryResponse, error)
 }
 
-// NewAggregateServiceHandler builds an HTTP handler from the service implementation. It returns the
-// path on which to mount the handler and the handler itself.
-//
-// By default, handlers support the Connect, gRPC, and gRPC-Web protocols with the binary Protobuf
-// and JSON codecs. They also support gzip compression.
-func NewAggregateServiceHandler(svc AggregateServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
-	aggregateServiceMethods := v1.File_rpp_v1_aggregates_proto.Services().ByName("AggregateService").Methods()
-	aggregateServiceSubmitHandler := connect.NewUnaryHandlerSimple(
-		AggregateServiceSubmitProcedure,
-		svc.Submit,
-		connect.WithSchema(aggregateServiceMethods.ByName("Submit")),
-		connect.WithHandlerOptions(opts...),
+// RegisterAggregateServiceHandler registers svc as the rpp.v1.AggregateService implementation on
+// server.
+func RegisterAggregateServiceHandler(server *connect.Server, svc AggregateServiceHandler) {
+	adapter := aggregateServiceHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: aggregateServiceSubmitSpec(), Handler: adapter.submit},
+		connect.Method{Spec: aggregateServiceGetSpec(), Handler: adapter.get},
+		connect.Method{Spec: aggregateServiceListSpec(), Handler: adapter.list},
+		connect.Method{Spec: aggregateServiceCancelSpec(), Handler: adapter.cancel},
+		connect.Method{Spec: aggregateServiceImportSpec(), Handler: adapter._import},
+		connect.Method{Spec: aggregateServiceListHistoriesSpec(), Handler: adapter.listHistories},
+		connect.Method{Spec: aggregateServiceGetHistorySpec(), Handler: adapter.getHistory},
+		connect.Method{Spec: aggregateServiceRemoveHistorySpec(), Handler: adapter.removeHistory},
+		connect.Method{Spec: aggregateServiceRewindHistorySpec(), Handler: adapter.rewindHistory},
 	)
-	aggregateServiceGetHandler := connect.NewUnaryHandlerSimple(
-		AggregateServiceGetProcedure,
-		svc.Get,
-		connect.WithSchema(aggregateServiceMethods.ByName("Get")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	aggregateServiceListHandler := connect.NewUnaryHandlerSimple(
-		AggregateServiceListProcedure,
-		svc.List,
-		connect.WithSchema(aggregateServiceMethods.ByName("List")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	aggregateServiceCancelHandler := connect.NewUnaryHandlerSimple(
-		AggregateServiceCancelProcedure,
-		svc.Cancel,
-		connect.WithSchema(aggregateServiceMethods.ByName("Cancel")),
-		connect.WithHandlerOptions(opts...),
-	)
-	aggregateServiceImportHandler := connect.NewUnaryHandlerSimple(
-		AggregateServiceImportProcedure,
-		svc.Import,
-		connect.WithSchema(aggregateServiceMethods.ByName("Import")),
-		connect.WithHandlerOptions(opts...),
-	)
-	aggregateServiceListHistoriesHandler := connect.NewUnaryHandlerSimple(
-		AggregateServiceListHistoriesProcedure,
-		svc.ListHistories,
-		connect.WithSchema(aggregateServiceMethods.ByName("ListHistories")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	aggregateServiceGetHistoryHandler := connect.NewUnaryHandlerSimple(
-		AggregateServiceGetHistoryProcedure,
-		svc.GetHistory,
-		connect.WithSchema(aggregateServiceMethods.ByName("GetHistory")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	aggregateServiceRemoveHistoryHandler := connect.NewUnaryHandlerSimple(
-		AggregateServiceRemoveHistoryProcedure,
-		svc.RemoveHistory,
-		connect.WithSchema(aggregateServiceMethods.ByName("RemoveHistory")),
-		connect.WithHandlerOptions(opts...),
-	)
-	aggregateServiceRewindHistoryHandler := connect.NewUnaryHandlerSimple(
-		AggregateServiceRewindHistoryProcedure,
-		svc.RewindHistory,
-		connect.WithSchema(aggregateServiceMethods.ByName("RewindHistory")),
-		connect.WithHandlerOptions(opts...),
-	)
-	return "/rpp.v1.AggregateService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case AggregateServiceSubmitProcedure:
-			aggregateServiceSubmitHandler.ServeHTTP(w, r)
-		case AggregateServiceGetProcedure:
-			aggregateServiceGetHandler.ServeHTTP(w, r)
-		case AggregateServiceListProcedure:
-			aggregateServiceListHandler.ServeHTTP(w, r)
-		case AggregateServiceCancelProcedure:
-			aggregateServiceCancelHandler.ServeHTTP(w, r)
-		case AggregateServiceImportProcedure:
-			aggregateServiceImportHandler.ServeHTTP(w, r)
-		case AggregateServiceListHistoriesProcedure:
-			aggregateServiceListHistoriesHandler.ServeHTTP(w, r)
-		case AggregateServiceGetHistoryProcedure:
-			aggregateServiceGetHistoryHandler.ServeHTTP(w, r)
-		case AggregateServiceRemoveHistoryProcedure:
-			aggregateServiceRemoveHistoryHandler.ServeHTTP(w, r)
-		case AggregateServiceRewindHistoryProcedure:
-			aggregateServiceRewindHistoryHandler.ServeHTTP(w, r)
-		default:
-			http.NotFound(w, r)
-		}
-	})
 }
 
 // UnimplementedAggregateServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedAggregateServiceHandler struct{}
 
 func (UnimplementedAggregateServiceHandler) Submit(context.Context, *v1.SubmitAggregationRequest) (*v1.SubmitAggregationResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.Submit is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.AggregateService.Submit is not implemented")
 }
 
 func (UnimplementedAggregateServiceHandler) Get(context.Context, *v1.GetAggregationRequest) (*v1.GetAggregationResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.Get is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.AggregateService.Get is not implemented")
 }
 
 func (UnimplementedAggregateServiceHandler) List(context.Context, *v1.ListAggregationsRequest) (*v1.ListAggregationsResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.List is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.AggregateService.List is not implemented")
 }
 
 func (UnimplementedAggregateServiceHandler) Cancel(context.Context, *v1.CancelAggregationRequest) (*v1.CancelAggregationResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.Cancel is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.AggregateService.Cancel is not implemented")
 }
 
 func (UnimplementedAggregateServiceHandler) Import(context.Context, *v1.ImportAggregateRequest) (*v1.ImportAggregateResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.Import is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.AggregateService.Import is not implemented")
 }
 
 func (UnimplementedAggregateServiceHandler) ListHistories(context.Context, *v1.ListHistoriesRequest) (*v1.ListHistoriesResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.ListHistories is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.AggregateService.ListHistories is not implemented")
 }
 
 func (UnimplementedAggregateServiceHandler) GetHistory(context.Context, *v1.GetHistoryRequest) (*v1.GetHistoryResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.GetHistory is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.AggregateService.GetHistory is not implemented")
 }
 
 func (UnimplementedAggregateServiceHandler) RemoveHistory(context.Context, *v1.RemoveHistoryRequest) (*v1.RemoveHistoryResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.RemoveHistory is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.AggregateService.RemoveHistory is not implemented")
 }
 
 func (UnimplementedAggregateServiceHandler) RewindHistory(context.Context, *v1.RewindHistoryRequest) (*v1.RewindHistoryResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AggregateService.RewindHistory is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.AggregateService.RewindHistory is not implemented")
+}
+
+type aggregateServiceClient struct {
+	client *connect.Client
+}
+
+func (c *aggregateServiceClient) Submit(ctx context.Context, req *v1.SubmitAggregationRequest) (*v1.SubmitAggregationResponse, error) {
+	var res v1.SubmitAggregationResponse
+	if err := c.client.CallUnary(ctx, aggregateServiceSubmitSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *aggregateServiceClient) Get(ctx context.Context, req *v1.GetAggregationRequest) (*v1.GetAggregationResponse, error) {
+	var res v1.GetAggregationResponse
+	if err := c.client.CallUnary(ctx, aggregateServiceGetSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *aggregateServiceClient) List(ctx context.Context, req *v1.ListAggregationsRequest) (*v1.ListAggregationsResponse, error) {
+	var res v1.ListAggregationsResponse
+	if err := c.client.CallUnary(ctx, aggregateServiceListSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *aggregateServiceClient) Cancel(ctx context.Context, req *v1.CancelAggregationRequest) (*v1.CancelAggregationResponse, error) {
+	var res v1.CancelAggregationResponse
+	if err := c.client.CallUnary(ctx, aggregateServiceCancelSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *aggregateServiceClient) Import(ctx context.Context, req *v1.ImportAggregateRequest) (*v1.ImportAggregateResponse, error) {
+	var res v1.ImportAggregateResponse
+	if err := c.client.CallUnary(ctx, aggregateServiceImportSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *aggregateServiceClient) ListHistories(ctx context.Context, req *v1.ListHistoriesRequest) (*v1.ListHistoriesResponse, error) {
+	var res v1.ListHistoriesResponse
+	if err := c.client.CallUnary(ctx, aggregateServiceListHistoriesSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *aggregateServiceClient) GetHistory(ctx context.Context, req *v1.GetHistoryRequest) (*v1.GetHistoryResponse, error) {
+	var res v1.GetHistoryResponse
+	if err := c.client.CallUnary(ctx, aggregateServiceGetHistorySpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *aggregateServiceClient) RemoveHistory(ctx context.Context, req *v1.RemoveHistoryRequest) (*v1.RemoveHistoryResponse, error) {
+	var res v1.RemoveHistoryResponse
+	if err := c.client.CallUnary(ctx, aggregateServiceRemoveHistorySpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *aggregateServiceClient) RewindHistory(ctx context.Context, req *v1.RewindHistoryRequest) (*v1.RewindHistoryResponse, error) {
+	var res v1.RewindHistoryResponse
+	if err := c.client.CallUnary(ctx, aggregateServiceRewindHistorySpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+type aggregateServiceHandler struct{ svc AggregateServiceHandler }
+
+func (h aggregateServiceHandler) submit(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.SubmitAggregationRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Submit(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h aggregateServiceHandler) get(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.GetAggregationRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Get(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h aggregateServiceHandler) list(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ListAggregationsRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.List(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h aggregateServiceHandler) cancel(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.CancelAggregationRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Cancel(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h aggregateServiceHandler) _import(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ImportAggregateRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Import(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h aggregateServiceHandler) listHistories(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ListHistoriesRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.ListHistories(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h aggregateServiceHandler) getHistory(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.GetHistoryRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.GetHistory(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h aggregateServiceHandler) removeHistory(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.RemoveHistoryRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.RemoveHistory(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h aggregateServiceHandler) rewindHistory(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.RewindHistoryRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.RewindHistory(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
 }

@@ -5,142 +5,165 @@
 package rppv1connect
 
 import (
-	connect "connectrpc.com/connect"
+	connect "connectrpc.com/connect/v2"
 	context "context"
-	errors "errors"
-	http "net/http"
 	v1 "rpp-node/cluster/api/proto/rpp/v1"
-	strings "strings"
+	sync "sync"
 )
-
-// This is a compile-time assertion to ensure that this generated file and the connect package are
-// compatible. If you get a compiler error that this constant is not defined, this code was
-// generated with a version of connect newer than the one compiled into your binary. You can fix the
-// problem by either regenerating this code with an older version of connect or updating the connect
-// version compiled into your binary.
-const _ = connect.IsAtLeastVersion1_13_0
 
 const (
 	// AuditServiceName is the fully-qualified name of the AuditService service.
 	AuditServiceName = "rpp.v1.AuditService"
 )
 
-// These constants are the fully-qualified names of the RPCs defined in this package. They're
-// exposed at runtime as Spec.Procedure and as the final two segments of the HTTP route.
+// These constants are the procedure names of the RPCs defined in this package. They're exposed at
+// runtime as Spec.Procedure and as the final two segments of the HTTP route.
 //
 // Note that these are different from the fully-qualified method names used by
 // google.golang.org/protobuf/reflect/protoreflect. To convert from these constants to
 // reflection-formatted method names, remove the leading slash and convert the remaining slash to a
 // period.
 const (
-	// AuditServiceReadAuditProcedure is the fully-qualified name of the AuditService's ReadAudit RPC.
+	// AuditServiceReadAuditProcedure is the procedure name of the AuditService's ReadAudit RPC.
 	AuditServiceReadAuditProcedure = "/rpp.v1.AuditService/ReadAudit"
-	// AuditServiceAcceptLossProcedure is the fully-qualified name of the AuditService's AcceptLoss RPC.
+	// AuditServiceAcceptLossProcedure is the procedure name of the AuditService's AcceptLoss RPC.
 	AuditServiceAcceptLossProcedure = "/rpp.v1.AuditService/AcceptLoss"
+)
+
+var (
+	auditServiceReadAuditSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeServer,
+			Schema:     v1.File_rpp_v1_audit_proto.Services().ByName("AuditService").Methods().ByName("ReadAudit"),
+			Procedure:  AuditServiceReadAuditProcedure,
+		}
+	})
+	auditServiceAcceptLossSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_audit_proto.Services().ByName("AuditService").Methods().ByName("AcceptLoss"),
+			Procedure:  AuditServiceAcceptLossProcedure,
+		}
+	})
 )
 
 // AuditServiceClient is a client for the rpp.v1.AuditService service.
 type AuditServiceClient interface {
 	// ReadAudit streams the records of the called node, oldest first.
-	ReadAudit(context.Context, *v1.ReadAuditRequest) (*connect.ServerStreamForClient[v1.ReadAuditResponse], error)
+	ReadAudit(context.Context, *v1.ReadAuditRequest) (AuditServiceReadAuditClientStream, error)
 	// AcceptLoss lets a node continue with an audit log that lacks its anchored record, for example after its disk was
 	// rolled back. The node must be reporting that loss. Every voter records the call.
 	AcceptLoss(context.Context, *v1.AcceptLossRequest) (*v1.AcceptLossResponse, error)
 }
 
-// NewAuditServiceClient constructs a client for the rpp.v1.AuditService service. By default, it
-// uses the Connect protocol with the binary Protobuf Codec, asks for gzipped responses, and sends
-// uncompressed requests. To use the gRPC or gRPC-Web protocols, supply the connect.WithGRPC() or
-// connect.WithGRPCWeb() options.
-//
-// The URL supplied here should be the base URL for the Connect or gRPC server (for example,
-// http://api.acme.com or https://acme.com/grpc).
-func NewAuditServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...connect.ClientOption) AuditServiceClient {
-	baseURL = strings.TrimRight(baseURL, "/")
-	auditServiceMethods := v1.File_rpp_v1_audit_proto.Services().ByName("AuditService").Methods()
-	return &auditServiceClient{
-		readAudit: connect.NewClient[v1.ReadAuditRequest, v1.ReadAuditResponse](
-			httpClient,
-			baseURL+AuditServiceReadAuditProcedure,
-			connect.WithSchema(auditServiceMethods.ByName("ReadAudit")),
-			connect.WithClientOptions(opts...),
-		),
-		acceptLoss: connect.NewClient[v1.AcceptLossRequest, v1.AcceptLossResponse](
-			httpClient,
-			baseURL+AuditServiceAcceptLossProcedure,
-			connect.WithSchema(auditServiceMethods.ByName("AcceptLoss")),
-			connect.WithClientOptions(opts...),
-		),
+// NewAuditServiceClient constructs a client for the rpp.v1.AuditService service. Multiple service
+// clients may share a single connect.Client.
+func NewAuditServiceClient(client *connect.Client) AuditServiceClient {
+	return &auditServiceClient{client: client}
+}
+
+// AuditServiceReadAuditClientStream is the client stream for the AuditService's ReadAudit RPC.
+type AuditServiceReadAuditClientStream struct {
+	stream connect.ClientStream
+}
+
+// Receive returns the next response message from the server.
+func (s AuditServiceReadAuditClientStream) Receive() (*v1.ReadAuditResponse, error) {
+	var res v1.ReadAuditResponse
+	if err := s.stream.Receive(&res); err != nil {
+		return nil, err
 	}
+	return &res, nil
 }
 
-// auditServiceClient implements AuditServiceClient.
-type auditServiceClient struct {
-	readAudit  *connect.Client[v1.ReadAuditRequest, v1.ReadAuditResponse]
-	acceptLoss *connect.Client[v1.AcceptLossRequest, v1.AcceptLossResponse]
-}
-
-// ReadAudit calls rpp.v1.AuditService.ReadAudit.
-func (c *auditServiceClient) ReadAudit(ctx context.Context, req *v1.ReadAuditRequest) (*connect.ServerStreamForClient[v1.ReadAuditResponse], error) {
-	return c.readAudit.CallServerStream(ctx, connect.NewRequest(req))
-}
-
-// AcceptLoss calls rpp.v1.AuditService.AcceptLoss.
-func (c *auditServiceClient) AcceptLoss(ctx context.Context, req *v1.AcceptLossRequest) (*v1.AcceptLossResponse, error) {
-	response, err := c.acceptLoss.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
+// Close releases the stream's resources. It is idempotent and is typically deferred to clean up a
+// stream abandoned before io.EOF.
+func (s AuditServiceReadAuditClientStream) Close() error {
+	return s.stream.Close()
 }
 
 // AuditServiceHandler is an implementation of the rpp.v1.AuditService service.
 type AuditServiceHandler interface {
 	// ReadAudit streams the records of the called node, oldest first.
-	ReadAudit(context.Context, *v1.ReadAuditRequest, *connect.ServerStream[v1.ReadAuditResponse]) error
+	ReadAudit(context.Context, *v1.ReadAuditRequest, AuditServiceReadAuditServerStream) error
 	// AcceptLoss lets a node continue with an audit log that lacks its anchored record, for example after its disk was
 	// rolled back. The node must be reporting that loss. Every voter records the call.
 	AcceptLoss(context.Context, *v1.AcceptLossRequest) (*v1.AcceptLossResponse, error)
 }
 
-// NewAuditServiceHandler builds an HTTP handler from the service implementation. It returns the
-// path on which to mount the handler and the handler itself.
-//
-// By default, handlers support the Connect, gRPC, and gRPC-Web protocols with the binary Protobuf
-// and JSON codecs. They also support gzip compression.
-func NewAuditServiceHandler(svc AuditServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
-	auditServiceMethods := v1.File_rpp_v1_audit_proto.Services().ByName("AuditService").Methods()
-	auditServiceReadAuditHandler := connect.NewServerStreamHandlerSimple(
-		AuditServiceReadAuditProcedure,
-		svc.ReadAudit,
-		connect.WithSchema(auditServiceMethods.ByName("ReadAudit")),
-		connect.WithHandlerOptions(opts...),
+// RegisterAuditServiceHandler registers svc as the rpp.v1.AuditService implementation on server.
+func RegisterAuditServiceHandler(server *connect.Server, svc AuditServiceHandler) {
+	adapter := auditServiceHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: auditServiceReadAuditSpec(), Handler: adapter.readAudit},
+		connect.Method{Spec: auditServiceAcceptLossSpec(), Handler: adapter.acceptLoss},
 	)
-	auditServiceAcceptLossHandler := connect.NewUnaryHandlerSimple(
-		AuditServiceAcceptLossProcedure,
-		svc.AcceptLoss,
-		connect.WithSchema(auditServiceMethods.ByName("AcceptLoss")),
-		connect.WithHandlerOptions(opts...),
-	)
-	return "/rpp.v1.AuditService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case AuditServiceReadAuditProcedure:
-			auditServiceReadAuditHandler.ServeHTTP(w, r)
-		case AuditServiceAcceptLossProcedure:
-			auditServiceAcceptLossHandler.ServeHTTP(w, r)
-		default:
-			http.NotFound(w, r)
-		}
-	})
+}
+
+// AuditServiceReadAuditServerStream is the server stream for the AuditService's ReadAudit RPC.
+type AuditServiceReadAuditServerStream struct {
+	stream connect.ServerStream
+}
+
+// SendHeaders flushes the response headers without a message. The first Send does this implicitly.
+func (s AuditServiceReadAuditServerStream) SendHeaders() error {
+	return s.stream.SendHeaders()
+}
+
+// Send sends a response message to the client.
+func (s AuditServiceReadAuditServerStream) Send(res *v1.ReadAuditResponse) error {
+	return s.stream.Send(res)
 }
 
 // UnimplementedAuditServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedAuditServiceHandler struct{}
 
-func (UnimplementedAuditServiceHandler) ReadAudit(context.Context, *v1.ReadAuditRequest, *connect.ServerStream[v1.ReadAuditResponse]) error {
-	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AuditService.ReadAudit is not implemented"))
+func (UnimplementedAuditServiceHandler) ReadAudit(context.Context, *v1.ReadAuditRequest, AuditServiceReadAuditServerStream) error {
+	return connect.NewError(connect.CodeUnimplemented, "rpp.v1.AuditService.ReadAudit is not implemented")
 }
 
 func (UnimplementedAuditServiceHandler) AcceptLoss(context.Context, *v1.AcceptLossRequest) (*v1.AcceptLossResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.AuditService.AcceptLoss is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.AuditService.AcceptLoss is not implemented")
+}
+
+type auditServiceClient struct {
+	client *connect.Client
+}
+
+func (c *auditServiceClient) ReadAudit(ctx context.Context, req *v1.ReadAuditRequest) (AuditServiceReadAuditClientStream, error) {
+	stream, err := c.client.CallServerStream(ctx, auditServiceReadAuditSpec(), req)
+	if err != nil {
+		return AuditServiceReadAuditClientStream{}, err
+	}
+	return AuditServiceReadAuditClientStream{stream: stream}, nil
+}
+
+func (c *auditServiceClient) AcceptLoss(ctx context.Context, req *v1.AcceptLossRequest) (*v1.AcceptLossResponse, error) {
+	var res v1.AcceptLossResponse
+	if err := c.client.CallUnary(ctx, auditServiceAcceptLossSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+type auditServiceHandler struct{ svc AuditServiceHandler }
+
+func (h auditServiceHandler) readAudit(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ReadAuditRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	return h.svc.ReadAudit(ctx, &req, AuditServiceReadAuditServerStream{stream: stream})
+}
+
+func (h auditServiceHandler) acceptLoss(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.AcceptLossRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.AcceptLoss(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
 }

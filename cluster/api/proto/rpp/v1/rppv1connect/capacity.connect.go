@@ -5,107 +5,126 @@
 package rppv1connect
 
 import (
-	connect "connectrpc.com/connect"
+	connect "connectrpc.com/connect/v2"
 	context "context"
-	errors "errors"
-	http "net/http"
 	v1 "rpp-node/cluster/api/proto/rpp/v1"
-	strings "strings"
+	sync "sync"
 )
-
-// This is a compile-time assertion to ensure that this generated file and the connect package are
-// compatible. If you get a compiler error that this constant is not defined, this code was
-// generated with a version of connect newer than the one compiled into your binary. You can fix the
-// problem by either regenerating this code with an older version of connect or updating the connect
-// version compiled into your binary.
-const _ = connect.IsAtLeastVersion1_13_0
 
 const (
 	// CapacityServiceName is the fully-qualified name of the CapacityService service.
 	CapacityServiceName = "rpp.v1.CapacityService"
 )
 
-// These constants are the fully-qualified names of the RPCs defined in this package. They're
-// exposed at runtime as Spec.Procedure and as the final two segments of the HTTP route.
+// These constants are the procedure names of the RPCs defined in this package. They're exposed at
+// runtime as Spec.Procedure and as the final two segments of the HTTP route.
 //
 // Note that these are different from the fully-qualified method names used by
 // google.golang.org/protobuf/reflect/protoreflect. To convert from these constants to
 // reflection-formatted method names, remove the leading slash and convert the remaining slash to a
 // period.
 const (
-	// CapacityServiceReadLoadProcedure is the fully-qualified name of the CapacityService's ReadLoad
-	// RPC.
+	// CapacityServiceReadLoadProcedure is the procedure name of the CapacityService's ReadLoad RPC.
 	CapacityServiceReadLoadProcedure = "/rpp.v1.CapacityService/ReadLoad"
+)
+
+var (
+	capacityServiceReadLoadSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeServer,
+			Schema:     v1.File_rpp_v1_capacity_proto.Services().ByName("CapacityService").Methods().ByName("ReadLoad"),
+			Procedure:  CapacityServiceReadLoadProcedure,
+		}
+	})
 )
 
 // CapacityServiceClient is a client for the rpp.v1.CapacityService service.
 type CapacityServiceClient interface {
 	// ReadLoad streams the load that each voter recorded while it was the leader, one voter after another.
-	ReadLoad(context.Context, *v1.ReadLoadRequest) (*connect.ServerStreamForClient[v1.ReadLoadResponse], error)
+	ReadLoad(context.Context, *v1.ReadLoadRequest) (CapacityServiceReadLoadClientStream, error)
 }
 
-// NewCapacityServiceClient constructs a client for the rpp.v1.CapacityService service. By default,
-// it uses the Connect protocol with the binary Protobuf Codec, asks for gzipped responses, and
-// sends uncompressed requests. To use the gRPC or gRPC-Web protocols, supply the connect.WithGRPC()
-// or connect.WithGRPCWeb() options.
-//
-// The URL supplied here should be the base URL for the Connect or gRPC server (for example,
-// http://api.acme.com or https://acme.com/grpc).
-func NewCapacityServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...connect.ClientOption) CapacityServiceClient {
-	baseURL = strings.TrimRight(baseURL, "/")
-	capacityServiceMethods := v1.File_rpp_v1_capacity_proto.Services().ByName("CapacityService").Methods()
-	return &capacityServiceClient{
-		readLoad: connect.NewClient[v1.ReadLoadRequest, v1.ReadLoadResponse](
-			httpClient,
-			baseURL+CapacityServiceReadLoadProcedure,
-			connect.WithSchema(capacityServiceMethods.ByName("ReadLoad")),
-			connect.WithClientOptions(opts...),
-		),
+// NewCapacityServiceClient constructs a client for the rpp.v1.CapacityService service. Multiple
+// service clients may share a single connect.Client.
+func NewCapacityServiceClient(client *connect.Client) CapacityServiceClient {
+	return &capacityServiceClient{client: client}
+}
+
+// CapacityServiceReadLoadClientStream is the client stream for the CapacityService's ReadLoad RPC.
+type CapacityServiceReadLoadClientStream struct {
+	stream connect.ClientStream
+}
+
+// Receive returns the next response message from the server.
+func (s CapacityServiceReadLoadClientStream) Receive() (*v1.ReadLoadResponse, error) {
+	var res v1.ReadLoadResponse
+	if err := s.stream.Receive(&res); err != nil {
+		return nil, err
 	}
+	return &res, nil
 }
 
-// capacityServiceClient implements CapacityServiceClient.
-type capacityServiceClient struct {
-	readLoad *connect.Client[v1.ReadLoadRequest, v1.ReadLoadResponse]
-}
-
-// ReadLoad calls rpp.v1.CapacityService.ReadLoad.
-func (c *capacityServiceClient) ReadLoad(ctx context.Context, req *v1.ReadLoadRequest) (*connect.ServerStreamForClient[v1.ReadLoadResponse], error) {
-	return c.readLoad.CallServerStream(ctx, connect.NewRequest(req))
+// Close releases the stream's resources. It is idempotent and is typically deferred to clean up a
+// stream abandoned before io.EOF.
+func (s CapacityServiceReadLoadClientStream) Close() error {
+	return s.stream.Close()
 }
 
 // CapacityServiceHandler is an implementation of the rpp.v1.CapacityService service.
 type CapacityServiceHandler interface {
 	// ReadLoad streams the load that each voter recorded while it was the leader, one voter after another.
-	ReadLoad(context.Context, *v1.ReadLoadRequest, *connect.ServerStream[v1.ReadLoadResponse]) error
+	ReadLoad(context.Context, *v1.ReadLoadRequest, CapacityServiceReadLoadServerStream) error
 }
 
-// NewCapacityServiceHandler builds an HTTP handler from the service implementation. It returns the
-// path on which to mount the handler and the handler itself.
-//
-// By default, handlers support the Connect, gRPC, and gRPC-Web protocols with the binary Protobuf
-// and JSON codecs. They also support gzip compression.
-func NewCapacityServiceHandler(svc CapacityServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
-	capacityServiceMethods := v1.File_rpp_v1_capacity_proto.Services().ByName("CapacityService").Methods()
-	capacityServiceReadLoadHandler := connect.NewServerStreamHandlerSimple(
-		CapacityServiceReadLoadProcedure,
-		svc.ReadLoad,
-		connect.WithSchema(capacityServiceMethods.ByName("ReadLoad")),
-		connect.WithHandlerOptions(opts...),
+// RegisterCapacityServiceHandler registers svc as the rpp.v1.CapacityService implementation on
+// server.
+func RegisterCapacityServiceHandler(server *connect.Server, svc CapacityServiceHandler) {
+	adapter := capacityServiceHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: capacityServiceReadLoadSpec(), Handler: adapter.readLoad},
 	)
-	return "/rpp.v1.CapacityService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case CapacityServiceReadLoadProcedure:
-			capacityServiceReadLoadHandler.ServeHTTP(w, r)
-		default:
-			http.NotFound(w, r)
-		}
-	})
+}
+
+// CapacityServiceReadLoadServerStream is the server stream for the CapacityService's ReadLoad RPC.
+type CapacityServiceReadLoadServerStream struct {
+	stream connect.ServerStream
+}
+
+// SendHeaders flushes the response headers without a message. The first Send does this implicitly.
+func (s CapacityServiceReadLoadServerStream) SendHeaders() error {
+	return s.stream.SendHeaders()
+}
+
+// Send sends a response message to the client.
+func (s CapacityServiceReadLoadServerStream) Send(res *v1.ReadLoadResponse) error {
+	return s.stream.Send(res)
 }
 
 // UnimplementedCapacityServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedCapacityServiceHandler struct{}
 
-func (UnimplementedCapacityServiceHandler) ReadLoad(context.Context, *v1.ReadLoadRequest, *connect.ServerStream[v1.ReadLoadResponse]) error {
-	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.CapacityService.ReadLoad is not implemented"))
+func (UnimplementedCapacityServiceHandler) ReadLoad(context.Context, *v1.ReadLoadRequest, CapacityServiceReadLoadServerStream) error {
+	return connect.NewError(connect.CodeUnimplemented, "rpp.v1.CapacityService.ReadLoad is not implemented")
+}
+
+type capacityServiceClient struct {
+	client *connect.Client
+}
+
+func (c *capacityServiceClient) ReadLoad(ctx context.Context, req *v1.ReadLoadRequest) (CapacityServiceReadLoadClientStream, error) {
+	stream, err := c.client.CallServerStream(ctx, capacityServiceReadLoadSpec(), req)
+	if err != nil {
+		return CapacityServiceReadLoadClientStream{}, err
+	}
+	return CapacityServiceReadLoadClientStream{stream: stream}, nil
+}
+
+type capacityServiceHandler struct{ svc CapacityServiceHandler }
+
+func (h capacityServiceHandler) readLoad(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ReadLoadRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	return h.svc.ReadLoad(ctx, &req, CapacityServiceReadLoadServerStream{stream: stream})
 }

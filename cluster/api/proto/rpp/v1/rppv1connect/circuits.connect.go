@@ -5,48 +5,84 @@
 package rppv1connect
 
 import (
-	connect "connectrpc.com/connect"
+	connect "connectrpc.com/connect/v2"
 	context "context"
-	errors "errors"
-	http "net/http"
 	v1 "rpp-node/cluster/api/proto/rpp/v1"
-	strings "strings"
+	sync "sync"
 )
-
-// This is a compile-time assertion to ensure that this generated file and the connect package are
-// compatible. If you get a compiler error that this constant is not defined, this code was
-// generated with a version of connect newer than the one compiled into your binary. You can fix the
-// problem by either regenerating this code with an older version of connect or updating the connect
-// version compiled into your binary.
-const _ = connect.IsAtLeastVersion1_13_0
 
 const (
 	// CircuitServiceName is the fully-qualified name of the CircuitService service.
 	CircuitServiceName = "rpp.v1.CircuitService"
 )
 
-// These constants are the fully-qualified names of the RPCs defined in this package. They're
-// exposed at runtime as Spec.Procedure and as the final two segments of the HTTP route.
+// These constants are the procedure names of the RPCs defined in this package. They're exposed at
+// runtime as Spec.Procedure and as the final two segments of the HTTP route.
 //
 // Note that these are different from the fully-qualified method names used by
 // google.golang.org/protobuf/reflect/protoreflect. To convert from these constants to
 // reflection-formatted method names, remove the leading slash and convert the remaining slash to a
 // period.
 const (
-	// CircuitServiceRegisterProcedure is the fully-qualified name of the CircuitService's Register RPC.
+	// CircuitServiceRegisterProcedure is the procedure name of the CircuitService's Register RPC.
 	CircuitServiceRegisterProcedure = "/rpp.v1.CircuitService/Register"
-	// CircuitServiceStorePieceProcedure is the fully-qualified name of the CircuitService's StorePiece
-	// RPC.
+	// CircuitServiceStorePieceProcedure is the procedure name of the CircuitService's StorePiece RPC.
 	CircuitServiceStorePieceProcedure = "/rpp.v1.CircuitService/StorePiece"
-	// CircuitServiceGetProcedure is the fully-qualified name of the CircuitService's Get RPC.
+	// CircuitServiceGetProcedure is the procedure name of the CircuitService's Get RPC.
 	CircuitServiceGetProcedure = "/rpp.v1.CircuitService/Get"
-	// CircuitServiceListProcedure is the fully-qualified name of the CircuitService's List RPC.
+	// CircuitServiceListProcedure is the procedure name of the CircuitService's List RPC.
 	CircuitServiceListProcedure = "/rpp.v1.CircuitService/List"
-	// CircuitServiceRemoveProcedure is the fully-qualified name of the CircuitService's Remove RPC.
+	// CircuitServiceRemoveProcedure is the procedure name of the CircuitService's Remove RPC.
 	CircuitServiceRemoveProcedure = "/rpp.v1.CircuitService/Remove"
-	// CircuitServiceConfigureProcedure is the fully-qualified name of the CircuitService's Configure
-	// RPC.
+	// CircuitServiceConfigureProcedure is the procedure name of the CircuitService's Configure RPC.
 	CircuitServiceConfigureProcedure = "/rpp.v1.CircuitService/Configure"
+)
+
+var (
+	circuitServiceRegisterSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_circuits_proto.Services().ByName("CircuitService").Methods().ByName("Register"),
+			Procedure:  CircuitServiceRegisterProcedure,
+		}
+	})
+	circuitServiceStorePieceSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_circuits_proto.Services().ByName("CircuitService").Methods().ByName("StorePiece"),
+			Procedure:  CircuitServiceStorePieceProcedure,
+		}
+	})
+	circuitServiceGetSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_circuits_proto.Services().ByName("CircuitService").Methods().ByName("Get"),
+			Procedure:        CircuitServiceGetProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	circuitServiceListSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_circuits_proto.Services().ByName("CircuitService").Methods().ByName("List"),
+			Procedure:        CircuitServiceListProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	circuitServiceRemoveSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_circuits_proto.Services().ByName("CircuitService").Methods().ByName("Remove"),
+			Procedure:  CircuitServiceRemoveProcedure,
+		}
+	})
+	circuitServiceConfigureSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_circuits_proto.Services().ByName("CircuitService").Methods().ByName("Configure"),
+			Procedure:  CircuitServiceConfigureProcedure,
+		}
+	})
 )
 
 // CircuitServiceClient is a client for the rpp.v1.CircuitService service.
@@ -67,120 +103,10 @@ type CircuitServiceClient interface {
 	Configure(context.Context, *v1.ConfigureCircuitsRequest) (*v1.ConfigureCircuitsResponse, error)
 }
 
-// NewCircuitServiceClient constructs a client for the rpp.v1.CircuitService service. By default, it
-// uses the Connect protocol with the binary Protobuf Codec, asks for gzipped responses, and sends
-// uncompressed requests. To use the gRPC or gRPC-Web protocols, supply the connect.WithGRPC() or
-// connect.WithGRPCWeb() options.
-//
-// The URL supplied here should be the base URL for the Connect or gRPC server (for example,
-// http://api.acme.com or https://acme.com/grpc).
-func NewCircuitServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...connect.ClientOption) CircuitServiceClient {
-	baseURL = strings.TrimRight(baseURL, "/")
-	circuitServiceMethods := v1.File_rpp_v1_circuits_proto.Services().ByName("CircuitService").Methods()
-	return &circuitServiceClient{
-		register: connect.NewClient[v1.RegisterCircuitRequest, v1.RegisterCircuitResponse](
-			httpClient,
-			baseURL+CircuitServiceRegisterProcedure,
-			connect.WithSchema(circuitServiceMethods.ByName("Register")),
-			connect.WithClientOptions(opts...),
-		),
-		storePiece: connect.NewClient[v1.StorePieceRequest, v1.StorePieceResponse](
-			httpClient,
-			baseURL+CircuitServiceStorePieceProcedure,
-			connect.WithSchema(circuitServiceMethods.ByName("StorePiece")),
-			connect.WithClientOptions(opts...),
-		),
-		get: connect.NewClient[v1.GetCircuitRequest, v1.GetCircuitResponse](
-			httpClient,
-			baseURL+CircuitServiceGetProcedure,
-			connect.WithSchema(circuitServiceMethods.ByName("Get")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		list: connect.NewClient[v1.ListCircuitsRequest, v1.ListCircuitsResponse](
-			httpClient,
-			baseURL+CircuitServiceListProcedure,
-			connect.WithSchema(circuitServiceMethods.ByName("List")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		remove: connect.NewClient[v1.RemoveCircuitRequest, v1.RemoveCircuitResponse](
-			httpClient,
-			baseURL+CircuitServiceRemoveProcedure,
-			connect.WithSchema(circuitServiceMethods.ByName("Remove")),
-			connect.WithClientOptions(opts...),
-		),
-		configure: connect.NewClient[v1.ConfigureCircuitsRequest, v1.ConfigureCircuitsResponse](
-			httpClient,
-			baseURL+CircuitServiceConfigureProcedure,
-			connect.WithSchema(circuitServiceMethods.ByName("Configure")),
-			connect.WithClientOptions(opts...),
-		),
-	}
-}
-
-// circuitServiceClient implements CircuitServiceClient.
-type circuitServiceClient struct {
-	register   *connect.Client[v1.RegisterCircuitRequest, v1.RegisterCircuitResponse]
-	storePiece *connect.Client[v1.StorePieceRequest, v1.StorePieceResponse]
-	get        *connect.Client[v1.GetCircuitRequest, v1.GetCircuitResponse]
-	list       *connect.Client[v1.ListCircuitsRequest, v1.ListCircuitsResponse]
-	remove     *connect.Client[v1.RemoveCircuitRequest, v1.RemoveCircuitResponse]
-	configure  *connect.Client[v1.ConfigureCircuitsRequest, v1.ConfigureCircuitsResponse]
-}
-
-// Register calls rpp.v1.CircuitService.Register.
-func (c *circuitServiceClient) Register(ctx context.Context, req *v1.RegisterCircuitRequest) (*v1.RegisterCircuitResponse, error) {
-	response, err := c.register.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// StorePiece calls rpp.v1.CircuitService.StorePiece.
-func (c *circuitServiceClient) StorePiece(ctx context.Context, req *v1.StorePieceRequest) (*v1.StorePieceResponse, error) {
-	response, err := c.storePiece.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Get calls rpp.v1.CircuitService.Get.
-func (c *circuitServiceClient) Get(ctx context.Context, req *v1.GetCircuitRequest) (*v1.GetCircuitResponse, error) {
-	response, err := c.get.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// List calls rpp.v1.CircuitService.List.
-func (c *circuitServiceClient) List(ctx context.Context, req *v1.ListCircuitsRequest) (*v1.ListCircuitsResponse, error) {
-	response, err := c.list.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Remove calls rpp.v1.CircuitService.Remove.
-func (c *circuitServiceClient) Remove(ctx context.Context, req *v1.RemoveCircuitRequest) (*v1.RemoveCircuitResponse, error) {
-	response, err := c.remove.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Configure calls rpp.v1.CircuitService.Configure.
-func (c *circuitServiceClient) Configure(ctx context.Context, req *v1.ConfigureCircuitsRequest) (*v1.ConfigureCircuitsResponse, error) {
-	response, err := c.configure.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
+// NewCircuitServiceClient constructs a client for the rpp.v1.CircuitService service. Multiple
+// service clients may share a single connect.Client.
+func NewCircuitServiceClient(client *connect.Client) CircuitServiceClient {
+	return &circuitServiceClient{client: client}
 }
 
 // CircuitServiceHandler is an implementation of the rpp.v1.CircuitService service.
@@ -201,94 +127,169 @@ type CircuitServiceHandler interface {
 	Configure(context.Context, *v1.ConfigureCircuitsRequest) (*v1.ConfigureCircuitsResponse, error)
 }
 
-// NewCircuitServiceHandler builds an HTTP handler from the service implementation. It returns the
-// path on which to mount the handler and the handler itself.
-//
-// By default, handlers support the Connect, gRPC, and gRPC-Web protocols with the binary Protobuf
-// and JSON codecs. They also support gzip compression.
-func NewCircuitServiceHandler(svc CircuitServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
-	circuitServiceMethods := v1.File_rpp_v1_circuits_proto.Services().ByName("CircuitService").Methods()
-	circuitServiceRegisterHandler := connect.NewUnaryHandlerSimple(
-		CircuitServiceRegisterProcedure,
-		svc.Register,
-		connect.WithSchema(circuitServiceMethods.ByName("Register")),
-		connect.WithHandlerOptions(opts...),
+// RegisterCircuitServiceHandler registers svc as the rpp.v1.CircuitService implementation on
+// server.
+func RegisterCircuitServiceHandler(server *connect.Server, svc CircuitServiceHandler) {
+	adapter := circuitServiceHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: circuitServiceRegisterSpec(), Handler: adapter.register},
+		connect.Method{Spec: circuitServiceStorePieceSpec(), Handler: adapter.storePiece},
+		connect.Method{Spec: circuitServiceGetSpec(), Handler: adapter.get},
+		connect.Method{Spec: circuitServiceListSpec(), Handler: adapter.list},
+		connect.Method{Spec: circuitServiceRemoveSpec(), Handler: adapter.remove},
+		connect.Method{Spec: circuitServiceConfigureSpec(), Handler: adapter.configure},
 	)
-	circuitServiceStorePieceHandler := connect.NewUnaryHandlerSimple(
-		CircuitServiceStorePieceProcedure,
-		svc.StorePiece,
-		connect.WithSchema(circuitServiceMethods.ByName("StorePiece")),
-		connect.WithHandlerOptions(opts...),
-	)
-	circuitServiceGetHandler := connect.NewUnaryHandlerSimple(
-		CircuitServiceGetProcedure,
-		svc.Get,
-		connect.WithSchema(circuitServiceMethods.ByName("Get")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	circuitServiceListHandler := connect.NewUnaryHandlerSimple(
-		CircuitServiceListProcedure,
-		svc.List,
-		connect.WithSchema(circuitServiceMethods.ByName("List")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	circuitServiceRemoveHandler := connect.NewUnaryHandlerSimple(
-		CircuitServiceRemoveProcedure,
-		svc.Remove,
-		connect.WithSchema(circuitServiceMethods.ByName("Remove")),
-		connect.WithHandlerOptions(opts...),
-	)
-	circuitServiceConfigureHandler := connect.NewUnaryHandlerSimple(
-		CircuitServiceConfigureProcedure,
-		svc.Configure,
-		connect.WithSchema(circuitServiceMethods.ByName("Configure")),
-		connect.WithHandlerOptions(opts...),
-	)
-	return "/rpp.v1.CircuitService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case CircuitServiceRegisterProcedure:
-			circuitServiceRegisterHandler.ServeHTTP(w, r)
-		case CircuitServiceStorePieceProcedure:
-			circuitServiceStorePieceHandler.ServeHTTP(w, r)
-		case CircuitServiceGetProcedure:
-			circuitServiceGetHandler.ServeHTTP(w, r)
-		case CircuitServiceListProcedure:
-			circuitServiceListHandler.ServeHTTP(w, r)
-		case CircuitServiceRemoveProcedure:
-			circuitServiceRemoveHandler.ServeHTTP(w, r)
-		case CircuitServiceConfigureProcedure:
-			circuitServiceConfigureHandler.ServeHTTP(w, r)
-		default:
-			http.NotFound(w, r)
-		}
-	})
 }
 
 // UnimplementedCircuitServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedCircuitServiceHandler struct{}
 
 func (UnimplementedCircuitServiceHandler) Register(context.Context, *v1.RegisterCircuitRequest) (*v1.RegisterCircuitResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.CircuitService.Register is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.CircuitService.Register is not implemented")
 }
 
 func (UnimplementedCircuitServiceHandler) StorePiece(context.Context, *v1.StorePieceRequest) (*v1.StorePieceResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.CircuitService.StorePiece is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.CircuitService.StorePiece is not implemented")
 }
 
 func (UnimplementedCircuitServiceHandler) Get(context.Context, *v1.GetCircuitRequest) (*v1.GetCircuitResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.CircuitService.Get is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.CircuitService.Get is not implemented")
 }
 
 func (UnimplementedCircuitServiceHandler) List(context.Context, *v1.ListCircuitsRequest) (*v1.ListCircuitsResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.CircuitService.List is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.CircuitService.List is not implemented")
 }
 
 func (UnimplementedCircuitServiceHandler) Remove(context.Context, *v1.RemoveCircuitRequest) (*v1.RemoveCircuitResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.CircuitService.Remove is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.CircuitService.Remove is not implemented")
 }
 
 func (UnimplementedCircuitServiceHandler) Configure(context.Context, *v1.ConfigureCircuitsRequest) (*v1.ConfigureCircuitsResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.CircuitService.Configure is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.CircuitService.Configure is not implemented")
+}
+
+type circuitServiceClient struct {
+	client *connect.Client
+}
+
+func (c *circuitServiceClient) Register(ctx context.Context, req *v1.RegisterCircuitRequest) (*v1.RegisterCircuitResponse, error) {
+	var res v1.RegisterCircuitResponse
+	if err := c.client.CallUnary(ctx, circuitServiceRegisterSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *circuitServiceClient) StorePiece(ctx context.Context, req *v1.StorePieceRequest) (*v1.StorePieceResponse, error) {
+	var res v1.StorePieceResponse
+	if err := c.client.CallUnary(ctx, circuitServiceStorePieceSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *circuitServiceClient) Get(ctx context.Context, req *v1.GetCircuitRequest) (*v1.GetCircuitResponse, error) {
+	var res v1.GetCircuitResponse
+	if err := c.client.CallUnary(ctx, circuitServiceGetSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *circuitServiceClient) List(ctx context.Context, req *v1.ListCircuitsRequest) (*v1.ListCircuitsResponse, error) {
+	var res v1.ListCircuitsResponse
+	if err := c.client.CallUnary(ctx, circuitServiceListSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *circuitServiceClient) Remove(ctx context.Context, req *v1.RemoveCircuitRequest) (*v1.RemoveCircuitResponse, error) {
+	var res v1.RemoveCircuitResponse
+	if err := c.client.CallUnary(ctx, circuitServiceRemoveSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *circuitServiceClient) Configure(ctx context.Context, req *v1.ConfigureCircuitsRequest) (*v1.ConfigureCircuitsResponse, error) {
+	var res v1.ConfigureCircuitsResponse
+	if err := c.client.CallUnary(ctx, circuitServiceConfigureSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+type circuitServiceHandler struct{ svc CircuitServiceHandler }
+
+func (h circuitServiceHandler) register(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.RegisterCircuitRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Register(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h circuitServiceHandler) storePiece(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.StorePieceRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.StorePiece(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h circuitServiceHandler) get(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.GetCircuitRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Get(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h circuitServiceHandler) list(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ListCircuitsRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.List(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h circuitServiceHandler) remove(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.RemoveCircuitRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Remove(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h circuitServiceHandler) configure(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ConfigureCircuitsRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Configure(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
 }

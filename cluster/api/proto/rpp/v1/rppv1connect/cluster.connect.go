@@ -5,20 +5,12 @@
 package rppv1connect
 
 import (
-	connect "connectrpc.com/connect"
+	connect "connectrpc.com/connect/v2"
 	context "context"
 	errors "errors"
-	http "net/http"
 	v1 "rpp-node/cluster/api/proto/rpp/v1"
-	strings "strings"
+	sync "sync"
 )
-
-// This is a compile-time assertion to ensure that this generated file and the connect package are
-// compatible. If you get a compiler error that this constant is not defined, this code was
-// generated with a version of connect newer than the one compiled into your binary. You can fix the
-// problem by either regenerating this code with an older version of connect or updating the connect
-// version compiled into your binary.
-const _ = connect.IsAtLeastVersion1_13_0
 
 const (
 	// ClusterServiceName is the fully-qualified name of the ClusterService service.
@@ -27,88 +19,250 @@ const (
 	KeyServiceName = "rpp.v1.KeyService"
 )
 
-// These constants are the fully-qualified names of the RPCs defined in this package. They're
-// exposed at runtime as Spec.Procedure and as the final two segments of the HTTP route.
+// These constants are the procedure names of the RPCs defined in this package. They're exposed at
+// runtime as Spec.Procedure and as the final two segments of the HTTP route.
 //
 // Note that these are different from the fully-qualified method names used by
 // google.golang.org/protobuf/reflect/protoreflect. To convert from these constants to
 // reflection-formatted method names, remove the leading slash and convert the remaining slash to a
 // period.
 const (
-	// ClusterServiceStatusProcedure is the fully-qualified name of the ClusterService's Status RPC.
+	// ClusterServiceStatusProcedure is the procedure name of the ClusterService's Status RPC.
 	ClusterServiceStatusProcedure = "/rpp.v1.ClusterService/Status"
-	// ClusterServiceMembersProcedure is the fully-qualified name of the ClusterService's Members RPC.
+	// ClusterServiceMembersProcedure is the procedure name of the ClusterService's Members RPC.
 	ClusterServiceMembersProcedure = "/rpp.v1.ClusterService/Members"
-	// ClusterServiceCreateTokenProcedure is the fully-qualified name of the ClusterService's
-	// CreateToken RPC.
+	// ClusterServiceCreateTokenProcedure is the procedure name of the ClusterService's CreateToken RPC.
 	ClusterServiceCreateTokenProcedure = "/rpp.v1.ClusterService/CreateToken"
-	// ClusterServiceListTokensProcedure is the fully-qualified name of the ClusterService's ListTokens
-	// RPC.
+	// ClusterServiceListTokensProcedure is the procedure name of the ClusterService's ListTokens RPC.
 	ClusterServiceListTokensProcedure = "/rpp.v1.ClusterService/ListTokens"
-	// ClusterServiceRevokeTokenProcedure is the fully-qualified name of the ClusterService's
-	// RevokeToken RPC.
+	// ClusterServiceRevokeTokenProcedure is the procedure name of the ClusterService's RevokeToken RPC.
 	ClusterServiceRevokeTokenProcedure = "/rpp.v1.ClusterService/RevokeToken"
-	// ClusterServiceDrainProcedure is the fully-qualified name of the ClusterService's Drain RPC.
+	// ClusterServiceDrainProcedure is the procedure name of the ClusterService's Drain RPC.
 	ClusterServiceDrainProcedure = "/rpp.v1.ClusterService/Drain"
-	// ClusterServiceRemoveProcedure is the fully-qualified name of the ClusterService's Remove RPC.
+	// ClusterServiceRemoveProcedure is the procedure name of the ClusterService's Remove RPC.
 	ClusterServiceRemoveProcedure = "/rpp.v1.ClusterService/Remove"
-	// ClusterServiceTransferLeadershipProcedure is the fully-qualified name of the ClusterService's
+	// ClusterServiceTransferLeadershipProcedure is the procedure name of the ClusterService's
 	// TransferLeadership RPC.
 	ClusterServiceTransferLeadershipProcedure = "/rpp.v1.ClusterService/TransferLeadership"
-	// ClusterServiceSnapshotProcedure is the fully-qualified name of the ClusterService's Snapshot RPC.
+	// ClusterServiceSnapshotProcedure is the procedure name of the ClusterService's Snapshot RPC.
 	ClusterServiceSnapshotProcedure = "/rpp.v1.ClusterService/Snapshot"
-	// ClusterServiceBackupProcedure is the fully-qualified name of the ClusterService's Backup RPC.
+	// ClusterServiceBackupProcedure is the procedure name of the ClusterService's Backup RPC.
 	ClusterServiceBackupProcedure = "/rpp.v1.ClusterService/Backup"
-	// ClusterServiceBackupVoterProcedure is the fully-qualified name of the ClusterService's
-	// BackupVoter RPC.
+	// ClusterServiceBackupVoterProcedure is the procedure name of the ClusterService's BackupVoter RPC.
 	ClusterServiceBackupVoterProcedure = "/rpp.v1.ClusterService/BackupVoter"
-	// ClusterServiceRecordBackupProcedure is the fully-qualified name of the ClusterService's
-	// RecordBackup RPC.
+	// ClusterServiceRecordBackupProcedure is the procedure name of the ClusterService's RecordBackup
+	// RPC.
 	ClusterServiceRecordBackupProcedure = "/rpp.v1.ClusterService/RecordBackup"
-	// ClusterServiceRestoreProcedure is the fully-qualified name of the ClusterService's Restore RPC.
+	// ClusterServiceRestoreProcedure is the procedure name of the ClusterService's Restore RPC.
 	ClusterServiceRestoreProcedure = "/rpp.v1.ClusterService/Restore"
-	// ClusterServiceRestoreProofProcedure is the fully-qualified name of the ClusterService's
-	// RestoreProof RPC.
+	// ClusterServiceRestoreProofProcedure is the procedure name of the ClusterService's RestoreProof
+	// RPC.
 	ClusterServiceRestoreProofProcedure = "/rpp.v1.ClusterService/RestoreProof"
-	// ClusterServiceRotateGossipKeyProcedure is the fully-qualified name of the ClusterService's
+	// ClusterServiceRotateGossipKeyProcedure is the procedure name of the ClusterService's
 	// RotateGossipKey RPC.
 	ClusterServiceRotateGossipKeyProcedure = "/rpp.v1.ClusterService/RotateGossipKey"
-	// ClusterServiceListQuarantineProcedure is the fully-qualified name of the ClusterService's
+	// ClusterServiceListQuarantineProcedure is the procedure name of the ClusterService's
 	// ListQuarantine RPC.
 	ClusterServiceListQuarantineProcedure = "/rpp.v1.ClusterService/ListQuarantine"
-	// ClusterServiceLiftQuarantineProcedure is the fully-qualified name of the ClusterService's
+	// ClusterServiceLiftQuarantineProcedure is the procedure name of the ClusterService's
 	// LiftQuarantine RPC.
 	ClusterServiceLiftQuarantineProcedure = "/rpp.v1.ClusterService/LiftQuarantine"
-	// ClusterServiceFinaliseProcedure is the fully-qualified name of the ClusterService's Finalise RPC.
+	// ClusterServiceFinaliseProcedure is the procedure name of the ClusterService's Finalise RPC.
 	ClusterServiceFinaliseProcedure = "/rpp.v1.ClusterService/Finalise"
-	// ClusterServiceSetMinVersionProcedure is the fully-qualified name of the ClusterService's
-	// SetMinVersion RPC.
+	// ClusterServiceSetMinVersionProcedure is the procedure name of the ClusterService's SetMinVersion
+	// RPC.
 	ClusterServiceSetMinVersionProcedure = "/rpp.v1.ClusterService/SetMinVersion"
-	// ClusterServiceSetSettingProcedure is the fully-qualified name of the ClusterService's SetSetting
-	// RPC.
+	// ClusterServiceSetSettingProcedure is the procedure name of the ClusterService's SetSetting RPC.
 	ClusterServiceSetSettingProcedure = "/rpp.v1.ClusterService/SetSetting"
-	// ClusterServiceRequestIssuerProcedure is the fully-qualified name of the ClusterService's
-	// RequestIssuer RPC.
+	// ClusterServiceRequestIssuerProcedure is the procedure name of the ClusterService's RequestIssuer
+	// RPC.
 	ClusterServiceRequestIssuerProcedure = "/rpp.v1.ClusterService/RequestIssuer"
-	// ClusterServiceTakeIssuerProcedure is the fully-qualified name of the ClusterService's TakeIssuer
-	// RPC.
+	// ClusterServiceTakeIssuerProcedure is the procedure name of the ClusterService's TakeIssuer RPC.
 	ClusterServiceTakeIssuerProcedure = "/rpp.v1.ClusterService/TakeIssuer"
-	// ClusterServiceProfileProcedure is the fully-qualified name of the ClusterService's Profile RPC.
+	// ClusterServiceProfileProcedure is the procedure name of the ClusterService's Profile RPC.
 	ClusterServiceProfileProcedure = "/rpp.v1.ClusterService/Profile"
-	// KeyServicePreloadProcedure is the fully-qualified name of the KeyService's Preload RPC.
+	// KeyServicePreloadProcedure is the procedure name of the KeyService's Preload RPC.
 	KeyServicePreloadProcedure = "/rpp.v1.KeyService/Preload"
-	// KeyServiceCoverageProcedure is the fully-qualified name of the KeyService's Coverage RPC.
+	// KeyServiceCoverageProcedure is the procedure name of the KeyService's Coverage RPC.
 	KeyServiceCoverageProcedure = "/rpp.v1.KeyService/Coverage"
-	// KeyServiceRotateProcedure is the fully-qualified name of the KeyService's Rotate RPC.
+	// KeyServiceRotateProcedure is the procedure name of the KeyService's Rotate RPC.
 	KeyServiceRotateProcedure = "/rpp.v1.KeyService/Rotate"
-	// KeyServiceRegisterValidatorProcedure is the fully-qualified name of the KeyService's
-	// RegisterValidator RPC.
-	KeyServiceRegisterValidatorProcedure = "/rpp.v1.KeyService/RegisterValidator"
-	// KeyServiceSpendLeafProcedure is the fully-qualified name of the KeyService's SpendLeaf RPC.
-	KeyServiceSpendLeafProcedure = "/rpp.v1.KeyService/SpendLeaf"
-	// KeyServiceListValidatorsProcedure is the fully-qualified name of the KeyService's ListValidators
+	// KeyServiceRegisterValidatorProcedure is the procedure name of the KeyService's RegisterValidator
 	// RPC.
+	KeyServiceRegisterValidatorProcedure = "/rpp.v1.KeyService/RegisterValidator"
+	// KeyServiceSpendLeafProcedure is the procedure name of the KeyService's SpendLeaf RPC.
+	KeyServiceSpendLeafProcedure = "/rpp.v1.KeyService/SpendLeaf"
+	// KeyServiceListValidatorsProcedure is the procedure name of the KeyService's ListValidators RPC.
 	KeyServiceListValidatorsProcedure = "/rpp.v1.KeyService/ListValidators"
+)
+
+var (
+	clusterServiceStatusSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("Status"),
+			Procedure:        ClusterServiceStatusProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	clusterServiceMembersSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("Members"),
+			Procedure:        ClusterServiceMembersProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	clusterServiceCreateTokenSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("CreateToken"),
+			Procedure:  ClusterServiceCreateTokenProcedure,
+		}
+	})
+	clusterServiceListTokensSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("ListTokens"),
+			Procedure:        ClusterServiceListTokensProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	clusterServiceRevokeTokenSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("RevokeToken"),
+			Procedure:  ClusterServiceRevokeTokenProcedure,
+		}
+	})
+	clusterServiceDrainSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("Drain"),
+			Procedure:  ClusterServiceDrainProcedure,
+		}
+	})
+	clusterServiceRemoveSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("Remove"),
+			Procedure:  ClusterServiceRemoveProcedure,
+		}
+	})
+	clusterServiceTransferLeadershipSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("TransferLeadership"),
+			Procedure:  ClusterServiceTransferLeadershipProcedure,
+		}
+	})
+	clusterServiceSnapshotSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("Snapshot"),
+			Procedure:  ClusterServiceSnapshotProcedure,
+		}
+	})
+	clusterServiceBackupSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeServer,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("Backup"),
+			Procedure:  ClusterServiceBackupProcedure,
+		}
+	})
+	clusterServiceBackupVoterSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeServer,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("BackupVoter"),
+			Procedure:  ClusterServiceBackupVoterProcedure,
+		}
+	})
+	clusterServiceRecordBackupSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("RecordBackup"),
+			Procedure:  ClusterServiceRecordBackupProcedure,
+		}
+	})
+	clusterServiceRestoreSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeClient,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("Restore"),
+			Procedure:  ClusterServiceRestoreProcedure,
+		}
+	})
+	clusterServiceRestoreProofSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("RestoreProof"),
+			Procedure:  ClusterServiceRestoreProofProcedure,
+		}
+	})
+	clusterServiceRotateGossipKeySpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("RotateGossipKey"),
+			Procedure:  ClusterServiceRotateGossipKeyProcedure,
+		}
+	})
+	clusterServiceListQuarantineSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("ListQuarantine"),
+			Procedure:        ClusterServiceListQuarantineProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	clusterServiceLiftQuarantineSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("LiftQuarantine"),
+			Procedure:  ClusterServiceLiftQuarantineProcedure,
+		}
+	})
+	clusterServiceFinaliseSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("Finalise"),
+			Procedure:  ClusterServiceFinaliseProcedure,
+		}
+	})
+	clusterServiceSetMinVersionSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("SetMinVersion"),
+			Procedure:  ClusterServiceSetMinVersionProcedure,
+		}
+	})
+	clusterServiceSetSettingSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("SetSetting"),
+			Procedure:  ClusterServiceSetSettingProcedure,
+		}
+	})
+	clusterServiceRequestIssuerSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("RequestIssuer"),
+			Procedure:        ClusterServiceRequestIssuerProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	clusterServiceTakeIssuerSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("TakeIssuer"),
+			Procedure:  ClusterServiceTakeIssuerProcedure,
+		}
+	})
+	clusterServiceProfileSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods().ByName("Profile"),
+			Procedure:  ClusterServiceProfileProcedure,
+		}
+	})
 )
 
 // ClusterServiceClient is a client for the rpp.v1.ClusterService service.
@@ -125,14 +279,14 @@ type ClusterServiceClient interface {
 	TransferLeadership(context.Context, *v1.TransferLeadershipRequest) (*v1.TransferLeadershipResponse, error)
 	Snapshot(context.Context, *v1.SnapshotRequest) (*v1.SnapshotResponse, error)
 	// Backup streams the replicated state, followed by its digest.
-	Backup(context.Context, *v1.BackupRequest) (*connect.ServerStreamForClient[v1.BackupResponse], error)
+	Backup(context.Context, *v1.BackupRequest) (ClusterServiceBackupClientStream, error)
 	// BackupVoter is like Backup, but needs no leader. The voter that is called streams its own copy of the state, with
 	// every entry in its log, or one of its files. A voter's identity may call only that voter.
-	BackupVoter(context.Context, *v1.BackupVoterRequest) (*connect.ServerStreamForClient[v1.BackupVoterResponse], error)
+	BackupVoter(context.Context, *v1.BackupVoterRequest) (ClusterServiceBackupVoterClientStream, error)
 	// RecordBackup notes that a backup has been written completely, for the metric of the last backup.
 	RecordBackup(context.Context, *v1.RecordBackupRequest) (*v1.RecordBackupResponse, error)
 	// Restore replaces the replicated state. The first message contains the digest.
-	Restore(context.Context) (*connect.ClientStreamForClientSimple[v1.RestoreRequest, v1.RestoreResponse], error)
+	Restore(context.Context) (ClusterServiceRestoreClientStream, error)
 	// RestoreProof stores a proof from a backup on the leader. Call it for each proof before Restore.
 	RestoreProof(context.Context, *v1.RestoreProofRequest) (*v1.RestoreProofResponse, error)
 	// RotateGossipKey installs a new gossip key on every node, switches to it, and removes the old key.
@@ -155,383 +309,85 @@ type ClusterServiceClient interface {
 	Profile(context.Context, *v1.ProfileRequest) (*v1.ProfileResponse, error)
 }
 
-// NewClusterServiceClient constructs a client for the rpp.v1.ClusterService service. By default, it
-// uses the Connect protocol with the binary Protobuf Codec, asks for gzipped responses, and sends
-// uncompressed requests. To use the gRPC or gRPC-Web protocols, supply the connect.WithGRPC() or
-// connect.WithGRPCWeb() options.
-//
-// The URL supplied here should be the base URL for the Connect or gRPC server (for example,
-// http://api.acme.com or https://acme.com/grpc).
-func NewClusterServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...connect.ClientOption) ClusterServiceClient {
-	baseURL = strings.TrimRight(baseURL, "/")
-	clusterServiceMethods := v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods()
-	return &clusterServiceClient{
-		status: connect.NewClient[v1.StatusRequest, v1.StatusResponse](
-			httpClient,
-			baseURL+ClusterServiceStatusProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("Status")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		members: connect.NewClient[v1.MembersRequest, v1.MembersResponse](
-			httpClient,
-			baseURL+ClusterServiceMembersProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("Members")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		createToken: connect.NewClient[v1.CreateTokenRequest, v1.CreateTokenResponse](
-			httpClient,
-			baseURL+ClusterServiceCreateTokenProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("CreateToken")),
-			connect.WithClientOptions(opts...),
-		),
-		listTokens: connect.NewClient[v1.ListTokensRequest, v1.ListTokensResponse](
-			httpClient,
-			baseURL+ClusterServiceListTokensProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("ListTokens")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		revokeToken: connect.NewClient[v1.RevokeTokenRequest, v1.RevokeTokenResponse](
-			httpClient,
-			baseURL+ClusterServiceRevokeTokenProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("RevokeToken")),
-			connect.WithClientOptions(opts...),
-		),
-		drain: connect.NewClient[v1.DrainRequest, v1.DrainResponse](
-			httpClient,
-			baseURL+ClusterServiceDrainProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("Drain")),
-			connect.WithClientOptions(opts...),
-		),
-		remove: connect.NewClient[v1.RemoveRequest, v1.RemoveResponse](
-			httpClient,
-			baseURL+ClusterServiceRemoveProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("Remove")),
-			connect.WithClientOptions(opts...),
-		),
-		transferLeadership: connect.NewClient[v1.TransferLeadershipRequest, v1.TransferLeadershipResponse](
-			httpClient,
-			baseURL+ClusterServiceTransferLeadershipProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("TransferLeadership")),
-			connect.WithClientOptions(opts...),
-		),
-		snapshot: connect.NewClient[v1.SnapshotRequest, v1.SnapshotResponse](
-			httpClient,
-			baseURL+ClusterServiceSnapshotProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("Snapshot")),
-			connect.WithClientOptions(opts...),
-		),
-		backup: connect.NewClient[v1.BackupRequest, v1.BackupResponse](
-			httpClient,
-			baseURL+ClusterServiceBackupProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("Backup")),
-			connect.WithClientOptions(opts...),
-		),
-		backupVoter: connect.NewClient[v1.BackupVoterRequest, v1.BackupVoterResponse](
-			httpClient,
-			baseURL+ClusterServiceBackupVoterProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("BackupVoter")),
-			connect.WithClientOptions(opts...),
-		),
-		recordBackup: connect.NewClient[v1.RecordBackupRequest, v1.RecordBackupResponse](
-			httpClient,
-			baseURL+ClusterServiceRecordBackupProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("RecordBackup")),
-			connect.WithClientOptions(opts...),
-		),
-		restore: connect.NewClient[v1.RestoreRequest, v1.RestoreResponse](
-			httpClient,
-			baseURL+ClusterServiceRestoreProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("Restore")),
-			connect.WithClientOptions(opts...),
-		),
-		restoreProof: connect.NewClient[v1.RestoreProofRequest, v1.RestoreProofResponse](
-			httpClient,
-			baseURL+ClusterServiceRestoreProofProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("RestoreProof")),
-			connect.WithClientOptions(opts...),
-		),
-		rotateGossipKey: connect.NewClient[v1.RotateGossipKeyRequest, v1.RotateGossipKeyResponse](
-			httpClient,
-			baseURL+ClusterServiceRotateGossipKeyProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("RotateGossipKey")),
-			connect.WithClientOptions(opts...),
-		),
-		listQuarantine: connect.NewClient[v1.ListQuarantineRequest, v1.ListQuarantineResponse](
-			httpClient,
-			baseURL+ClusterServiceListQuarantineProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("ListQuarantine")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		liftQuarantine: connect.NewClient[v1.LiftQuarantineRequest, v1.LiftQuarantineResponse](
-			httpClient,
-			baseURL+ClusterServiceLiftQuarantineProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("LiftQuarantine")),
-			connect.WithClientOptions(opts...),
-		),
-		finalise: connect.NewClient[v1.FinaliseRequest, v1.FinaliseResponse](
-			httpClient,
-			baseURL+ClusterServiceFinaliseProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("Finalise")),
-			connect.WithClientOptions(opts...),
-		),
-		setMinVersion: connect.NewClient[v1.SetMinVersionRequest, v1.SetMinVersionResponse](
-			httpClient,
-			baseURL+ClusterServiceSetMinVersionProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("SetMinVersion")),
-			connect.WithClientOptions(opts...),
-		),
-		setSetting: connect.NewClient[v1.SetSettingRequest, v1.SetSettingResponse](
-			httpClient,
-			baseURL+ClusterServiceSetSettingProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("SetSetting")),
-			connect.WithClientOptions(opts...),
-		),
-		requestIssuer: connect.NewClient[v1.RequestIssuerRequest, v1.RequestIssuerResponse](
-			httpClient,
-			baseURL+ClusterServiceRequestIssuerProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("RequestIssuer")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		takeIssuer: connect.NewClient[v1.TakeIssuerRequest, v1.TakeIssuerResponse](
-			httpClient,
-			baseURL+ClusterServiceTakeIssuerProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("TakeIssuer")),
-			connect.WithClientOptions(opts...),
-		),
-		profile: connect.NewClient[v1.ProfileRequest, v1.ProfileResponse](
-			httpClient,
-			baseURL+ClusterServiceProfileProcedure,
-			connect.WithSchema(clusterServiceMethods.ByName("Profile")),
-			connect.WithClientOptions(opts...),
-		),
+// NewClusterServiceClient constructs a client for the rpp.v1.ClusterService service. Multiple
+// service clients may share a single connect.Client.
+func NewClusterServiceClient(client *connect.Client) ClusterServiceClient {
+	return &clusterServiceClient{client: client}
+}
+
+// ClusterServiceBackupClientStream is the client stream for the ClusterService's Backup RPC.
+type ClusterServiceBackupClientStream struct {
+	stream connect.ClientStream
+}
+
+// Receive returns the next response message from the server.
+func (s ClusterServiceBackupClientStream) Receive() (*v1.BackupResponse, error) {
+	var res v1.BackupResponse
+	if err := s.stream.Receive(&res); err != nil {
+		return nil, err
 	}
+	return &res, nil
 }
 
-// clusterServiceClient implements ClusterServiceClient.
-type clusterServiceClient struct {
-	status             *connect.Client[v1.StatusRequest, v1.StatusResponse]
-	members            *connect.Client[v1.MembersRequest, v1.MembersResponse]
-	createToken        *connect.Client[v1.CreateTokenRequest, v1.CreateTokenResponse]
-	listTokens         *connect.Client[v1.ListTokensRequest, v1.ListTokensResponse]
-	revokeToken        *connect.Client[v1.RevokeTokenRequest, v1.RevokeTokenResponse]
-	drain              *connect.Client[v1.DrainRequest, v1.DrainResponse]
-	remove             *connect.Client[v1.RemoveRequest, v1.RemoveResponse]
-	transferLeadership *connect.Client[v1.TransferLeadershipRequest, v1.TransferLeadershipResponse]
-	snapshot           *connect.Client[v1.SnapshotRequest, v1.SnapshotResponse]
-	backup             *connect.Client[v1.BackupRequest, v1.BackupResponse]
-	backupVoter        *connect.Client[v1.BackupVoterRequest, v1.BackupVoterResponse]
-	recordBackup       *connect.Client[v1.RecordBackupRequest, v1.RecordBackupResponse]
-	restore            *connect.Client[v1.RestoreRequest, v1.RestoreResponse]
-	restoreProof       *connect.Client[v1.RestoreProofRequest, v1.RestoreProofResponse]
-	rotateGossipKey    *connect.Client[v1.RotateGossipKeyRequest, v1.RotateGossipKeyResponse]
-	listQuarantine     *connect.Client[v1.ListQuarantineRequest, v1.ListQuarantineResponse]
-	liftQuarantine     *connect.Client[v1.LiftQuarantineRequest, v1.LiftQuarantineResponse]
-	finalise           *connect.Client[v1.FinaliseRequest, v1.FinaliseResponse]
-	setMinVersion      *connect.Client[v1.SetMinVersionRequest, v1.SetMinVersionResponse]
-	setSetting         *connect.Client[v1.SetSettingRequest, v1.SetSettingResponse]
-	requestIssuer      *connect.Client[v1.RequestIssuerRequest, v1.RequestIssuerResponse]
-	takeIssuer         *connect.Client[v1.TakeIssuerRequest, v1.TakeIssuerResponse]
-	profile            *connect.Client[v1.ProfileRequest, v1.ProfileResponse]
+// Close releases the stream's resources. It is idempotent and is typically deferred to clean up a
+// stream abandoned before io.EOF.
+func (s ClusterServiceBackupClientStream) Close() error {
+	return s.stream.Close()
 }
 
-// Status calls rpp.v1.ClusterService.Status.
-func (c *clusterServiceClient) Status(ctx context.Context, req *v1.StatusRequest) (*v1.StatusResponse, error) {
-	response, err := c.status.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
+// ClusterServiceBackupVoterClientStream is the client stream for the ClusterService's BackupVoter
+// RPC.
+type ClusterServiceBackupVoterClientStream struct {
+	stream connect.ClientStream
+}
+
+// Receive returns the next response message from the server.
+func (s ClusterServiceBackupVoterClientStream) Receive() (*v1.BackupVoterResponse, error) {
+	var res v1.BackupVoterResponse
+	if err := s.stream.Receive(&res); err != nil {
+		return nil, err
 	}
-	return nil, err
+	return &res, nil
 }
 
-// Members calls rpp.v1.ClusterService.Members.
-func (c *clusterServiceClient) Members(ctx context.Context, req *v1.MembersRequest) (*v1.MembersResponse, error) {
-	response, err := c.members.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
+// Close releases the stream's resources. It is idempotent and is typically deferred to clean up a
+// stream abandoned before io.EOF.
+func (s ClusterServiceBackupVoterClientStream) Close() error {
+	return s.stream.Close()
+}
+
+// ClusterServiceRestoreClientStream is the client stream for the ClusterService's Restore RPC.
+type ClusterServiceRestoreClientStream struct {
+	stream connect.ClientStream
+}
+
+// SendHeaders opens the stream and flushes the request headers without a message. The first Send or
+// Receive does this implicitly.
+func (s ClusterServiceRestoreClientStream) SendHeaders() error {
+	return s.stream.SendHeaders()
+}
+
+// Send sends a request message to the server.
+func (s ClusterServiceRestoreClientStream) Send(req *v1.RestoreRequest) error {
+	return s.stream.Send(req)
+}
+
+// CloseAndReceive closes the request side of the stream and returns the single response message. It
+// closes the stream before returning.
+func (s ClusterServiceRestoreClientStream) CloseAndReceive() (res *v1.RestoreResponse, err error) {
+	defer func() {
+		if closeErr := s.stream.Close(); closeErr != nil && !errors.Is(err, closeErr) {
+			res, err = nil, errors.Join(err, closeErr)
+		}
+	}()
+	if err := s.stream.CloseSend(); err != nil {
+		return nil, err
 	}
-	return nil, err
-}
-
-// CreateToken calls rpp.v1.ClusterService.CreateToken.
-func (c *clusterServiceClient) CreateToken(ctx context.Context, req *v1.CreateTokenRequest) (*v1.CreateTokenResponse, error) {
-	response, err := c.createToken.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
+	var msg v1.RestoreResponse
+	if err := s.stream.Receive(&msg); err != nil {
+		return nil, err
 	}
-	return nil, err
-}
-
-// ListTokens calls rpp.v1.ClusterService.ListTokens.
-func (c *clusterServiceClient) ListTokens(ctx context.Context, req *v1.ListTokensRequest) (*v1.ListTokensResponse, error) {
-	response, err := c.listTokens.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// RevokeToken calls rpp.v1.ClusterService.RevokeToken.
-func (c *clusterServiceClient) RevokeToken(ctx context.Context, req *v1.RevokeTokenRequest) (*v1.RevokeTokenResponse, error) {
-	response, err := c.revokeToken.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Drain calls rpp.v1.ClusterService.Drain.
-func (c *clusterServiceClient) Drain(ctx context.Context, req *v1.DrainRequest) (*v1.DrainResponse, error) {
-	response, err := c.drain.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Remove calls rpp.v1.ClusterService.Remove.
-func (c *clusterServiceClient) Remove(ctx context.Context, req *v1.RemoveRequest) (*v1.RemoveResponse, error) {
-	response, err := c.remove.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// TransferLeadership calls rpp.v1.ClusterService.TransferLeadership.
-func (c *clusterServiceClient) TransferLeadership(ctx context.Context, req *v1.TransferLeadershipRequest) (*v1.TransferLeadershipResponse, error) {
-	response, err := c.transferLeadership.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Snapshot calls rpp.v1.ClusterService.Snapshot.
-func (c *clusterServiceClient) Snapshot(ctx context.Context, req *v1.SnapshotRequest) (*v1.SnapshotResponse, error) {
-	response, err := c.snapshot.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Backup calls rpp.v1.ClusterService.Backup.
-func (c *clusterServiceClient) Backup(ctx context.Context, req *v1.BackupRequest) (*connect.ServerStreamForClient[v1.BackupResponse], error) {
-	return c.backup.CallServerStream(ctx, connect.NewRequest(req))
-}
-
-// BackupVoter calls rpp.v1.ClusterService.BackupVoter.
-func (c *clusterServiceClient) BackupVoter(ctx context.Context, req *v1.BackupVoterRequest) (*connect.ServerStreamForClient[v1.BackupVoterResponse], error) {
-	return c.backupVoter.CallServerStream(ctx, connect.NewRequest(req))
-}
-
-// RecordBackup calls rpp.v1.ClusterService.RecordBackup.
-func (c *clusterServiceClient) RecordBackup(ctx context.Context, req *v1.RecordBackupRequest) (*v1.RecordBackupResponse, error) {
-	response, err := c.recordBackup.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Restore calls rpp.v1.ClusterService.Restore.
-func (c *clusterServiceClient) Restore(ctx context.Context) (*connect.ClientStreamForClientSimple[v1.RestoreRequest, v1.RestoreResponse], error) {
-	return c.restore.CallClientStreamSimple(ctx)
-}
-
-// RestoreProof calls rpp.v1.ClusterService.RestoreProof.
-func (c *clusterServiceClient) RestoreProof(ctx context.Context, req *v1.RestoreProofRequest) (*v1.RestoreProofResponse, error) {
-	response, err := c.restoreProof.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// RotateGossipKey calls rpp.v1.ClusterService.RotateGossipKey.
-func (c *clusterServiceClient) RotateGossipKey(ctx context.Context, req *v1.RotateGossipKeyRequest) (*v1.RotateGossipKeyResponse, error) {
-	response, err := c.rotateGossipKey.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// ListQuarantine calls rpp.v1.ClusterService.ListQuarantine.
-func (c *clusterServiceClient) ListQuarantine(ctx context.Context, req *v1.ListQuarantineRequest) (*v1.ListQuarantineResponse, error) {
-	response, err := c.listQuarantine.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// LiftQuarantine calls rpp.v1.ClusterService.LiftQuarantine.
-func (c *clusterServiceClient) LiftQuarantine(ctx context.Context, req *v1.LiftQuarantineRequest) (*v1.LiftQuarantineResponse, error) {
-	response, err := c.liftQuarantine.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Finalise calls rpp.v1.ClusterService.Finalise.
-func (c *clusterServiceClient) Finalise(ctx context.Context, req *v1.FinaliseRequest) (*v1.FinaliseResponse, error) {
-	response, err := c.finalise.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// SetMinVersion calls rpp.v1.ClusterService.SetMinVersion.
-func (c *clusterServiceClient) SetMinVersion(ctx context.Context, req *v1.SetMinVersionRequest) (*v1.SetMinVersionResponse, error) {
-	response, err := c.setMinVersion.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// SetSetting calls rpp.v1.ClusterService.SetSetting.
-func (c *clusterServiceClient) SetSetting(ctx context.Context, req *v1.SetSettingRequest) (*v1.SetSettingResponse, error) {
-	response, err := c.setSetting.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// RequestIssuer calls rpp.v1.ClusterService.RequestIssuer.
-func (c *clusterServiceClient) RequestIssuer(ctx context.Context, req *v1.RequestIssuerRequest) (*v1.RequestIssuerResponse, error) {
-	response, err := c.requestIssuer.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// TakeIssuer calls rpp.v1.ClusterService.TakeIssuer.
-func (c *clusterServiceClient) TakeIssuer(ctx context.Context, req *v1.TakeIssuerRequest) (*v1.TakeIssuerResponse, error) {
-	response, err := c.takeIssuer.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Profile calls rpp.v1.ClusterService.Profile.
-func (c *clusterServiceClient) Profile(ctx context.Context, req *v1.ProfileRequest) (*v1.ProfileResponse, error) {
-	response, err := c.profile.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
+	return &msg, nil
 }
 
 // ClusterServiceHandler is an implementation of the rpp.v1.ClusterService service.
@@ -548,14 +404,14 @@ type ClusterServiceHandler interface {
 	TransferLeadership(context.Context, *v1.TransferLeadershipRequest) (*v1.TransferLeadershipResponse, error)
 	Snapshot(context.Context, *v1.SnapshotRequest) (*v1.SnapshotResponse, error)
 	// Backup streams the replicated state, followed by its digest.
-	Backup(context.Context, *v1.BackupRequest, *connect.ServerStream[v1.BackupResponse]) error
+	Backup(context.Context, *v1.BackupRequest, ClusterServiceBackupServerStream) error
 	// BackupVoter is like Backup, but needs no leader. The voter that is called streams its own copy of the state, with
 	// every entry in its log, or one of its files. A voter's identity may call only that voter.
-	BackupVoter(context.Context, *v1.BackupVoterRequest, *connect.ServerStream[v1.BackupVoterResponse]) error
+	BackupVoter(context.Context, *v1.BackupVoterRequest, ClusterServiceBackupVoterServerStream) error
 	// RecordBackup notes that a backup has been written completely, for the metric of the last backup.
 	RecordBackup(context.Context, *v1.RecordBackupRequest) (*v1.RecordBackupResponse, error)
 	// Restore replaces the replicated state. The first message contains the digest.
-	Restore(context.Context, *connect.ClientStream[v1.RestoreRequest]) (*v1.RestoreResponse, error)
+	Restore(context.Context, ClusterServiceRestoreServerStream) (*v1.RestoreResponse, error)
 	// RestoreProof stores a proof from a backup on the leader. Call it for each proof before Restore.
 	RestoreProof(context.Context, *v1.RestoreProofRequest) (*v1.RestoreProofResponse, error)
 	// RotateGossipKey installs a new gossip key on every node, switches to it, and removes the old key.
@@ -578,304 +434,677 @@ type ClusterServiceHandler interface {
 	Profile(context.Context, *v1.ProfileRequest) (*v1.ProfileResponse, error)
 }
 
-// NewClusterServiceHandler builds an HTTP handler from the service implementation. It returns the
-// path on which to mount the handler and the handler itself.
-//
-// By default, handlers support the Connect, gRPC, and gRPC-Web protocols with the binary Protobuf
-// and JSON codecs. They also support gzip compression.
-func NewClusterServiceHandler(svc ClusterServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
-	clusterServiceMethods := v1.File_rpp_v1_cluster_proto.Services().ByName("ClusterService").Methods()
-	clusterServiceStatusHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceStatusProcedure,
-		svc.Status,
-		connect.WithSchema(clusterServiceMethods.ByName("Status")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
+// RegisterClusterServiceHandler registers svc as the rpp.v1.ClusterService implementation on
+// server.
+func RegisterClusterServiceHandler(server *connect.Server, svc ClusterServiceHandler) {
+	adapter := clusterServiceHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: clusterServiceStatusSpec(), Handler: adapter.status},
+		connect.Method{Spec: clusterServiceMembersSpec(), Handler: adapter.members},
+		connect.Method{Spec: clusterServiceCreateTokenSpec(), Handler: adapter.createToken},
+		connect.Method{Spec: clusterServiceListTokensSpec(), Handler: adapter.listTokens},
+		connect.Method{Spec: clusterServiceRevokeTokenSpec(), Handler: adapter.revokeToken},
+		connect.Method{Spec: clusterServiceDrainSpec(), Handler: adapter.drain},
+		connect.Method{Spec: clusterServiceRemoveSpec(), Handler: adapter.remove},
+		connect.Method{Spec: clusterServiceTransferLeadershipSpec(), Handler: adapter.transferLeadership},
+		connect.Method{Spec: clusterServiceSnapshotSpec(), Handler: adapter.snapshot},
+		connect.Method{Spec: clusterServiceBackupSpec(), Handler: adapter.backup},
+		connect.Method{Spec: clusterServiceBackupVoterSpec(), Handler: adapter.backupVoter},
+		connect.Method{Spec: clusterServiceRecordBackupSpec(), Handler: adapter.recordBackup},
+		connect.Method{Spec: clusterServiceRestoreSpec(), Handler: adapter.restore},
+		connect.Method{Spec: clusterServiceRestoreProofSpec(), Handler: adapter.restoreProof},
+		connect.Method{Spec: clusterServiceRotateGossipKeySpec(), Handler: adapter.rotateGossipKey},
+		connect.Method{Spec: clusterServiceListQuarantineSpec(), Handler: adapter.listQuarantine},
+		connect.Method{Spec: clusterServiceLiftQuarantineSpec(), Handler: adapter.liftQuarantine},
+		connect.Method{Spec: clusterServiceFinaliseSpec(), Handler: adapter.finalise},
+		connect.Method{Spec: clusterServiceSetMinVersionSpec(), Handler: adapter.setMinVersion},
+		connect.Method{Spec: clusterServiceSetSettingSpec(), Handler: adapter.setSetting},
+		connect.Method{Spec: clusterServiceRequestIssuerSpec(), Handler: adapter.requestIssuer},
+		connect.Method{Spec: clusterServiceTakeIssuerSpec(), Handler: adapter.takeIssuer},
+		connect.Method{Spec: clusterServiceProfileSpec(), Handler: adapter.profile},
 	)
-	clusterServiceMembersHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceMembersProcedure,
-		svc.Members,
-		connect.WithSchema(clusterServiceMethods.ByName("Members")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceCreateTokenHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceCreateTokenProcedure,
-		svc.CreateToken,
-		connect.WithSchema(clusterServiceMethods.ByName("CreateToken")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceListTokensHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceListTokensProcedure,
-		svc.ListTokens,
-		connect.WithSchema(clusterServiceMethods.ByName("ListTokens")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceRevokeTokenHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceRevokeTokenProcedure,
-		svc.RevokeToken,
-		connect.WithSchema(clusterServiceMethods.ByName("RevokeToken")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceDrainHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceDrainProcedure,
-		svc.Drain,
-		connect.WithSchema(clusterServiceMethods.ByName("Drain")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceRemoveHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceRemoveProcedure,
-		svc.Remove,
-		connect.WithSchema(clusterServiceMethods.ByName("Remove")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceTransferLeadershipHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceTransferLeadershipProcedure,
-		svc.TransferLeadership,
-		connect.WithSchema(clusterServiceMethods.ByName("TransferLeadership")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceSnapshotHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceSnapshotProcedure,
-		svc.Snapshot,
-		connect.WithSchema(clusterServiceMethods.ByName("Snapshot")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceBackupHandler := connect.NewServerStreamHandlerSimple(
-		ClusterServiceBackupProcedure,
-		svc.Backup,
-		connect.WithSchema(clusterServiceMethods.ByName("Backup")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceBackupVoterHandler := connect.NewServerStreamHandlerSimple(
-		ClusterServiceBackupVoterProcedure,
-		svc.BackupVoter,
-		connect.WithSchema(clusterServiceMethods.ByName("BackupVoter")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceRecordBackupHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceRecordBackupProcedure,
-		svc.RecordBackup,
-		connect.WithSchema(clusterServiceMethods.ByName("RecordBackup")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceRestoreHandler := connect.NewClientStreamHandlerSimple(
-		ClusterServiceRestoreProcedure,
-		svc.Restore,
-		connect.WithSchema(clusterServiceMethods.ByName("Restore")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceRestoreProofHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceRestoreProofProcedure,
-		svc.RestoreProof,
-		connect.WithSchema(clusterServiceMethods.ByName("RestoreProof")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceRotateGossipKeyHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceRotateGossipKeyProcedure,
-		svc.RotateGossipKey,
-		connect.WithSchema(clusterServiceMethods.ByName("RotateGossipKey")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceListQuarantineHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceListQuarantineProcedure,
-		svc.ListQuarantine,
-		connect.WithSchema(clusterServiceMethods.ByName("ListQuarantine")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceLiftQuarantineHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceLiftQuarantineProcedure,
-		svc.LiftQuarantine,
-		connect.WithSchema(clusterServiceMethods.ByName("LiftQuarantine")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceFinaliseHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceFinaliseProcedure,
-		svc.Finalise,
-		connect.WithSchema(clusterServiceMethods.ByName("Finalise")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceSetMinVersionHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceSetMinVersionProcedure,
-		svc.SetMinVersion,
-		connect.WithSchema(clusterServiceMethods.ByName("SetMinVersion")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceSetSettingHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceSetSettingProcedure,
-		svc.SetSetting,
-		connect.WithSchema(clusterServiceMethods.ByName("SetSetting")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceRequestIssuerHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceRequestIssuerProcedure,
-		svc.RequestIssuer,
-		connect.WithSchema(clusterServiceMethods.ByName("RequestIssuer")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceTakeIssuerHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceTakeIssuerProcedure,
-		svc.TakeIssuer,
-		connect.WithSchema(clusterServiceMethods.ByName("TakeIssuer")),
-		connect.WithHandlerOptions(opts...),
-	)
-	clusterServiceProfileHandler := connect.NewUnaryHandlerSimple(
-		ClusterServiceProfileProcedure,
-		svc.Profile,
-		connect.WithSchema(clusterServiceMethods.ByName("Profile")),
-		connect.WithHandlerOptions(opts...),
-	)
-	return "/rpp.v1.ClusterService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case ClusterServiceStatusProcedure:
-			clusterServiceStatusHandler.ServeHTTP(w, r)
-		case ClusterServiceMembersProcedure:
-			clusterServiceMembersHandler.ServeHTTP(w, r)
-		case ClusterServiceCreateTokenProcedure:
-			clusterServiceCreateTokenHandler.ServeHTTP(w, r)
-		case ClusterServiceListTokensProcedure:
-			clusterServiceListTokensHandler.ServeHTTP(w, r)
-		case ClusterServiceRevokeTokenProcedure:
-			clusterServiceRevokeTokenHandler.ServeHTTP(w, r)
-		case ClusterServiceDrainProcedure:
-			clusterServiceDrainHandler.ServeHTTP(w, r)
-		case ClusterServiceRemoveProcedure:
-			clusterServiceRemoveHandler.ServeHTTP(w, r)
-		case ClusterServiceTransferLeadershipProcedure:
-			clusterServiceTransferLeadershipHandler.ServeHTTP(w, r)
-		case ClusterServiceSnapshotProcedure:
-			clusterServiceSnapshotHandler.ServeHTTP(w, r)
-		case ClusterServiceBackupProcedure:
-			clusterServiceBackupHandler.ServeHTTP(w, r)
-		case ClusterServiceBackupVoterProcedure:
-			clusterServiceBackupVoterHandler.ServeHTTP(w, r)
-		case ClusterServiceRecordBackupProcedure:
-			clusterServiceRecordBackupHandler.ServeHTTP(w, r)
-		case ClusterServiceRestoreProcedure:
-			clusterServiceRestoreHandler.ServeHTTP(w, r)
-		case ClusterServiceRestoreProofProcedure:
-			clusterServiceRestoreProofHandler.ServeHTTP(w, r)
-		case ClusterServiceRotateGossipKeyProcedure:
-			clusterServiceRotateGossipKeyHandler.ServeHTTP(w, r)
-		case ClusterServiceListQuarantineProcedure:
-			clusterServiceListQuarantineHandler.ServeHTTP(w, r)
-		case ClusterServiceLiftQuarantineProcedure:
-			clusterServiceLiftQuarantineHandler.ServeHTTP(w, r)
-		case ClusterServiceFinaliseProcedure:
-			clusterServiceFinaliseHandler.ServeHTTP(w, r)
-		case ClusterServiceSetMinVersionProcedure:
-			clusterServiceSetMinVersionHandler.ServeHTTP(w, r)
-		case ClusterServiceSetSettingProcedure:
-			clusterServiceSetSettingHandler.ServeHTTP(w, r)
-		case ClusterServiceRequestIssuerProcedure:
-			clusterServiceRequestIssuerHandler.ServeHTTP(w, r)
-		case ClusterServiceTakeIssuerProcedure:
-			clusterServiceTakeIssuerHandler.ServeHTTP(w, r)
-		case ClusterServiceProfileProcedure:
-			clusterServiceProfileHandler.ServeHTTP(w, r)
-		default:
-			http.NotFound(w, r)
-		}
-	})
+}
+
+// ClusterServiceBackupServerStream is the server stream for the ClusterService's Backup RPC.
+type ClusterServiceBackupServerStream struct {
+	stream connect.ServerStream
+}
+
+// SendHeaders flushes the response headers without a message. The first Send does this implicitly.
+func (s ClusterServiceBackupServerStream) SendHeaders() error {
+	return s.stream.SendHeaders()
+}
+
+// Send sends a response message to the client.
+func (s ClusterServiceBackupServerStream) Send(res *v1.BackupResponse) error {
+	return s.stream.Send(res)
+}
+
+// ClusterServiceBackupVoterServerStream is the server stream for the ClusterService's BackupVoter
+// RPC.
+type ClusterServiceBackupVoterServerStream struct {
+	stream connect.ServerStream
+}
+
+// SendHeaders flushes the response headers without a message. The first Send does this implicitly.
+func (s ClusterServiceBackupVoterServerStream) SendHeaders() error {
+	return s.stream.SendHeaders()
+}
+
+// Send sends a response message to the client.
+func (s ClusterServiceBackupVoterServerStream) Send(res *v1.BackupVoterResponse) error {
+	return s.stream.Send(res)
+}
+
+// ClusterServiceRestoreServerStream is the server stream for the ClusterService's Restore RPC.
+type ClusterServiceRestoreServerStream struct {
+	stream connect.ServerStream
+}
+
+// Receive returns the next request message from the client.
+func (s ClusterServiceRestoreServerStream) Receive() (*v1.RestoreRequest, error) {
+	var req v1.RestoreRequest
+	if err := s.stream.Receive(&req); err != nil {
+		return nil, err
+	}
+	return &req, nil
 }
 
 // UnimplementedClusterServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedClusterServiceHandler struct{}
 
 func (UnimplementedClusterServiceHandler) Status(context.Context, *v1.StatusRequest) (*v1.StatusResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Status is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.Status is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) Members(context.Context, *v1.MembersRequest) (*v1.MembersResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Members is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.Members is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) CreateToken(context.Context, *v1.CreateTokenRequest) (*v1.CreateTokenResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.CreateToken is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.CreateToken is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) ListTokens(context.Context, *v1.ListTokensRequest) (*v1.ListTokensResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.ListTokens is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.ListTokens is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) RevokeToken(context.Context, *v1.RevokeTokenRequest) (*v1.RevokeTokenResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.RevokeToken is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.RevokeToken is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) Drain(context.Context, *v1.DrainRequest) (*v1.DrainResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Drain is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.Drain is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) Remove(context.Context, *v1.RemoveRequest) (*v1.RemoveResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Remove is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.Remove is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) TransferLeadership(context.Context, *v1.TransferLeadershipRequest) (*v1.TransferLeadershipResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.TransferLeadership is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.TransferLeadership is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) Snapshot(context.Context, *v1.SnapshotRequest) (*v1.SnapshotResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Snapshot is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.Snapshot is not implemented")
 }
 
-func (UnimplementedClusterServiceHandler) Backup(context.Context, *v1.BackupRequest, *connect.ServerStream[v1.BackupResponse]) error {
-	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Backup is not implemented"))
+func (UnimplementedClusterServiceHandler) Backup(context.Context, *v1.BackupRequest, ClusterServiceBackupServerStream) error {
+	return connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.Backup is not implemented")
 }
 
-func (UnimplementedClusterServiceHandler) BackupVoter(context.Context, *v1.BackupVoterRequest, *connect.ServerStream[v1.BackupVoterResponse]) error {
-	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.BackupVoter is not implemented"))
+func (UnimplementedClusterServiceHandler) BackupVoter(context.Context, *v1.BackupVoterRequest, ClusterServiceBackupVoterServerStream) error {
+	return connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.BackupVoter is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) RecordBackup(context.Context, *v1.RecordBackupRequest) (*v1.RecordBackupResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.RecordBackup is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.RecordBackup is not implemented")
 }
 
-func (UnimplementedClusterServiceHandler) Restore(context.Context, *connect.ClientStream[v1.RestoreRequest]) (*v1.RestoreResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Restore is not implemented"))
+func (UnimplementedClusterServiceHandler) Restore(context.Context, ClusterServiceRestoreServerStream) (*v1.RestoreResponse, error) {
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.Restore is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) RestoreProof(context.Context, *v1.RestoreProofRequest) (*v1.RestoreProofResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.RestoreProof is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.RestoreProof is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) RotateGossipKey(context.Context, *v1.RotateGossipKeyRequest) (*v1.RotateGossipKeyResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.RotateGossipKey is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.RotateGossipKey is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) ListQuarantine(context.Context, *v1.ListQuarantineRequest) (*v1.ListQuarantineResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.ListQuarantine is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.ListQuarantine is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) LiftQuarantine(context.Context, *v1.LiftQuarantineRequest) (*v1.LiftQuarantineResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.LiftQuarantine is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.LiftQuarantine is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) Finalise(context.Context, *v1.FinaliseRequest) (*v1.FinaliseResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Finalise is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.Finalise is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) SetMinVersion(context.Context, *v1.SetMinVersionRequest) (*v1.SetMinVersionResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.SetMinVersion is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.SetMinVersion is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) SetSetting(context.Context, *v1.SetSettingRequest) (*v1.SetSettingResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.SetSetting is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.SetSetting is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) RequestIssuer(context.Context, *v1.RequestIssuerRequest) (*v1.RequestIssuerResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.RequestIssuer is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.RequestIssuer is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) TakeIssuer(context.Context, *v1.TakeIssuerRequest) (*v1.TakeIssuerResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.TakeIssuer is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.TakeIssuer is not implemented")
 }
 
 func (UnimplementedClusterServiceHandler) Profile(context.Context, *v1.ProfileRequest) (*v1.ProfileResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ClusterService.Profile is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ClusterService.Profile is not implemented")
 }
+
+type clusterServiceClient struct {
+	client *connect.Client
+}
+
+func (c *clusterServiceClient) Status(ctx context.Context, req *v1.StatusRequest) (*v1.StatusResponse, error) {
+	var res v1.StatusResponse
+	if err := c.client.CallUnary(ctx, clusterServiceStatusSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) Members(ctx context.Context, req *v1.MembersRequest) (*v1.MembersResponse, error) {
+	var res v1.MembersResponse
+	if err := c.client.CallUnary(ctx, clusterServiceMembersSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) CreateToken(ctx context.Context, req *v1.CreateTokenRequest) (*v1.CreateTokenResponse, error) {
+	var res v1.CreateTokenResponse
+	if err := c.client.CallUnary(ctx, clusterServiceCreateTokenSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) ListTokens(ctx context.Context, req *v1.ListTokensRequest) (*v1.ListTokensResponse, error) {
+	var res v1.ListTokensResponse
+	if err := c.client.CallUnary(ctx, clusterServiceListTokensSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) RevokeToken(ctx context.Context, req *v1.RevokeTokenRequest) (*v1.RevokeTokenResponse, error) {
+	var res v1.RevokeTokenResponse
+	if err := c.client.CallUnary(ctx, clusterServiceRevokeTokenSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) Drain(ctx context.Context, req *v1.DrainRequest) (*v1.DrainResponse, error) {
+	var res v1.DrainResponse
+	if err := c.client.CallUnary(ctx, clusterServiceDrainSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) Remove(ctx context.Context, req *v1.RemoveRequest) (*v1.RemoveResponse, error) {
+	var res v1.RemoveResponse
+	if err := c.client.CallUnary(ctx, clusterServiceRemoveSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) TransferLeadership(ctx context.Context, req *v1.TransferLeadershipRequest) (*v1.TransferLeadershipResponse, error) {
+	var res v1.TransferLeadershipResponse
+	if err := c.client.CallUnary(ctx, clusterServiceTransferLeadershipSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) Snapshot(ctx context.Context, req *v1.SnapshotRequest) (*v1.SnapshotResponse, error) {
+	var res v1.SnapshotResponse
+	if err := c.client.CallUnary(ctx, clusterServiceSnapshotSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) Backup(ctx context.Context, req *v1.BackupRequest) (ClusterServiceBackupClientStream, error) {
+	stream, err := c.client.CallServerStream(ctx, clusterServiceBackupSpec(), req)
+	if err != nil {
+		return ClusterServiceBackupClientStream{}, err
+	}
+	return ClusterServiceBackupClientStream{stream: stream}, nil
+}
+
+func (c *clusterServiceClient) BackupVoter(ctx context.Context, req *v1.BackupVoterRequest) (ClusterServiceBackupVoterClientStream, error) {
+	stream, err := c.client.CallServerStream(ctx, clusterServiceBackupVoterSpec(), req)
+	if err != nil {
+		return ClusterServiceBackupVoterClientStream{}, err
+	}
+	return ClusterServiceBackupVoterClientStream{stream: stream}, nil
+}
+
+func (c *clusterServiceClient) RecordBackup(ctx context.Context, req *v1.RecordBackupRequest) (*v1.RecordBackupResponse, error) {
+	var res v1.RecordBackupResponse
+	if err := c.client.CallUnary(ctx, clusterServiceRecordBackupSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) Restore(ctx context.Context) (ClusterServiceRestoreClientStream, error) {
+	stream, err := c.client.CallClientStream(ctx, clusterServiceRestoreSpec())
+	if err != nil {
+		return ClusterServiceRestoreClientStream{}, err
+	}
+	return ClusterServiceRestoreClientStream{stream: stream}, nil
+}
+
+func (c *clusterServiceClient) RestoreProof(ctx context.Context, req *v1.RestoreProofRequest) (*v1.RestoreProofResponse, error) {
+	var res v1.RestoreProofResponse
+	if err := c.client.CallUnary(ctx, clusterServiceRestoreProofSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) RotateGossipKey(ctx context.Context, req *v1.RotateGossipKeyRequest) (*v1.RotateGossipKeyResponse, error) {
+	var res v1.RotateGossipKeyResponse
+	if err := c.client.CallUnary(ctx, clusterServiceRotateGossipKeySpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) ListQuarantine(ctx context.Context, req *v1.ListQuarantineRequest) (*v1.ListQuarantineResponse, error) {
+	var res v1.ListQuarantineResponse
+	if err := c.client.CallUnary(ctx, clusterServiceListQuarantineSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) LiftQuarantine(ctx context.Context, req *v1.LiftQuarantineRequest) (*v1.LiftQuarantineResponse, error) {
+	var res v1.LiftQuarantineResponse
+	if err := c.client.CallUnary(ctx, clusterServiceLiftQuarantineSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) Finalise(ctx context.Context, req *v1.FinaliseRequest) (*v1.FinaliseResponse, error) {
+	var res v1.FinaliseResponse
+	if err := c.client.CallUnary(ctx, clusterServiceFinaliseSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) SetMinVersion(ctx context.Context, req *v1.SetMinVersionRequest) (*v1.SetMinVersionResponse, error) {
+	var res v1.SetMinVersionResponse
+	if err := c.client.CallUnary(ctx, clusterServiceSetMinVersionSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) SetSetting(ctx context.Context, req *v1.SetSettingRequest) (*v1.SetSettingResponse, error) {
+	var res v1.SetSettingResponse
+	if err := c.client.CallUnary(ctx, clusterServiceSetSettingSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) RequestIssuer(ctx context.Context, req *v1.RequestIssuerRequest) (*v1.RequestIssuerResponse, error) {
+	var res v1.RequestIssuerResponse
+	if err := c.client.CallUnary(ctx, clusterServiceRequestIssuerSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) TakeIssuer(ctx context.Context, req *v1.TakeIssuerRequest) (*v1.TakeIssuerResponse, error) {
+	var res v1.TakeIssuerResponse
+	if err := c.client.CallUnary(ctx, clusterServiceTakeIssuerSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *clusterServiceClient) Profile(ctx context.Context, req *v1.ProfileRequest) (*v1.ProfileResponse, error) {
+	var res v1.ProfileResponse
+	if err := c.client.CallUnary(ctx, clusterServiceProfileSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+type clusterServiceHandler struct{ svc ClusterServiceHandler }
+
+func (h clusterServiceHandler) status(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.StatusRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Status(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) members(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.MembersRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Members(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) createToken(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.CreateTokenRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.CreateToken(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) listTokens(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ListTokensRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.ListTokens(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) revokeToken(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.RevokeTokenRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.RevokeToken(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) drain(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.DrainRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Drain(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) remove(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.RemoveRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Remove(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) transferLeadership(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.TransferLeadershipRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.TransferLeadership(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) snapshot(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.SnapshotRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Snapshot(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) backup(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.BackupRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	return h.svc.Backup(ctx, &req, ClusterServiceBackupServerStream{stream: stream})
+}
+
+func (h clusterServiceHandler) backupVoter(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.BackupVoterRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	return h.svc.BackupVoter(ctx, &req, ClusterServiceBackupVoterServerStream{stream: stream})
+}
+
+func (h clusterServiceHandler) recordBackup(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.RecordBackupRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.RecordBackup(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) restore(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	res, err := h.svc.Restore(ctx, ClusterServiceRestoreServerStream{stream: stream})
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) restoreProof(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.RestoreProofRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.RestoreProof(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) rotateGossipKey(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.RotateGossipKeyRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.RotateGossipKey(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) listQuarantine(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ListQuarantineRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.ListQuarantine(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) liftQuarantine(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.LiftQuarantineRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.LiftQuarantine(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) finalise(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.FinaliseRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Finalise(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) setMinVersion(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.SetMinVersionRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.SetMinVersion(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) setSetting(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.SetSettingRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.SetSetting(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) requestIssuer(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.RequestIssuerRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.RequestIssuer(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) takeIssuer(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.TakeIssuerRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.TakeIssuer(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h clusterServiceHandler) profile(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ProfileRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Profile(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+var (
+	keyServicePreloadSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("KeyService").Methods().ByName("Preload"),
+			Procedure:  KeyServicePreloadProcedure,
+		}
+	})
+	keyServiceCoverageSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_cluster_proto.Services().ByName("KeyService").Methods().ByName("Coverage"),
+			Procedure:        KeyServiceCoverageProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	keyServiceRotateSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("KeyService").Methods().ByName("Rotate"),
+			Procedure:  KeyServiceRotateProcedure,
+		}
+	})
+	keyServiceRegisterValidatorSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("KeyService").Methods().ByName("RegisterValidator"),
+			Procedure:  KeyServiceRegisterValidatorProcedure,
+		}
+	})
+	keyServiceSpendLeafSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_cluster_proto.Services().ByName("KeyService").Methods().ByName("SpendLeaf"),
+			Procedure:  KeyServiceSpendLeafProcedure,
+		}
+	})
+	keyServiceListValidatorsSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_cluster_proto.Services().ByName("KeyService").Methods().ByName("ListValidators"),
+			Procedure:        KeyServiceListValidatorsProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+)
 
 // KeyServiceClient is a client for the rpp.v1.KeyService service.
 type KeyServiceClient interface {
@@ -894,120 +1123,10 @@ type KeyServiceClient interface {
 	ListValidators(context.Context, *v1.ListValidatorsRequest) (*v1.ListValidatorsResponse, error)
 }
 
-// NewKeyServiceClient constructs a client for the rpp.v1.KeyService service. By default, it uses
-// the Connect protocol with the binary Protobuf Codec, asks for gzipped responses, and sends
-// uncompressed requests. To use the gRPC or gRPC-Web protocols, supply the connect.WithGRPC() or
-// connect.WithGRPCWeb() options.
-//
-// The URL supplied here should be the base URL for the Connect or gRPC server (for example,
-// http://api.acme.com or https://acme.com/grpc).
-func NewKeyServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...connect.ClientOption) KeyServiceClient {
-	baseURL = strings.TrimRight(baseURL, "/")
-	keyServiceMethods := v1.File_rpp_v1_cluster_proto.Services().ByName("KeyService").Methods()
-	return &keyServiceClient{
-		preload: connect.NewClient[v1.PreloadRequest, v1.PreloadResponse](
-			httpClient,
-			baseURL+KeyServicePreloadProcedure,
-			connect.WithSchema(keyServiceMethods.ByName("Preload")),
-			connect.WithClientOptions(opts...),
-		),
-		coverage: connect.NewClient[v1.CoverageRequest, v1.CoverageResponse](
-			httpClient,
-			baseURL+KeyServiceCoverageProcedure,
-			connect.WithSchema(keyServiceMethods.ByName("Coverage")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		rotate: connect.NewClient[v1.RotateRequest, v1.RotateResponse](
-			httpClient,
-			baseURL+KeyServiceRotateProcedure,
-			connect.WithSchema(keyServiceMethods.ByName("Rotate")),
-			connect.WithClientOptions(opts...),
-		),
-		registerValidator: connect.NewClient[v1.RegisterValidatorRequest, v1.RegisterValidatorResponse](
-			httpClient,
-			baseURL+KeyServiceRegisterValidatorProcedure,
-			connect.WithSchema(keyServiceMethods.ByName("RegisterValidator")),
-			connect.WithClientOptions(opts...),
-		),
-		spendLeaf: connect.NewClient[v1.SpendLeafRequest, v1.SpendLeafResponse](
-			httpClient,
-			baseURL+KeyServiceSpendLeafProcedure,
-			connect.WithSchema(keyServiceMethods.ByName("SpendLeaf")),
-			connect.WithClientOptions(opts...),
-		),
-		listValidators: connect.NewClient[v1.ListValidatorsRequest, v1.ListValidatorsResponse](
-			httpClient,
-			baseURL+KeyServiceListValidatorsProcedure,
-			connect.WithSchema(keyServiceMethods.ByName("ListValidators")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-	}
-}
-
-// keyServiceClient implements KeyServiceClient.
-type keyServiceClient struct {
-	preload           *connect.Client[v1.PreloadRequest, v1.PreloadResponse]
-	coverage          *connect.Client[v1.CoverageRequest, v1.CoverageResponse]
-	rotate            *connect.Client[v1.RotateRequest, v1.RotateResponse]
-	registerValidator *connect.Client[v1.RegisterValidatorRequest, v1.RegisterValidatorResponse]
-	spendLeaf         *connect.Client[v1.SpendLeafRequest, v1.SpendLeafResponse]
-	listValidators    *connect.Client[v1.ListValidatorsRequest, v1.ListValidatorsResponse]
-}
-
-// Preload calls rpp.v1.KeyService.Preload.
-func (c *keyServiceClient) Preload(ctx context.Context, req *v1.PreloadRequest) (*v1.PreloadResponse, error) {
-	response, err := c.preload.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Coverage calls rpp.v1.KeyService.Coverage.
-func (c *keyServiceClient) Coverage(ctx context.Context, req *v1.CoverageRequest) (*v1.CoverageResponse, error) {
-	response, err := c.coverage.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Rotate calls rpp.v1.KeyService.Rotate.
-func (c *keyServiceClient) Rotate(ctx context.Context, req *v1.RotateRequest) (*v1.RotateResponse, error) {
-	response, err := c.rotate.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// RegisterValidator calls rpp.v1.KeyService.RegisterValidator.
-func (c *keyServiceClient) RegisterValidator(ctx context.Context, req *v1.RegisterValidatorRequest) (*v1.RegisterValidatorResponse, error) {
-	response, err := c.registerValidator.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// SpendLeaf calls rpp.v1.KeyService.SpendLeaf.
-func (c *keyServiceClient) SpendLeaf(ctx context.Context, req *v1.SpendLeafRequest) (*v1.SpendLeafResponse, error) {
-	response, err := c.spendLeaf.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// ListValidators calls rpp.v1.KeyService.ListValidators.
-func (c *keyServiceClient) ListValidators(ctx context.Context, req *v1.ListValidatorsRequest) (*v1.ListValidatorsResponse, error) {
-	response, err := c.listValidators.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
+// NewKeyServiceClient constructs a client for the rpp.v1.KeyService service. Multiple service
+// clients may share a single connect.Client.
+func NewKeyServiceClient(client *connect.Client) KeyServiceClient {
+	return &keyServiceClient{client: client}
 }
 
 // KeyServiceHandler is an implementation of the rpp.v1.KeyService service.
@@ -1027,94 +1146,168 @@ type KeyServiceHandler interface {
 	ListValidators(context.Context, *v1.ListValidatorsRequest) (*v1.ListValidatorsResponse, error)
 }
 
-// NewKeyServiceHandler builds an HTTP handler from the service implementation. It returns the path
-// on which to mount the handler and the handler itself.
-//
-// By default, handlers support the Connect, gRPC, and gRPC-Web protocols with the binary Protobuf
-// and JSON codecs. They also support gzip compression.
-func NewKeyServiceHandler(svc KeyServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
-	keyServiceMethods := v1.File_rpp_v1_cluster_proto.Services().ByName("KeyService").Methods()
-	keyServicePreloadHandler := connect.NewUnaryHandlerSimple(
-		KeyServicePreloadProcedure,
-		svc.Preload,
-		connect.WithSchema(keyServiceMethods.ByName("Preload")),
-		connect.WithHandlerOptions(opts...),
+// RegisterKeyServiceHandler registers svc as the rpp.v1.KeyService implementation on server.
+func RegisterKeyServiceHandler(server *connect.Server, svc KeyServiceHandler) {
+	adapter := keyServiceHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: keyServicePreloadSpec(), Handler: adapter.preload},
+		connect.Method{Spec: keyServiceCoverageSpec(), Handler: adapter.coverage},
+		connect.Method{Spec: keyServiceRotateSpec(), Handler: adapter.rotate},
+		connect.Method{Spec: keyServiceRegisterValidatorSpec(), Handler: adapter.registerValidator},
+		connect.Method{Spec: keyServiceSpendLeafSpec(), Handler: adapter.spendLeaf},
+		connect.Method{Spec: keyServiceListValidatorsSpec(), Handler: adapter.listValidators},
 	)
-	keyServiceCoverageHandler := connect.NewUnaryHandlerSimple(
-		KeyServiceCoverageProcedure,
-		svc.Coverage,
-		connect.WithSchema(keyServiceMethods.ByName("Coverage")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	keyServiceRotateHandler := connect.NewUnaryHandlerSimple(
-		KeyServiceRotateProcedure,
-		svc.Rotate,
-		connect.WithSchema(keyServiceMethods.ByName("Rotate")),
-		connect.WithHandlerOptions(opts...),
-	)
-	keyServiceRegisterValidatorHandler := connect.NewUnaryHandlerSimple(
-		KeyServiceRegisterValidatorProcedure,
-		svc.RegisterValidator,
-		connect.WithSchema(keyServiceMethods.ByName("RegisterValidator")),
-		connect.WithHandlerOptions(opts...),
-	)
-	keyServiceSpendLeafHandler := connect.NewUnaryHandlerSimple(
-		KeyServiceSpendLeafProcedure,
-		svc.SpendLeaf,
-		connect.WithSchema(keyServiceMethods.ByName("SpendLeaf")),
-		connect.WithHandlerOptions(opts...),
-	)
-	keyServiceListValidatorsHandler := connect.NewUnaryHandlerSimple(
-		KeyServiceListValidatorsProcedure,
-		svc.ListValidators,
-		connect.WithSchema(keyServiceMethods.ByName("ListValidators")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	return "/rpp.v1.KeyService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case KeyServicePreloadProcedure:
-			keyServicePreloadHandler.ServeHTTP(w, r)
-		case KeyServiceCoverageProcedure:
-			keyServiceCoverageHandler.ServeHTTP(w, r)
-		case KeyServiceRotateProcedure:
-			keyServiceRotateHandler.ServeHTTP(w, r)
-		case KeyServiceRegisterValidatorProcedure:
-			keyServiceRegisterValidatorHandler.ServeHTTP(w, r)
-		case KeyServiceSpendLeafProcedure:
-			keyServiceSpendLeafHandler.ServeHTTP(w, r)
-		case KeyServiceListValidatorsProcedure:
-			keyServiceListValidatorsHandler.ServeHTTP(w, r)
-		default:
-			http.NotFound(w, r)
-		}
-	})
 }
 
 // UnimplementedKeyServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedKeyServiceHandler struct{}
 
 func (UnimplementedKeyServiceHandler) Preload(context.Context, *v1.PreloadRequest) (*v1.PreloadResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.KeyService.Preload is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.KeyService.Preload is not implemented")
 }
 
 func (UnimplementedKeyServiceHandler) Coverage(context.Context, *v1.CoverageRequest) (*v1.CoverageResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.KeyService.Coverage is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.KeyService.Coverage is not implemented")
 }
 
 func (UnimplementedKeyServiceHandler) Rotate(context.Context, *v1.RotateRequest) (*v1.RotateResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.KeyService.Rotate is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.KeyService.Rotate is not implemented")
 }
 
 func (UnimplementedKeyServiceHandler) RegisterValidator(context.Context, *v1.RegisterValidatorRequest) (*v1.RegisterValidatorResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.KeyService.RegisterValidator is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.KeyService.RegisterValidator is not implemented")
 }
 
 func (UnimplementedKeyServiceHandler) SpendLeaf(context.Context, *v1.SpendLeafRequest) (*v1.SpendLeafResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.KeyService.SpendLeaf is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.KeyService.SpendLeaf is not implemented")
 }
 
 func (UnimplementedKeyServiceHandler) ListValidators(context.Context, *v1.ListValidatorsRequest) (*v1.ListValidatorsResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.KeyService.ListValidators is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.KeyService.ListValidators is not implemented")
+}
+
+type keyServiceClient struct {
+	client *connect.Client
+}
+
+func (c *keyServiceClient) Preload(ctx context.Context, req *v1.PreloadRequest) (*v1.PreloadResponse, error) {
+	var res v1.PreloadResponse
+	if err := c.client.CallUnary(ctx, keyServicePreloadSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *keyServiceClient) Coverage(ctx context.Context, req *v1.CoverageRequest) (*v1.CoverageResponse, error) {
+	var res v1.CoverageResponse
+	if err := c.client.CallUnary(ctx, keyServiceCoverageSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *keyServiceClient) Rotate(ctx context.Context, req *v1.RotateRequest) (*v1.RotateResponse, error) {
+	var res v1.RotateResponse
+	if err := c.client.CallUnary(ctx, keyServiceRotateSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *keyServiceClient) RegisterValidator(ctx context.Context, req *v1.RegisterValidatorRequest) (*v1.RegisterValidatorResponse, error) {
+	var res v1.RegisterValidatorResponse
+	if err := c.client.CallUnary(ctx, keyServiceRegisterValidatorSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *keyServiceClient) SpendLeaf(ctx context.Context, req *v1.SpendLeafRequest) (*v1.SpendLeafResponse, error) {
+	var res v1.SpendLeafResponse
+	if err := c.client.CallUnary(ctx, keyServiceSpendLeafSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *keyServiceClient) ListValidators(ctx context.Context, req *v1.ListValidatorsRequest) (*v1.ListValidatorsResponse, error) {
+	var res v1.ListValidatorsResponse
+	if err := c.client.CallUnary(ctx, keyServiceListValidatorsSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+type keyServiceHandler struct{ svc KeyServiceHandler }
+
+func (h keyServiceHandler) preload(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.PreloadRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Preload(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h keyServiceHandler) coverage(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.CoverageRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Coverage(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h keyServiceHandler) rotate(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.RotateRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Rotate(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h keyServiceHandler) registerValidator(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.RegisterValidatorRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.RegisterValidator(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h keyServiceHandler) spendLeaf(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.SpendLeafRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.SpendLeaf(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h keyServiceHandler) listValidators(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ListValidatorsRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.ListValidators(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
 }

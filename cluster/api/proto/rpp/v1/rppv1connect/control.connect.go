@@ -5,44 +5,66 @@
 package rppv1connect
 
 import (
-	connect "connectrpc.com/connect"
+	connect "connectrpc.com/connect/v2"
 	context "context"
-	errors "errors"
-	http "net/http"
 	v1 "rpp-node/cluster/api/proto/rpp/v1"
-	strings "strings"
+	sync "sync"
 )
-
-// This is a compile-time assertion to ensure that this generated file and the connect package are
-// compatible. If you get a compiler error that this constant is not defined, this code was
-// generated with a version of connect newer than the one compiled into your binary. You can fix the
-// problem by either regenerating this code with an older version of connect or updating the connect
-// version compiled into your binary.
-const _ = connect.IsAtLeastVersion1_13_0
 
 const (
 	// ControlServiceName is the fully-qualified name of the ControlService service.
 	ControlServiceName = "rpp.v1.ControlService"
 )
 
-// These constants are the fully-qualified names of the RPCs defined in this package. They're
-// exposed at runtime as Spec.Procedure and as the final two segments of the HTTP route.
+// These constants are the procedure names of the RPCs defined in this package. They're exposed at
+// runtime as Spec.Procedure and as the final two segments of the HTTP route.
 //
 // Note that these are different from the fully-qualified method names used by
 // google.golang.org/protobuf/reflect/protoreflect. To convert from these constants to
 // reflection-formatted method names, remove the leading slash and convert the remaining slash to a
 // period.
 const (
-	// ControlServiceGetControlProcedure is the fully-qualified name of the ControlService's GetControl
-	// RPC.
+	// ControlServiceGetControlProcedure is the procedure name of the ControlService's GetControl RPC.
 	ControlServiceGetControlProcedure = "/rpp.v1.ControlService/GetControl"
-	// ControlServiceSetApproversProcedure is the fully-qualified name of the ControlService's
-	// SetApprovers RPC.
+	// ControlServiceSetApproversProcedure is the procedure name of the ControlService's SetApprovers
+	// RPC.
 	ControlServiceSetApproversProcedure = "/rpp.v1.ControlService/SetApprovers"
-	// ControlServiceApproveProcedure is the fully-qualified name of the ControlService's Approve RPC.
+	// ControlServiceApproveProcedure is the procedure name of the ControlService's Approve RPC.
 	ControlServiceApproveProcedure = "/rpp.v1.ControlService/Approve"
-	// ControlServiceRejectProcedure is the fully-qualified name of the ControlService's Reject RPC.
+	// ControlServiceRejectProcedure is the procedure name of the ControlService's Reject RPC.
 	ControlServiceRejectProcedure = "/rpp.v1.ControlService/Reject"
+)
+
+var (
+	controlServiceGetControlSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_control_proto.Services().ByName("ControlService").Methods().ByName("GetControl"),
+			Procedure:        ControlServiceGetControlProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	controlServiceSetApproversSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_control_proto.Services().ByName("ControlService").Methods().ByName("SetApprovers"),
+			Procedure:  ControlServiceSetApproversProcedure,
+		}
+	})
+	controlServiceApproveSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_control_proto.Services().ByName("ControlService").Methods().ByName("Approve"),
+			Procedure:  ControlServiceApproveProcedure,
+		}
+	})
+	controlServiceRejectSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_control_proto.Services().ByName("ControlService").Methods().ByName("Reject"),
+			Procedure:  ControlServiceRejectProcedure,
+		}
+	})
 )
 
 // ControlServiceClient is a client for the rpp.v1.ControlService service.
@@ -55,87 +77,10 @@ type ControlServiceClient interface {
 	Reject(context.Context, *v1.RejectRequest) (*v1.RejectResponse, error)
 }
 
-// NewControlServiceClient constructs a client for the rpp.v1.ControlService service. By default, it
-// uses the Connect protocol with the binary Protobuf Codec, asks for gzipped responses, and sends
-// uncompressed requests. To use the gRPC or gRPC-Web protocols, supply the connect.WithGRPC() or
-// connect.WithGRPCWeb() options.
-//
-// The URL supplied here should be the base URL for the Connect or gRPC server (for example,
-// http://api.acme.com or https://acme.com/grpc).
-func NewControlServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...connect.ClientOption) ControlServiceClient {
-	baseURL = strings.TrimRight(baseURL, "/")
-	controlServiceMethods := v1.File_rpp_v1_control_proto.Services().ByName("ControlService").Methods()
-	return &controlServiceClient{
-		getControl: connect.NewClient[v1.GetControlRequest, v1.GetControlResponse](
-			httpClient,
-			baseURL+ControlServiceGetControlProcedure,
-			connect.WithSchema(controlServiceMethods.ByName("GetControl")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		setApprovers: connect.NewClient[v1.SetApproversRequest, v1.SetApproversResponse](
-			httpClient,
-			baseURL+ControlServiceSetApproversProcedure,
-			connect.WithSchema(controlServiceMethods.ByName("SetApprovers")),
-			connect.WithClientOptions(opts...),
-		),
-		approve: connect.NewClient[v1.ApproveRequest, v1.ApproveResponse](
-			httpClient,
-			baseURL+ControlServiceApproveProcedure,
-			connect.WithSchema(controlServiceMethods.ByName("Approve")),
-			connect.WithClientOptions(opts...),
-		),
-		reject: connect.NewClient[v1.RejectRequest, v1.RejectResponse](
-			httpClient,
-			baseURL+ControlServiceRejectProcedure,
-			connect.WithSchema(controlServiceMethods.ByName("Reject")),
-			connect.WithClientOptions(opts...),
-		),
-	}
-}
-
-// controlServiceClient implements ControlServiceClient.
-type controlServiceClient struct {
-	getControl   *connect.Client[v1.GetControlRequest, v1.GetControlResponse]
-	setApprovers *connect.Client[v1.SetApproversRequest, v1.SetApproversResponse]
-	approve      *connect.Client[v1.ApproveRequest, v1.ApproveResponse]
-	reject       *connect.Client[v1.RejectRequest, v1.RejectResponse]
-}
-
-// GetControl calls rpp.v1.ControlService.GetControl.
-func (c *controlServiceClient) GetControl(ctx context.Context, req *v1.GetControlRequest) (*v1.GetControlResponse, error) {
-	response, err := c.getControl.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// SetApprovers calls rpp.v1.ControlService.SetApprovers.
-func (c *controlServiceClient) SetApprovers(ctx context.Context, req *v1.SetApproversRequest) (*v1.SetApproversResponse, error) {
-	response, err := c.setApprovers.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Approve calls rpp.v1.ControlService.Approve.
-func (c *controlServiceClient) Approve(ctx context.Context, req *v1.ApproveRequest) (*v1.ApproveResponse, error) {
-	response, err := c.approve.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Reject calls rpp.v1.ControlService.Reject.
-func (c *controlServiceClient) Reject(ctx context.Context, req *v1.RejectRequest) (*v1.RejectResponse, error) {
-	response, err := c.reject.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
+// NewControlServiceClient constructs a client for the rpp.v1.ControlService service. Multiple
+// service clients may share a single connect.Client.
+func NewControlServiceClient(client *connect.Client) ControlServiceClient {
+	return &controlServiceClient{client: client}
 }
 
 // ControlServiceHandler is an implementation of the rpp.v1.ControlService service.
@@ -148,69 +93,119 @@ type ControlServiceHandler interface {
 	Reject(context.Context, *v1.RejectRequest) (*v1.RejectResponse, error)
 }
 
-// NewControlServiceHandler builds an HTTP handler from the service implementation. It returns the
-// path on which to mount the handler and the handler itself.
-//
-// By default, handlers support the Connect, gRPC, and gRPC-Web protocols with the binary Protobuf
-// and JSON codecs. They also support gzip compression.
-func NewControlServiceHandler(svc ControlServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
-	controlServiceMethods := v1.File_rpp_v1_control_proto.Services().ByName("ControlService").Methods()
-	controlServiceGetControlHandler := connect.NewUnaryHandlerSimple(
-		ControlServiceGetControlProcedure,
-		svc.GetControl,
-		connect.WithSchema(controlServiceMethods.ByName("GetControl")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
+// RegisterControlServiceHandler registers svc as the rpp.v1.ControlService implementation on
+// server.
+func RegisterControlServiceHandler(server *connect.Server, svc ControlServiceHandler) {
+	adapter := controlServiceHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: controlServiceGetControlSpec(), Handler: adapter.getControl},
+		connect.Method{Spec: controlServiceSetApproversSpec(), Handler: adapter.setApprovers},
+		connect.Method{Spec: controlServiceApproveSpec(), Handler: adapter.approve},
+		connect.Method{Spec: controlServiceRejectSpec(), Handler: adapter.reject},
 	)
-	controlServiceSetApproversHandler := connect.NewUnaryHandlerSimple(
-		ControlServiceSetApproversProcedure,
-		svc.SetApprovers,
-		connect.WithSchema(controlServiceMethods.ByName("SetApprovers")),
-		connect.WithHandlerOptions(opts...),
-	)
-	controlServiceApproveHandler := connect.NewUnaryHandlerSimple(
-		ControlServiceApproveProcedure,
-		svc.Approve,
-		connect.WithSchema(controlServiceMethods.ByName("Approve")),
-		connect.WithHandlerOptions(opts...),
-	)
-	controlServiceRejectHandler := connect.NewUnaryHandlerSimple(
-		ControlServiceRejectProcedure,
-		svc.Reject,
-		connect.WithSchema(controlServiceMethods.ByName("Reject")),
-		connect.WithHandlerOptions(opts...),
-	)
-	return "/rpp.v1.ControlService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case ControlServiceGetControlProcedure:
-			controlServiceGetControlHandler.ServeHTTP(w, r)
-		case ControlServiceSetApproversProcedure:
-			controlServiceSetApproversHandler.ServeHTTP(w, r)
-		case ControlServiceApproveProcedure:
-			controlServiceApproveHandler.ServeHTTP(w, r)
-		case ControlServiceRejectProcedure:
-			controlServiceRejectHandler.ServeHTTP(w, r)
-		default:
-			http.NotFound(w, r)
-		}
-	})
 }
 
 // UnimplementedControlServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedControlServiceHandler struct{}
 
 func (UnimplementedControlServiceHandler) GetControl(context.Context, *v1.GetControlRequest) (*v1.GetControlResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ControlService.GetControl is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ControlService.GetControl is not implemented")
 }
 
 func (UnimplementedControlServiceHandler) SetApprovers(context.Context, *v1.SetApproversRequest) (*v1.SetApproversResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ControlService.SetApprovers is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ControlService.SetApprovers is not implemented")
 }
 
 func (UnimplementedControlServiceHandler) Approve(context.Context, *v1.ApproveRequest) (*v1.ApproveResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ControlService.Approve is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ControlService.Approve is not implemented")
 }
 
 func (UnimplementedControlServiceHandler) Reject(context.Context, *v1.RejectRequest) (*v1.RejectResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.ControlService.Reject is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.ControlService.Reject is not implemented")
+}
+
+type controlServiceClient struct {
+	client *connect.Client
+}
+
+func (c *controlServiceClient) GetControl(ctx context.Context, req *v1.GetControlRequest) (*v1.GetControlResponse, error) {
+	var res v1.GetControlResponse
+	if err := c.client.CallUnary(ctx, controlServiceGetControlSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *controlServiceClient) SetApprovers(ctx context.Context, req *v1.SetApproversRequest) (*v1.SetApproversResponse, error) {
+	var res v1.SetApproversResponse
+	if err := c.client.CallUnary(ctx, controlServiceSetApproversSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *controlServiceClient) Approve(ctx context.Context, req *v1.ApproveRequest) (*v1.ApproveResponse, error) {
+	var res v1.ApproveResponse
+	if err := c.client.CallUnary(ctx, controlServiceApproveSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *controlServiceClient) Reject(ctx context.Context, req *v1.RejectRequest) (*v1.RejectResponse, error) {
+	var res v1.RejectResponse
+	if err := c.client.CallUnary(ctx, controlServiceRejectSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+type controlServiceHandler struct{ svc ControlServiceHandler }
+
+func (h controlServiceHandler) getControl(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.GetControlRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.GetControl(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h controlServiceHandler) setApprovers(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.SetApproversRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.SetApprovers(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h controlServiceHandler) approve(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ApproveRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Approve(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h controlServiceHandler) reject(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.RejectRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Reject(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
 }

@@ -5,46 +5,75 @@
 package rppv1connect
 
 import (
-	connect "connectrpc.com/connect"
+	connect "connectrpc.com/connect/v2"
 	context "context"
-	errors "errors"
-	http "net/http"
 	v1 "rpp-node/cluster/api/proto/rpp/v1"
-	strings "strings"
+	sync "sync"
 )
-
-// This is a compile-time assertion to ensure that this generated file and the connect package are
-// compatible. If you get a compiler error that this constant is not defined, this code was
-// generated with a version of connect newer than the one compiled into your binary. You can fix the
-// problem by either regenerating this code with an older version of connect or updating the connect
-// version compiled into your binary.
-const _ = connect.IsAtLeastVersion1_13_0
 
 const (
 	// IncidentServiceName is the fully-qualified name of the IncidentService service.
 	IncidentServiceName = "rpp.v1.IncidentService"
 )
 
-// These constants are the fully-qualified names of the RPCs defined in this package. They're
-// exposed at runtime as Spec.Procedure and as the final two segments of the HTTP route.
+// These constants are the procedure names of the RPCs defined in this package. They're exposed at
+// runtime as Spec.Procedure and as the final two segments of the HTTP route.
 //
 // Note that these are different from the fully-qualified method names used by
 // google.golang.org/protobuf/reflect/protoreflect. To convert from these constants to
 // reflection-formatted method names, remove the leading slash and convert the remaining slash to a
 // period.
 const (
-	// IncidentServiceContainProcedure is the fully-qualified name of the IncidentService's Contain RPC.
+	// IncidentServiceContainProcedure is the procedure name of the IncidentService's Contain RPC.
 	IncidentServiceContainProcedure = "/rpp.v1.IncidentService/Contain"
-	// IncidentServiceRecheckProcedure is the fully-qualified name of the IncidentService's Recheck RPC.
+	// IncidentServiceRecheckProcedure is the procedure name of the IncidentService's Recheck RPC.
 	IncidentServiceRecheckProcedure = "/rpp.v1.IncidentService/Recheck"
-	// IncidentServiceListIncidentsProcedure is the fully-qualified name of the IncidentService's
+	// IncidentServiceListIncidentsProcedure is the procedure name of the IncidentService's
 	// ListIncidents RPC.
 	IncidentServiceListIncidentsProcedure = "/rpp.v1.IncidentService/ListIncidents"
-	// IncidentServiceLiftProcedure is the fully-qualified name of the IncidentService's Lift RPC.
+	// IncidentServiceLiftProcedure is the procedure name of the IncidentService's Lift RPC.
 	IncidentServiceLiftProcedure = "/rpp.v1.IncidentService/Lift"
-	// IncidentServiceQuarantineProcedure is the fully-qualified name of the IncidentService's
-	// Quarantine RPC.
+	// IncidentServiceQuarantineProcedure is the procedure name of the IncidentService's Quarantine RPC.
 	IncidentServiceQuarantineProcedure = "/rpp.v1.IncidentService/Quarantine"
+)
+
+var (
+	incidentServiceContainSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_incidents_proto.Services().ByName("IncidentService").Methods().ByName("Contain"),
+			Procedure:  IncidentServiceContainProcedure,
+		}
+	})
+	incidentServiceRecheckSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeServer,
+			Schema:     v1.File_rpp_v1_incidents_proto.Services().ByName("IncidentService").Methods().ByName("Recheck"),
+			Procedure:  IncidentServiceRecheckProcedure,
+		}
+	})
+	incidentServiceListIncidentsSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_incidents_proto.Services().ByName("IncidentService").Methods().ByName("ListIncidents"),
+			Procedure:        IncidentServiceListIncidentsProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	incidentServiceLiftSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_incidents_proto.Services().ByName("IncidentService").Methods().ByName("Lift"),
+			Procedure:  IncidentServiceLiftProcedure,
+		}
+	})
+	incidentServiceQuarantineSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_incidents_proto.Services().ByName("IncidentService").Methods().ByName("Quarantine"),
+			Procedure:  IncidentServiceQuarantineProcedure,
+		}
+	})
 )
 
 // IncidentServiceClient is a client for the rpp.v1.IncidentService service.
@@ -54,7 +83,7 @@ type IncidentServiceClient interface {
 	Contain(context.Context, *v1.ContainRequest) (*v1.ContainResponse, error)
 	// Recheck makes every voter verify again the proofs that were released since the incident began. It streams
 	// its progress, and ends with the incident as the cluster has recorded it.
-	Recheck(context.Context, *v1.RecheckRequest) (*connect.ServerStreamForClient[v1.RecheckResponse], error)
+	Recheck(context.Context, *v1.RecheckRequest) (IncidentServiceRecheckClientStream, error)
 	ListIncidents(context.Context, *v1.ListIncidentsRequest) (*v1.ListIncidentsResponse, error)
 	// Lift ends an incident. The family is unfrozen, unless another incident also freezes it.
 	Lift(context.Context, *v1.LiftRequest) (*v1.LiftResponse, error)
@@ -62,99 +91,30 @@ type IncidentServiceClient interface {
 	Quarantine(context.Context, *v1.QuarantineRequest) (*v1.QuarantineResponse, error)
 }
 
-// NewIncidentServiceClient constructs a client for the rpp.v1.IncidentService service. By default,
-// it uses the Connect protocol with the binary Protobuf Codec, asks for gzipped responses, and
-// sends uncompressed requests. To use the gRPC or gRPC-Web protocols, supply the connect.WithGRPC()
-// or connect.WithGRPCWeb() options.
-//
-// The URL supplied here should be the base URL for the Connect or gRPC server (for example,
-// http://api.acme.com or https://acme.com/grpc).
-func NewIncidentServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...connect.ClientOption) IncidentServiceClient {
-	baseURL = strings.TrimRight(baseURL, "/")
-	incidentServiceMethods := v1.File_rpp_v1_incidents_proto.Services().ByName("IncidentService").Methods()
-	return &incidentServiceClient{
-		contain: connect.NewClient[v1.ContainRequest, v1.ContainResponse](
-			httpClient,
-			baseURL+IncidentServiceContainProcedure,
-			connect.WithSchema(incidentServiceMethods.ByName("Contain")),
-			connect.WithClientOptions(opts...),
-		),
-		recheck: connect.NewClient[v1.RecheckRequest, v1.RecheckResponse](
-			httpClient,
-			baseURL+IncidentServiceRecheckProcedure,
-			connect.WithSchema(incidentServiceMethods.ByName("Recheck")),
-			connect.WithClientOptions(opts...),
-		),
-		listIncidents: connect.NewClient[v1.ListIncidentsRequest, v1.ListIncidentsResponse](
-			httpClient,
-			baseURL+IncidentServiceListIncidentsProcedure,
-			connect.WithSchema(incidentServiceMethods.ByName("ListIncidents")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		lift: connect.NewClient[v1.LiftRequest, v1.LiftResponse](
-			httpClient,
-			baseURL+IncidentServiceLiftProcedure,
-			connect.WithSchema(incidentServiceMethods.ByName("Lift")),
-			connect.WithClientOptions(opts...),
-		),
-		quarantine: connect.NewClient[v1.QuarantineRequest, v1.QuarantineResponse](
-			httpClient,
-			baseURL+IncidentServiceQuarantineProcedure,
-			connect.WithSchema(incidentServiceMethods.ByName("Quarantine")),
-			connect.WithClientOptions(opts...),
-		),
+// NewIncidentServiceClient constructs a client for the rpp.v1.IncidentService service. Multiple
+// service clients may share a single connect.Client.
+func NewIncidentServiceClient(client *connect.Client) IncidentServiceClient {
+	return &incidentServiceClient{client: client}
+}
+
+// IncidentServiceRecheckClientStream is the client stream for the IncidentService's Recheck RPC.
+type IncidentServiceRecheckClientStream struct {
+	stream connect.ClientStream
+}
+
+// Receive returns the next response message from the server.
+func (s IncidentServiceRecheckClientStream) Receive() (*v1.RecheckResponse, error) {
+	var res v1.RecheckResponse
+	if err := s.stream.Receive(&res); err != nil {
+		return nil, err
 	}
+	return &res, nil
 }
 
-// incidentServiceClient implements IncidentServiceClient.
-type incidentServiceClient struct {
-	contain       *connect.Client[v1.ContainRequest, v1.ContainResponse]
-	recheck       *connect.Client[v1.RecheckRequest, v1.RecheckResponse]
-	listIncidents *connect.Client[v1.ListIncidentsRequest, v1.ListIncidentsResponse]
-	lift          *connect.Client[v1.LiftRequest, v1.LiftResponse]
-	quarantine    *connect.Client[v1.QuarantineRequest, v1.QuarantineResponse]
-}
-
-// Contain calls rpp.v1.IncidentService.Contain.
-func (c *incidentServiceClient) Contain(ctx context.Context, req *v1.ContainRequest) (*v1.ContainResponse, error) {
-	response, err := c.contain.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Recheck calls rpp.v1.IncidentService.Recheck.
-func (c *incidentServiceClient) Recheck(ctx context.Context, req *v1.RecheckRequest) (*connect.ServerStreamForClient[v1.RecheckResponse], error) {
-	return c.recheck.CallServerStream(ctx, connect.NewRequest(req))
-}
-
-// ListIncidents calls rpp.v1.IncidentService.ListIncidents.
-func (c *incidentServiceClient) ListIncidents(ctx context.Context, req *v1.ListIncidentsRequest) (*v1.ListIncidentsResponse, error) {
-	response, err := c.listIncidents.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Lift calls rpp.v1.IncidentService.Lift.
-func (c *incidentServiceClient) Lift(ctx context.Context, req *v1.LiftRequest) (*v1.LiftResponse, error) {
-	response, err := c.lift.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Quarantine calls rpp.v1.IncidentService.Quarantine.
-func (c *incidentServiceClient) Quarantine(ctx context.Context, req *v1.QuarantineRequest) (*v1.QuarantineResponse, error) {
-	response, err := c.quarantine.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
+// Close releases the stream's resources. It is idempotent and is typically deferred to clean up a
+// stream abandoned before io.EOF.
+func (s IncidentServiceRecheckClientStream) Close() error {
+	return s.stream.Close()
 }
 
 // IncidentServiceHandler is an implementation of the rpp.v1.IncidentService service.
@@ -164,7 +124,7 @@ type IncidentServiceHandler interface {
 	Contain(context.Context, *v1.ContainRequest) (*v1.ContainResponse, error)
 	// Recheck makes every voter verify again the proofs that were released since the incident began. It streams
 	// its progress, and ends with the incident as the cluster has recorded it.
-	Recheck(context.Context, *v1.RecheckRequest, *connect.ServerStream[v1.RecheckResponse]) error
+	Recheck(context.Context, *v1.RecheckRequest, IncidentServiceRecheckServerStream) error
 	ListIncidents(context.Context, *v1.ListIncidentsRequest) (*v1.ListIncidentsResponse, error)
 	// Lift ends an incident. The family is unfrozen, unless another incident also freezes it.
 	Lift(context.Context, *v1.LiftRequest) (*v1.LiftResponse, error)
@@ -172,81 +132,155 @@ type IncidentServiceHandler interface {
 	Quarantine(context.Context, *v1.QuarantineRequest) (*v1.QuarantineResponse, error)
 }
 
-// NewIncidentServiceHandler builds an HTTP handler from the service implementation. It returns the
-// path on which to mount the handler and the handler itself.
-//
-// By default, handlers support the Connect, gRPC, and gRPC-Web protocols with the binary Protobuf
-// and JSON codecs. They also support gzip compression.
-func NewIncidentServiceHandler(svc IncidentServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
-	incidentServiceMethods := v1.File_rpp_v1_incidents_proto.Services().ByName("IncidentService").Methods()
-	incidentServiceContainHandler := connect.NewUnaryHandlerSimple(
-		IncidentServiceContainProcedure,
-		svc.Contain,
-		connect.WithSchema(incidentServiceMethods.ByName("Contain")),
-		connect.WithHandlerOptions(opts...),
+// RegisterIncidentServiceHandler registers svc as the rpp.v1.IncidentService implementation on
+// server.
+func RegisterIncidentServiceHandler(server *connect.Server, svc IncidentServiceHandler) {
+	adapter := incidentServiceHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: incidentServiceContainSpec(), Handler: adapter.contain},
+		connect.Method{Spec: incidentServiceRecheckSpec(), Handler: adapter.recheck},
+		connect.Method{Spec: incidentServiceListIncidentsSpec(), Handler: adapter.listIncidents},
+		connect.Method{Spec: incidentServiceLiftSpec(), Handler: adapter.lift},
+		connect.Method{Spec: incidentServiceQuarantineSpec(), Handler: adapter.quarantine},
 	)
-	incidentServiceRecheckHandler := connect.NewServerStreamHandlerSimple(
-		IncidentServiceRecheckProcedure,
-		svc.Recheck,
-		connect.WithSchema(incidentServiceMethods.ByName("Recheck")),
-		connect.WithHandlerOptions(opts...),
-	)
-	incidentServiceListIncidentsHandler := connect.NewUnaryHandlerSimple(
-		IncidentServiceListIncidentsProcedure,
-		svc.ListIncidents,
-		connect.WithSchema(incidentServiceMethods.ByName("ListIncidents")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	incidentServiceLiftHandler := connect.NewUnaryHandlerSimple(
-		IncidentServiceLiftProcedure,
-		svc.Lift,
-		connect.WithSchema(incidentServiceMethods.ByName("Lift")),
-		connect.WithHandlerOptions(opts...),
-	)
-	incidentServiceQuarantineHandler := connect.NewUnaryHandlerSimple(
-		IncidentServiceQuarantineProcedure,
-		svc.Quarantine,
-		connect.WithSchema(incidentServiceMethods.ByName("Quarantine")),
-		connect.WithHandlerOptions(opts...),
-	)
-	return "/rpp.v1.IncidentService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case IncidentServiceContainProcedure:
-			incidentServiceContainHandler.ServeHTTP(w, r)
-		case IncidentServiceRecheckProcedure:
-			incidentServiceRecheckHandler.ServeHTTP(w, r)
-		case IncidentServiceListIncidentsProcedure:
-			incidentServiceListIncidentsHandler.ServeHTTP(w, r)
-		case IncidentServiceLiftProcedure:
-			incidentServiceLiftHandler.ServeHTTP(w, r)
-		case IncidentServiceQuarantineProcedure:
-			incidentServiceQuarantineHandler.ServeHTTP(w, r)
-		default:
-			http.NotFound(w, r)
-		}
-	})
+}
+
+// IncidentServiceRecheckServerStream is the server stream for the IncidentService's Recheck RPC.
+type IncidentServiceRecheckServerStream struct {
+	stream connect.ServerStream
+}
+
+// SendHeaders flushes the response headers without a message. The first Send does this implicitly.
+func (s IncidentServiceRecheckServerStream) SendHeaders() error {
+	return s.stream.SendHeaders()
+}
+
+// Send sends a response message to the client.
+func (s IncidentServiceRecheckServerStream) Send(res *v1.RecheckResponse) error {
+	return s.stream.Send(res)
 }
 
 // UnimplementedIncidentServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedIncidentServiceHandler struct{}
 
 func (UnimplementedIncidentServiceHandler) Contain(context.Context, *v1.ContainRequest) (*v1.ContainResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.IncidentService.Contain is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.IncidentService.Contain is not implemented")
 }
 
-func (UnimplementedIncidentServiceHandler) Recheck(context.Context, *v1.RecheckRequest, *connect.ServerStream[v1.RecheckResponse]) error {
-	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.IncidentService.Recheck is not implemented"))
+func (UnimplementedIncidentServiceHandler) Recheck(context.Context, *v1.RecheckRequest, IncidentServiceRecheckServerStream) error {
+	return connect.NewError(connect.CodeUnimplemented, "rpp.v1.IncidentService.Recheck is not implemented")
 }
 
 func (UnimplementedIncidentServiceHandler) ListIncidents(context.Context, *v1.ListIncidentsRequest) (*v1.ListIncidentsResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.IncidentService.ListIncidents is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.IncidentService.ListIncidents is not implemented")
 }
 
 func (UnimplementedIncidentServiceHandler) Lift(context.Context, *v1.LiftRequest) (*v1.LiftResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.IncidentService.Lift is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.IncidentService.Lift is not implemented")
 }
 
 func (UnimplementedIncidentServiceHandler) Quarantine(context.Context, *v1.QuarantineRequest) (*v1.QuarantineResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.IncidentService.Quarantine is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.IncidentService.Quarantine is not implemented")
+}
+
+type incidentServiceClient struct {
+	client *connect.Client
+}
+
+func (c *incidentServiceClient) Contain(ctx context.Context, req *v1.ContainRequest) (*v1.ContainResponse, error) {
+	var res v1.ContainResponse
+	if err := c.client.CallUnary(ctx, incidentServiceContainSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *incidentServiceClient) Recheck(ctx context.Context, req *v1.RecheckRequest) (IncidentServiceRecheckClientStream, error) {
+	stream, err := c.client.CallServerStream(ctx, incidentServiceRecheckSpec(), req)
+	if err != nil {
+		return IncidentServiceRecheckClientStream{}, err
+	}
+	return IncidentServiceRecheckClientStream{stream: stream}, nil
+}
+
+func (c *incidentServiceClient) ListIncidents(ctx context.Context, req *v1.ListIncidentsRequest) (*v1.ListIncidentsResponse, error) {
+	var res v1.ListIncidentsResponse
+	if err := c.client.CallUnary(ctx, incidentServiceListIncidentsSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *incidentServiceClient) Lift(ctx context.Context, req *v1.LiftRequest) (*v1.LiftResponse, error) {
+	var res v1.LiftResponse
+	if err := c.client.CallUnary(ctx, incidentServiceLiftSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *incidentServiceClient) Quarantine(ctx context.Context, req *v1.QuarantineRequest) (*v1.QuarantineResponse, error) {
+	var res v1.QuarantineResponse
+	if err := c.client.CallUnary(ctx, incidentServiceQuarantineSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+type incidentServiceHandler struct{ svc IncidentServiceHandler }
+
+func (h incidentServiceHandler) contain(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ContainRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Contain(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h incidentServiceHandler) recheck(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.RecheckRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	return h.svc.Recheck(ctx, &req, IncidentServiceRecheckServerStream{stream: stream})
+}
+
+func (h incidentServiceHandler) listIncidents(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ListIncidentsRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.ListIncidents(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h incidentServiceHandler) lift(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.LiftRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Lift(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h incidentServiceHandler) quarantine(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.QuarantineRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Quarantine(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
 }

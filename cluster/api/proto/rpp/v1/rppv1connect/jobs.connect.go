@@ -5,54 +5,123 @@
 package rppv1connect
 
 import (
-	connect "connectrpc.com/connect"
+	connect "connectrpc.com/connect/v2"
 	context "context"
-	errors "errors"
-	http "net/http"
 	v1 "rpp-node/cluster/api/proto/rpp/v1"
-	strings "strings"
+	sync "sync"
 )
-
-// This is a compile-time assertion to ensure that this generated file and the connect package are
-// compatible. If you get a compiler error that this constant is not defined, this code was
-// generated with a version of connect newer than the one compiled into your binary. You can fix the
-// problem by either regenerating this code with an older version of connect or updating the connect
-// version compiled into your binary.
-const _ = connect.IsAtLeastVersion1_13_0
 
 const (
 	// JobServiceName is the fully-qualified name of the JobService service.
 	JobServiceName = "rpp.v1.JobService"
 )
 
-// These constants are the fully-qualified names of the RPCs defined in this package. They're
-// exposed at runtime as Spec.Procedure and as the final two segments of the HTTP route.
+// These constants are the procedure names of the RPCs defined in this package. They're exposed at
+// runtime as Spec.Procedure and as the final two segments of the HTTP route.
 //
 // Note that these are different from the fully-qualified method names used by
 // google.golang.org/protobuf/reflect/protoreflect. To convert from these constants to
 // reflection-formatted method names, remove the leading slash and convert the remaining slash to a
 // period.
 const (
-	// JobServiceSubmitProcedure is the fully-qualified name of the JobService's Submit RPC.
+	// JobServiceSubmitProcedure is the procedure name of the JobService's Submit RPC.
 	JobServiceSubmitProcedure = "/rpp.v1.JobService/Submit"
-	// JobServiceGetProcedure is the fully-qualified name of the JobService's Get RPC.
+	// JobServiceGetProcedure is the procedure name of the JobService's Get RPC.
 	JobServiceGetProcedure = "/rpp.v1.JobService/Get"
-	// JobServiceWatchProcedure is the fully-qualified name of the JobService's Watch RPC.
+	// JobServiceWatchProcedure is the procedure name of the JobService's Watch RPC.
 	JobServiceWatchProcedure = "/rpp.v1.JobService/Watch"
-	// JobServiceAttendProcedure is the fully-qualified name of the JobService's Attend RPC.
+	// JobServiceAttendProcedure is the procedure name of the JobService's Attend RPC.
 	JobServiceAttendProcedure = "/rpp.v1.JobService/Attend"
-	// JobServiceListProcedure is the fully-qualified name of the JobService's List RPC.
+	// JobServiceListProcedure is the procedure name of the JobService's List RPC.
 	JobServiceListProcedure = "/rpp.v1.JobService/List"
-	// JobServiceGetActivityProcedure is the fully-qualified name of the JobService's GetActivity RPC.
+	// JobServiceGetActivityProcedure is the procedure name of the JobService's GetActivity RPC.
 	JobServiceGetActivityProcedure = "/rpp.v1.JobService/GetActivity"
-	// JobServiceCancelProcedure is the fully-qualified name of the JobService's Cancel RPC.
+	// JobServiceCancelProcedure is the procedure name of the JobService's Cancel RPC.
 	JobServiceCancelProcedure = "/rpp.v1.JobService/Cancel"
-	// JobServiceFetchProofProcedure is the fully-qualified name of the JobService's FetchProof RPC.
+	// JobServiceFetchProofProcedure is the procedure name of the JobService's FetchProof RPC.
 	JobServiceFetchProofProcedure = "/rpp.v1.JobService/FetchProof"
-	// JobServiceVerifyProcedure is the fully-qualified name of the JobService's Verify RPC.
+	// JobServiceVerifyProcedure is the procedure name of the JobService's Verify RPC.
 	JobServiceVerifyProcedure = "/rpp.v1.JobService/Verify"
-	// JobServiceGetBundleProcedure is the fully-qualified name of the JobService's GetBundle RPC.
+	// JobServiceGetBundleProcedure is the procedure name of the JobService's GetBundle RPC.
 	JobServiceGetBundleProcedure = "/rpp.v1.JobService/GetBundle"
+)
+
+var (
+	jobServiceSubmitSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_jobs_proto.Services().ByName("JobService").Methods().ByName("Submit"),
+			Procedure:  JobServiceSubmitProcedure,
+		}
+	})
+	jobServiceGetSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_jobs_proto.Services().ByName("JobService").Methods().ByName("Get"),
+			Procedure:        JobServiceGetProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	jobServiceWatchSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeServer,
+			Schema:     v1.File_rpp_v1_jobs_proto.Services().ByName("JobService").Methods().ByName("Watch"),
+			Procedure:  JobServiceWatchProcedure,
+		}
+	})
+	jobServiceAttendSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_jobs_proto.Services().ByName("JobService").Methods().ByName("Attend"),
+			Procedure:  JobServiceAttendProcedure,
+		}
+	})
+	jobServiceListSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_jobs_proto.Services().ByName("JobService").Methods().ByName("List"),
+			Procedure:        JobServiceListProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	jobServiceGetActivitySpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_jobs_proto.Services().ByName("JobService").Methods().ByName("GetActivity"),
+			Procedure:        JobServiceGetActivityProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	jobServiceCancelSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_jobs_proto.Services().ByName("JobService").Methods().ByName("Cancel"),
+			Procedure:  JobServiceCancelProcedure,
+		}
+	})
+	jobServiceFetchProofSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_jobs_proto.Services().ByName("JobService").Methods().ByName("FetchProof"),
+			Procedure:        JobServiceFetchProofProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	jobServiceVerifySpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_jobs_proto.Services().ByName("JobService").Methods().ByName("Verify"),
+			Procedure:  JobServiceVerifyProcedure,
+		}
+	})
+	jobServiceGetBundleSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_jobs_proto.Services().ByName("JobService").Methods().ByName("GetBundle"),
+			Procedure:        JobServiceGetBundleProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
 )
 
 // JobServiceClient is a client for the rpp.v1.JobService service.
@@ -63,7 +132,7 @@ type JobServiceClient interface {
 	Get(context.Context, *v1.GetRequest) (*v1.GetResponse, error)
 	// Watch streams the job's current state and then every change. The stream ends after a final state.
 	// Changes of the progress alone are sent every few seconds.
-	Watch(context.Context, *v1.WatchRequest) (*connect.ServerStreamForClient[v1.WatchResponse], error)
+	Watch(context.Context, *v1.WatchRequest) (JobServiceWatchClientStream, error)
 	// Attend tells the leader that the caller of an attached job is present and can send the traces. The caller
 	// repeats the call until the job ends. A job whose caller is absent gets no lease, and fails after 60 seconds.
 	Attend(context.Context, *v1.AttendRequest) (*v1.AttendResponse, error)
@@ -82,183 +151,30 @@ type JobServiceClient interface {
 	GetBundle(context.Context, *v1.GetBundleRequest) (*v1.GetBundleResponse, error)
 }
 
-// NewJobServiceClient constructs a client for the rpp.v1.JobService service. By default, it uses
-// the Connect protocol with the binary Protobuf Codec, asks for gzipped responses, and sends
-// uncompressed requests. To use the gRPC or gRPC-Web protocols, supply the connect.WithGRPC() or
-// connect.WithGRPCWeb() options.
-//
-// The URL supplied here should be the base URL for the Connect or gRPC server (for example,
-// http://api.acme.com or https://acme.com/grpc).
-func NewJobServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...connect.ClientOption) JobServiceClient {
-	baseURL = strings.TrimRight(baseURL, "/")
-	jobServiceMethods := v1.File_rpp_v1_jobs_proto.Services().ByName("JobService").Methods()
-	return &jobServiceClient{
-		submit: connect.NewClient[v1.SubmitRequest, v1.SubmitResponse](
-			httpClient,
-			baseURL+JobServiceSubmitProcedure,
-			connect.WithSchema(jobServiceMethods.ByName("Submit")),
-			connect.WithClientOptions(opts...),
-		),
-		get: connect.NewClient[v1.GetRequest, v1.GetResponse](
-			httpClient,
-			baseURL+JobServiceGetProcedure,
-			connect.WithSchema(jobServiceMethods.ByName("Get")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		watch: connect.NewClient[v1.WatchRequest, v1.WatchResponse](
-			httpClient,
-			baseURL+JobServiceWatchProcedure,
-			connect.WithSchema(jobServiceMethods.ByName("Watch")),
-			connect.WithClientOptions(opts...),
-		),
-		attend: connect.NewClient[v1.AttendRequest, v1.AttendResponse](
-			httpClient,
-			baseURL+JobServiceAttendProcedure,
-			connect.WithSchema(jobServiceMethods.ByName("Attend")),
-			connect.WithClientOptions(opts...),
-		),
-		list: connect.NewClient[v1.ListRequest, v1.ListResponse](
-			httpClient,
-			baseURL+JobServiceListProcedure,
-			connect.WithSchema(jobServiceMethods.ByName("List")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		getActivity: connect.NewClient[v1.GetActivityRequest, v1.GetActivityResponse](
-			httpClient,
-			baseURL+JobServiceGetActivityProcedure,
-			connect.WithSchema(jobServiceMethods.ByName("GetActivity")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		cancel: connect.NewClient[v1.CancelRequest, v1.CancelResponse](
-			httpClient,
-			baseURL+JobServiceCancelProcedure,
-			connect.WithSchema(jobServiceMethods.ByName("Cancel")),
-			connect.WithClientOptions(opts...),
-		),
-		fetchProof: connect.NewClient[v1.FetchProofRequest, v1.FetchProofResponse](
-			httpClient,
-			baseURL+JobServiceFetchProofProcedure,
-			connect.WithSchema(jobServiceMethods.ByName("FetchProof")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		verify: connect.NewClient[v1.VerifyRequest, v1.VerifyResponse](
-			httpClient,
-			baseURL+JobServiceVerifyProcedure,
-			connect.WithSchema(jobServiceMethods.ByName("Verify")),
-			connect.WithClientOptions(opts...),
-		),
-		getBundle: connect.NewClient[v1.GetBundleRequest, v1.GetBundleResponse](
-			httpClient,
-			baseURL+JobServiceGetBundleProcedure,
-			connect.WithSchema(jobServiceMethods.ByName("GetBundle")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
+// NewJobServiceClient constructs a client for the rpp.v1.JobService service. Multiple service
+// clients may share a single connect.Client.
+func NewJobServiceClient(client *connect.Client) JobServiceClient {
+	return &jobServiceClient{client: client}
+}
+
+// JobServiceWatchClientStream is the client stream for the JobService's Watch RPC.
+type JobServiceWatchClientStream struct {
+	stream connect.ClientStream
+}
+
+// Receive returns the next response message from the server.
+func (s JobServiceWatchClientStream) Receive() (*v1.WatchResponse, error) {
+	var res v1.WatchResponse
+	if err := s.stream.Receive(&res); err != nil {
+		return nil, err
 	}
+	return &res, nil
 }
 
-// jobServiceClient implements JobServiceClient.
-type jobServiceClient struct {
-	submit      *connect.Client[v1.SubmitRequest, v1.SubmitResponse]
-	get         *connect.Client[v1.GetRequest, v1.GetResponse]
-	watch       *connect.Client[v1.WatchRequest, v1.WatchResponse]
-	attend      *connect.Client[v1.AttendRequest, v1.AttendResponse]
-	list        *connect.Client[v1.ListRequest, v1.ListResponse]
-	getActivity *connect.Client[v1.GetActivityRequest, v1.GetActivityResponse]
-	cancel      *connect.Client[v1.CancelRequest, v1.CancelResponse]
-	fetchProof  *connect.Client[v1.FetchProofRequest, v1.FetchProofResponse]
-	verify      *connect.Client[v1.VerifyRequest, v1.VerifyResponse]
-	getBundle   *connect.Client[v1.GetBundleRequest, v1.GetBundleResponse]
-}
-
-// Submit calls rpp.v1.JobService.Submit.
-func (c *jobServiceClient) Submit(ctx context.Context, req *v1.SubmitRequest) (*v1.SubmitResponse, error) {
-	response, err := c.submit.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Get calls rpp.v1.JobService.Get.
-func (c *jobServiceClient) Get(ctx context.Context, req *v1.GetRequest) (*v1.GetResponse, error) {
-	response, err := c.get.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Watch calls rpp.v1.JobService.Watch.
-func (c *jobServiceClient) Watch(ctx context.Context, req *v1.WatchRequest) (*connect.ServerStreamForClient[v1.WatchResponse], error) {
-	return c.watch.CallServerStream(ctx, connect.NewRequest(req))
-}
-
-// Attend calls rpp.v1.JobService.Attend.
-func (c *jobServiceClient) Attend(ctx context.Context, req *v1.AttendRequest) (*v1.AttendResponse, error) {
-	response, err := c.attend.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// List calls rpp.v1.JobService.List.
-func (c *jobServiceClient) List(ctx context.Context, req *v1.ListRequest) (*v1.ListResponse, error) {
-	response, err := c.list.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// GetActivity calls rpp.v1.JobService.GetActivity.
-func (c *jobServiceClient) GetActivity(ctx context.Context, req *v1.GetActivityRequest) (*v1.GetActivityResponse, error) {
-	response, err := c.getActivity.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Cancel calls rpp.v1.JobService.Cancel.
-func (c *jobServiceClient) Cancel(ctx context.Context, req *v1.CancelRequest) (*v1.CancelResponse, error) {
-	response, err := c.cancel.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// FetchProof calls rpp.v1.JobService.FetchProof.
-func (c *jobServiceClient) FetchProof(ctx context.Context, req *v1.FetchProofRequest) (*v1.FetchProofResponse, error) {
-	response, err := c.fetchProof.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Verify calls rpp.v1.JobService.Verify.
-func (c *jobServiceClient) Verify(ctx context.Context, req *v1.VerifyRequest) (*v1.VerifyResponse, error) {
-	response, err := c.verify.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// GetBundle calls rpp.v1.JobService.GetBundle.
-func (c *jobServiceClient) GetBundle(ctx context.Context, req *v1.GetBundleRequest) (*v1.GetBundleResponse, error) {
-	response, err := c.getBundle.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
+// Close releases the stream's resources. It is idempotent and is typically deferred to clean up a
+// stream abandoned before io.EOF.
+func (s JobServiceWatchClientStream) Close() error {
+	return s.stream.Close()
 }
 
 // JobServiceHandler is an implementation of the rpp.v1.JobService service.
@@ -269,7 +185,7 @@ type JobServiceHandler interface {
 	Get(context.Context, *v1.GetRequest) (*v1.GetResponse, error)
 	// Watch streams the job's current state and then every change. The stream ends after a final state.
 	// Changes of the progress alone are sent every few seconds.
-	Watch(context.Context, *v1.WatchRequest, *connect.ServerStream[v1.WatchResponse]) error
+	Watch(context.Context, *v1.WatchRequest, JobServiceWatchServerStream) error
 	// Attend tells the leader that the caller of an attached job is present and can send the traces. The caller
 	// repeats the call until the job ends. A job whose caller is absent gets no lease, and fails after 60 seconds.
 	Attend(context.Context, *v1.AttendRequest) (*v1.AttendResponse, error)
@@ -288,145 +204,279 @@ type JobServiceHandler interface {
 	GetBundle(context.Context, *v1.GetBundleRequest) (*v1.GetBundleResponse, error)
 }
 
-// NewJobServiceHandler builds an HTTP handler from the service implementation. It returns the path
-// on which to mount the handler and the handler itself.
-//
-// By default, handlers support the Connect, gRPC, and gRPC-Web protocols with the binary Protobuf
-// and JSON codecs. They also support gzip compression.
-func NewJobServiceHandler(svc JobServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
-	jobServiceMethods := v1.File_rpp_v1_jobs_proto.Services().ByName("JobService").Methods()
-	jobServiceSubmitHandler := connect.NewUnaryHandlerSimple(
-		JobServiceSubmitProcedure,
-		svc.Submit,
-		connect.WithSchema(jobServiceMethods.ByName("Submit")),
-		connect.WithHandlerOptions(opts...),
+// RegisterJobServiceHandler registers svc as the rpp.v1.JobService implementation on server.
+func RegisterJobServiceHandler(server *connect.Server, svc JobServiceHandler) {
+	adapter := jobServiceHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: jobServiceSubmitSpec(), Handler: adapter.submit},
+		connect.Method{Spec: jobServiceGetSpec(), Handler: adapter.get},
+		connect.Method{Spec: jobServiceWatchSpec(), Handler: adapter.watch},
+		connect.Method{Spec: jobServiceAttendSpec(), Handler: adapter.attend},
+		connect.Method{Spec: jobServiceListSpec(), Handler: adapter.list},
+		connect.Method{Spec: jobServiceGetActivitySpec(), Handler: adapter.getActivity},
+		connect.Method{Spec: jobServiceCancelSpec(), Handler: adapter.cancel},
+		connect.Method{Spec: jobServiceFetchProofSpec(), Handler: adapter.fetchProof},
+		connect.Method{Spec: jobServiceVerifySpec(), Handler: adapter.verify},
+		connect.Method{Spec: jobServiceGetBundleSpec(), Handler: adapter.getBundle},
 	)
-	jobServiceGetHandler := connect.NewUnaryHandlerSimple(
-		JobServiceGetProcedure,
-		svc.Get,
-		connect.WithSchema(jobServiceMethods.ByName("Get")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	jobServiceWatchHandler := connect.NewServerStreamHandlerSimple(
-		JobServiceWatchProcedure,
-		svc.Watch,
-		connect.WithSchema(jobServiceMethods.ByName("Watch")),
-		connect.WithHandlerOptions(opts...),
-	)
-	jobServiceAttendHandler := connect.NewUnaryHandlerSimple(
-		JobServiceAttendProcedure,
-		svc.Attend,
-		connect.WithSchema(jobServiceMethods.ByName("Attend")),
-		connect.WithHandlerOptions(opts...),
-	)
-	jobServiceListHandler := connect.NewUnaryHandlerSimple(
-		JobServiceListProcedure,
-		svc.List,
-		connect.WithSchema(jobServiceMethods.ByName("List")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	jobServiceGetActivityHandler := connect.NewUnaryHandlerSimple(
-		JobServiceGetActivityProcedure,
-		svc.GetActivity,
-		connect.WithSchema(jobServiceMethods.ByName("GetActivity")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	jobServiceCancelHandler := connect.NewUnaryHandlerSimple(
-		JobServiceCancelProcedure,
-		svc.Cancel,
-		connect.WithSchema(jobServiceMethods.ByName("Cancel")),
-		connect.WithHandlerOptions(opts...),
-	)
-	jobServiceFetchProofHandler := connect.NewUnaryHandlerSimple(
-		JobServiceFetchProofProcedure,
-		svc.FetchProof,
-		connect.WithSchema(jobServiceMethods.ByName("FetchProof")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	jobServiceVerifyHandler := connect.NewUnaryHandlerSimple(
-		JobServiceVerifyProcedure,
-		svc.Verify,
-		connect.WithSchema(jobServiceMethods.ByName("Verify")),
-		connect.WithHandlerOptions(opts...),
-	)
-	jobServiceGetBundleHandler := connect.NewUnaryHandlerSimple(
-		JobServiceGetBundleProcedure,
-		svc.GetBundle,
-		connect.WithSchema(jobServiceMethods.ByName("GetBundle")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	return "/rpp.v1.JobService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case JobServiceSubmitProcedure:
-			jobServiceSubmitHandler.ServeHTTP(w, r)
-		case JobServiceGetProcedure:
-			jobServiceGetHandler.ServeHTTP(w, r)
-		case JobServiceWatchProcedure:
-			jobServiceWatchHandler.ServeHTTP(w, r)
-		case JobServiceAttendProcedure:
-			jobServiceAttendHandler.ServeHTTP(w, r)
-		case JobServiceListProcedure:
-			jobServiceListHandler.ServeHTTP(w, r)
-		case JobServiceGetActivityProcedure:
-			jobServiceGetActivityHandler.ServeHTTP(w, r)
-		case JobServiceCancelProcedure:
-			jobServiceCancelHandler.ServeHTTP(w, r)
-		case JobServiceFetchProofProcedure:
-			jobServiceFetchProofHandler.ServeHTTP(w, r)
-		case JobServiceVerifyProcedure:
-			jobServiceVerifyHandler.ServeHTTP(w, r)
-		case JobServiceGetBundleProcedure:
-			jobServiceGetBundleHandler.ServeHTTP(w, r)
-		default:
-			http.NotFound(w, r)
-		}
-	})
+}
+
+// JobServiceWatchServerStream is the server stream for the JobService's Watch RPC.
+type JobServiceWatchServerStream struct {
+	stream connect.ServerStream
+}
+
+// SendHeaders flushes the response headers without a message. The first Send does this implicitly.
+func (s JobServiceWatchServerStream) SendHeaders() error {
+	return s.stream.SendHeaders()
+}
+
+// Send sends a response message to the client.
+func (s JobServiceWatchServerStream) Send(res *v1.WatchResponse) error {
+	return s.stream.Send(res)
 }
 
 // UnimplementedJobServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedJobServiceHandler struct{}
 
 func (UnimplementedJobServiceHandler) Submit(context.Context, *v1.SubmitRequest) (*v1.SubmitResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.Submit is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.JobService.Submit is not implemented")
 }
 
 func (UnimplementedJobServiceHandler) Get(context.Context, *v1.GetRequest) (*v1.GetResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.Get is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.JobService.Get is not implemented")
 }
 
-func (UnimplementedJobServiceHandler) Watch(context.Context, *v1.WatchRequest, *connect.ServerStream[v1.WatchResponse]) error {
-	return connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.Watch is not implemented"))
+func (UnimplementedJobServiceHandler) Watch(context.Context, *v1.WatchRequest, JobServiceWatchServerStream) error {
+	return connect.NewError(connect.CodeUnimplemented, "rpp.v1.JobService.Watch is not implemented")
 }
 
 func (UnimplementedJobServiceHandler) Attend(context.Context, *v1.AttendRequest) (*v1.AttendResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.Attend is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.JobService.Attend is not implemented")
 }
 
 func (UnimplementedJobServiceHandler) List(context.Context, *v1.ListRequest) (*v1.ListResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.List is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.JobService.List is not implemented")
 }
 
 func (UnimplementedJobServiceHandler) GetActivity(context.Context, *v1.GetActivityRequest) (*v1.GetActivityResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.GetActivity is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.JobService.GetActivity is not implemented")
 }
 
 func (UnimplementedJobServiceHandler) Cancel(context.Context, *v1.CancelRequest) (*v1.CancelResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.Cancel is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.JobService.Cancel is not implemented")
 }
 
 func (UnimplementedJobServiceHandler) FetchProof(context.Context, *v1.FetchProofRequest) (*v1.FetchProofResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.FetchProof is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.JobService.FetchProof is not implemented")
 }
 
 func (UnimplementedJobServiceHandler) Verify(context.Context, *v1.VerifyRequest) (*v1.VerifyResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.Verify is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.JobService.Verify is not implemented")
 }
 
 func (UnimplementedJobServiceHandler) GetBundle(context.Context, *v1.GetBundleRequest) (*v1.GetBundleResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.JobService.GetBundle is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.JobService.GetBundle is not implemented")
+}
+
+type jobServiceClient struct {
+	client *connect.Client
+}
+
+func (c *jobServiceClient) Submit(ctx context.Context, req *v1.SubmitRequest) (*v1.SubmitResponse, error) {
+	var res v1.SubmitResponse
+	if err := c.client.CallUnary(ctx, jobServiceSubmitSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *jobServiceClient) Get(ctx context.Context, req *v1.GetRequest) (*v1.GetResponse, error) {
+	var res v1.GetResponse
+	if err := c.client.CallUnary(ctx, jobServiceGetSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *jobServiceClient) Watch(ctx context.Context, req *v1.WatchRequest) (JobServiceWatchClientStream, error) {
+	stream, err := c.client.CallServerStream(ctx, jobServiceWatchSpec(), req)
+	if err != nil {
+		return JobServiceWatchClientStream{}, err
+	}
+	return JobServiceWatchClientStream{stream: stream}, nil
+}
+
+func (c *jobServiceClient) Attend(ctx context.Context, req *v1.AttendRequest) (*v1.AttendResponse, error) {
+	var res v1.AttendResponse
+	if err := c.client.CallUnary(ctx, jobServiceAttendSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *jobServiceClient) List(ctx context.Context, req *v1.ListRequest) (*v1.ListResponse, error) {
+	var res v1.ListResponse
+	if err := c.client.CallUnary(ctx, jobServiceListSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *jobServiceClient) GetActivity(ctx context.Context, req *v1.GetActivityRequest) (*v1.GetActivityResponse, error) {
+	var res v1.GetActivityResponse
+	if err := c.client.CallUnary(ctx, jobServiceGetActivitySpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *jobServiceClient) Cancel(ctx context.Context, req *v1.CancelRequest) (*v1.CancelResponse, error) {
+	var res v1.CancelResponse
+	if err := c.client.CallUnary(ctx, jobServiceCancelSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *jobServiceClient) FetchProof(ctx context.Context, req *v1.FetchProofRequest) (*v1.FetchProofResponse, error) {
+	var res v1.FetchProofResponse
+	if err := c.client.CallUnary(ctx, jobServiceFetchProofSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *jobServiceClient) Verify(ctx context.Context, req *v1.VerifyRequest) (*v1.VerifyResponse, error) {
+	var res v1.VerifyResponse
+	if err := c.client.CallUnary(ctx, jobServiceVerifySpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *jobServiceClient) GetBundle(ctx context.Context, req *v1.GetBundleRequest) (*v1.GetBundleResponse, error) {
+	var res v1.GetBundleResponse
+	if err := c.client.CallUnary(ctx, jobServiceGetBundleSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+type jobServiceHandler struct{ svc JobServiceHandler }
+
+func (h jobServiceHandler) submit(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.SubmitRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Submit(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h jobServiceHandler) get(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.GetRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Get(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h jobServiceHandler) watch(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.WatchRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	return h.svc.Watch(ctx, &req, JobServiceWatchServerStream{stream: stream})
+}
+
+func (h jobServiceHandler) attend(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.AttendRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Attend(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h jobServiceHandler) list(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ListRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.List(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h jobServiceHandler) getActivity(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.GetActivityRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.GetActivity(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h jobServiceHandler) cancel(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.CancelRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Cancel(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h jobServiceHandler) fetchProof(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.FetchProofRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.FetchProof(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h jobServiceHandler) verify(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.VerifyRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Verify(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h jobServiceHandler) getBundle(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.GetBundleRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.GetBundle(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
 }

@@ -5,48 +5,84 @@
 package rppv1connect
 
 import (
-	connect "connectrpc.com/connect"
+	connect "connectrpc.com/connect/v2"
 	context "context"
-	errors "errors"
-	http "net/http"
 	v1 "rpp-node/cluster/api/proto/rpp/v1"
-	strings "strings"
+	sync "sync"
 )
-
-// This is a compile-time assertion to ensure that this generated file and the connect package are
-// compatible. If you get a compiler error that this constant is not defined, this code was
-// generated with a version of connect newer than the one compiled into your binary. You can fix the
-// problem by either regenerating this code with an older version of connect or updating the connect
-// version compiled into your binary.
-const _ = connect.IsAtLeastVersion1_13_0
 
 const (
 	// TenantServiceName is the fully-qualified name of the TenantService service.
 	TenantServiceName = "rpp.v1.TenantService"
 )
 
-// These constants are the fully-qualified names of the RPCs defined in this package. They're
-// exposed at runtime as Spec.Procedure and as the final two segments of the HTTP route.
+// These constants are the procedure names of the RPCs defined in this package. They're exposed at
+// runtime as Spec.Procedure and as the final two segments of the HTTP route.
 //
 // Note that these are different from the fully-qualified method names used by
 // google.golang.org/protobuf/reflect/protoreflect. To convert from these constants to
 // reflection-formatted method names, remove the leading slash and convert the remaining slash to a
 // period.
 const (
-	// TenantServiceListProcedure is the fully-qualified name of the TenantService's List RPC.
+	// TenantServiceListProcedure is the procedure name of the TenantService's List RPC.
 	TenantServiceListProcedure = "/rpp.v1.TenantService/List"
-	// TenantServiceSetProcedure is the fully-qualified name of the TenantService's Set RPC.
+	// TenantServiceSetProcedure is the procedure name of the TenantService's Set RPC.
 	TenantServiceSetProcedure = "/rpp.v1.TenantService/Set"
-	// TenantServiceSuspendProcedure is the fully-qualified name of the TenantService's Suspend RPC.
+	// TenantServiceSuspendProcedure is the procedure name of the TenantService's Suspend RPC.
 	TenantServiceSuspendProcedure = "/rpp.v1.TenantService/Suspend"
-	// TenantServiceCancelJobsProcedure is the fully-qualified name of the TenantService's CancelJobs
-	// RPC.
+	// TenantServiceCancelJobsProcedure is the procedure name of the TenantService's CancelJobs RPC.
 	TenantServiceCancelJobsProcedure = "/rpp.v1.TenantService/CancelJobs"
-	// TenantServiceDeleteJobsProcedure is the fully-qualified name of the TenantService's DeleteJobs
-	// RPC.
+	// TenantServiceDeleteJobsProcedure is the procedure name of the TenantService's DeleteJobs RPC.
 	TenantServiceDeleteJobsProcedure = "/rpp.v1.TenantService/DeleteJobs"
-	// TenantServiceUsageProcedure is the fully-qualified name of the TenantService's Usage RPC.
+	// TenantServiceUsageProcedure is the procedure name of the TenantService's Usage RPC.
 	TenantServiceUsageProcedure = "/rpp.v1.TenantService/Usage"
+)
+
+var (
+	tenantServiceListSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_tenants_proto.Services().ByName("TenantService").Methods().ByName("List"),
+			Procedure:        TenantServiceListProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
+	tenantServiceSetSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_tenants_proto.Services().ByName("TenantService").Methods().ByName("Set"),
+			Procedure:  TenantServiceSetProcedure,
+		}
+	})
+	tenantServiceSuspendSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_tenants_proto.Services().ByName("TenantService").Methods().ByName("Suspend"),
+			Procedure:  TenantServiceSuspendProcedure,
+		}
+	})
+	tenantServiceCancelJobsSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_tenants_proto.Services().ByName("TenantService").Methods().ByName("CancelJobs"),
+			Procedure:  TenantServiceCancelJobsProcedure,
+		}
+	})
+	tenantServiceDeleteJobsSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType: connect.StreamTypeUnary,
+			Schema:     v1.File_rpp_v1_tenants_proto.Services().ByName("TenantService").Methods().ByName("DeleteJobs"),
+			Procedure:  TenantServiceDeleteJobsProcedure,
+		}
+	})
+	tenantServiceUsageSpec = sync.OnceValue(func() connect.Spec {
+		return connect.Spec{
+			StreamType:       connect.StreamTypeUnary,
+			Schema:           v1.File_rpp_v1_tenants_proto.Services().ByName("TenantService").Methods().ByName("Usage"),
+			Procedure:        TenantServiceUsageProcedure,
+			IdempotencyLevel: connect.IdempotencyNoSideEffects,
+		}
+	})
 )
 
 // TenantServiceClient is a client for the rpp.v1.TenantService service.
@@ -63,120 +99,10 @@ type TenantServiceClient interface {
 	Usage(context.Context, *v1.UsageRequest) (*v1.UsageResponse, error)
 }
 
-// NewTenantServiceClient constructs a client for the rpp.v1.TenantService service. By default, it
-// uses the Connect protocol with the binary Protobuf Codec, asks for gzipped responses, and sends
-// uncompressed requests. To use the gRPC or gRPC-Web protocols, supply the connect.WithGRPC() or
-// connect.WithGRPCWeb() options.
-//
-// The URL supplied here should be the base URL for the Connect or gRPC server (for example,
-// http://api.acme.com or https://acme.com/grpc).
-func NewTenantServiceClient(httpClient connect.HTTPClient, baseURL string, opts ...connect.ClientOption) TenantServiceClient {
-	baseURL = strings.TrimRight(baseURL, "/")
-	tenantServiceMethods := v1.File_rpp_v1_tenants_proto.Services().ByName("TenantService").Methods()
-	return &tenantServiceClient{
-		list: connect.NewClient[v1.ListTenantsRequest, v1.ListTenantsResponse](
-			httpClient,
-			baseURL+TenantServiceListProcedure,
-			connect.WithSchema(tenantServiceMethods.ByName("List")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-		set: connect.NewClient[v1.SetTenantRequest, v1.SetTenantResponse](
-			httpClient,
-			baseURL+TenantServiceSetProcedure,
-			connect.WithSchema(tenantServiceMethods.ByName("Set")),
-			connect.WithClientOptions(opts...),
-		),
-		suspend: connect.NewClient[v1.SuspendTenantRequest, v1.SuspendTenantResponse](
-			httpClient,
-			baseURL+TenantServiceSuspendProcedure,
-			connect.WithSchema(tenantServiceMethods.ByName("Suspend")),
-			connect.WithClientOptions(opts...),
-		),
-		cancelJobs: connect.NewClient[v1.CancelTenantJobsRequest, v1.CancelTenantJobsResponse](
-			httpClient,
-			baseURL+TenantServiceCancelJobsProcedure,
-			connect.WithSchema(tenantServiceMethods.ByName("CancelJobs")),
-			connect.WithClientOptions(opts...),
-		),
-		deleteJobs: connect.NewClient[v1.DeleteJobsRequest, v1.DeleteJobsResponse](
-			httpClient,
-			baseURL+TenantServiceDeleteJobsProcedure,
-			connect.WithSchema(tenantServiceMethods.ByName("DeleteJobs")),
-			connect.WithClientOptions(opts...),
-		),
-		usage: connect.NewClient[v1.UsageRequest, v1.UsageResponse](
-			httpClient,
-			baseURL+TenantServiceUsageProcedure,
-			connect.WithSchema(tenantServiceMethods.ByName("Usage")),
-			connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-			connect.WithClientOptions(opts...),
-		),
-	}
-}
-
-// tenantServiceClient implements TenantServiceClient.
-type tenantServiceClient struct {
-	list       *connect.Client[v1.ListTenantsRequest, v1.ListTenantsResponse]
-	set        *connect.Client[v1.SetTenantRequest, v1.SetTenantResponse]
-	suspend    *connect.Client[v1.SuspendTenantRequest, v1.SuspendTenantResponse]
-	cancelJobs *connect.Client[v1.CancelTenantJobsRequest, v1.CancelTenantJobsResponse]
-	deleteJobs *connect.Client[v1.DeleteJobsRequest, v1.DeleteJobsResponse]
-	usage      *connect.Client[v1.UsageRequest, v1.UsageResponse]
-}
-
-// List calls rpp.v1.TenantService.List.
-func (c *tenantServiceClient) List(ctx context.Context, req *v1.ListTenantsRequest) (*v1.ListTenantsResponse, error) {
-	response, err := c.list.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Set calls rpp.v1.TenantService.Set.
-func (c *tenantServiceClient) Set(ctx context.Context, req *v1.SetTenantRequest) (*v1.SetTenantResponse, error) {
-	response, err := c.set.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Suspend calls rpp.v1.TenantService.Suspend.
-func (c *tenantServiceClient) Suspend(ctx context.Context, req *v1.SuspendTenantRequest) (*v1.SuspendTenantResponse, error) {
-	response, err := c.suspend.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// CancelJobs calls rpp.v1.TenantService.CancelJobs.
-func (c *tenantServiceClient) CancelJobs(ctx context.Context, req *v1.CancelTenantJobsRequest) (*v1.CancelTenantJobsResponse, error) {
-	response, err := c.cancelJobs.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// DeleteJobs calls rpp.v1.TenantService.DeleteJobs.
-func (c *tenantServiceClient) DeleteJobs(ctx context.Context, req *v1.DeleteJobsRequest) (*v1.DeleteJobsResponse, error) {
-	response, err := c.deleteJobs.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
-}
-
-// Usage calls rpp.v1.TenantService.Usage.
-func (c *tenantServiceClient) Usage(ctx context.Context, req *v1.UsageRequest) (*v1.UsageResponse, error) {
-	response, err := c.usage.CallUnary(ctx, connect.NewRequest(req))
-	if response != nil {
-		return response.Msg, err
-	}
-	return nil, err
+// NewTenantServiceClient constructs a client for the rpp.v1.TenantService service. Multiple service
+// clients may share a single connect.Client.
+func NewTenantServiceClient(client *connect.Client) TenantServiceClient {
+	return &tenantServiceClient{client: client}
 }
 
 // TenantServiceHandler is an implementation of the rpp.v1.TenantService service.
@@ -193,94 +119,168 @@ type TenantServiceHandler interface {
 	Usage(context.Context, *v1.UsageRequest) (*v1.UsageResponse, error)
 }
 
-// NewTenantServiceHandler builds an HTTP handler from the service implementation. It returns the
-// path on which to mount the handler and the handler itself.
-//
-// By default, handlers support the Connect, gRPC, and gRPC-Web protocols with the binary Protobuf
-// and JSON codecs. They also support gzip compression.
-func NewTenantServiceHandler(svc TenantServiceHandler, opts ...connect.HandlerOption) (string, http.Handler) {
-	tenantServiceMethods := v1.File_rpp_v1_tenants_proto.Services().ByName("TenantService").Methods()
-	tenantServiceListHandler := connect.NewUnaryHandlerSimple(
-		TenantServiceListProcedure,
-		svc.List,
-		connect.WithSchema(tenantServiceMethods.ByName("List")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
+// RegisterTenantServiceHandler registers svc as the rpp.v1.TenantService implementation on server.
+func RegisterTenantServiceHandler(server *connect.Server, svc TenantServiceHandler) {
+	adapter := tenantServiceHandler{svc: svc}
+	server.Register(
+		connect.Method{Spec: tenantServiceListSpec(), Handler: adapter.list},
+		connect.Method{Spec: tenantServiceSetSpec(), Handler: adapter.set},
+		connect.Method{Spec: tenantServiceSuspendSpec(), Handler: adapter.suspend},
+		connect.Method{Spec: tenantServiceCancelJobsSpec(), Handler: adapter.cancelJobs},
+		connect.Method{Spec: tenantServiceDeleteJobsSpec(), Handler: adapter.deleteJobs},
+		connect.Method{Spec: tenantServiceUsageSpec(), Handler: adapter.usage},
 	)
-	tenantServiceSetHandler := connect.NewUnaryHandlerSimple(
-		TenantServiceSetProcedure,
-		svc.Set,
-		connect.WithSchema(tenantServiceMethods.ByName("Set")),
-		connect.WithHandlerOptions(opts...),
-	)
-	tenantServiceSuspendHandler := connect.NewUnaryHandlerSimple(
-		TenantServiceSuspendProcedure,
-		svc.Suspend,
-		connect.WithSchema(tenantServiceMethods.ByName("Suspend")),
-		connect.WithHandlerOptions(opts...),
-	)
-	tenantServiceCancelJobsHandler := connect.NewUnaryHandlerSimple(
-		TenantServiceCancelJobsProcedure,
-		svc.CancelJobs,
-		connect.WithSchema(tenantServiceMethods.ByName("CancelJobs")),
-		connect.WithHandlerOptions(opts...),
-	)
-	tenantServiceDeleteJobsHandler := connect.NewUnaryHandlerSimple(
-		TenantServiceDeleteJobsProcedure,
-		svc.DeleteJobs,
-		connect.WithSchema(tenantServiceMethods.ByName("DeleteJobs")),
-		connect.WithHandlerOptions(opts...),
-	)
-	tenantServiceUsageHandler := connect.NewUnaryHandlerSimple(
-		TenantServiceUsageProcedure,
-		svc.Usage,
-		connect.WithSchema(tenantServiceMethods.ByName("Usage")),
-		connect.WithIdempotency(connect.IdempotencyNoSideEffects),
-		connect.WithHandlerOptions(opts...),
-	)
-	return "/rpp.v1.TenantService/", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch r.URL.Path {
-		case TenantServiceListProcedure:
-			tenantServiceListHandler.ServeHTTP(w, r)
-		case TenantServiceSetProcedure:
-			tenantServiceSetHandler.ServeHTTP(w, r)
-		case TenantServiceSuspendProcedure:
-			tenantServiceSuspendHandler.ServeHTTP(w, r)
-		case TenantServiceCancelJobsProcedure:
-			tenantServiceCancelJobsHandler.ServeHTTP(w, r)
-		case TenantServiceDeleteJobsProcedure:
-			tenantServiceDeleteJobsHandler.ServeHTTP(w, r)
-		case TenantServiceUsageProcedure:
-			tenantServiceUsageHandler.ServeHTTP(w, r)
-		default:
-			http.NotFound(w, r)
-		}
-	})
 }
 
 // UnimplementedTenantServiceHandler returns CodeUnimplemented from all methods.
 type UnimplementedTenantServiceHandler struct{}
 
 func (UnimplementedTenantServiceHandler) List(context.Context, *v1.ListTenantsRequest) (*v1.ListTenantsResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.TenantService.List is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.TenantService.List is not implemented")
 }
 
 func (UnimplementedTenantServiceHandler) Set(context.Context, *v1.SetTenantRequest) (*v1.SetTenantResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.TenantService.Set is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.TenantService.Set is not implemented")
 }
 
 func (UnimplementedTenantServiceHandler) Suspend(context.Context, *v1.SuspendTenantRequest) (*v1.SuspendTenantResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.TenantService.Suspend is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.TenantService.Suspend is not implemented")
 }
 
 func (UnimplementedTenantServiceHandler) CancelJobs(context.Context, *v1.CancelTenantJobsRequest) (*v1.CancelTenantJobsResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.TenantService.CancelJobs is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.TenantService.CancelJobs is not implemented")
 }
 
 func (UnimplementedTenantServiceHandler) DeleteJobs(context.Context, *v1.DeleteJobsRequest) (*v1.DeleteJobsResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.TenantService.DeleteJobs is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.TenantService.DeleteJobs is not implemented")
 }
 
 func (UnimplementedTenantServiceHandler) Usage(context.Context, *v1.UsageRequest) (*v1.UsageResponse, error) {
-	return nil, connect.NewError(connect.CodeUnimplemented, errors.New("rpp.v1.TenantService.Usage is not implemented"))
+	return nil, connect.NewError(connect.CodeUnimplemented, "rpp.v1.TenantService.Usage is not implemented")
+}
+
+type tenantServiceClient struct {
+	client *connect.Client
+}
+
+func (c *tenantServiceClient) List(ctx context.Context, req *v1.ListTenantsRequest) (*v1.ListTenantsResponse, error) {
+	var res v1.ListTenantsResponse
+	if err := c.client.CallUnary(ctx, tenantServiceListSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *tenantServiceClient) Set(ctx context.Context, req *v1.SetTenantRequest) (*v1.SetTenantResponse, error) {
+	var res v1.SetTenantResponse
+	if err := c.client.CallUnary(ctx, tenantServiceSetSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *tenantServiceClient) Suspend(ctx context.Context, req *v1.SuspendTenantRequest) (*v1.SuspendTenantResponse, error) {
+	var res v1.SuspendTenantResponse
+	if err := c.client.CallUnary(ctx, tenantServiceSuspendSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *tenantServiceClient) CancelJobs(ctx context.Context, req *v1.CancelTenantJobsRequest) (*v1.CancelTenantJobsResponse, error) {
+	var res v1.CancelTenantJobsResponse
+	if err := c.client.CallUnary(ctx, tenantServiceCancelJobsSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *tenantServiceClient) DeleteJobs(ctx context.Context, req *v1.DeleteJobsRequest) (*v1.DeleteJobsResponse, error) {
+	var res v1.DeleteJobsResponse
+	if err := c.client.CallUnary(ctx, tenantServiceDeleteJobsSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+func (c *tenantServiceClient) Usage(ctx context.Context, req *v1.UsageRequest) (*v1.UsageResponse, error) {
+	var res v1.UsageResponse
+	if err := c.client.CallUnary(ctx, tenantServiceUsageSpec(), req, &res); err != nil {
+		return nil, err
+	}
+	return &res, nil
+}
+
+type tenantServiceHandler struct{ svc TenantServiceHandler }
+
+func (h tenantServiceHandler) list(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.ListTenantsRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.List(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h tenantServiceHandler) set(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.SetTenantRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Set(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h tenantServiceHandler) suspend(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.SuspendTenantRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Suspend(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h tenantServiceHandler) cancelJobs(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.CancelTenantJobsRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.CancelJobs(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h tenantServiceHandler) deleteJobs(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.DeleteJobsRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.DeleteJobs(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
+}
+
+func (h tenantServiceHandler) usage(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
+	var req v1.UsageRequest
+	if err := stream.Receive(&req); err != nil {
+		return err
+	}
+	res, err := h.svc.Usage(ctx, &req)
+	if err != nil {
+		return err
+	}
+	return stream.Send(res)
 }
