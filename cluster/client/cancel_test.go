@@ -102,7 +102,12 @@ func TestInterruptedBundleNamesItsAcceptedJobs(t *testing.T) {
 	interrupted, ok := errors.AsType[*client.Interrupted](err)
 	// The answer for the last accepted job may not have arrived.
 	if !ok || len(interrupted.IDs) < len(accepted())-1 {
-		t.Errorf("%d jobs were accepted, and the error is %v", len(accepted()), err)
+		t.Fatalf("%d jobs were accepted, and the error is %v", len(accepted()), err)
+	}
+	// The interrupted submission may still be accepted, and its job would occupy the device in later tests. Repeating
+	// that submission settles it.
+	if next := len(interrupted.IDs); next < len(witnesses) {
+		must(c.API().Jobs.Submit(t.Context(), &rppv1.SubmitRequest{Family: "state", Witness: witnesses[next]}))
 	}
 	beforeProof.Store(nil)
 	for _, job := range accepted() {
