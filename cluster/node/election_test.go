@@ -117,9 +117,11 @@ func TestFiguresOfARunningJobAfterAnElection(t *testing.T) {
 				resp, err := submit(ctx, tenant, w.witness(), "")
 				check(t, err)
 				time.Sleep(before)
+				if c.restartWorker { // It dies first, because killing the leader can outlast the election and the job's adoption.
+					w.kill("worker-1")
+				}
 				w.kill(w.leader().Name())
 				if c.restartWorker {
-					w.kill("worker-1")
 					w.open("worker-1")
 				}
 				w.leader()
