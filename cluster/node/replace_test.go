@@ -249,8 +249,9 @@ func TestNodesThatWereAwayFollowANewVoter(t *testing.T) {
 // A leader that has lost its majority keeps its role until its lease ends, and one follower can still reach it.
 func TestFollowerDoesNotCatchUpWithAnUnconfirmedLeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		// The lease is half of this time. It must outlast the pause between two heartbeats, and the 1.4 s that killing a voter takes.
-		ctx, w := start(t, 4, 0, func(c *config.Config) { c.Advanced.Election = config.Duration(8 * time.Second) })
+		// The lease is half of this time. It must outlast the pause between two heartbeats, and two kills, each of which
+		// can take several seconds.
+		ctx, w := start(t, 4, 0, func(c *config.Config) { c.Advanced.Election = config.Duration(40 * time.Second) })
 		follower := w.node("voter-2")
 		check(t, follower.commit.CatchUp(ctx))
 		w.kill("voter-3")
