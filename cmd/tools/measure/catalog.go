@@ -34,7 +34,8 @@ type measurement struct {
 
 	// sample replaces the Go test for a measurement that runs the program.
 	sample func(s *session, done, count int) ([]paired.Sample, error)
-	// ofBase says that every figure is a ratio of the subject's time to that of the base, which is the last release.
+	// ofBase says that the figures divide the subject's time by that of the base, which is the last release. Figures that only
+	// inform may be something else.
 	ofBase bool
 }
 
@@ -54,7 +55,7 @@ type figure struct {
 	// Limit is a limit of the runbook, in the unit of the samples. Zero means none. If the runbook limits a percentile,
 	// each sample is that percentile of one run.
 	Limit float64
-	// Aim is the share of the base's time that the subject may take. Zero means none.
+	// Aim is the worst value that the project allows itself, such as a share of the base's time. Zero means none.
 	Aim float64
 	// Cell is the place where docs/reference/benchmarks.md shows the figure, if it does.
 	Cell cell
@@ -96,7 +97,8 @@ type cell struct {
 
 // catalog returns all measurements in the order in which they run.
 func catalog(split splitOptions) []measurement {
-	return slices.Concat(split.measurements(), releaseMeasurements(), familyMeasurements(), testMeasurements, rustMeasurements())
+	shapes := split.shapes()
+	return slices.Concat(split.measurements(shapes), releaseMeasurements(), split.releaseMeasurements(shapes), familyMeasurements(), testMeasurements, rustMeasurements())
 }
 
 // named returns the measurements that have one of the names, or that are in a group with one of the names.

@@ -34,9 +34,9 @@ const (
 
 const description = `Time the working tree, and print the median of each figure with its interval.
 
-A figure is missed if its whole interval is over 5 % worse than the last release, if it contradicts docs/reference/benchmarks.md, or if it exceeds a limit of the runbook or its own aim. An undecided figure gets more pairs. The default selection needs only Go, git and make, and takes under half an hour on two cores. Run it on an idle machine.
+A figure is missed if its whole interval is over 5 % worse than the last release, if it contradicts docs/reference/benchmarks.md, or if it exceeds a limit of the runbook or its own aim. An undecided figure gets more pairs. A figure without any of these bounds is not judged. The default selection needs only Go, git and make, and takes under half an hour on two cores. Run it on an idle machine.
 
-The measurements split-* need Linux and 12 GiB of memory, and the default selection omits them on other systems. They print a line for each proof, and keep the nodes' logs and the jobs' timelines in logs/measure. For them, --pairs is the number of proofs.
+The measurements split-* and release-split-* need Linux and 12 GiB of memory, and the default selection omits them on other systems. They print a line for each proof, and keep the nodes' logs and the jobs' timelines in logs/measure. For them, --pairs is the number of proofs.
 
 The exit code is 1 if a figure is missed, 2 for wrong arguments, and 3 if a measurement failed or could not run.
 
@@ -46,6 +46,7 @@ Examples:
   make measure MEASURE=--list
   make measure MEASURE='split-a-16 --only later --pairs 10'
   make measure MEASURE='split-h-16 --only later --paired --slow devices'
+  make measure MEASURE='release-split --pairs 2'
   make measure MEASURE='release-cluster --base main'
   make measure MEASURE='release --base ./old --subject ./new --json'
   make measure MEASURE=--write`
@@ -61,7 +62,7 @@ type options struct {
 	Write    bool     `help:"Replace the tables of docs/reference/benchmarks.md instead of comparing with them. Without names, run every measurement that has a table."`
 	JSON     bool     `help:"Print the result as JSON, with every sample."`
 
-	Split splitOptions `embed:"" group:"Flags of the measurements split-*"`
+	Split splitOptions `embed:"" group:"Flags of the measurements split-* and release-split-*"`
 }
 
 // Validate is called by the parser.

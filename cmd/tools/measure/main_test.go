@@ -100,7 +100,10 @@ func TestEachKindOfMissBlocksAndHidesNothing(t *testing.T) {
 		code    int
 		verdict verdict
 	}{
-		{constant("other", 100, figure{}), 0, met},
+		{constant("other", 100, figure{}), 0, notJudged},
+		{constant("other", 100, figure{Worse: neither}), 0, notJudged},
+		{constant("other", 100, figure{Cell: at("A | 1", "ratio"), OfMachine: true, Aim: 100}), 0, met},
+		{constant("other", 100, figure{Cell: at("A | 1", "ratio"), OfMachine: true}), 0, notJudged},
 		{slower, exitMissed, missed},
 		{constant("other", 0.6, figure{Cell: at("A | 1", "ratio")}), exitMissed, missed},
 		{constant("other", 5.6, figure{Limit: 5.5}), exitMissed, missed},
@@ -113,6 +116,14 @@ func TestEachKindOfMissBlocksAndHidesNothing(t *testing.T) {
 		if code != want.code || !maps.Equal(verdicts, map[string]verdict{"other": want.verdict, "good": met}) {
 			t.Errorf("case %d: got the exit code %d and %v", i, code, verdicts)
 		}
+	}
+}
+
+func TestOneJudgedFigureDoesNotStandForAnother(t *testing.T) {
+	judged := finding{Name: "judged", Checks: []check{{Verdict: met}}}
+	names := unjudged([]finding{judged, {Name: "informs", figure: figure{Worse: neither}}, {Name: "latency"}})
+	if !slices.Equal(names, []string{"latency"}) {
+		t.Errorf("got %q", names)
 	}
 }
 
@@ -145,7 +156,7 @@ func TestBusyMachineExcusesOnlyTimes(t *testing.T) {
 	c := newCheckout(t)
 	c.write(manualPage, strings.Replace(string(samplePage), "small", thisMachine(), 1))
 	all := []measurement{constant("time", 5, figure{Cell: at("A | 1", "time"), Unit: milliseconds}), constant("ratio", 5, figure{Cell: at("A | 1", "ratio")})}
-	for busy, want := range map[bool]verdict{false: missed, true: met} {
+	for busy, want := range map[bool]verdict{false: missed, true: notJudged} {
 		c.busy = busy
 		if _, verdicts := c.measure(options{}, all...); verdicts["time"] != want || verdicts["ratio"] != missed {
 			t.Errorf("busy=%v: got %v", busy, verdicts)

@@ -10,8 +10,9 @@ import (
 
 // These are the states of a measurement that gave no verdict.
 const (
-	failed verdict = "failed"
-	notRun verdict = "not run"
+	notJudged verdict = "not judged" // A figure had no bound, for example because the manual's figure is from another machine.
+	failed    verdict = "failed"
+	notRun    verdict = "not run"
 )
 
 // A report is the output of --json. Its values are ratios, seconds and bytes.
@@ -70,8 +71,10 @@ func (b bound) explain(f figure) string {
 	}
 	value := fmt.Sprintf("%s %s%s", side, f.Unit.format(b.Value), f.Unit.suffix())
 	switch b.Source {
-	case ofRelease, ofAim:
+	case ofRelease:
 		return value + " of the base"
+	case ofAim:
+		return value + " by its aim"
 	case ofManual:
 		return fmt.Sprintf("%s, as the manual has %s", value, b.Published)
 	}
@@ -90,7 +93,7 @@ func (m result) print(w io.Writer) {
 			verdicts = append(verdicts, fmt.Sprintf("%s: %s", c.Verdict, c.explain(f.figure)))
 		}
 		if len(verdicts) == 0 {
-			verdicts = []string{"not judged"}
+			verdicts = []string{string(notJudged)}
 		}
 		count := fmt.Sprintf("n=%d", f.Count)
 		if !f.Conclusive {
@@ -132,10 +135,15 @@ func (r *report) printSummary(w io.Writer) {
 	if names := r.named(undecided); len(names) > 0 {
 		fmt.Fprintf(w, "undecided, which does not block a release: %s; a quieter machine or a higher --max-pairs may decide\n", strings.Join(names, " "))
 	}
+	for _, m := range r.Measurements {
+		if names := unjudged(m.Figures); len(names) > 0 {
+			fmt.Fprintf(w, "not judged, because no bound applies to this run: %s %s\n", m.Name, strings.Join(names, " "))
+		}
+	}
 	if len(r.Written) > 0 {
 		fmt.Fprintf(w, "wrote these tables of %s: %s; 'go test ./cmd/tools/policy ./cmd/rpp-node/internal/callercost' names the figures that must follow\n",
 			manualPage, strings.Join(r.Written, " "))
 	}
-	fmt.Fprintf(w, "measure: %d met, %d undecided, %d missed, %d failed, %d not run\n",
-		len(r.named(met)), len(r.named(undecided)), len(r.named(missed)), len(r.named(failed)), len(r.named(notRun)))
+	fmt.Fprintf(w, "measure: %d met, %d not judged, %d undecided, %d missed, %d failed, %d not run\n",
+		len(r.named(met)), len(r.named(notJudged)), len(r.named(undecided)), len(r.named(missed)), len(r.named(failed)), len(r.named(notRun)))
 }

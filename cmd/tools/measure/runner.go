@@ -33,7 +33,7 @@ type runner struct {
 func (r *runner) planOf(m measurement, busy bool) (samplingPlan, error) {
 	bounds := map[string][]bound{}
 	for _, f := range m.Figures {
-		if m.ofBase {
+		if m.ofBase && f.Worse != neither {
 			bounds[f.Name] = append(bounds[f.Name], bound{Source: ofRelease, Value: 1 + releaseTolerance})
 		}
 		if f.Aim != 0 {
@@ -85,6 +85,8 @@ func (r *runner) runAll(finished func(result)) {
 			res.Verdict = failed
 		case has(res.Figures, undecided):
 			res.Verdict = undecided
+		case len(unjudged(res.Figures)) > 0:
+			res.Verdict = notJudged
 		}
 		finished(res)
 	}

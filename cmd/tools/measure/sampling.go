@@ -72,6 +72,17 @@ func has(findings []finding, v verdict) bool {
 	return anyCheck(findings, func(_ finding, c check) bool { return c.Verdict == v })
 }
 
+// unjudged returns the names of the figures without a bound. Figures that only inform count only if nothing was judged.
+func unjudged(findings []finding) (names []string) {
+	someJudged := anyCheck(findings, func(finding, check) bool { return true })
+	for _, f := range findings {
+		if len(f.Checks) == 0 && (f.figure.Worse != neither || !someJudged) {
+			names = append(names, f.Name)
+		}
+	}
+	return names
+}
+
 func medianIsBeyond(f finding, c check) bool   { return !c.allows(f.Median, f.figure.Worse) }
 func intervalIsBeyond(f finding, c check) bool { return c.contradicts(f.estimate, f.figure.Worse) }
 

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"runtime"
 	"slices"
@@ -18,6 +17,12 @@ var splitWorkers = []int{2, 4, 8, 16}
 // splitProofs is the default number of later proofs.
 const splitProofs = 2
 
+// These aims hold on every machine. No proof may take much longer than on one worker, and a prediction may be wrong by a quarter.
+const slowestRatioMax, predictionErrorMax = 1.05, 0.25
+
+// These figures describe all proofs of a measurement.
+const slowestFigure, errorFigure = "slowest", "prediction-error"
+
 // A splitCase is one shape on some workers.
 type splitCase struct {
 	splitOptions
@@ -25,9 +30,9 @@ type splitCase struct {
 	workers int
 }
 
-func (o splitOptions) measurements() []measurement {
+func (o splitOptions) measurements(shapes []*splitShape) []measurement {
 	var all []measurement
-	for _, shape := range o.shapes() {
+	for _, shape := range shapes {
 		for _, workers := range splitWorkers {
 			all = append(all, splitCase{o, shape, workers}.measurement())
 		}
@@ -44,6 +49,11 @@ func (c splitCase) measurement() measurement {
 		if c.Only == "" || c.Only == kind {
 			m.Figures = append(m.Figures, c.figures(kind)...)
 		}
+	}
+	if !c.Paired {
+		m.Figures = append(m.Figures,
+			figure{Name: slowestFigure, About: "latency of the slowest proof ÷ such a proof on one worker", Aim: slowestRatioMax},
+			figure{Name: errorFigure, About: "error of a prediction ÷ the measured ratio", Aim: predictionErrorMax})
 	}
 	return m
 }
@@ -81,6 +91,7 @@ func (c splitCase) sample(s *session, done, count int) (samples []paired.Sample,
 		return nil, err
 	}
 	clusters := map[string]*splitCluster{}
+	slowest := 0.0
 	// prove makes a side's next proof. A cluster for later proofs stays, and the idle cluster disturbs both sides alike.
 	prove := func(role string, pair int) (run splitRun, err error) {
 		work := func(s *session) error {
@@ -91,6 +102,7 @@ func (c splitCase) sample(s *session, done, count int) (samples []paired.Sample,
 			}
 			if run, err = clusters[role].prove(c.shape); err == nil {
 				s.record(run)
+				slowest = max(slowest, run.OfAlone)
 			}
 			return err
 		}
@@ -113,7 +125,7 @@ func (c splitCase) sample(s *session, done, count int) (samples []paired.Sample,
 		}
 		samples = append(samples, more...)
 	}
-	return samples, nil
+	return append(samples, paired.Sample{Name: slowestFigure, Value: slowest}), nil
 }
 
 // start returns a slowed cluster that is ready for its first timed proof.
@@ -123,7 +135,7 @@ func (c splitCase) start(s *session, name, program string) (*splitCluster, error
 		return cluster, err
 	}
 	return cluster, cluster.atFullSpeed(func() error {
-		_, err := cluster.proveUntimed(c.shape.stem)
+		_, _, err := cluster.proveUntimed(c.shape.stem)
 		return err
 	})
 }
@@ -131,7 +143,11 @@ func (c splitCase) start(s *session, name, program string) (*splitCluster, error
 func (c splitCase) samplePair(pair int, prove func(role string, pair int) (splitRun, error)) ([]paired.Sample, error) {
 	if !c.Paired {
 		run, err := prove("subject", pair)
-		return []paired.Sample{{Name: run.kind(), Value: cmp.Or(run.OfFirst, run.Ratio)}, {Name: run.kind() + "-predicted", Value: run.Predicted}}, err
+		return []paired.Sample{
+			{Name: run.kind(), Value: run.measured()},
+			{Name: run.kind() + "-predicted", Value: run.Predicted},
+			{Name: errorFigure, Value: run.predictionError()},
+		}, err
 	}
 	roles := []string{"subject", "base"}
 	if !paired.SubjectFirst(pair) {

@@ -17,7 +17,8 @@ type splitCluster struct {
 	workers  []int   // process IDs
 	share    float64 // of a core, for each slowed process
 	throttle *throttle
-	proofs   int // the number of proofs so far
+	idle     idleLoads // of the slowed workers and their devices
+	proofs   int       // the number of proofs so far
 }
 
 // fullSpeed is a share that no process of a one-thread worker reaches.
@@ -76,7 +77,21 @@ func (o splitOptions) startSplitCluster(s *session, name, program string, worker
 	for _, pid := range c.workers {
 		c.slowProcess(pid)
 	}
-	return c, nil
+	if share >= 1 {
+		return c, nil
+	}
+	return c, c.atFullSpeed(c.exemptIdleLoad)
+}
+
+// exemptIdleLoad keeps the timers of the workers and of their devices from using up the shares.
+func (c *splitCluster) exemptIdleLoad() (err error) {
+	devices := childrenOf(c.workers...)
+	if c.idle, err = measureIdleLoads(slices.Concat(c.workers, devices), processCPUTime, time.Sleep); err != nil {
+		return err
+	}
+	c.throttle.setIdle(c.idle)
+	fmt.Fprintf(c.s.log, "while idle, the workers of %s use %.4f cores, and the devices %.4f\n", c.name, c.idle.total(c.workers), c.idle.total(devices))
+	return nil
 }
 
 // linkRate is in bytes per second.

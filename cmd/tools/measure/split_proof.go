@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,6 +22,7 @@ type splitRun struct {
 	Seconds   float64 `json:"seconds"`
 	Ratio     float64 `json:"ratio"`
 	OfFirst   float64 `json:"of_first,omitempty"` // of a first proof: its latency ÷ a first whole proof, which also makes the key
+	OfAlone   float64 `json:"of_alone"`           // its latency ÷ the latency of such a proof on a cluster with one worker
 	Predicted float64 `json:"predicted"`          // by the scheduler, for the last attempt; 1 if the proof began whole
 	Workers   int     `json:"workers"`            // that took part
 	Attempts  int     `json:"attempts"`
@@ -42,14 +45,25 @@ func (r splitRun) kind() string {
 	return onlyLater
 }
 
+// measured is the ratio that the manual publishes.
+func (r splitRun) measured() float64 { return cmp.Or(r.OfFirst, r.Ratio) }
+
+// predictionError is a share of the measured ratio. A proof that began whole is predicted to take one worker's latency.
+func (r splitRun) predictionError() float64 {
+	if r.Predicted == 1 {
+		return math.Abs(1/r.OfAlone - 1)
+	}
+	return math.Abs(r.Predicted/r.measured() - 1)
+}
+
 func (r splitRun) String() string {
 	ratio := fmt.Sprintf("%.3f", r.Ratio)
 	if r.First {
 		ratio += fmt.Sprintf(" (%.3f of a first whole proof)", r.OfFirst)
 	}
-	return fmt.Sprintf("%s: %s proof, ratio %s, predicted %.3f, %.2f s at share %.3g, workers %d, attempts %d, dropped helpers %d, "+
+	return fmt.Sprintf("%s: %s proof, ratio %s, predicted %.3f, %.3f of one worker's latency, %.2f s at share %.3g, workers %d, attempts %d, dropped helpers %d, "+
 		"inherited shards %d, restarted devices %d; CPU of devices %.2f, workers %.2f, client %.3f, voter %.3f",
-		r.Name, r.kind(), ratio, r.Predicted, r.Seconds, r.Share, r.Workers, r.Attempts, r.Dropped,
+		r.Name, r.kind(), ratio, r.Predicted, r.OfAlone, r.Seconds, r.Share, r.Workers, r.Attempts, r.Dropped,
 		r.Inherited, r.Restarted, r.DevicesCPU, r.WorkersCPU, r.ClientCPU, r.VoterCPU)
 }
 
@@ -80,15 +94,15 @@ func (c *splitCluster) forget(job string) error {
 	return err
 }
 
-// proveUntimed returns the CPU time of the devices.
-func (c *splitCluster) proveUntimed(stem string) (time.Duration, error) {
+// proveUntimed makes a proof that is no sample. It returns the CPU time of the devices, and the latency.
+func (c *splitCluster) proveUntimed(stem string) (cpu, latency time.Duration, err error) {
 	c.proofs++
 	before := c.devicesCPUTime()
-	job, _, err := c.submit(stem)
+	job, out, err := c.submit(stem)
 	if err != nil {
-		return 0, err
+		return 0, 0, err
 	}
-	return c.devicesCPUTime() - before, c.forget(job)
+	return c.devicesCPUTime() - before, out.wall, c.forget(job)
 }
 
 // prove times a proof on the slowed cluster, and keeps its timeline beside the logs.
@@ -107,7 +121,13 @@ func (c *splitCluster) prove(shape *splitShape) (splitRun, error) {
 	if run.First {
 		run.OfFirst = run.Seconds / shape.first.Seconds()
 	}
-	run.DevicesCPU, run.WorkersCPU = relative(c.devicesCPUTime()-ofDevices), relative(totalCPUTime(c.workers)-ofWorkers)
+	run.OfAlone = run.Seconds / shape.latencyAlone(run.First).Seconds()
+	// The timers would have run only for the latency at full speed.
+	excess := func(pids []int) time.Duration {
+		return time.Duration(c.idle.total(pids) * (1 - run.Share) * float64(out.wall))
+	}
+	run.DevicesCPU = relative(c.devicesCPUTime() - ofDevices - excess(childrenOf(c.workers...)))
+	run.WorkersCPU = relative(totalCPUTime(c.workers) - ofWorkers - excess(c.workers))
 	run.ClientCPU, run.VoterCPU = relative(out.cpu), relative(totalCPUTime(voter)-ofVoter)
 	run.Restarted = c.throttle.addChildren() - started
 

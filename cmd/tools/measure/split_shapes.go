@@ -20,6 +20,16 @@ type splitShape struct {
 	stem        string                                               // the path of the files without their endings
 	// These are one device's CPU times for its first and for a later whole proof. They are 0 until they are measured.
 	first, whole time.Duration
+	// These are the latencies of those proofs.
+	firstAlone, laterAlone time.Duration
+}
+
+// latencyAlone falls back to the CPU time if the whole proof was not measured.
+func (shape *splitShape) latencyAlone(first bool) time.Duration {
+	if first {
+		return cmp.Or(shape.firstAlone, shape.first)
+	}
+	return cmp.Or(shape.laterAlone, shape.whole)
 }
 
 // defaultLogRowsOfH lets 16 workers of shape H fit into 8 GiB.
@@ -68,19 +78,20 @@ func (shape *splitShape) prepare(s *session, o splitOptions, program string) err
 		if err != nil {
 			return err
 		}
-		var times [3]time.Duration
+		var times, latencies [3]time.Duration
 		for i := range times {
-			if times[i], err = c.proveUntimed(shape.stem); err != nil {
+			if times[i], latencies[i], err = c.proveUntimed(shape.stem); err != nil {
 				return err
 			}
 		}
-		shape.first = times[0]
+		shape.first, shape.firstAlone = times[0], latencies[0]
+		shape.laterAlone = (latencies[1] + latencies[2]) / 2
 		// The shortest time is the least disturbed, and the least favourable to a split.
 		if shape.whole = slices.Min(times[:]); shape.whole <= 0 {
 			return errors.New("the device's CPU time is unknown; the kernel needs CONFIG_PROC_CHILDREN")
 		}
-		s.say(fmt.Sprintf("whole proofs of %s on one device: CPU times of %.2f s (first), %.2f s and %.2f s",
-			shape.about, times[0].Seconds(), times[1].Seconds(), times[2].Seconds()))
+		s.say(fmt.Sprintf("whole proofs of %s on one device: CPU times of %.2f s (first), %.2f s and %.2f s; latencies of %.2f s (first) and %.2f s",
+			shape.about, times[0].Seconds(), times[1].Seconds(), times[2].Seconds(), shape.firstAlone.Seconds(), shape.laterAlone.Seconds()))
 		return nil
 	})
 }

@@ -2,6 +2,8 @@ package main
 
 import (
 	"io"
+	"maps"
+	"math"
 	"net"
 	"os"
 	"runtime"
@@ -23,6 +25,33 @@ func TestBudgetGivesItsShareAndSavesNoCredit(t *testing.T) {
 	}
 	if earned := ticks * throttleTick / share; used < earned || used > earned+2*throttleTick {
 		t.Errorf("the process has earned %v, and used %v", earned, used)
+	}
+}
+
+// A slowed process with timers needs as long for some work as a process at full speed, divided by the share.
+func TestIdleLoadDoesNotLengthenSlowedWork(t *testing.T) {
+	const share, idle = 0.05, 0.01
+	p := throttled{idle: idle}
+	atFullSpeed, slowed := 1/(1-idle), 1/(p.allowance(share)-idle)
+	if math.Abs(slowed*share/atFullSpeed-1) > 1e-9 || p.allowance(fullSpeed) != fullSpeed {
+		t.Errorf("the work takes %g, and %g when slowed", atFullSpeed, slowed)
+	}
+}
+
+func TestIdleLoadOmitsWork(t *testing.T) {
+	const timers, working = 1, 2
+	for workEnds, idle := range map[time.Duration]bool{5 * time.Second: true, time.Hour: false} {
+		var now time.Duration
+		cpuTime := func(pid int) (time.Duration, error) {
+			if pid == working {
+				return min(now, workEnds) + now/500, nil
+			}
+			return now / 250, nil
+		}
+		loads, err := measureIdleLoads([]int{timers, working}, cpuTime, func(d time.Duration) { now += d })
+		if idle != (err == nil) || idle && !maps.Equal(loads, idleLoads{timers: 0.004, working: 0.002}) {
+			t.Errorf("with work for %v: got %v, %v", workEnds, loads, err)
+		}
 	}
 }
 

@@ -40,7 +40,12 @@ type throttled struct {
 	process *os.Process // On Linux, its signals cannot reach a later process with the same ID.
 	budget
 	paused bool
+	idle   float64 // the share of a core that the process uses without any work
 }
+
+// allowance returns the share of a core that the process gets. The slowing does not stretch its timers, so they fire
+// 1/share times as often during a proof as they would at full speed. The process gets the time of the excess back.
+func (p *throttled) allowance(share float64) float64 { return share + p.idle*max(1-share, 0) }
 
 // A budget is the CPU time that a process may still use.
 type budget struct{ used, credit time.Duration }
@@ -93,6 +98,15 @@ func (t *throttle) setShare(share float64) {
 	t.share = share
 }
 
+// setIdle takes the share of a core that each of some throttled processes uses without any work.
+func (t *throttle) setIdle(loads idleLoads) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for pid, p := range t.processes {
+		p.idle = loads[pid]
+	}
+}
+
 // add throttles a process.
 func (t *throttle) add(pid int) {
 	t.mu.Lock()
@@ -139,8 +153,8 @@ func (t *throttle) addChildren() int {
 func (t *throttle) enforce(elapsed time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	earned := time.Duration(t.share * float64(elapsed))
 	for pid, p := range t.processes {
+		earned := time.Duration(p.allowance(t.share) * float64(elapsed))
 		used, err := processCPUTime(pid)
 		if err == nil && p.update(earned, used) != p.paused {
 			p.paused = !p.paused

@@ -18,7 +18,7 @@ const (
 	ofRelease source = "release"
 	ofManual  source = "manual"
 	ofRunbook source = "runbook"
-	ofAim     source = "aim" // a gain over the base that the project has set itself
+	ofAim     source = "aim" // a bound that the project has set itself
 )
 
 // A bound is the worst value that a figure may have.
