@@ -2,15 +2,18 @@ package caller
 
 import (
 	"regexp"
+	"sync"
 
 	"rpp-node/cluster/fsm"
 )
 
-var plainName = regexp.MustCompile(`^[\pL\d_][\pL\d_ ./-]*$`)
+var plainName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^[\pL\d_][\pL\d_ ./-]*$`)
+})
 
 // DefaultName names a circuit after its first table, if that name is short and plain.
 func DefaultName(c *Circuit) string {
-	if name := c.decoded.Tables()[0].Name; len(name) <= fsm.MaxCircuitNameBytes && plainName.MatchString(name) {
+	if name := c.decoded.Tables()[0].Name; len(name) <= fsm.MaxCircuitNameBytes && plainName().MatchString(name) {
 		return name
 	}
 	return ""

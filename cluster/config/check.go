@@ -7,13 +7,16 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+	"sync"
 	"time"
 
 	"rpp-node/cluster/hosts"
 )
 
 // Name is the form of a node's name.
-var Name = regexp.MustCompile(`^[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?$`)
+var Name = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?$`)
+})
 
 // Check refuses settings that cannot work.
 func (c *Config) Check() error {
@@ -31,7 +34,7 @@ func wrong(key, format string, args ...any) error {
 
 func (c *Config) checkNode() error {
 	switch {
-	case c.Node.Name != "" && !Name.MatchString(c.Node.Name):
+	case c.Node.Name != "" && !Name().MatchString(c.Node.Name):
 		return wrong("node.name", "%q is invalid: use at most 32 lower-case letters, digits and dashes", c.Node.Name)
 	case c.Node.Data == "":
 		return wrong("node.data", "must not be empty: name a directory")

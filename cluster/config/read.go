@@ -7,6 +7,7 @@ import (
 	"io"
 	"regexp"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"github.com/pelletier/go-toml/v2"
@@ -99,7 +100,9 @@ func foreign(err error, text []byte) error {
 
 // firstByte matches how the decoder names a character outside ASCII: by its first byte alone, which
 // reads as a different character.
-var firstByte = regexp.MustCompile(`U\+00[89A-F][0-9A-F]( '.')?`)
+var firstByte = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`U\+00[89A-F][0-9A-F]( '.')?`)
+})
 
 // characterAt names the first character outside ASCII from a position on. Both count from 1.
 func characterAt(text []byte, line, column int) string {
@@ -134,7 +137,7 @@ func explain(err error, keys string, text []byte) error {
 	var bad *toml.DecodeError
 	if errors.As(err, &bad) {
 		line, column := bad.Position()
-		why := firstByte.ReplaceAllLiteralString(strings.TrimPrefix(bad.Error(), "toml: "), characterAt(text, line, column))
+		why := firstByte().ReplaceAllLiteralString(strings.TrimPrefix(bad.Error(), "toml: "), characterAt(text, line, column))
 		return &Error{Key: strings.Join(bad.Key(), "."), Why: explainType(why), Line: line}
 	}
 	return &Error{Why: err.Error()}

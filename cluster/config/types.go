@@ -3,13 +3,20 @@ package config
 import (
 	"regexp"
 	"strings"
+	"sync"
 )
 
 // The decoder reports a value of the wrong type only as text, with the names of Go types.
 var (
-	wrongValue = regexp.MustCompile(`^cannot decode TOML (.+?) into (?:struct field \S+ of type )?(.+)$`)
-	wrongTable = regexp.MustCompile(`^cannot store an? (table|array table) in a (.+)$`)
-	wrongRange = regexp.MustCompile(`^(?:negative )?integer value (\S+) cannot be stored in (\S+)$`)
+	wrongValue = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^cannot decode TOML (.+?) into (?:struct field \S+ of type )?(.+)$`)
+	})
+	wrongTable = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^cannot store an? (table|array table) in a (.+)$`)
+	})
+	wrongRange = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^(?:negative )?integer value (\S+) cannot be stored in (\S+)$`)
+	})
 )
 
 var foundTypes = map[string]string{
@@ -19,12 +26,12 @@ var foundTypes = map[string]string{
 
 // explainType rewrites the decoder's message about a type in plain words. It returns any other message unchanged.
 func explainType(message string) string {
-	if m := wrongRange.FindStringSubmatch(message); m != nil {
+	if m := wrongRange().FindStringSubmatch(message); m != nil {
 		return m[1] + " is out of range: want " + wantedType(m[2])
 	}
-	m := wrongValue.FindStringSubmatch(message)
+	m := wrongValue().FindStringSubmatch(message)
 	if m == nil {
-		m = wrongTable.FindStringSubmatch(message)
+		m = wrongTable().FindStringSubmatch(message)
 	}
 	if m == nil {
 		return message

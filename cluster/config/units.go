@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/pelletier/go-toml/v2"
@@ -49,11 +50,13 @@ func ParseDuration(text string) (time.Duration, error) {
 }
 
 // leadingDays matches the sign, the days and the remainder of a duration such as 1d12h.
-var leadingDays = regexp.MustCompile(`^([+-]?)([0-9.]+)d([0-9.].*[a-z])?$`)
+var leadingDays = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^([+-]?)([0-9.]+)d([0-9.].*[a-z])?$`)
+})
 
 // parseWithDays is time.ParseDuration for a text that may begin with a number of days.
 func parseWithDays(s string) (time.Duration, error) {
-	m := leadingDays.FindStringSubmatch(s)
+	m := leadingDays().FindStringSubmatch(s)
 	if m == nil {
 		return time.ParseDuration(s)
 	}

@@ -3,6 +3,7 @@ package jobspec
 import (
 	"regexp"
 	"strconv"
+	"sync"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
@@ -12,8 +13,12 @@ import (
 const storedName, storedNumber = `("(?:[^"\\]|\\.)*")`, `(\d{1,9})`
 
 var (
-	storedConstraint = regexp.MustCompile(`table ` + storedName + `: constraint ` + storedNumber + ` does not vanish on row ` + storedNumber)
-	storedBus        = regexp.MustCompile(`bus ` + storedName + ` is not balanced: the message of table ` + storedName + `, row ` + storedNumber + `,`)
+	storedConstraint = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`table ` + storedName + `: constraint ` + storedNumber + ` does not vanish on row ` + storedNumber)
+	})
+	storedBus = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`bus ` + storedName + ` is not balanced: the message of table ` + storedName + `, row ` + storedNumber + `,`)
+	})
 )
 
 // ViolationOf returns the place at which a job's traces break its circuit, or nil. It decodes the stored
@@ -30,10 +35,10 @@ func ViolationOf(job *rppv1.Job) *rppv1.Violation {
 		n, _ := strconv.Atoi(s) // the pattern allows only small numbers
 		return uint32(n)
 	}
-	if m := storedConstraint.FindStringSubmatch(job.Reason); m != nil {
+	if m := storedConstraint().FindStringSubmatch(job.Reason); m != nil {
 		return &rppv1.Violation{Table: name(m[1]), Constraint: number(m[2]), Row: number(m[3])}
 	}
-	if m := storedBus.FindStringSubmatch(job.Reason); m != nil {
+	if m := storedBus().FindStringSubmatch(job.Reason); m != nil {
 		return &rppv1.Violation{Unbalanced: true, Bus: name(m[1]), Table: name(m[2]), Row: number(m[3])}
 	}
 	return nil

@@ -108,7 +108,7 @@ func parses(t *testing.T, file, line string) int {
 	}
 	var c commands
 	var out bytes.Buffer
-	parser, err := newParser(&c, &cli.Env{Out: &out, Err: &out}, func(int) {}, append(skipOtherCommands(words[1:]), acceptEquivalents(words[1:]))...)
+	parser, err := newLineParser(&c, words[1:], &cli.Env{Out: &out, Err: &out}, func(int) {}, acceptEquivalents(words[1:]))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,6 +31,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/pipe"
 	"rpp-node/cmd/rpp-node/internal/planner"
+	_ "rpp-node/cmd/rpp-node/internal/prefault"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/cmd/rpp-node/internal/serve"
 	"rpp-node/cmd/rpp-node/internal/validator"
@@ -42,13 +43,18 @@ import (
 //go:generate go run . keys manifest --update ../../docs/keys-manifest.json
 //go:generate go run . man --markdown ../../docs/cli.md
 
-// commands is the table of contents of the command line.
-type commands struct {
+// globalFlags are the flags of every command.
+type globalFlags struct {
 	LogLevel string `name:"log-level" enum:"off,info,debug" default:"off" env:"RPP_LOG_LEVEL" help:"Level of the structured log on standard error: off, info or debug. Default: off. Lines from the prover and the verifier have target=plonky3."`
 
 	ShowVersion versionFlag `name:"version" help:"Print the version and the device, as 'rpp-node version' does."`
 
 	Device string `name:"device" default:"cpu" help:"Hardware to compute on. Default: cpu, which uses the fastest instruction set of this CPU, or the set that RPP_KERNELS names (avx512, avx2, neon or portable). With AVX-512, a measurement chooses between two kernels for Poseidon2, unless RPP_KERNELS is avx512-float or avx512-integer. To choose a set here, use cpu-avx512, cpu-avx2, cpu-neon or cpu-portable. For a GPU, use cuda, opencl, a numbered GPU such as cuda:1, or a UUID that 'gpu list' shows. Every choice gives the same proof."`
+}
+
+// commands is the table of contents of the command line.
+type commands struct {
+	globalFlags
 
 	Init      serve.InitCmd      `cmd:"" group:"run" help:"Create a cluster and the data directory of its first voter."`
 	Join      serve.JoinCmd      `cmd:"" group:"run" help:"Join a cluster with a token, as a node or as a user."`
@@ -109,21 +115,16 @@ type circuitsCmd struct {
 	admin.CircuitSettingsCmds
 }
 
-// gcPercent keeps the Go heap near what is live, a few MiB. The large buffers of a proof
-// lie outside of it (prover/memory), so that a collection takes half a millisecond.
-const gcPercent = 20
-
 func main() {
 	crash.Protect()
-	cli.DefaultGCPercent(gcPercent)
 	memory.UseClock(time.Now)
 	poseidon2.UseClock(time.Now)
 	os.Exit(run(os.Args[1:], &cli.Env{Out: os.Stdout, Err: os.Stderr, Exit: os.Exit}))
 }
 
-// newParser makes the parser of a command line; exit is told the code that help ends with.
-func newParser(c *commands, e *cli.Env, exit func(int), more ...kong.Option) (*kong.Kong, error) {
-	return kong.New(c, append(append(cli.Mappers(), more...),
+// newParser makes the parser of a grammar, which is usually a *commands; exit is told the code that help ends with.
+func newParser(grammar any, e *cli.Env, exit func(int), more ...kong.Option) (*kong.Kong, error) {
+	return kong.New(grammar, append(append(cli.Mappers(), more...),
 		kong.Name("rpp-node"),
 		kong.Description("A distributed cluster that makes Plonky3 proofs. The proofs of the built-in families are succinct, not hiding: "+
 			"they are quick to verify, but may reveal information about their input data. A proof of your own circuit hides "+
@@ -142,7 +143,7 @@ func newParser(c *commands, e *cli.Env, exit func(int), more ...kong.Option) (*k
 // prepareLine returns a command line in its short spelling, and the parser options for it.
 func prepareLine(typed []string) (args []string, options []kong.Option) {
 	args, verbose := cli.ShortSpelling(typed)
-	options = append(skipOtherCommands(args), acceptEquivalents(args))
+	options = []kong.Option{acceptEquivalents(args)}
 	if verbose {
 		options = append(options, kong.Resolvers(kong.ResolverFunc(implyVerbose)))
 	}
@@ -157,29 +158,20 @@ func implyVerbose(_ *kong.Context, _ *kong.Path, f *kong.Flag) (any, error) {
 	return nil, nil
 }
 
-// skipOtherCommands returns the parser option that leaves out all top-level commands except the
-// one that args begin with. Reading the flags of all commands takes most of the start-up time.
-// Commands that describe other commands get the whole tree.
-func skipOtherCommands(args []string) []kong.Option {
+// newLineParser is newParser with only the top-level command that args begin with, because reading even the tags of the
+// other commands would take a tenth of the start-up time. Commands that describe other commands get the whole tree.
+func newLineParser(c *commands, args []string, e *cli.Env, exit func(int), more ...kong.Option) (*kong.Kong, error) {
 	if len(args) == 0 || args[0] == "man" || args[0] == "complete" {
-		return nil
+		return newParser(c, e, exit, more...)
 	}
-	var others []string
-	found := false
-	for field := range reflect.TypeFor[commands]().Fields() {
-		if _, isCommand := field.Tag.Lookup("cmd"); !isCommand {
-			continue
-		}
-		if args[0] == cmp.Or(field.Tag.Get("name"), strings.ToLower(field.Name)) {
-			found = true
-		} else {
-			others = append(others, field.Name)
+	for field, value := range reflect.ValueOf(c).Elem().Fields() {
+		_, isCommand := field.Tag.Lookup("cmd")
+		if isCommand && args[0] == cmp.Or(field.Tag.Get("name"), strings.ToLower(field.Name)) {
+			only := kong.DynamicCommand(args[0], field.Tag.Get("help"), field.Tag.Get("group"), value.Addr().Interface(), string(field.Tag))
+			return newParser(&c.globalFlags, e, exit, append(more, only)...)
 		}
 	}
-	if !found {
-		return nil
-	}
-	return []kong.Option{kong.IgnoreFields(`^commands\.(` + strings.Join(others, "|") + `)$`)}
+	return newParser(c, e, exit, more...)
 }
 
 // forgetOtherCommands leaves them to the collector: their flags and help take a megabyte, which
@@ -193,10 +185,13 @@ func forgetOtherCommands(ctx *kong.Context) {
 // run executes one command line and returns its exit code.
 func run(args []string, e *cli.Env) int {
 	cli.NormaliseVariables()
+	if isPlainPipe(args) {
+		return conclude(e, "pipe", runPlainPipe(e))
+	}
 	var c commands
 	code := -1
 	args, options := prepareLine(args)
-	parser, err := newParser(&c, e, func(n int) { code = n }, options...)
+	parser, err := newLineParser(&c, args, e, func(n int) { code = n }, options...)
 	if err != nil {
 		fmt.Fprintln(e.Err, "rpp-node:", err)
 		return exit.StartUp
@@ -227,11 +222,8 @@ func run(args []string, e *cli.Env) int {
 		}
 		return exit.Usage
 	}
-	e.Log, e.Device, e.LogLevel = cli.NewLogger(e.Err, c.LogLevel), c.Device, c.LogLevel
-	err = cli.UseDevice(c.Device)
-	if _, backends := buildinfo.Features(buildinfo.Tags()); len(backends) == 0 && buildinfo.NeedsBackend(ctx.Command()) {
-		err = buildinfo.ErrNoBackend
-	}
+	cli.PaceCollector(ctx)
+	err = c.apply(e, ctx.Command())
 	if err == nil {
 		err = e.OpenGPU(cli.CommandName(ctx.Selected()))
 	}
@@ -244,15 +236,28 @@ func run(args []string, e *cli.Env) int {
 	if err == nil {
 		err = e.Run(ctx)
 	}
-	if err != nil {
-		var status exit.Status
-		if errors.As(err, &status) {
-			return int(status)
-		}
-		cli.LogFailure(e.Log, ctx.Command(), err)
-		code, exitCode := exit.Classify(err)
-		e.Fail(code, cli.NameFlag(ctx, err))
-		return exitCode
+	return conclude(e, ctx.Command(), cli.NameFlag(ctx, err))
+}
+
+// apply carries the flags out for a command.
+func (f globalFlags) apply(e *cli.Env, command string) error {
+	e.Log, e.Device, e.LogLevel = cli.NewLogger(e.Err, f.LogLevel), f.Device, f.LogLevel
+	if _, backends := buildinfo.Features(buildinfo.Tags()); len(backends) == 0 && buildinfo.NeedsBackend(command) {
+		return buildinfo.ErrNoBackend
 	}
-	return exit.OK
+	return cli.UseDevice(f.Device)
+}
+
+// conclude reports the error of a command, and returns the exit code.
+func conclude(e *cli.Env, command string, err error) int {
+	if err == nil {
+		return exit.OK
+	}
+	if status, ok := errors.AsType[exit.Status](err); ok {
+		return int(status)
+	}
+	cli.LogFailure(e.Log, command, err)
+	code, exitCode := exit.Classify(err)
+	e.Fail(code, err)
+	return exitCode
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // The parser for one command has only that command, and prints the same help as the whole parser.
-func TestSkipOtherCommands(t *testing.T) {
+func TestLineParserHasOneCommand(t *testing.T) {
 	var whole bytes.Buffer
 	all, err := newParser(&commands{}, &cli.Env{Out: &whole, Err: &whole}, func(int) {})
 	if err != nil {
@@ -17,7 +17,7 @@ func TestSkipOtherCommands(t *testing.T) {
 	for _, command := range all.Model.Children {
 		args := []string{command.Name, "--help"}
 		var part bytes.Buffer
-		one, err := newParser(&commands{}, &cli.Env{Out: &part, Err: &part}, func(int) {}, skipOtherCommands(args)...)
+		one, err := newLineParser(&commands{}, args, &cli.Env{Out: &part, Err: &part}, func(int) {})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -52,7 +52,7 @@ func expandJobShorthand(err error) []string {
 // jobArgument returns the argument of a subcommand of 'jobs', or an empty string unless there is exactly one. A wrong
 // flag after the argument is left for the subcommand to report.
 func jobArgument(args []string) string {
-	parser, err := newParser(&commands{}, &cli.Env{}, func(int) {}, skipOtherCommands(args)...)
+	parser, err := newLineParser(&commands{}, args, &cli.Env{}, func(int) {})
 	if err != nil {
 		return ""
 	}

@@ -47,7 +47,7 @@ func parseLine(t *testing.T, line string) (*commands, *kong.Context) {
 	t.Helper()
 	var c commands
 	args, options := prepareLine(strings.Fields(line))
-	parser, err := newParser(&c, &cli.Env{Out: io.Discard, Err: io.Discard}, func(int) {}, options...)
+	parser, err := newLineParser(&c, args, &cli.Env{Out: io.Discard, Err: io.Discard}, func(int) {}, options...)
 	if err != nil {
 		t.Fatal(err)
 	}

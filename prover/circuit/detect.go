@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"sync"
 
 	"rpp-node/prover/plaintext"
 )
@@ -14,7 +15,9 @@ var ErrNoFamily = errors.New("the file does not name a circuit family")
 
 // formatKey finds the format of a JSON witness. It does not parse the text, so that a file with a
 // syntax error still reaches its family's decoder, which explains the error.
-var formatKey = regexp.MustCompile(`"format"[\s\pZ]*:[\s\pZ]*"([^"]{0,100})"`)
+var formatKey = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`"format"[\s\pZ]*:[\s\pZ]*"([^"]{0,100})"`)
+})
 
 // FamilyOf returns the family that a witness file names: by its first bytes if it is binary, and
 // by its "format" key if it is JSON. It does not check the rest of the file.
@@ -38,7 +41,7 @@ func FamilyOf(witness []byte) (*Family, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNoFamily, err)
 	}
-	found := formatKey.FindSubmatch(text)
+	found := formatKey().FindSubmatch(text)
 	if found == nil {
 		return nil, fmt.Errorf("%w: it has no key \"format\"", ErrNoFamily)
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"rpp-node/prover/gpu/internal/cuda"
 	"rpp-node/prover/gpu/internal/driver"
@@ -43,7 +44,9 @@ func parse(name string) (api string, index int, ok bool) {
 }
 
 // typedUUID matches the UUID of a GPU or of a MIG instance, in lower case.
-var typedUUID = regexp.MustCompile(`^(?:gpu|mig)-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$`)
+var typedUUID = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(?:gpu|mig)-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$`)
+})
 
 // Name returns the standard spelling of a GPU's name or UUID, whether or not the machine has that GPU.
 // It returns "" for anything else.
@@ -51,7 +54,7 @@ func Name(typed string) string {
 	if api, index, ok := parse(typed); ok {
 		return fmt.Sprint(api, ":", index)
 	}
-	if m := typedUUID.FindStringSubmatch(strings.ToLower(strings.TrimSpace(typed))); m != nil {
+	if m := typedUUID().FindStringSubmatch(strings.ToLower(strings.TrimSpace(typed))); m != nil {
 		return "GPU-" + m[1]
 	}
 	return ""

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"strconv"
+	"sync"
 )
 
 // advice must be short, because a node's health report keeps only 512 bytes of a message.
@@ -73,11 +74,13 @@ func Describe(code int, name, doing string) string {
 }
 
 // described also matches the messages of releases that gave no advice.
-var described = regexp.MustCompile(`CUDA error (\d+) \(`)
+var described = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`CUDA error (\d+) \(`)
+})
 
 // For returns the remedy for the first error of CUDA that a text describes, or "" if there is no remedy.
 func For(text string) string {
-	match := described.FindStringSubmatch(text)
+	match := described().FindStringSubmatch(text)
 	if match == nil {
 		return ""
 	}

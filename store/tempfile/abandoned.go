@@ -13,7 +13,9 @@ import (
 const filePrefix = ".rpp-write"
 
 // ownName matches the results of newName.
-var ownName = regexp.MustCompile(`^\.?rpp-[a-z]+-[0-9a-f]{16}\.tmp$`)
+var ownName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^\.?rpp-[a-z]+-[0-9a-f]{16}\.tmp$`)
+})
 
 func newName(dir, prefix string) string {
 	return fmt.Sprintf("%s%s-%016x.tmp", dir, prefix, rand.Uint64())
@@ -59,7 +61,7 @@ func removeAbandoned(dir string) {
 	}
 	entries, _ := os.ReadDir(dir)
 	for _, e := range entries {
-		if ownName.MatchString(e.Name()) && (e.IsDir() || e.Type().IsRegular()) {
+		if ownName().MatchString(e.Name()) && (e.IsDir() || e.Type().IsRegular()) {
 			removeIfUnlocked(dir + e.Name())
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
@@ -76,7 +77,9 @@ var orders = map[scheduler.Order]internalv1.Order{
 }
 
 // gpuUUID matches the UUID of a GPU, which becomes a part of quarantine entries.
-var gpuUUID = regexp.MustCompile("^" + scheduler.UUIDPrefix + "[0-9a-f-]{36}$")
+var gpuUUID = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile("^" + scheduler.UUIDPrefix + "[0-9a-f-]{36}$")
+})
 
 // parseHello validates the first message of worker w, and converts it to the scheduler's event. The devices must be
 // named as deviceName names them, so that a worker cannot claim another worker's device.
@@ -130,7 +133,7 @@ func checkDeviceOffer(d *internalv1.DeviceOffer, id scheduler.DeviceID) error {
 	if rates := len(d.Rates) + len(d.VariantRates); len(d.Kind) > maxNameBytes || rates > maxRates {
 		return fault.New(fault.CodeTooBig, "hello.devices: %s has a kind of %d bytes and %d rates, but the limits are %d and %d", d.Name, len(d.Kind), rates, maxNameBytes, maxRates)
 	}
-	if d.Uuid != "" && !gpuUUID.MatchString(d.Uuid) {
+	if d.Uuid != "" && !gpuUUID().MatchString(d.Uuid) {
 		return fault.New(fault.CodeField, "hello.devices: %s has the malformed UUID %.64q", d.Name, d.Uuid)
 	}
 	return nil

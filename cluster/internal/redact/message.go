@@ -58,7 +58,7 @@ func (r Reader) mayChange(m protoreflect.Message) (found bool) {
 			found = true
 		}
 		rewriteTexts(part, func(text string) string {
-			found = found || strings.Contains(text, " ") && reference.MatchString(text)
+			found = found || strings.Contains(text, " ") && reference().MatchString(text)
 			return text
 		})
 	})

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 )
 
 const (
@@ -29,7 +30,9 @@ func (r Reader) maySee(id []byte) bool {
 
 // reference matches a whole or shortened ID with the noun before it. The noun is required, because the name of a
 // node or the UUID of a GPU can also consist of hexadecimal digits.
-var reference = regexp.MustCompile(`\b(job|circuit|aggregation|spec) ([0-9a-f]{8,64})\b`)
+var reference = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`\b(job|circuit|aggregation|spec) ([0-9a-f]{8,64})\b`)
+})
 
 // Text removes the IDs that the reader may not see from a text that is not part of a message.
 func (r Reader) Text(text string) string { return r.text(text, nil) }
@@ -39,7 +42,7 @@ func (r Reader) text(text string, shown [][]byte) string {
 	if r.All {
 		return text
 	}
-	return reference.ReplaceAllStringFunc(text, func(match string) string {
+	return reference().ReplaceAllStringFunc(text, func(match string) string {
 		noun, digits, _ := strings.Cut(match, " ")
 		id, _ := hex.DecodeString(digits[:len(digits)/2*2]) // The pattern admits only hexadecimal digits.
 		abbreviates := func(whole []byte) bool { return slices.Equal(whole[:len(id)], id) }

@@ -4,12 +4,13 @@ import (
 	"math"
 	"reflect"
 	"strconv"
+	"sync"
 
 	"rpp-node/cluster/config"
 )
 
 // fieldPaths has the position of every key in config.Config, including the keys that are not cluster settings.
-var fieldPaths = func() map[string][]int {
+var fieldPaths = sync.OnceValue(func() map[string][]int {
 	paths := map[string][]int{}
 	for section := range reflect.TypeFor[config.Config]().Fields() {
 		for field := range section.Type.Fields() {
@@ -17,10 +18,10 @@ var fieldPaths = func() map[string][]int {
 		}
 	}
 	return paths
-}()
+})
 
 func (s *Setting) field(c *config.Config) reflect.Value {
-	return reflect.ValueOf(c).Elem().FieldByIndex(fieldPaths[s.Key])
+	return reflect.ValueOf(c).Elem().FieldByIndex(fieldPaths()[s.Key])
 }
 
 // In returns the value in a configuration, even if it is above the maximum.

@@ -21,7 +21,7 @@ func Settable(key string) (*Setting, error) {
 		return s, nil
 	case s != nil:
 		return nil, refusal(s.Elsewhere, "%s cannot be changed with this command", key)
-	case fieldPaths[key] != nil:
+	case fieldPaths()[key] != nil:
 		return nil, refusal("edit the node's configuration file, and restart the node", "%s is not a cluster setting: each node has its own value", key)
 	}
 	remedy := "list the keys with 'rpp-node cluster settings'"
@@ -42,7 +42,7 @@ func similarKey(typed string) (best string) {
 	name := func(key string) string { return key[strings.LastIndex(key, ".")+1:] }
 	typed = strings.ToLower(typed)
 	least := len(name(typed))/3 + 1
-	for _, key := range slices.Sorted(maps.Keys(fieldPaths)) {
+	for _, key := range slices.Sorted(maps.Keys(fieldPaths())) {
 		if d := min(editDistance(typed, key), editDistance(name(typed), name(key))); d < least {
 			best, least = key, d
 		}

@@ -80,7 +80,7 @@ func TestEveryKeyIsDecided(t *testing.T) {
 		"devices.count", "devices.threads", "devices.memory", "devices.use_gpu_acceleration", "devices.gpus", "devices.gpu_slots",
 		"store.min_free", "store.ballast", "store.cache", "store.key_cache", "store.keep_audit",
 	}
-	for key := range fieldPaths {
+	for key := range fieldPaths() {
 		if isOwn := slices.ContainsFunc(own, func(prefix string) bool { return strings.HasPrefix(key, prefix) }); isOwn == (Named(key) != nil) {
 			t.Errorf("%s must be either a cluster setting or a node's own", key)
 		}

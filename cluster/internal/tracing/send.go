@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -104,7 +105,9 @@ func (e *exporter) logPartialSuccess(answer []byte) {
 	}
 }
 
-var headerName = regexp.MustCompile("^[-!#$%&'*+.^_`|~0-9A-Za-z]+$")
+var headerName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile("^[-!#$%&'*+.^_`|~0-9A-Za-z]+$")
+})
 
 // parseHeaders reads NAME=VALUE,NAME=VALUE with percent-encoded values. Its errors do not quote the
 // text, which usually holds a secret.
@@ -118,7 +121,7 @@ func parseHeaders(text string) (http.Header, error) {
 		name = strings.TrimSpace(name)
 		value, err := url.PathUnescape(strings.TrimSpace(encoded))
 		control := func(r rune) bool { return r < ' ' && r != '\t' || r == 0x7f }
-		if !found || err != nil || !headerName.MatchString(name) || strings.ContainsFunc(value, control) {
+		if !found || err != nil || !headerName().MatchString(name) || strings.ContainsFunc(value, control) {
 			return nil, fmt.Errorf("OTLP header %d is invalid: write NAME=VALUE, with commas and percent signs in the value percent-encoded", i+1)
 		}
 		headers.Add(name, value)

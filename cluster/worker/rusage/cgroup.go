@@ -43,8 +43,8 @@ func cgroupMemory(rootDir string) (minBytes int64) {
 // cgroupLimits lists the memory limits of this process's group and of its ancestors. All of these limits apply.
 func cgroupLimits(rootDir string) (limits []cgroupLimit) {
 	v1, v2 := cgroupMounts(rootDir)
-	addLimits := func(m cgroupMount, group string, names ...string) {
-		for _, dir := range ancestorDirs(m, group) {
+	addLimits := func(dirs []string, names ...string) {
+		for _, dir := range dirs {
 			dir = filepath.Join(rootDir, dir)
 			for _, name := range names {
 				if bytes := readMemoryLimit(filepath.Join(dir, name)); bytes != math.MaxInt64 {
@@ -63,9 +63,11 @@ func cgroupLimits(rootDir string) (limits []cgroupLimit) {
 			switch {
 			case fields[0] == "0" && fields[1] == "": // the single hierarchy of version 2
 				// memory.high counts as a limit, because the kernel throttles a group severely above it.
-				addLimits(v2, fields[2], "memory.max", "memory.high")
+				addLimits(ancestorDirs(v2, fields[2]), "memory.max", "memory.high")
 			case controller == "memory":
-				addLimits(v1, fields[2], "memory.limit_in_bytes", "memory.stat")
+				dirs := ancestorDirs(v1, fields[2])
+				addLimits(dirs, "memory.limit_in_bytes")
+				addLimits(dirs[len(dirs)-1:], "memory.stat") // This file is slow, and adds only the groups above the mount.
 			}
 		}
 	}

@@ -2,6 +2,7 @@ package tree
 
 import (
 	"fmt"
+	"sync"
 
 	"rpp-node/prover/chain/native"
 	"rpp-node/prover/field"
@@ -14,16 +15,17 @@ const MaxDepth = 32
 var Empty = native.Hash(native.EmptyLeaf, nil)
 
 // empties has, for each level, the node over nothing but empty leaves. Leaves are level 0.
-var empties = func() (e [MaxDepth + 1]native.Digest) {
+var empties = sync.OnceValue(func() *[MaxDepth + 1]native.Digest {
+	e := new([MaxDepth + 1]native.Digest)
 	e[0] = Empty
 	for i := range MaxDepth {
 		e[i+1] = native.Node(e[i], e[i])
 	}
 	return e
-}()
+})
 
 // EmptyNode is the node over 2^height leaves that were never set.
-func EmptyNode(height int) native.Digest { return empties[height] }
+func EmptyNode(height int) native.Digest { return empties()[height] }
 
 // Tree is a tree of 2^depth leaves. It keeps the nodes that differ from empty ones: those
 // over the first leaves, as far as these were set in order, one after another, the others
@@ -71,7 +73,7 @@ func (t *Tree) node(level int, index uint64) native.Digest {
 	if d, ok := t.far[place{level, index}]; ok {
 		return d
 	}
-	return empties[level]
+	return empties()[level]
 }
 
 func (t *Tree) set(level int, index uint64, d native.Digest) {

@@ -66,7 +66,7 @@ func TestTreeIsThePlainTree(t *testing.T) {
 // The deepest tree holds leaves far apart.
 func TestSparse(t *testing.T) {
 	tree := New(MaxDepth)
-	if tree.Root() != empties[MaxDepth] {
+	if tree.Root() != empties()[MaxDepth] {
 		t.Error("the empty tree has another root")
 	}
 	set := []uint64{0, 1, 1<<32 - 1, 1 << 31, 12345678}
@@ -84,7 +84,7 @@ func TestSparse(t *testing.T) {
 	for _, i := range set {
 		tree.Set(i, Empty)
 	}
-	if tree.Root() != empties[MaxDepth] {
+	if tree.Root() != empties()[MaxDepth] {
 		t.Error("emptied again, it has another root")
 	}
 }

@@ -22,7 +22,7 @@ import (
 // its footprint. It calls the returned function, onStage, whenever a stage of the proof begins.
 //
 //	function          frees or keeps                           aims to stay within
-//	Minimize          frees all that it can                    the footprint's peak
+//	Minimize          frees all that it can, under a limit     the footprint's peak, or else UnlimitedPeak
 //	ResetAndMinimize  the same, after an earlier proof kept    the footprint's peak
 //	Retain            keeps buffers, up to half of the limit   the limit
 //	RetainWithinPeak  keeps about one proof's buffers          KeptPeak, which a scheduler can know in advance
@@ -35,21 +35,40 @@ const (
 	residentProgramBytes = 11 << 20 // the part that a proof runs
 )
 
-// Minimize frees unused memory before a proof whose predicted memory, f, fits the limit. The limit is in bytes, and 0
-// means no limit. The caller calls onStage when a stage begins. If there is a limit and f.Mapped lists the stage,
-// onStage limits the Go heap to the memory that the stage's mapped buffers leave.
+// Minimize frees unused memory before a proof whose predicted memory, f, fits the limit. The caller calls onStage when a
+// stage begins. If f.Mapped lists the stage, onStage limits the Go heap to the memory that the stage's mapped buffers leave.
+//
+// The limit is in bytes, and 0 means no limit. Nothing is released then, because that would double the time of a small
+// proof, and the process stays within UnlimitedPeak(f).
 func Minimize(f stark.Footprint, limit int64) (onStage func(stark.Stage)) {
+	if limit == 0 {
+		memory.Keep(0)
+		return func(stark.Stage) {}
+	}
+	release := ReleaseAtPeaks()
+	memory.Trim() // Give back the buffers that are already kept.
+	return func(s stark.Stage) {
+		release(s)
+		limitHeap(f, s, limit)
+	}
+}
+
+// ReleaseAtPeaks is Minimize for a caller that is short of memory, and limits the Go heap itself.
+func ReleaseAtPeaks() (onStage func(stark.Stage)) {
+	endAllowance()
 	memory.Keep(0)  // Keep no freed buffers for reuse.
 	releaseUnused() // Compiling the circuit has left garbage.
-	if limit != 0 {
-		memory.Trim() // Give back the buffers that are already kept.
-	}
 	return func(s stark.Stage) {
 		if mayPeak(s) {
 			releaseUnused()
 		}
-		limitHeap(f, s, limit)
 	}
+}
+
+// UnlimitedPeak returns the peak memory, in bytes, of a process that makes a proof without a limit, and so releases
+// nothing. It holds the maxima of all stages at once, the arrays of one earlier stage as garbage, and the executable.
+func UnlimitedPeak(f stark.Footprint) int64 {
+	return f.Peak + f.Excess + f.Heap + allowedGarbageBytes + programBytes
 }
 
 // mayPeak reports whether memory can peak in a stage. Released pages must be faulted in again, so releasing them in
@@ -70,21 +89,12 @@ func releaseUnused() {
 	memory.ReleaseProgram()
 }
 
-// relaxedGCPercent is Go's default GOGC, which is used when there is enough memory. The program's own lower
-// setting keeps peaks low, but costs a small proof a twentieth of its time.
-const relaxedGCPercent = 100
-
-// initialGCPercent returns the GOGC setting that the process had before this package changed it.
-var initialGCPercent = sync.OnceValue(func() int {
-	p := debug.SetGCPercent(relaxedGCPercent)
-	debug.SetGCPercent(p)
-	return p
-})
-
 // ResetAndMinimize is Minimize for a process in which an earlier proof may have used Retain or RetainWithinPeak.
-// The process then stays within the footprint, however high its limit is.
+// A process that has a limit then stays within the footprint, however high that limit is.
 func ResetAndMinimize(f stark.Footprint, limit int64) (onStage func(stark.Stage)) {
-	debug.SetGCPercent(initialGCPercent())
+	if limit != 0 {
+		setGCPercent(initialGCPercent())
+	}
 	memory.Trim()
 	return Minimize(f, limit)
 }
@@ -125,17 +135,17 @@ func Retain(f stark.Footprint, limit int64) (onStage func(stark.Stage)) {
 	initial := initialGCPercent()
 	if limit != 0 {
 		if f.Peak > limit/2 {
-			debug.SetGCPercent(initial)
+			setGCPercent(initial)
 			return Minimize(f, limit)
 		}
 		if mapped, _ := memory.Mapped(); mapped > limit/2 { // A larger proof has left these buffers.
 			memory.Trim()
 		}
 		debug.SetMemoryLimit(limit/2 - programBytes)
+		releaseProgramOnce()
 	}
 	memory.Keep(retainedBytes(f, limit, liveHeapBytes()))
-	releaseProgramOnce()
-	debug.SetGCPercent(max(initial, relaxedGCPercent))
+	setGCPercent(max(initial, relaxedGCPercent))
 	return func(stark.Stage) {}
 }
 
@@ -181,7 +191,7 @@ func RetainWithinPeak(f stark.Footprint, fileBytes, limit int64) (onStage func(s
 	memory.Keep(keptBufferBytes(f))
 	memory.Shed() // Give back the kept buffers beyond that amount.
 	releaseProgramOnce()
-	debug.SetGCPercent(max(initialGCPercent(), relaxedGCPercent))
+	setGCPercent(max(initialGCPercent(), relaxedGCPercent))
 	followsLargerProof := resting.peakBytes.Load() > f.Peak+growthBytes // Its inputs are garbage now.
 	if followsLargerProof || heapHasGrown() {
 		runtime.GC()

@@ -1,8 +1,6 @@
 package admission
 
 import (
-	"runtime/debug"
-
 	"rpp-node/prover/memory"
 	"rpp-node/prover/stark"
 )
@@ -33,12 +31,12 @@ func Recycle(f stark.Footprint, witnessBytes, limit int64) (onStage func(stark.S
 	adaptToUsage := func(mayRelease bool) {
 		mapped, _ := memory.Mapped()
 		usedBytes := programBytes + mapped + runtimeHeldBytes()
-		if usedBytes <= limit/recycleLimitDivisor {
+		if limit == 0 || usedBytes <= limit/recycleLimitDivisor {
 			// There is memory to spare, so collect garbage less often.
-			debug.SetGCPercent(max(initialGCPercent(), recyclingGCPercent(liveHeapBytes())))
+			setGCPercent(max(initialGCPercent(), recyclingGCPercent(liveHeapBytes())))
 			return
 		}
-		debug.SetGCPercent(initialGCPercent())
+		setGCPercent(initialGCPercent())
 		if mayRelease {
 			memory.Trim()
 			releaseUnused()

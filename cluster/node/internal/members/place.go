@@ -35,7 +35,7 @@ func (adm *Admission) checkNode(c *newcomer) error {
 	switch {
 	case isRefusedRelease(c.Version):
 		return fault.New(fault.CodeOldRelease, "a node of the release %q cannot join this cluster, which needs 0.8.0 or later", c.Version)
-	case !config.Name.MatchString(c.Name):
+	case !config.Name().MatchString(c.Name):
 		return fault.New(fault.CodeField, "name: %q is invalid; use at most 32 lower-case letters, digits and dashes", c.Name)
 	case c.ApiAddress == "":
 		return fault.New(fault.CodeField, "api_address: required, so that other nodes can reach this node")

@@ -18,6 +18,7 @@ import (
 	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/admission"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/key"
@@ -176,7 +177,8 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	if !mode.GPU {
 		accelerator, on = nil, dev.Name()
 	}
-	keep, err := engine.Admit(mode.Footprint, int64(c.Memory), false /* keep */)
+	limit := memorylimit.Effective(mode, c.Memory)
+	keep, err := engine.Admit(mode.Footprint, limit, false /* keep */)
 	if err != nil {
 		return err
 	}
@@ -202,6 +204,9 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	plan := shard.DefaultPlan()
 	plan.LogShards = c.Shards
 	r.KeyMS, r.Predicted, r.Poseidon2 = keyMS, mode.Footprint.Peak, chosen
+	if limit == 0 {
+		r.Predicted = admission.UnlimitedPeak(mode.Footprint)
+	}
 	r.Frugal = mode.Frugal
 	watch := offline.NewStages(e.Err, "bench")
 	if c.JSON {

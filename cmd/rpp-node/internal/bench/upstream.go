@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 	"unicode/utf8"
 
@@ -63,9 +64,13 @@ type tracingSpan struct {
 }
 
 var (
-	escapes = regexp.MustCompile("\x1b\\[[0-9;]*m") // colours
+	escapes = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile("\x1b\\[[0-9;]*m")
+	}) // colours
 	// The level's name is padded to eight characters; the tree is drawn after one more.
-	spanLine = regexp.MustCompile(`^INFO     ([│┝┕━ ]*)([^│┝┕━ ].*) \[ ([0-9.]+(?:ns|µs|ms|s)) \| [^\[\]]*\]$`)
+	spanLine = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^INFO     ([│┝┕━ ]*)([^│┝┕━ ].*) \[ ([0-9.]+(?:ns|µs|ms|s)) \| [^\[\]]*\]$`)
+	})
 )
 
 // treeStep is the width of a level of the tree, in characters.
@@ -73,7 +78,7 @@ const treeStep = 3
 
 // readSpan understands a line of the tree.
 func readSpan(line string) (tracingSpan, bool) {
-	m := spanLine.FindStringSubmatch(line)
+	m := spanLine().FindStringSubmatch(line)
 	if m == nil {
 		return tracingSpan{}, false
 	}
@@ -95,7 +100,7 @@ const (
 func readUpstream(out string) (*benchRun, error) {
 	r := &benchRun{Stages: map[string]float64{}, Program: "Plonky3 prove_prime_field_31"}
 	verified, root, told := false, "", 0.0
-	for line := range strings.Lines(escapes.ReplaceAllString(out, "")) {
+	for line := range strings.Lines(escapes().ReplaceAllString(out, "")) {
 		line = strings.TrimRight(line, "\r\n")
 		verified = verified || line == "Proof Verified Successfully"
 		if n, ok := strings.CutPrefix(line, "Proof size: "); ok {

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"sync"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -47,7 +48,9 @@ func explainEnd(ctx context.Context, to *caller.Caller, job *rppv1.Job) error {
 }
 
 // storedIndex matches the index that a job's reason gives, before any name, for a table with a shared name.
-var storedIndex = regexp.MustCompile(`^[^"]*: table (\d+) of the batch: `)
+var storedIndex = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^[^"]*: table (\d+) of the batch: `)
+})
 
 // unsatisfied turns a job's violation and reason into the error of local mode. A reason that 0.3.0 has stored
 // lacks the index, so the index of a table with a shared name can be unknown.
@@ -56,7 +59,7 @@ func unsatisfied(v *rppv1.Violation, reason string, tables []string) error {
 	if position < 0 || slices.Contains(tables[position+1:], v.Table) {
 		position = UnknownTable
 	}
-	if m := storedIndex.FindStringSubmatch(reason); m != nil {
+	if m := storedIndex().FindStringSubmatch(reason); m != nil {
 		if i, err := strconv.Atoi(m[1]); err == nil && i < len(tables) && tables[i] == v.Table {
 			position, shared = i, true
 		}

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/alecthomas/kong"
 )
@@ -219,7 +220,9 @@ func writeDetail(w io.Writer, text string) {
 }
 
 var (
-	quotedCommand   = regexp.MustCompile(`'rpp-node [^']*'`)
+	quotedCommand = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`'rpp-node [^']*'`)
+	})
 	markdownEscapes = strings.NewReplacer(`\`, `\\`, "*", `\*`, "<", `\<`, "[", `\[`, "`", "\\`", "~", `\~`, "$", `\$`)
 )
 
@@ -227,7 +230,7 @@ var (
 func markdown(text string) string {
 	var b strings.Builder
 	end := 0
-	for _, at := range quotedCommand.FindAllStringIndex(text, -1) {
+	for _, at := range quotedCommand().FindAllStringIndex(text, -1) {
 		b.WriteString(markdownEscapes.Replace(text[end:at[0]]) + "`" + text[at[0]+1:at[1]-1] + "`")
 		end = at[1]
 	}

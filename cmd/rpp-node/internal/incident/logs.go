@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"fmt"
 	"regexp"
+	"sync"
 	"time"
 
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -14,7 +15,9 @@ import (
 
 // logTime finds the time of a line in the text and in the JSON format of a node's log, also behind
 // the prefix that journalctl or a container runtime adds.
-var logTime = regexp.MustCompile(`(?:^|\s)time=(\S+)|"time"\s*:\s*"([^"]+)"`)
+var logTime = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`(?:^|\s)time=(\S+)|"time"\s*:\s*"([^"]+)"`)
+})
 
 // maxLogLineBytes bounds one line of a log.
 const maxLogLineBytes = 1 << 20
@@ -35,7 +38,7 @@ func logExcerpt(name string, from, until int64) ([]byte, error) {
 	lines := bufio.NewScanner(in)
 	lines.Buffer(nil, maxLogLineBytes)
 	for lines.Scan() {
-		if found := logTime.FindSubmatch(lines.Bytes()); found != nil {
+		if found := logTime().FindSubmatch(lines.Bytes()); found != nil {
 			if at, err := time.Parse(time.RFC3339Nano, string(found[1])+string(found[2])); err == nil {
 				keep, timed = at.UnixMilli() >= from && at.UnixMilli() <= until, true
 			}

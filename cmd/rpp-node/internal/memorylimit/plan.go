@@ -9,6 +9,9 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/admission"
+	"rpp-node/prover/memory"
+	"rpp-node/prover/stark"
 	"rpp-node/prover/stark/footprint"
 )
 
@@ -23,6 +26,28 @@ func ChoosePlan(plans engine.ProvingPlans, limit cli.ByteSize, heldBytes int64, 
 		fmt.Fprintf(notes, "note: %s\n", plan.Notice)
 	}
 	return plan, err
+}
+
+// Effective returns the limit under which a proof runs, or 0 for none. Without --memory-limit, the machine is the limit if
+// it could not hold a process that releases nothing.
+func Effective(plan engine.ProvingPlan, limit cli.ByteSize) int64 {
+	if limit != 0 {
+		return int64(limit)
+	}
+	return limitOfMachine(plan.Footprint, host.UsableMemory(), memory.Probe)
+}
+
+// limitOfMachine is Effective for a machine with so many usable bytes, or 0 if they are unknown.
+func limitOfMachine(f stark.Footprint, usableBytes int64, probe func(bytes int64) error) int64 {
+	const arenaBytes = 64 << 20 // the step in which the Go heap takes address space
+	least, unlimited := engine.Mebibytes(f.Peak)<<20, admission.UnlimitedPeak(f)
+	switch {
+	case probe(unlimited+arenaBytes) != nil:
+		return least
+	case usableBytes != 0 && usableBytes < unlimited:
+		return max(least, usableBytes)
+	}
+	return 0
 }
 
 // Explain adds to the error of a proof that does not fit how to make it fit.

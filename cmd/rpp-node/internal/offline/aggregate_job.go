@@ -124,8 +124,8 @@ func (j *aggregateJob) limitMemory(p *aggregate.Prover, nodes []aggregate.Node) 
 	if err != nil {
 		return err
 	}
-	p.MemoryLimit = int64(j.Memory)
-	if machineIsShort := chosen.Mode != plans.Choose(p.MemoryLimit).Mode; machineIsShort {
+	p.MemoryLimit = memorylimit.Effective(chosen, j.Memory)
+	if machineIsShort := chosen.Mode != plans.Choose(int64(j.Memory)).Mode; machineIsShort {
 		p.MemoryLimit = engine.Mebibytes(chosen.Footprint.Peak) << 20
 	}
 	return nil

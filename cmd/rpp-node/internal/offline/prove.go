@@ -169,11 +169,11 @@ func (j *ProofJob) Run() (*proved, error) {
 	if err != nil {
 		return nil, err
 	}
-	mode, err := j.chooseMode(pk.Sys)
+	mode, limit, err := j.chooseMode(pk.Sys)
 	if err != nil {
 		return nil, err
 	}
-	o := engine.Options{Device: j.Dev, Plan: shard.DefaultPlan(), MemoryLimit: int64(j.memory), Begin: watch.Begin, Frugal: mode.Frugal}
+	o := engine.Options{Device: j.Dev, Plan: shard.DefaultPlan(), MemoryLimit: limit, Begin: watch.Begin, Frugal: mode.Frugal}
 	o.Plan.LogShards = j.shards
 	if mode.GPU {
 		o.Accelerator = j.gpu
@@ -185,15 +185,15 @@ func (j *ProofJob) Run() (*proved, error) {
 	return &proved{Made: made, sys: pk.Sys, mode: mode, Took: watch.total(), Watch: watch}, nil
 }
 
-// chooseMode returns the mode that fits the memory. A proof with helpers has no limit, and so no choice.
-func (j *ProofJob) chooseMode(s *system.System) (engine.Mode, error) {
+// chooseMode returns the mode that fits the memory, and the limit of the proof. A proof with helpers has no limit, and so no choice.
+func (j *ProofJob) chooseMode(s *system.System) (_ engine.Mode, limit int64, _ error) {
 	want := engine.Mode{Frugal: j.frugal, GPU: j.gpu != nil}
 	if len(j.helpers) > 0 {
-		return want, nil
+		return want, 0, nil
 	}
 	plans := family.DimensionsOf(s, j.Input.Variant, j.Dev.Workers()).Plans(want)
 	plan, err := memorylimit.ChoosePlan(plans, j.memory, 0, cmp.Or(j.notes, j.Show))
-	return plan.Mode, err
+	return plan.Mode, memorylimit.Effective(plan, j.memory), err
 }
 
 // warn says so if the proof to come is for development only.

@@ -173,7 +173,7 @@ func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, accep
 		}
 	}()
 	defer memory.Catch(&err)
-	onStage, err := engine.Admit(plan.Footprint, int64(c.Memory), false)
+	onStage, err := engine.Admit(plan.Footprint, memorylimit.Effective(plan, c.Memory), false)
 	if err != nil {
 		return nil, err
 	}

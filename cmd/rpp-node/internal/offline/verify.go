@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"regexp"
+	"sync"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -266,13 +267,15 @@ func canonical(base *field.Field, publics [][]field.Elem) (out [][]uint32) {
 }
 
 // fileEnding matches the ending of a file name, such as .proof, but not the end of a name such as mine-1.5.
-var fileEnding = regexp.MustCompile(`\.\pL[^./]*$`)
+var fileEnding = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`\.\pL[^./]*$`)
+})
 
 // ExpandArgument sets the flags that a NAME stands for. Whoever supplies a proof file may also supply the files beside it,
 // so an argument is never a NAME if it is a file, or if it has the ending of a file that could be missing.
 func (c *VerifyCmd) ExpandArgument(ctx *kong.Context) error {
 	name := ResolveName(c.Proof)
-	if c.Proof == "" || name.IsFile || fileEnding.MatchString(c.Proof) {
+	if c.Proof == "" || name.IsFile || fileEnding().MatchString(c.Proof) {
 		return nil
 	}
 	if !cli.NamesFile(name.Stem+".proof") && !cli.NamesFile(name.Circuit) {

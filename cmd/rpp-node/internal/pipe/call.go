@@ -137,10 +137,7 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	if key.Circuit().Scheme().Hides() {
 		c.hasHidden.Store(true)
 	}
-	onStage, err := c.admit(r)
-	if err != nil {
-		return nil, err
-	}
+	onStage := c.admit(r)
 	if q.deferred {
 		if err := c.askForTraces(); err != nil {
 			return nil, err

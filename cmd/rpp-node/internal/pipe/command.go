@@ -42,7 +42,10 @@ func (c *Cmd) Help() string {
 		"docs/use/rust.md.\n\nExamples:\n  RPP_NODE=/usr/local/bin/rpp-node cargo run --release\n  RPP_GPU=cuda cargo run --release\n  RPP_AS=me cargo run --release"
 }
 
-func (c *Cmd) Run(e *cli.Env, ctx *kong.Context) error {
+func (c *Cmd) Run(e *cli.Env, ctx *kong.Context) error { return c.Serve(e, e.CircuitGPU(ctx)) }
+
+// Serve runs the engine, with the named GPU unless the name is empty.
+func (c *Cmd) Serve(e *cli.Env, gpuName string) error {
 	if err := secrecy.DisableCoreDumps(); err != nil {
 		return err
 	}
@@ -61,8 +64,8 @@ func (c *Cmd) Run(e *cli.Env, ctx *kong.Context) error {
 	if c.As != "" {
 		server.Cluster = &clusterjobs.Cluster{Open: c.openCluster, MaxWorkers: uint32(c.MaxWorkers), AttachedBytes: server.attachedBudget()}
 	}
-	if name := e.CircuitGPU(ctx); name != "" {
-		server.GPU = NewGPU(func() (GPUDevice, error) { return gpus.OpenChecked(name, host.AvailableMemory) })
+	if gpuName != "" {
+		server.GPU = NewGPU(func() (GPUDevice, error) { return gpus.OpenChecked(gpuName, host.AvailableMemory) })
 		server.GPU.clientAge = parentAge()
 		defer server.GPU.Close()
 	}

@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/admission"
 	"rpp-node/prover/memory"
 	"rpp-node/prover/stark"
 )
@@ -53,7 +54,7 @@ func traceBytes(s custom.Circuit, st custom.Statement) (mapped, copied int64) {
 }
 
 // admit prepares the process for a proof, and returns a function to be told when a stage begins.
-func (c *call) admit(r reservation) (onStage func(stark.Stage), err error) {
+func (c *call) admit(r reservation) (onStage func(stark.Stage)) {
 	var most int64
 	for _, mapped := range r.Footprint.Mapped {
 		most = max(most, mapped)
@@ -70,11 +71,11 @@ func (c *call) admit(r reservation) (onStage func(stark.Stage), err error) {
 	switch {
 	case left > most/2 && c.budget.keep(wanted):
 		announce(most)
-		return slim, nil
+		return slim
 	case c.large && c.LimitBytes == 0 && c.budget.plentiful():
 		memory.Keep(0)
 	case c.large:
-		slim, err = engine.Admit(r.Footprint, 0, false)
+		slim = admission.ReleaseAtPeaks()
 	default:
 		memory.Keep(keptBytes)
 		announce(most)
@@ -87,7 +88,7 @@ func (c *call) admit(r reservation) (onStage func(stark.Stage), err error) {
 		if stage == stark.StageQuery { // The peak is over.
 			c.budget.keep(wanted)
 		}
-	}, err
+	}
 }
 
 // giveBack returns the memory of a finished call to the system, and then to the budget.

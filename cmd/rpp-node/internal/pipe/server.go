@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"rpp-node/cluster/ballast"
+	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/clusterjobs"
 	"rpp-node/prover/memory"
 )
@@ -60,10 +61,6 @@ func (s *Server) Serve(control *os.File) error {
 		return err
 	}
 	defer conn.Close()
-	// The collector runs when the heap has grown by a fifth, which with a heap of a few MiB means
-	// many times in a small proof. The ballast is never touched, so it takes no memory, but it lets
-	// about 10 MiB of garbage gather between collections.
-	defer runtime.KeepAlive(ballast.New())
 	s.budget = newBudget(s.limit(), s.Available)
 	if s.LimitBytes != 0 { // Otherwise it waits until the engine is idle, because it takes a third of the start.
 		memory.ReleaseProgram()
@@ -71,6 +68,11 @@ func (s *Server) Serve(control *os.File) error {
 	if _, err := conn.Write(append([]byte("RPPPIPE"), lowestVersion, highestVersion)); err != nil {
 		return clientGone(err)
 	}
+	// The collector runs when the heap has grown by a fifth, which with a heap of a few MiB means
+	// many times in a small proof. The ballast is never touched, so it takes no memory, but it lets
+	// about 10 MiB of garbage gather between collections. It starts a collection, so the greeting comes first.
+	defer runtime.KeepAlive(ballast.New())
+	cli.DefaultGCPercent(cli.ProvingGCPercent)
 	s.budget.leaveGarbage()
 	done := make(chan struct{})
 	defer close(done)

@@ -28,7 +28,7 @@ type answerFlags struct {
 
 func (f *answerFlags) chance() capacity.Chance { return capacity.Chance{Seed: f.Seed, Seeds: f.Seeds} }
 
-// simulating is interruptible for work that is all small objects, which gcPercent would collect
+// simulating is interruptible for work that is all small objects, which the usual pace would collect
 // for most of the time.
 func simulating() (context.Context, func()) {
 	cli.DefaultGCPercent(300)

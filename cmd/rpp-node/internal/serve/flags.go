@@ -141,7 +141,7 @@ func (f *nodeFlags) ownFile() string {
 func hostName() string {
 	name, _ := os.Hostname()
 	name, _, _ = strings.Cut(strings.ToLower(name), ".")
-	if !config.Name.MatchString(name) {
+	if !config.Name().MatchString(name) {
 		return "node"
 	}
 	return name

@@ -89,12 +89,14 @@ func (t *auditTail) find(voter string, q *consolev1.AuditQuery, names nodeNames,
 type nodeNames map[string]string
 
 // identityText matches a certificate's URI, or a bare ID.
-var identityText = regexp.MustCompile(`(?:rpp://[a-z0-9-]+/([a-z]+)/)?\b([0-9a-f]{64})\b(?:\?tenant=([\w.-]+))?`)
+var identityText = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`(?:rpp://[a-z0-9-]+/([a-z]+)/)?\b([0-9a-f]{64})\b(?:\?tenant=([\w.-]+))?`)
+})
 
 // readable replaces the URIs and IDs of nodes by their names, and the URIs of persons by role, tenant and a short ID.
 func (n nodeNames) readable(text string) string {
-	return identityText.ReplaceAllStringFunc(text, func(match string) string {
-		parts := identityText.FindStringSubmatch(match)
+	return identityText().ReplaceAllStringFunc(text, func(match string) string {
+		parts := identityText().FindStringSubmatch(match)
 		role, id, tenant := parts[1], parts[2], parts[3]
 		if role == "" || n[id] != "" {
 			return cmp.Or(n[id], match)

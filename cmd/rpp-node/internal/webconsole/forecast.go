@@ -5,6 +5,7 @@ import (
 	"context"
 	"regexp"
 	"strings"
+	"sync"
 
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	"rpp-node/cmd/rpp-node/internal/capacity"
@@ -51,8 +52,10 @@ func withoutFlags(note string) string {
 	return strings.Join(kept, " ")
 }
 
-var quotedCommand = regexp.MustCompile(`'rpp-node [^']*'`)
+var quotedCommand = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`'rpp-node [^']*'`)
+})
 
 func namesFlag(text string) bool {
-	return strings.Contains(quotedCommand.ReplaceAllString(text, ""), " --")
+	return strings.Contains(quotedCommand().ReplaceAllString(text, ""), " --")
 }
