@@ -14,12 +14,12 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/mapped"
 	"rpp-node/cluster/jobspec"
-	"rpp-node/cluster/worker/rusage"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/memory"
+	"rpp-node/prover/memory/machine"
 	"rpp-node/prover/registered"
 )
 
@@ -104,7 +104,7 @@ func checkLimits(body []byte) error {
 
 // commitValues commits on all cores, within the memory that the machine and the process's container have left.
 func commitValues(s custom.Circuit) error {
-	return s.CommitValues(device.NewCPU(runtime.GOMAXPROCS(0)), rusage.AvailableBytes())
+	return s.CommitValues(device.NewCPU(runtime.GOMAXPROCS(0)), machine.AvailableBytes())
 }
 
 // checkMemoryForCopy returns a *memory.ExhaustedError if a copy of so many bytes of values would end the program.
@@ -113,7 +113,7 @@ func checkMemoryForCopy(bytes int64) error {
 	if bytes < leastBytes {
 		return nil
 	}
-	if available := rusage.AvailableBytes(); available > 0 && bytes > available {
+	if available := machine.AvailableBytes(); available > 0 && bytes > available {
 		return &memory.ExhaustedError{Bytes: bytes, Err: fmt.Errorf("only %d MiB are available", available>>20)}
 	}
 	return memory.Probe(bytes + arenaBytes)

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/worker/rusage"
+	"rpp-node/prover/memory/machine"
 	"rpp-node/prover/testenv"
 )
 
@@ -22,7 +22,7 @@ func limitData(t *testing.T, more int64) {
 		}
 	}
 	t.Cleanup(func() { set(old) })
-	used := rusage.ReadCounters("/proc/self/status")["VmData:"] << 10
+	used := machine.ReadCounters("/proc/self/status")["VmData:"] << 10
 	set(syscall.Rlimit{Cur: uint64(used + more), Max: old.Max})
 }
 

@@ -291,4 +291,14 @@ func Mapped() (now, peak int64) {
 	return pool.mapped, pool.largest
 }
 
+// InUse is the number of mapped bytes that have not been given back with Put.
+func InUse() (bytes int64) {
+	pool.Lock()
+	defer pool.Unlock()
+	for _, r := range pool.used {
+		bytes += r.size()
+	}
+	return bytes
+}
+
 func (r region) size() int64 { return int64(len(r.words)) * 4 }

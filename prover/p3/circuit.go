@@ -156,10 +156,11 @@ func (c *Circuit) Close() error {
 	return nil
 }
 
-// release returns the Merkle tree of a key, which lies outside the Go heap, to the operating system.
+// release returns the Merkle tree of a key, which lies outside the Go heap, to the operating system,
+// and with it the buffers that wait for the next call.
 func release(key *engine.Key) {
 	key.Release()
-	memory.Shed()
+	memory.Trim()
 }
 
 // notesOf returns a copy of a builder's notes.

@@ -19,7 +19,10 @@ var ErrMemory = errors.New("p3: not enough memory")
 const arenaBytes = 64 << 20
 
 // demand is the predicted memory of a call, in bytes outside the Go heap and inside it.
-type demand struct{ mapped, heap int64 }
+type demand struct {
+	mapped, heap int64
+	secret       bool // The memory holds the values of a hiding proof.
+}
 
 // allows reports whether a call that is alone fits Config.MemoryLimit.
 func (c *Config) allows(d demand) bool { return c.MemoryLimit <= 0 || d.mapped+d.heap <= c.MemoryLimit }
@@ -42,7 +45,7 @@ func runReserved(ctx context.Context, d demand, limit int64, work func() error) 
 	if err := reserve(ctx, d, limit); err != nil {
 		return err
 	}
-	defer unreserve(d)
+	defer unreserve(d, limit)
 	defer memory.Catch(&err)
 	return work()
 }
@@ -96,11 +99,13 @@ func tryReserve(d demand, limit int64) (wait bool, err error) {
 			err := memory.Probe(d.mapped - running.bytes)
 			return err == nil, err
 		}
+		dropBuffers()
 		if err := memory.Probe(need - min(d.heap, idleHeapBytes())); err != nil {
 			return false, err
 		}
 	}
 	running.bytes = total
+	buffers.begin(d, limit > 0)
 	return false, nil
 }
 
@@ -112,10 +117,13 @@ func idleHeapBytes() int64 {
 	return int64(stats.HeapIdle)
 }
 
-func unreserve(d demand) {
-	memory.Shed() // The buffers of a call must not stay with a program that makes no further call.
+func unreserve(d demand, limit int64) {
+	if d == (demand{}) {
+		return
+	}
 	running.Lock()
 	defer running.Unlock()
+	buffers.end(d, limit > 0)
 	running.bytes -= d.mapped + d.heap
 	select {
 	case callEnded <- struct{}{}:

@@ -16,7 +16,7 @@ func startCall(t *testing.T, limit int64) (end func()) {
 	if err := reserve(t.Context(), oneMebibyte, limit); err != nil {
 		t.Fatal(err)
 	}
-	return func() { unreserve(oneMebibyte) }
+	return func() { unreserve(oneMebibyte, limit) }
 }
 
 // emptyCall makes a call of 1 MiB that does no work.

@@ -83,7 +83,7 @@ func proofDemand(s *system.System, st *Statement, p engine.ProvingPlan) demand {
 	for _, h := range st.LogHeights {
 		constants += 2 * ntt.ConstantBytes(h+s.LogCosets())
 	}
-	return demand{mapped: p.Footprint.Buffers, heap: 2 * (p.Footprint.Heap + min(constants, ntt.MaxConstantBytes))}
+	return demand{mapped: p.Footprint.Buffers, heap: 2 * (p.Footprint.Heap + min(constants, ntt.MaxConstantBytes)), secret: s.Hides()}
 }
 
 // withFirst is Config.withMemory for the first of several ways whose demand is granted.

@@ -13,9 +13,6 @@ func MachineBytes() (int64, error) {
 	return int64(size), err
 }
 
-// systemAvailable estimates how many bytes of the machine's memory are available.
-func systemAvailable() int64 { return availableFromSysctl(unix.SysctlUint32, unix.Getpagesize()) }
-
 // LoadPerCore returns the machine's load average over one minute, divided by its cores, or 0 if that is unknown.
 func LoadPerCore() float64 {
 	// The 24 bytes are three 32-bit fixed-point averages (1, 5 and 15 minutes), padding, and at byte 16 their 64-bit scale.

@@ -15,8 +15,6 @@ func MachineBytes() (int64, error) {
 	return int64(info.Totalram) * int64(info.Unit), err
 }
 
-func systemAvailable() int64 { return availableMemory("/") }
-
 // LoadPerCore returns the machine's load average over one minute, divided by its cores, or 0 if that is unknown.
 func LoadPerCore() float64 {
 	var info unix.Sysinfo_t

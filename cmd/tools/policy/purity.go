@@ -23,6 +23,9 @@ func (t *tree) checkPurity() (found []violation) {
 					"%s must stay pure, but %s is not pure: pass the value that you need as an argument", top(s.dir), imp.path)})
 			}
 		}
+		if excepted(clockOwners, s.dir, "time") {
+			continue
+		}
 		for _, use := range s.uses("time", clockReads) {
 			found = append(found, violation{s.path, use.line, "purity", fmt.Sprintf(
 				"time.%s in a pure package: take the time as an argument", use.name)})

@@ -130,6 +130,11 @@ var clockReads = []string{
 	"After", "AfterFunc", "NewTicker", "NewTimer", "Now", "Since", "Sleep", "Tick", "Until",
 }
 
+// clockOwners are the packages below pureFolders that may call clockReads, each with its reason.
+var clockOwners = []exception{
+	{"prover/p3", "time", "is an entry point, which supplies the clock as the commands do, and lets its idle buffers expire"},
+}
+
 // purityExceptions are the packages below pureFolders that may import what the
 // rule forbids, each with its reason.
 var purityExceptions = []exception{
@@ -145,6 +150,8 @@ var purityExceptions = []exception{
 	{"prover/internal/vectors", "os", "reads the test vectors; testOnly keeps it out of the product"},
 	{"prover/memory", "syscall", "maps large buffers outside the Go heap, on huge pages where they pay; what they hold is the caller's"},
 	{"prover/memory", "os", "reads the address range of the executable, to release its resident pages"},
+	{"prover/memory/machine", "os", "reads the available memory, which decides only what a process keeps or refuses"},
+	{"prover/memory/machine", "syscall", "reads the available memory of macOS"},
 	{"prover/verifier/verifiertest", "math/rand/v2", "chooses mutation positions with the caller's random source; testOnly keeps it out of the product"},
 	{"prover/shapetest", "math/rand/v2", "fills traces from the caller's random source; only tests may import it"},
 	{"prover/shapetest/plantest", "math/rand/v2", "draws shapes from a fixed seed; only tests may import it"},
@@ -170,6 +177,7 @@ var timeImporters = []exception{
 	{"prover/gpu/internal/opencl", "time", "returns the times that the driver has profiled"},
 	{"prover/custom", "time", "passes the caller's clock to package estimate"},
 	{"prover/custom/internal/estimate", "time", "uses the caller's clock to time a trial proof, which is discarded"},
+	{"prover/p3", "time", "is the only package of clockOwners"},
 	{"prover/split", "time", "uses the caller's clock to detect slow participants, which does not change the proof"},
 	{"prover/memory", "time", "uses the caller's clock to measure the cost of a memory page, which does not change the proof"},
 	{"prover/poseidon2", "time", "uses the caller's clock to choose between two kernels that compute the same bytes"},

@@ -8,6 +8,7 @@ import (
 	"syscall"
 
 	"rpp-node/cluster/worker/rusage"
+	"rpp-node/prover/memory/machine"
 )
 
 // ResourceUsage is the CPU time and the peak resident size of the process so far.
@@ -57,14 +58,14 @@ func TotalMemory() int64 {
 	if err != nil {
 		return 0
 	}
-	if limit := rusage.ContainerBytes(); limit > 0 {
+	if limit := machine.ContainerBytes(); limit > 0 {
 		total = min(total, limit)
 	}
 	return total
 }
 
 // AvailableMemory returns how many more bytes this process can use at the moment, or 0 if the system does not say.
-func AvailableMemory() int64 { return rusage.AvailableBytes() }
+func AvailableMemory() int64 { return machine.AvailableBytes() }
 
 // UsableMemory is AvailableMemory plus the memory that this process already holds, or 0 if the system does not say.
 func UsableMemory() int64 {

@@ -5,7 +5,7 @@ package host
 import (
 	"os"
 
-	"rpp-node/cluster/worker/rusage"
+	"rpp-node/prover/memory/machine"
 )
 
 // MapsSharedTraces says whether memory.GetShared can map a client's traces, which otherwise are copied.
@@ -13,7 +13,7 @@ const MapsSharedTraces = true
 
 // heldMemory returns the resident memory of this process, without cached files.
 func heldMemory() int64 {
-	status := rusage.ReadCounters("/proc/self/status")
+	status := machine.ReadCounters("/proc/self/status")
 	return (status["RssAnon:"] + status["RssShmem:"]) << 10
 }
 

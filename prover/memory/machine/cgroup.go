@@ -1,4 +1,4 @@
-package rusage
+package machine
 
 import (
 	"math"

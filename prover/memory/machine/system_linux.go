@@ -1,0 +1,3 @@
+package machine
+
+func systemAvailable() int64 { return availableMemory("/") }
