@@ -13,6 +13,25 @@ type column struct {
 	index int32
 }
 
+// byColumn has a value for each column of a table. It replaces a map that is used for every cell of every constraint.
+type byColumn[T any] struct{ main, preprocessed, periodic, public []T }
+
+func newByColumn[T any](t *air.Table) *byColumn[T] {
+	return &byColumn[T]{make([]T, t.Width), make([]T, t.PrepWidth), make([]T, t.Periodic), make([]T, t.Publics)}
+}
+
+func (b *byColumn[T]) at(c column) *T {
+	switch c.op {
+	case air.OpMain:
+		return &b.main[c.index]
+	case air.OpPrep:
+		return &b.preprocessed[c.index]
+	case air.OpPeriodic:
+		return &b.periodic[c.index]
+	}
+	return &b.public[c.index]
+}
+
 // cell is a value of a column. Its row counts from the row under examination.
 type cell struct {
 	column
@@ -86,8 +105,8 @@ func (t *table) cellsOf(id node) (cells []cell, small bool) {
 	}
 	t.cellsByNode[id] = nil
 	t.visited = append(t.visited, make([]node, len(t.Nodes)-len(t.visited))...)
-	cells = []cell{}
-	open := []node{id}
+	// These lists stay on the stack, and only the result is allocated.
+	found, open := make([]cell, 0, maxSmallCells+1), append(make([]node, 0, 128), id)
 	for count := 0; len(open) > 0; {
 		next := open[len(open)-1]
 		open = open[:len(open)-1]
@@ -99,13 +118,14 @@ func (t *table) cellsOf(id node) (cells []cell, small bool) {
 			a, b := operands(n)
 			open = append(open, b, a)
 		} else if !t.isFixed(next) {
-			cells = appendNew(cells, cellOf(n))
+			found = appendNew(found, cellOf(n))
 		}
 		count++
-		if count > maxSmallNodes || len(cells) > maxSmallCells || !t.work.spend(2) {
+		if count > maxSmallNodes || len(found) > maxSmallCells || !t.work.spend(2) {
 			return nil, false
 		}
 	}
+	cells = append([]cell{}, found...)
 	t.cellsByNode[id] = cells
 	return cells, true
 }
@@ -128,13 +148,13 @@ type uses struct {
 	factors   [][]node // by constraint
 	readsNext []bool   // by constraint
 	// readers has the constraints that read a column in a small factor.
-	readers map[column][]reader
+	readers *byColumn[[]reader]
 	// narrow has the constraints with few enough cells for a proof. Each is listed only for its rarest column.
-	narrow map[column][]reader
+	narrow *byColumn[[]reader]
 	// flags are the columns that are a bit factor of some constraint.
 	flags map[column]bool
 	// restricted are the columns that occur in a constraint other than as a factor by themselves.
-	restricted map[column]bool
+	restricted *byColumn[bool]
 	// opaque are the columns that a large factor, a large field of a message, or a constraint beyond the budget reads.
 	opaque map[column]bool
 	// carriers has the counts, without their signs, of up to two messages whose fields read a column.
@@ -146,8 +166,8 @@ func (t *table) columnUses() *uses {
 		return t.uses
 	}
 	u := &uses{
-		factors: make([][]node, len(t.Constraints)), readsNext: make([]bool, len(t.Constraints)), readers: map[column][]reader{},
-		flags: map[column]bool{}, restricted: map[column]bool{}, opaque: map[column]bool{}, carriers: map[column][]node{},
+		factors: make([][]node, len(t.Constraints)), readsNext: make([]bool, len(t.Constraints)), readers: newByColumn[[]reader](&t.Table),
+		flags: map[column]bool{}, restricted: newByColumn[bool](&t.Table), opaque: map[column]bool{}, carriers: map[column][]node{},
 	}
 	t.uses = u
 	large := make([]bool, len(t.Nodes))
@@ -169,7 +189,7 @@ func (t *table) columnUses() *uses {
 			}
 			if !t.Nodes[factor].Op.Leaf() {
 				for _, c := range cells {
-					u.restricted[c.column] = true
+					*u.restricted.at(c.column) = true
 				}
 			}
 		}
@@ -198,20 +218,21 @@ func (t *table) columnUses() *uses {
 // listNarrowConstraints spares a proof about a flag the visits to the many constraints that the flag only guards.
 func (t *table) listNarrowConstraints() {
 	u := t.uses
-	u.narrow = map[column][]reader{}
+	u.narrow = newByColumn[[]reader](&t.Table)
 	for k, factors := range u.factors {
 		cells := t.fewCellsOf(factors)
 		if len(cells) == 0 {
 			continue
 		}
-		rarest := slices.MinFunc(cells, func(a, b cell) int { return len(u.readers[a.column]) - len(u.readers[b.column]) })
+		rarest := slices.MinFunc(cells, func(a, b cell) int { return len(*u.readers.at(a.column)) - len(*u.readers.at(b.column)) })
 		rows := []int32{rarest.row}
 		readsColumn := slices.ContainsFunc(cells, func(c cell) bool { return c.op != air.OpPublic })
 		if rarest.op == air.OpPublic && readsColumn { // The constraint reads the same value on the neighbouring rows.
 			rows = []int32{0, 1, -1}
 		}
+		narrow := u.narrow.at(rarest.column)
 		for _, row := range rows {
-			u.narrow[rarest.column] = append(u.narrow[rarest.column], reader{int32(k), row})
+			*narrow = append(*narrow, reader{int32(k), row})
 		}
 	}
 }
@@ -220,10 +241,13 @@ func (t *table) listNarrowConstraints() {
 func (t *table) fewCellsOf(factors []node) (all []cell) {
 	for _, factor := range factors {
 		cells, small := t.cellsOf(factor)
+		if !small || len(cells) > maxProofCells {
+			return nil
+		}
 		for _, c := range cells {
 			all = appendNew(all, c)
 		}
-		if !small || len(all) > maxProofCells {
+		if len(all) > maxProofCells {
 			return nil
 		}
 	}
@@ -232,9 +256,9 @@ func (t *table) fewCellsOf(factors []node) (all []cell) {
 
 // addReader takes the constraints in their order, so only the last two readers of a column can be the same constraint.
 func (u *uses) addReader(c cell, constraint int) {
-	readers, r := u.readers[c.column], reader{int32(constraint), c.row}
-	if !slices.Contains(readers[max(len(readers)-2, 0):], r) {
-		u.readers[c.column] = append(readers, r)
+	readers, r := u.readers.at(c.column), reader{int32(constraint), c.row}
+	if !slices.Contains((*readers)[max(len(*readers)-2, 0):], r) {
+		*readers = append(*readers, r)
 	}
 	u.readsNext[constraint] = u.readsNext[constraint] || c.row > 0
 }
@@ -265,9 +289,9 @@ func (u *uses) areFlags(cells []cell) bool {
 type instance struct{ constraint, shift int32 }
 
 // instancesOf returns the listed constraints that read a cell. Of those that link two rows, it has only the ones on the rows from −1 to top.
-func (u *uses) instancesOf(readers map[column][]reader, c cell, top int32) iter.Seq[instance] {
+func (u *uses) instancesOf(readers *byColumn[[]reader], c cell, top int32) iter.Seq[instance] {
 	return func(yield func(instance) bool) {
-		for _, r := range readers[c.column] {
+		for _, r := range *readers.at(c.column) {
 			shift := c.row - r.row
 			if shift >= -1 && (shift <= top || !u.readsNext[r.constraint]) && !yield(instance{r.constraint, shift}) {
 				return

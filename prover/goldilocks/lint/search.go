@@ -88,7 +88,7 @@ func (t *table) searchCountRange(count node) (found *span, complete bool) {
 	// are trusted.
 	s := t.newCountSearch(count, countCells, found)
 	for i, c := range s.cells {
-		s.trusted[i] = s.trusted[i] || t.uses.restricted[c.column]
+		s.trusted[i] = s.trusted[i] || *t.uses.restricted.at(c.column)
 	}
 	s.run()
 	// The first search suggests that the count is 0 on every row. The result is complete only if proveBounds can examine
