@@ -237,6 +237,8 @@ type WorkerJoined struct {
 	OtherRelease bool
 	// OutboundOnly is true if other nodes cannot connect to the worker, so it gets whole jobs only.
 	OutboundOnly bool
+	// RelayTime is the worker's measurement for Host.RelayTime, or zero if it has none.
+	RelayTime float64
 }
 
 // WorkerLost reports that a worker's session has ended. Its leases normally continue until they expire, so that the
@@ -258,6 +260,8 @@ type Heartbeat struct {
 	ReclaimAt time.Time
 	// OutboundOnly is as in WorkerJoined.
 	OutboundOnly bool
+	// RelayTime replaces WorkerJoined.RelayTime, unless it is zero.
+	RelayTime float64
 }
 
 // Dropped answers Revoke, or reports that a part was given back unasked. Started is true if the part had begun or,

@@ -36,11 +36,11 @@ type Forecast struct {
 	Frugal bool
 }
 
-// ForecastOn places a job on the given number of idle workers. Each worker has one device like offer, and links of
-// Config.SplitBandwidth. It returns false if neither a device nor a group can hold the job. The configuration must be
-// valid.
-func ForecastOn(c Config, spec Job, offer Device, workers int) (Forecast, bool) {
-	s := idleCluster(c, spec.Level, offer, workers)
+// ForecastOn places a job on the given number of idle workers. Each worker has one device like offer, links of
+// Config.SplitBandwidth, and the given Host.RelayTime. It returns false if neither a device nor a group can hold the
+// job. The configuration must be valid.
+func ForecastOn(c Config, spec Job, offer Device, relayTime float64, workers int) (Forecast, bool) {
+	s := idleCluster(c, spec.Level, offer, relayTime, workers)
 	now := s.now
 	spec.Accepted = now
 	// A job whose client sends the witness is granted only once that client, its caller, has been seen.
@@ -57,11 +57,11 @@ func ForecastOn(c Config, spec Job, offer Device, workers int) (Forecast, bool) 
 // largest group can have, so further workers would remove none of the obstacles in the result.
 func NeedOn(c Config, spec Job, offer Device) Need {
 	spec.normalize()
-	return idleCluster(c, spec.Level, offer, ParticipantsMax).groups.need(&spec)
+	return idleCluster(c, spec.Level, offer, 0 /* relayTime */, ParticipantsMax).groups.need(&spec)
 }
 
 // idleCluster returns a scheduler with idle, trusted workers that each have one device like offer. It grants at once.
-func idleCluster(c Config, level uint32, offer Device, workers int) *Scheduler {
+func idleCluster(c Config, level uint32, offer Device, relayTime float64, workers int) *Scheduler {
 	// Skip the waits of a new leader, and believe the speeds that the devices claim.
 	c.HoldOff = 0
 	c.JoinGrace = 0
@@ -70,7 +70,7 @@ func idleCluster(c Config, level uint32, offer Device, workers int) *Scheduler {
 	for i := range workers {
 		id := WorkerID(fmt.Sprintf("%04d", i))
 		offer.ID = DeviceID(id + "/0")
-		s.Step(s.now, WorkerJoined{Worker: id, Build: c.Build, Level: level, Plans: AllPlans, Devices: []Device{offer}})
+		s.Step(s.now, WorkerJoined{Worker: id, Build: c.Build, Level: level, Plans: AllPlans, Devices: []Device{offer}, RelayTime: relayTime})
 		s.groups.recordLinkRate(s.workers[id], c.SplitBandwidth)
 	}
 	return s

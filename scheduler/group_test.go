@@ -193,7 +193,7 @@ func TestOutboundOnlyWorkersJoinNoGroup(t *testing.T) {
 
 func TestLargeInputCancelsTheGainOfASplit(t *testing.T) {
 	job := cuttable(1, Transaction, 40e6)
-	job.Job.InputBytes = 64 << 20
+	job.Job.InputBytes = 96 << 20
 	wantGrants(t, newFleet(t, 2, nil).step(job), 1, "cancel the gain")
 }
 

@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -32,6 +33,7 @@ func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 		s.rates.capacityStale = true
 	}
 	w.reclaimAt, w.outboundOnly = e.ReclaimAt, e.OutboundOnly
+	w.relayTime = cmp.Or(e.RelayTime, w.relayTime)
 	var renewed []Fence
 	for _, d := range w.devices {
 		var state DeviceState // A device that the heartbeat omits counts as having no parts.

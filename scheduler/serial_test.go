@@ -31,7 +31,8 @@ func TestSplitMustRepaySerialWorkAndUpload(t *testing.T) {
 		{32, 2, 100, 60e6, 1},
 		{16, 4, 10, 60e6, 4},
 		{16, 4, 1, 60e6, 1},
-		{1, 2, 100, jobB.AttachedBytes, 1}, // The workers' cores limit the transfers, however fast the link is.
+		{1, 2, 100, jobB.AttachedBytes, 2},
+		{1, 2, 100, 4 * jobB.AttachedBytes, 1}, // The workers' cores limit the transfers, however fast the link is.
 		{1, 4, 100, jobB.AttachedBytes, 4},
 		{16, 16, 10, jobB.AttachedBytes, 8},
 		{16, 16, 1, jobB.AttachedBytes, 1},
@@ -41,7 +42,7 @@ func TestSplitMustRepaySerialWorkAndUpload(t *testing.T) {
 		config.RateDefault = 5.2e6
 		job := jobB
 		job.AttachedBytes = c.traceBytes
-		f, _ := ForecastOn(config, job, Device{Threads: c.threads, MemoryBytes: 8 << 30}, c.workers)
+		f, _ := ForecastOn(config, job, Device{Threads: c.threads, MemoryBytes: 8 << 30}, 0 /* relayTime */, c.workers)
 		if f.Devices != c.want {
 			t.Errorf("%+v: %+v", c, f)
 		}

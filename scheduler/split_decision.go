@@ -13,7 +13,7 @@ import (
 // planSplit rules out the jobs that must stay whole, and lists the idle devices with the best helper first.
 // bestEnlargement then predicts the time of each prefix of that list, and keeps a larger group only if it saves enough.
 // For example, if the upload of the witness is negligible, a job that takes 100 s alone is split only if a group needs
-// at most 70 s. If two devices need 60 s, a larger group must need at most 55.2 s.
+// at most 80 s. If two devices need 60 s, a larger group must need at most 55.2 s.
 //
 // Work is measured in cells, a unit of about one trace cell. The extended rows of a proof are divided into blocks, the
 // units of memory, and each block into shards, the units of work.
@@ -22,6 +22,9 @@ const (
 	// SplitGain is the fraction of the latency that a split must save. GrowthGain is the fraction of a group's latency that
 	// a larger group must save.
 	SplitGain, GrowthGain = 0.3, 0.08
+	// joinableSplitGain replaces SplitGain for a proof that idle devices could join later, because they help more from the
+	// start. A group that takes a quarter longer than predicted is then still no slower than one device.
+	joinableSplitGain = 0.2
 	// similarSpeedFactor is the factor by which two devices' rates may differ and still count as equal. It is generous
 	// because rates are noisy, and a device that is passed over for one bad measurement is not measured again. If a
 	// helper really takes twice as long, another participant can steal one of its shards.
@@ -127,8 +130,10 @@ func (p *groups) appendHelpers(j *job, devices, candidates []*device) []*device 
 	spreadOverWorkers(devices[:given], helpers) // This order breaks the ties of the stable sort.
 	slices.SortStableFunc(helpers, func(a, b *device) int {
 		fasterFirst := cmp.Compare(slowness(a, coordinator, j), slowness(b, coordinator, j))
+		// One slow relay delays the whole group, so it must not stand in every prefix.
+		slowRelaysLast := cmp.Compare(p.relaySlowness(j, a, coordinator), p.relaySlowness(j, b, coordinator))
 		largerFirst := cmp.Compare(b.maxBlocks(j), a.maxBlocks(j))
-		return cmp.Or(fasterFirst, largerFirst)
+		return cmp.Or(fasterFirst, slowRelaysLast, largerFirst)
 	})
 	return devices
 }
@@ -174,6 +179,9 @@ func (p *groups) isWorthEnlarging(j *job, larger, smaller *groupPlan) bool {
 	gain := GrowthGain
 	if len(smaller.devices) == 1 {
 		gain = SplitGain
+		if p.isJoinable(j, first) {
+			gain = joinableSplitGain
+		}
 	}
 	return upload+larger.timeFraction <= (1-gain)*(upload+smaller.timeFraction)
 }

@@ -1,33 +1,43 @@
 package scheduler
 
-import "cmp"
+import (
+	"cmp"
+	"math"
+)
 
 // Splitting a proof saves computing time, but adds network time. This file predicts that time, so that the scheduler can
-// decide whether a group is worthwhile (split_decision.go). There are four transfers:
+// decide whether a group is worthwhile (split_decision.go). There are five transfers:
 //
 //	uploadSeconds    the witness goes to the device that begins the proof
 //	relaySeconds     attached traces, which the submitting program sends, go on from there to the helpers
 //	downloadSeconds  a witness that the cluster stores goes from the leader to each helper
+//	joinSeconds      the witness goes from a member of a running proof to the helpers that join it
 //	quotientSeconds  the quotient goes from the helpers to the coordinator, and then back to all helpers
 //
 // Attached traces and the quotient reach the helpers through a pipeline, in which each worker relays them to the next.
 //
-// On a fast link the CPU limits a transfer, because a worker decrypts, copies and encrypts each byte. That work is
-// measured in cells (the cost of proving one field element of a trace), so that a device's proving speed also predicts
-// its transfers. For example, a reference core needs 0.03 cells · 100 ns = 3 ns for a byte. On an unlimited link:
+// On a fast link the CPU limits a transfer, because a worker decrypts, stores, hashes and encrypts each byte. Each worker
+// measures its relay time, in which one core does all this for one byte. For example, a relay time of 2 ns consists of
+// 1.4 ns for receiving and 0.6 ns for sending. On an unlimited link:
 //
-//	cores      Rate      RelayRate
-//	1          333 MB/s  167 MB/s
-//	2          667 MB/s  333 MB/s
-//	4 or more  667 MB/s  667 MB/s
+//	cores      Rate        RelayRate
+//	1          714 MB/s    500 MB/s
+//	2          1,429 MB/s  1,000 MB/s
+//	3 or more  1,429 MB/s  1,429 MB/s
 
 // coresPerTransfer is how many cores can share one direction of a transfer. One goroutine serves the connection, and another
 // copies and hashes the pieces. Their work is assumed to be equal, because only workers with one core have been timed.
 const coresPerTransfer = 2
 
-// transferCellsPerByte is the CPU work of receiving or sending one byte. It is an empirical estimate, from the runs of
-// 'make measure MEASURE=split'.
-const transferCellsPerByte = 0.03
+// receiveFraction is the part of a measured relay time that receiving takes, with the hash.
+const receiveFraction = 0.7
+
+// A reported relay time is clamped to this range of nanoseconds, so that a false report cannot make a transfer seem free or endless.
+const relayTimeMin, relayTimeMax = 0.1, 1000
+
+// assumedCellsPerByte is the CPU work of receiving or sending one byte on a worker that has reported no relay time. It
+// is in cells (the cost of proving one field element of a trace), and fits workers of 0.8.0 with AVX2.
+const assumedCellsPerByte = 0.03
 
 // referenceCellTime is the nanoseconds for one cell on the reference core, which defines the unit.
 const referenceCellTime = 100
@@ -35,22 +45,47 @@ const referenceCellTime = 100
 // Host describes the CPU that does the transfers of a device.
 type Host struct {
 	Threads int // of the device
+	// RelayTime is the nanoseconds in which one core receives a byte and passes it on. If it is zero, CellTime gives an estimate.
+	RelayTime float64
 	// CellTime is the nanoseconds in which these threads together do one cell of work. Zero means that each core has
 	// the reference speed. A GPU device uses zero, because its proving time says nothing about its host's CPU.
 	CellTime float64
 }
 
-// Rate returns the bytes per second that the worker can receive, or send. link is the link's bytes per second.
-func (h Host) Rate(link float64) float64 { return h.rateOfEach(1 /* directions */, link) }
+// Rate returns the bytes per second that the worker can receive. link is the link's bytes per second.
+func (h Host) Rate(link float64) float64 {
+	receive, _ := h.byteTimes()
+	return min(link, min(h.cores(), coresPerTransfer)*1e9/receive)
+}
 
 // RelayRate is Rate for a worker that passes on what it receives.
-func (h Host) RelayRate(link float64) float64 { return h.rateOfEach(2 /* directions */, link) }
+func (h Host) RelayRate(link float64) float64 {
+	receive, send := h.byteTimes()
+	return min(h.Rate(link), h.cores()*1e9/(receive+send))
+}
 
-// rateOfEach returns the bytes per second in each direction, if the cores are shared among 1 or 2 directions.
-func (h Host) rateOfEach(directions int, link float64) float64 {
-	cores := min(h.cores()/float64(directions), coresPerTransfer)
-	// One core needs transferCellsPerByte*coreCellTime nanoseconds for a byte.
-	return min(link, cores*1e9/(transferCellsPerByte*h.coreCellTime()))
+// SendingSeconds returns the time that a busy CPU device loses while its worker sends so many bytes.
+func (h Host) SendingSeconds(bytes uint64) float64 {
+	_, send := h.byteTimes()
+	return float64(bytes) * send / h.cores() / 1e9
+}
+
+// byteTimes returns the nanoseconds that one core needs for a byte. Sending never takes longer than receiving.
+func (h Host) byteTimes() (receive, send float64) {
+	// The conversions round the products, which rules out a fused multiply-add, whose result would differ between CPUs.
+	if relay := plausibleRelayTime(h.RelayTime); relay > 0 {
+		return float64(receiveFraction * relay), float64((1 - receiveFraction) * relay)
+	}
+	assumed := float64(assumedCellsPerByte * h.coreCellTime())
+	return assumed, assumed
+}
+
+// plausibleRelayTime returns zero for a value that no measurement can give.
+func plausibleRelayTime(reported float64) float64 {
+	if !(reported > 0) { // This form also rejects NaN.
+		return 0
+	}
+	return min(max(reported, relayTimeMin), relayTimeMax)
 }
 
 func (h Host) cores() float64 { return float64(min(max(h.Threads, 1), threadsMax)) }
@@ -59,32 +94,60 @@ func (h Host) cores() float64 { return float64(min(max(h.Threads, 1), threadsMax
 func (h Host) coreCellTime() float64 { return cmp.Or(h.CellTime*h.cores(), referenceCellTime) }
 
 func (d *device) host(j *job) Host {
-	if d.isGPU {
-		return Host{Threads: d.threads}
+	host := Host{Threads: d.threads, RelayTime: d.worker.relayTime}
+	if !d.isGPU {
+		host.CellTime = d.cellTime(j.rateIndex)
 	}
-	return Host{Threads: d.threads, CellTime: d.cellTime(j.rateIndex)}
+	return host
 }
 
-// transferRate is the bytes per second that a device's worker receives or sends.
+// transferRate is the bytes per second that a device's worker receives.
 func (p *groups) transferRate(d *device, j *job) float64 {
 	return d.host(j).Rate(p.bandwidth(d.worker))
+}
+
+// relayRate is the bytes per second that pass through d in the group of the coordinator.
+func (p *groups) relayRate(j *job, d, coordinator *device) float64 {
+	host := d.host(j)
+	// Proving speeds are noisy, so an estimate from the lowest of them would be too pessimistic. d therefore counts as
+	// having the coordinator's speed, unless it is clearly slower or faster (rateRatio).
+	if !d.isGPU && !coordinator.isGPU {
+		host.CellTime = coordinator.cellTime(j.rateIndex) * rateRatio(d, coordinator, j)
+	}
+	return host.RelayRate(p.bandwidth(d.worker))
+}
+
+// relaySlowness returns how many times slower d relays than the coordinator, or 1 if it is not clearly slower.
+func (p *groups) relaySlowness(j *job, d, coordinator *device) float64 {
+	if ratio := p.relayRate(j, coordinator, coordinator) / p.relayRate(j, d, coordinator); ratio > similarSpeedFactor {
+		return ratio
+	}
+	return 1
 }
 
 // pipelineRate is the bytes per second that pass through all members of a group, whose coordinator is devices[0]. It is
 // the rate of the slowest member. Each member is rated as a relay, including the two ends of the pipeline.
 func (p *groups) pipelineRate(j *job, devices []*device) float64 {
-	coordinator := devices[0]
-	slowest := p.transferRate(coordinator, j)
+	slowest := math.Inf(1)
 	for _, d := range devices {
-		host := d.host(j)
-		// Measured speeds are noisy, so their minimum would be too pessimistic. d therefore counts as having the
-		// coordinator's speed, unless it is clearly slower or faster (rateRatio).
-		if !d.isGPU && !coordinator.isGPU {
-			host.CellTime = coordinator.cellTime(j.rateIndex) * rateRatio(d, coordinator, j)
-		}
-		slowest = min(slowest, host.RelayRate(p.bandwidth(d.worker)))
+		slowest = min(slowest, p.relayRate(j, d, devices[0]))
 	}
 	return slowest
+}
+
+// joinSeconds returns what it costs to pass the witness from the first memberCount devices to the others, which join
+// their proof. The witness has arrived after the time arrival. The member that sends it loses the time lost, because its
+// device shares the cores with its worker.
+func (p *groups) joinSeconds(j *job, devices []*device, memberCount int) (arrival, lost float64) {
+	bytes, sender := float64(j.witnessBytes()), devices[memberCount-1]
+	rate := min(p.transferRate(sender, j), p.transferRate(devices[len(devices)-1], j))
+	for _, d := range devices[memberCount : len(devices)-1] { // The last device passes nothing on.
+		rate = min(rate, p.relayRate(j, d, devices[0]))
+	}
+	if !sender.usesGPU() {
+		lost = sender.host(j).SendingSeconds(j.witnessBytes())
+	}
+	return bytes / rate, lost
 }
 
 // uploadSeconds returns the time in which the witness reaches a device. Splitting the proof does not shorten it.

@@ -16,6 +16,7 @@ type worker struct {
 	plans          KnownPlans // the kinds of proving key and the proving modes that it supports
 	outboundOnly   bool       // other nodes cannot connect to it
 	otherRelease   bool       // It runs another release than the leader, but may form groups within that release.
+	relayTime      float64    // the latest that it has reported; see Host.RelayTime
 	link           linkState
 	connected      bool // It has a session.
 	lastSeen       time.Time

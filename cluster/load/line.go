@@ -94,7 +94,7 @@ type Device struct {
 	MemoryBytes uint64 `json:"memory_bytes"`
 	Splits      bool   `json:"splits,omitempty"`       // it takes part in them
 	SharesCores bool   `json:"shares_cores,omitempty"` // with other devices
-	// Rates are cells a second by family or family/variant, as its worker has calibrated them.
+	// Rates are cells a second by family or family/variant, as its worker has calibrated them. See also WithRelayTime.
 	Rates map[string]float64 `json:"rates,omitempty"`
 }
 

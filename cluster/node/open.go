@@ -199,7 +199,7 @@ func (n *Node) openDevices() error {
 	n.devices = &devices.Host{
 		Self: n.self, Tasks: n.tasks, Keys: n.keys, Circuits: n.circuits, Telemetry: n.telemetry, Peers: n.peers, Recorder: n.recorder, Replica: n.replica, View: n.view,
 		Stores: n.stores, Dialer: n.peers.Dialer, Listener: n.peers.Listener, NewDevice: n.cfg.Device, Count: n.cfg.Devices, GPUs: n.cfg.GPUs,
-		Config: n.policy.Own.Config,
+		Config: n.policy.Own.Config, MeasureRelayTime: n.cfg.MeasureRelayTime,
 		Report: func(ctx context.Context) bool { return n.services.reporter.ReportNow(ctx) },
 	}
 	return n.devices.Open()

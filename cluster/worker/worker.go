@@ -47,6 +47,10 @@ type Config struct {
 	Families []string
 	Rates    map[string]map[string]float64
 
+	// MeasureRelayTime returns the nanoseconds in which one core receives a byte and passes it on (see package relaycost).
+	// If it is nil, the leader estimates that time.
+	MeasureRelayTime func() (float64, error)
+
 	// Cost predicts the resources that a job needs on that many threads. If it is nil, the prover's predictions apply.
 	Cost func(s *spec.Spec, threads int) (engine.Cost, error)
 
@@ -131,6 +135,7 @@ func (w *Worker) Run(ctx context.Context) error {
 		w.goroutines.Go(func() { w.watchGPU(d) })
 	}
 	w.calibrate()
+	w.calibrateTransfers()
 	w.update(func() { w.calibrated = true })
 	for _, d := range w.state.Devices {
 		w.goroutines.Go(func() { w.announceNextTasks(d) })

@@ -70,6 +70,7 @@ type Member struct {
 	// for this step.
 	stillComputes bitSet
 	task          task
+	lost          time.Duration // to other work, since its last task began
 	idleSince     time.Duration // since when it has had nothing to do in this step; zero otherwise
 	// lateCount counts how often it was so late that it lost shards to a hedge. It steals no shard before mayStealAt.
 	lateCount  int
@@ -88,6 +89,9 @@ func (m *Member) TaskLeft() time.Duration {
 	}
 	return max(m.task.due-m.Device.Clock(), 0)
 }
+
+// Delay lengthens the member's next task, because other work takes its cores for that long.
+func (m *Member) Delay(lost time.Duration) { m.lost += lost }
 
 // EndTask counts the member's present task as finished. It is for a proof on which Advance is no longer called.
 func (m *Member) EndTask() {

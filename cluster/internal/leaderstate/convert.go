@@ -91,6 +91,7 @@ func parseHello(w scheduler.WorkerID, hello *internalv1.Hello) (scheduler.Worker
 	// Hello lists the features that the worker has, whereas the event lists the features that it lacks.
 	event.NoSplits = !hello.Shares // Shares: it can take part in a split proof.
 	event.KeepsWitness = !hello.FreesWitness
+	event.RelayTime = hello.RelayNsPerByte
 	event.Plans = scheduler.KnownPlans{Keys: hello.KnownPlans.GetKey(), Modes: hello.KnownPlans.GetMode()}
 	resident := slices.Concat(hello.Resident, hello.Helping)
 	if len(hello.Devices) > maxDevices || len(resident) > maxResident {
@@ -217,7 +218,7 @@ func clampedRates(d *internalv1.DeviceOffer) map[string]float64 {
 
 // parseHeartbeat validates a heartbeat of worker w, and converts it to the scheduler's event.
 func parseHeartbeat(w scheduler.WorkerID, h *internalv1.Heartbeat) (scheduler.Heartbeat, error) {
-	event := scheduler.Heartbeat{Worker: w, Draining: h.Draining}
+	event := scheduler.Heartbeat{Worker: w, Draining: h.Draining, RelayTime: h.RelayNsPerByte}
 	if len(h.Devices) > maxDevices {
 		return event, fault.New(fault.CodeTooBig, "heartbeat: %d devices, but the limit is %d", len(h.Devices), maxDevices)
 	}

@@ -171,6 +171,19 @@ func TestSchedulerLearnsWhoCanOnlyDialOut(t *testing.T) {
 	}
 }
 
+func TestSchedulerLearnsTheRelayTime(t *testing.T) {
+	r, h := newRig(t), hello("a")
+	h.RelayNsPerByte = 2
+	s := r.open("a", "a", h)
+	if e := one(t, told[scheduler.WorkerJoined](r)); e.RelayTime != 2 {
+		t.Errorf("%+v", e)
+	}
+	r.say(s, heartbeatMessage(&internalv1.Heartbeat{RelayNsPerByte: 3}))
+	if e := one(t, told[scheduler.Heartbeat](r)); e.RelayTime != 3 {
+		t.Errorf("%+v", e)
+	}
+}
+
 func TestViewShowsSlowRatesOfConnectedWorkers(t *testing.T) {
 	r, h := newRig(t), hello("a")
 	h.Devices[0].Rates = map[string]float64{"slow": 5, "invalid": -1, "fast": 50e6}

@@ -16,6 +16,8 @@ type device struct {
 	freed  time.Time     // when its last attempt ended
 	took   time.Duration // how long that attempt ran
 	slots  []*device     // of its GPU, including itself; none for a CPU device
+
+	relayTime float64 // of its worker, at the start of its session
 }
 
 // abreast estimates how many slots of its GPU were busy, on average, during a proof that has just ended.
@@ -47,6 +49,7 @@ func (r *Recorder) joined(now time.Time, e scheduler.WorkerJoined) {
 		r.devices[o.ID].Device = load.Device{
 			Name: string(o.ID), Kernels: o.Kind, Threads: o.Threads, MemoryBytes: o.MemoryBytes, Splits: !e.NoSplits, Rates: o.Reported,
 		}
+		r.devices[o.ID].relayTime = e.RelayTime
 	}
 	for _, o := range e.Devices {
 		d := r.devices[o.ID]
@@ -73,7 +76,7 @@ func (r *Recorder) muster(now time.Time, on Machines) {
 	cores := on.divide(working)
 	for _, d := range working[:min(len(working), load.MaxDevices)] {
 		_, d.SharesCores = cores[d]
-		f.Devices = append(f.Devices, d.Device)
+		f.Devices = append(f.Devices, d.WithRelayTime(d.relayTime))
 	}
 	if r.fleet == nil || f.AtMS-r.fleet.AtMS >= load.FleetEvery.Milliseconds() || !reflect.DeepEqual(f.Devices, r.fleet.Devices) {
 		r.fleet = f

@@ -20,6 +20,7 @@ type snapshot struct {
 	parts     []fencedPart // the waiting and running parts
 	draining  bool
 	reclaimAt time.Time
+	relayTime float64
 }
 
 // deviceSnapshot is the state of one device in a snapshot.
@@ -40,7 +41,7 @@ type deviceSnapshot struct {
 
 // snapshot copies the current state for the heartbeats.
 func (s *State) snapshot() *snapshot {
-	snap := &snapshot{draining: s.draining, reclaimAt: s.reclaimAt}
+	snap := &snapshot{draining: s.draining, reclaimAt: s.reclaimAt, relayTime: s.relayTime}
 	for _, dev := range s.Devices {
 		snap.addDevice(dev)
 	}
@@ -96,7 +97,7 @@ func (s *snapshot) fences() []Fence {
 
 // message builds a heartbeat from the snapshot and from the current values of the progress counters.
 func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMessage {
-	h := &internalv1.Heartbeat{Sequence: sequence, Draining: s.draining}
+	h := &internalv1.Heartbeat{Sequence: sequence, Draining: s.draining, RelayNsPerByte: s.relayTime}
 	if !s.reclaimAt.IsZero() {
 		h.ReclaimMs = s.reclaimAt.UnixMilli()
 	}

@@ -82,6 +82,9 @@ func (p *Part) helloEntry() *internalv1.Resident {
 	}
 }
 
+// SetRelayTime takes the nanoseconds in which one core receives a byte and passes it on. The next heartbeat reports them.
+func (s *State) SetRelayTime(nanos float64) { s.relayTime = nanos }
+
 // OpenSession returns a new session with its Hello. The session is not used until Welcome accepts the leader's answer.
 func (s *State) OpenSession() *Session {
 	session := &Session{openedAt: s.cfg.Now(), helloParts: s.Parts(), unanswered: map[uint64]sentHeartbeat{}}
@@ -95,6 +98,7 @@ func (s *State) OpenSession() *Session {
 		FreesWitness:   !s.cfg.CopiesWholeWitness,
 		Process:        uint64(s.createdAt.UnixNano()), // It changes when the worker restarts.
 		KnownPlans:     knownPlans(),
+		RelayNsPerByte: s.relayTime,
 		// Only a leader of 0.8.0 reads these two fields.
 		Grows:         s.cfg.CanSplit,
 		GrowsFrugally: s.cfg.CanSplit,

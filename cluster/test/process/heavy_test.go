@@ -85,7 +85,7 @@ func TestMeasureHeavySplit(t *testing.T) {
 	computed := func() paired.Times {
 		pair := a.Run(servers.Group{Cores: 1, Shares: servers.Even(2, heavyShards)})
 		computing := servers.TermsOf(pair[0], pair[1]).Sum()
-		return paired.Times{"model": computing + a.Transfers(2, 1, 2*computing, linkBits)}
+		return paired.Times{"model": computing + a.Transfers(2, 1, linkBits)}
 	}
 	measured := func() paired.Times { return paired.Times{"model": h.timeOf(h.prove(nil), "conduct")} }
 	paired.Run(t, computed, measured)

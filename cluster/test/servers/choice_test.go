@@ -20,7 +20,7 @@ func choose(j *Job, whole time.Duration, workers int, bitsPerSecond float64) int
 		SplitProfile: jobplan.SchedulerSplitProfile(jobplan.SplitProfileOf(j.Split)), Hides: j.hides,
 	}
 	server := scheduler.Device{Threads: serverCores, MemoryBytes: 64 << 30, Rates: map[string]float64{rateKey: float64(job.Cells) / whole.Seconds()}}
-	f, fits := scheduler.ForecastOn(config, job, server, workers)
+	f, fits := scheduler.ForecastOn(config, job, server, j.relayTime(), workers)
 	if !fits {
 		j.t.Fatalf("%d servers do not take the job %+v", workers, job)
 	}
@@ -33,7 +33,7 @@ func worstChoice(j *Job, latencies map[int]Terms) (worst float64) {
 	for _, link := range []float64{1e9, 10e9, 100e9} {
 		latency := func(used int) time.Duration {
 			measured := 1 << (bits.Len(uint(used)) - 1) // The members of this group have at least as many shards.
-			return latencies[measured].Sum() + j.Transfers(used, serverCores, latencies[1].Sum(), link)
+			return latencies[measured].Sum() + j.Transfers(used, serverCores, link)
 		}
 		for _, workers := range []int{2, 4, 16} {
 			used := choose(j, latencies[1].Sum(), workers, link)

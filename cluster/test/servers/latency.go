@@ -3,8 +3,10 @@
 package servers
 
 import (
+	"sync"
 	"time"
 
+	"rpp-node/cluster/worker/relaycost"
 	"rpp-node/prover/stark"
 	"rpp-node/scheduler"
 )
@@ -42,12 +44,22 @@ func (t Terms) OverRows() time.Duration {
 }
 
 // Transfers is the time in which the traces reach a group, and in which its coordinator collects the quotient and passes it on.
-// A core of a server with so many threads limits each connection. whole is that server's time for the whole proof.
-func (j *Job) Transfers(workers, threads int, whole time.Duration, bitsPerSecond float64) time.Duration {
+// The servers have so many threads, and each of their cores relays as fast as a core of this machine.
+func (j *Job) Transfers(workers, threads int, bitsPerSecond float64) time.Duration {
 	bytes := j.WitnessBytes
 	if workers > 1 {
 		bytes += 2*j.Split.WireBytes - j.Split.WireBytes/int64(workers)
 	}
-	host := scheduler.Host{Threads: threads, CellTime: float64(whole) / float64(j.Cost.Cells)}
+	host := scheduler.Host{Threads: threads, RelayTime: j.relayTime()}
 	return time.Duration(float64(bytes) / host.RelayRate(bitsPerSecond/8) * float64(time.Second))
+}
+
+// measureRelayTime measures once, so that all figures of a run rest on the same cost.
+var measureRelayTime = sync.OnceValues(func() (float64, error) { return relaycost.Measure(time.Now) })
+
+// relayTime is what a worker on this machine would report.
+func (j *Job) relayTime() float64 {
+	nanos, err := measureRelayTime()
+	must(j.t, err)
+	return nanos
 }

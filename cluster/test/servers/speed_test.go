@@ -46,7 +46,7 @@ func recordLatencies(name string, j *Job, cores int, latencies map[int]Terms) {
 		if workers > 1 {
 			paired.Record(j.t, on, ratio(terms.Sum(), local))
 		}
-		paired.Record(j.t, on+"-link", ratio(terms.Sum()+j.Transfers(workers, cores, local, linkBits), local))
+		paired.Record(j.t, on+"-link", ratio(terms.Sum()+j.Transfers(workers, cores, linkBits), local))
 	}
 }
 

@@ -95,6 +95,9 @@ func (at *outlook) remaining(more int, whole time.Duration) time.Duration {
 			total += float64(at.fastest) * at.fractions.EvenPart(step, at.participantCount)
 		}
 	}
+	if more > 0 && at.participantCount == 1 { // A proof without helpers sends no quotient.
+		total += float64(at.device.transferTime(at.job.demand.SplitProfile.WireBytes))
+	}
 	return time.Duration(total)
 }
 

@@ -54,7 +54,7 @@ func (s *spec) timeOn(d *slot) time.Duration {
 
 // transferTime is how long the worker of a device needs to receive some bytes and to pass them on.
 func (d *slot) transferTime(bytes uint64) time.Duration {
-	host := scheduler.Host{Threads: 1}
+	host := scheduler.Host{Threads: 1, RelayTime: d.relayTime}
 	if !d.gpu {
 		host.CellTime = 1e9 / d.rate
 	}

@@ -31,6 +31,8 @@ type worker struct {
 	pauses     bool // its devices can pause a part
 	distrusted bool // it or one of its devices was quarantined at some time
 	outdated   bool // it has another set of aggregation programs than the voters
+	// hidesRelayTime makes it report no relay time, like a worker of 0.8.0.
+	hidesRelayTime bool
 
 	state     *workerstate.State
 	ended     map[*workerstate.Part]time.Duration // when those did whose reports are kept
@@ -53,8 +55,10 @@ type slot struct {
 	gpu    bool    // it is one of the two slots of its worker's GPU
 	rate   float64 // cells a second, when nothing is wrong
 	claims float64 // what its worker says, if not that
-	slow   float64 // how many times slower it is now
-	faults deviceFaults
+	// relayTime is the true scheduler.Host.RelayTime of its worker. If it is zero, the scheduler's estimate is true.
+	relayTime float64
+	slow      float64 // how many times slower it is now
+	faults    deviceFaults
 
 	troubled bool // it was slowed, or has hung, at some time
 	hung     bool // it has hung at some time
@@ -101,6 +105,9 @@ func (w *worker) open() {
 	}
 	for i, s := range w.slots {
 		w.state.Devices[i].Rates[family] = cmp.Or(s.claims, s.rate)
+		if !w.hidesRelayTime {
+			w.state.SetRelayTime(s.relayTime)
+		}
 	}
 	w.ended = map[*workerstate.Part]time.Duration{}
 	w.reclaimed = false

@@ -65,6 +65,7 @@ func (o splitOptions) startSplitCluster(s *session, name, program string, worker
 		pid := c.nodes[i+1].pid
 		c.workers = append(c.workers, pid)
 		c.throttle.addParent(pid)
+		c.slowProcess(pid) // The worker's own process measures the cost of a transfer when it starts.
 		// Devices that compete for the cores would seem to have different speeds.
 		if startShare == fullSpeed || i == workers-1 {
 			if err := c.awaitDevices(); err != nil {
@@ -74,9 +75,6 @@ func (o splitOptions) startSplitCluster(s *session, name, program string, worker
 	}
 	fmt.Fprintf(s.log, "%s has the workers %v and the devices %v\n", name, c.workers, childrenOf(c.workers...))
 	c.setShare(share)
-	for _, pid := range c.workers {
-		c.slowProcess(pid)
-	}
 	if share >= 1 {
 		return c, nil
 	}

@@ -43,6 +43,8 @@ type Host struct {
 	NewDevice func(ctx context.Context, index int) (worker.Device, error)
 	Count     int
 	GPUs      health.GPU
+	// MeasureRelayTime is as in worker.Config.
+	MeasureRelayTime func() (float64, error)
 	// Config returns the configuration that this node applies to itself now.
 	Config func() config.Config
 	// Report sends a report to the leader immediately. The response lists the registered keys.

@@ -86,7 +86,7 @@ func (dh *Host) start(ctx context.Context, chance func() float64) (err error) {
 		Version: dh.Self.Version, Build: dh.Self.Build, CommandVersion: fsm.CommandVersion, AggregateSet: set[:],
 		Leader: sessions{dh}, Keys: provingKeys{dh}, Circuits: dh.Circuits, Witnesses: leasedInputs{dh}, Children: leasedInputs{dh}, Peers: helpers{dh},
 		Relays: dh.offers(), Devices: s.devices, TimeLimits: dh.timeLimits,
-		Families: quickFamilies(), Log: dh.Self.Log, Now: dh.Self.Now, Jitter: chance,
+		Families: quickFamilies(), MeasureRelayTime: dh.MeasureRelayTime, Log: dh.Self.Log, Now: dh.Self.Now, Jitter: chance,
 	})
 	if err != nil {
 		return err

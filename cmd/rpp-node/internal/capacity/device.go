@@ -68,6 +68,7 @@ func (r *run) hire(s deviceLifetime) *device {
 func (d *device) join() {
 	d.run.step(scheduler.WorkerJoined{
 		Worker: d.worker, Process: d.losses, NoSplits: !d.splits, Plans: scheduler.AllPlans, Devices: []scheduler.Device{d.offer(d.id, d.run.jobKinds)},
+		RelayTime: d.relayTime,
 	})
 }
 

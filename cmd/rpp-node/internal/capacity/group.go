@@ -51,6 +51,11 @@ func (r *run) addToGroup(p *part) {
 	if p.takesOver() && d.former != nil && d.former.Job == p.Job && d.former.member.Fractions == g.proof.Fractions {
 		p.member.Results = d.former.member.Results
 	}
+	if p.Joins && len(g.parts) > 0 {
+		if sender := g.parts[len(g.parts)-1]; !sender.awaitsJoin() && !scheduler.IsGPU(sender.device.kernels) {
+			sender.member.Delay(duration(sender.host.SendingSeconds(p.job.job.AttachedBytes + p.job.job.InputBytes)))
+		}
+	}
 	g.parts = append(g.parts, p)
 	g.proof.Join(&p.member)
 	for _, m := range g.proof.Members() {
@@ -67,6 +72,9 @@ func (r *run) bandwidth() float64 { return connectionBytes(cmp.Or(r.linkRate, r.
 
 func (p *part) takesOver() bool { return p.Resumes && !p.Joins }
 
+// awaitsJoin reports whether the part joins a running proof, and still lacks the witness.
+func (p *part) awaitsJoin() bool { return p.Joins && !p.fed }
+
 // witnessSeconds is the time until a member of a group has the witness, given the time of the caller's feed.
 func (p *part) witnessSeconds(feed float64) float64 {
 	j, r := &p.job.job, p.device.run
@@ -74,7 +82,11 @@ func (p *part) witnessSeconds(feed float64) float64 {
 	case p.takesOver():
 		return max(p.device.stepEnds-r.now, 0).Seconds()
 	case p.Joins:
-		return float64(j.AttachedBytes+j.InputBytes) / p.host.Rate(r.bandwidth())
+		rate := p.host.Rate(r.bandwidth())
+		if slices.ContainsFunc(p.group.parts, func(q *part) bool { return q != p && q.awaitsJoin() }) { // Another joiner relays the witness.
+			rate = p.host.RelayRate(r.bandwidth())
+		}
+		return float64(j.AttachedBytes+j.InputBytes) / rate
 	}
 	return feed + float64(j.InputBytes)*float64(len(p.Participants)-1)/r.limits.SplitBytes // The helpers share the leader's link.
 }

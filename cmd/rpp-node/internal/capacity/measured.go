@@ -109,12 +109,17 @@ type recorded struct {
 	load.Device
 	proofs map[jobKind]proofs
 	// cellTimes are the seconds for one cell by the name of a calibrated rate, from each device of a pool.
-	cellTimes map[string][]float64
-	floored   bool // A rate was recorded as schedulerFloor.
+	cellTimes  map[string][]float64
+	relayTimes []float64 // from each device of a pool that has one; see scheduler.Host.RelayTime
+	floored    bool      // A rate was recorded as schedulerFloor.
 }
 
 func newRecorded(d load.Device) recorded {
+	d, relayTime := d.CutRelayTime()
 	r := recorded{Device: d, proofs: map[jobKind]proofs{}, cellTimes: map[string][]float64{}}
+	if relayTime > 0 {
+		r.relayTimes = []float64{relayTime}
+	}
 	for name, rate := range d.Rates {
 		if rate == schedulerFloor {
 			r.floored = true
@@ -225,6 +230,7 @@ func (d recorded) plus(other recorded) recorded {
 		d = recorded{Device: other.Device, proofs: map[jobKind]proofs{}, cellTimes: map[string][]float64{}}
 	}
 	d.floored = d.floored || other.floored
+	d.relayTimes = slices.Concat(d.relayTimes, other.relayTimes)
 	for name, times := range other.cellTimes {
 		d.cellTimes[name] = append(d.cellTimes[name], times...)
 	}

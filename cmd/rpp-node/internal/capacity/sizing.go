@@ -216,7 +216,7 @@ func (m *model) need(limits load.Limits, job scheduler.Job) scheduler.Need {
 }
 
 func (c idleCluster) with(workers int) OneProof {
-	f, fits := scheduler.ForecastOn(c.model.config(c.limits), c.job, c.model.offer("", []jobKind{{c.job.RateKey, c.job.Cells}}), workers)
+	f, fits := scheduler.ForecastOn(c.model.config(c.limits), c.job, c.model.offer("", []jobKind{{c.job.RateKey, c.job.Cells}}), c.model.relayTime, workers)
 	p := OneProof{Workers: workers, Used: f.Devices, Shards: f.Shards, MostShards: f.MostShards, MemoryBytes: f.MemoryBytes, Frugal: f.Frugal}
 	if fits {
 		relayRate := c.model.host(c.job.Cells, c.time.mean).RelayRate(c.limits.SplitBytes)

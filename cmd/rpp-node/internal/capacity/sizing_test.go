@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/definition"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/shapetest"
+	"rpp-node/scheduler"
 )
 
 // circuitOf describes the attached jobs of a design.
@@ -61,6 +62,20 @@ func TestLeastWorkers(t *testing.T) {
 				t.Errorf("%v: %+v follows %+v", d, p, points[i+1])
 			}
 		}
+	}
+}
+
+func TestRecordedRelayTimeDecidesTheGroup(t *testing.T) {
+	c := circuitOf(t, shapetest.B)
+	onFour := func(relayTime float64) OneProof {
+		d := load.Device{Name: "w/0", Kernels: "cpu", Threads: 1, MemoryBytes: 64 << 30, Splits: true}
+		q := circuitQuestion(c, "[[kind]]\nname = 'x'\nlike = 'w'\ntime.registered.fixed = '10s'\n", 10e9)
+		q.Rates = &load.Recording{Fleets: []load.Fleet{{Limits: load.LimitsOf(scheduler.DefaultConfig()), Devices: []load.Device{d.WithRelayTime(relayTime)}}}}
+		return must(Size(q, 1)).Kinds[0].Points[3]
+	}
+	cheap, unknown, dear := onFour(1.5), onFour(0), onFour(100)
+	if cheap.Used != 4 || cheap.Network >= unknown.Network || dear.Used != 1 {
+		t.Errorf("got %+v with cheap transfers, %+v without a measurement, and %+v with expensive transfers", cheap, unknown, dear)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"rpp-node/cluster/quantile"
 	"rpp-node/prover/plaintext"
 	"rpp-node/scheduler"
 )
@@ -58,15 +59,17 @@ type model struct {
 	threads     int
 	splits      bool
 	sharesCores bool
+	relayTime   float64  // as in scheduler.Host; a kind's factor does not change it, because a faster prover relays no faster
 	times       []timing // by shape
 }
 
 // host is the CPU of the device's worker, which needs so many seconds for so many cells.
 func (m *model) host(cells uint64, seconds float64) scheduler.Host {
-	if scheduler.IsGPU(m.kernels) {
-		return scheduler.Host{Threads: m.threads}
+	host := scheduler.Host{Threads: m.threads, RelayTime: m.relayTime}
+	if !scheduler.IsGPU(m.kernels) {
+		host.CellTime = 1e9 * seconds / float64(max(cells, 1))
 	}
-	return scheduler.Host{Threads: m.threads, CellTime: 1e9 * seconds / float64(max(cells, 1))}
+	return host
 }
 
 // offer is the device as its worker announces it.
@@ -107,6 +110,9 @@ func (d recorded) model(k *Kind, jobKinds []jobKind, others []recorded) (*model,
 	o := &model{
 		memory: cmp.Or(uint64(k.Memory), d.MemoryBytes, math.MaxInt64), kernels: d.Kernels, threads: given(k.Threads, d.Threads),
 		splits: given(k.Splits, d.Splits), sharesCores: d.SharesCores,
+	}
+	if len(d.relayTimes) > 0 {
+		o.relayTime = quantile.Of(d.relayTimes, 0.5)
 	}
 	for _, s := range jobKinds {
 		t, known := d.timing(s, others)

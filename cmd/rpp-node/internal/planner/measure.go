@@ -11,6 +11,7 @@ import (
 
 	"rpp-node/cluster/load"
 	workerdevice "rpp-node/cluster/worker/device"
+	"rpp-node/cluster/worker/relaycost"
 	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/capacity"
@@ -159,7 +160,7 @@ func (c *capacityMeasureCmd) Run(e *cli.Env) error {
 	return output.Line(e.Out, 0, "wrote %s with the proving times of one %s. Pass it with --rates, and refer to it as like = \"local\" in a file of device kinds.", c.Output, capacity.KindOf(m.device))
 }
 
-// calibrate measures the device's general speed and the built-in circuits in a device process, as a worker does.
+// calibrate measures the device's general speed, the built-in circuits and the cost of a transfer, as a worker does.
 func calibrate(ctx context.Context, e *cli.Env, cpu *device.CPU, samples []builtInSample, m *measurement, say func(string)) error {
 	d, err := devices.LocalLayout(e, 1, cpu.Workers()).Open(ctx, 0, slog.New(slog.DiscardHandler))
 	if err != nil {
@@ -183,7 +184,9 @@ func calibrate(ctx context.Context, e *cli.Env, cpu *device.CPU, samples []built
 			return err
 		}
 	}
-	return nil
+	relayTime, err := relaycost.Measure(time.Now)
+	m.device = m.device.WithRelayTime(relayTime)
+	return err
 }
 
 // proveOwn measures users' circuits in this process, on the threads that a device gives them.

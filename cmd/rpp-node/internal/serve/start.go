@@ -18,6 +18,7 @@ import (
 	"rpp-node/cluster/node"
 	"rpp-node/cluster/transport"
 	"rpp-node/cluster/worker"
+	"rpp-node/cluster/worker/relaycost"
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/devices"
@@ -292,7 +293,8 @@ func openNode(ctx context.Context, e *cli.Env, start *supervisor, k config.Confi
 		Config: k, Version: buildinfo.Version, Build: buildinfo.ID(), Log: log, Now: time.Now, Rand: rand.Reader, Disk: identity.OS,
 		Starting: func(step string) { start.begin(step, stallTimeout) }, Progress: start.noteProgress,
 		Listen: hosts.Listen, Dial: transport.TCP, OmittedKeys: omittedKeys,
-		Device: func(ctx context.Context, i int) (worker.Device, error) { return layout.Open(ctx, i, log) },
+		Device:           func(ctx context.Context, i int) (worker.Device, error) { return layout.Open(ctx, i, log) },
+		MeasureRelayTime: func() (float64, error) { return relaycost.Measure(time.Now) },
 		Reference: func(ctx context.Context) (worker.Device, error) {
 			return devices.OpenReference(ctx, host.TotalMemory(), log)
 		},

@@ -3584,9 +3584,12 @@ type Hello struct {
 	// The same as shares. Without it, a leader of 0.8.0 lets no device join the worker's frugal proofs.
 	GrowsFrugally bool `protobuf:"varint,14,opt,name=grows_frugally,json=growsFrugally,proto3" json:"grows_frugally,omitempty"`
 	// The bits of all kinds of key and of all modes that a Plan for this worker may name.
-	KnownPlans    *Plan `protobuf:"bytes,15,opt,name=known_plans,json=knownPlans,proto3" json:"known_plans,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	KnownPlans *Plan `protobuf:"bytes,15,opt,name=known_plans,json=knownPlans,proto3" json:"known_plans,omitempty"`
+	// The nanoseconds in which one core of the worker receives a byte of a split proof and passes it on. If it is 0, the
+	// leader estimates that time from the speed of the worker's devices.
+	RelayNsPerByte float64 `protobuf:"fixed64,16,opt,name=relay_ns_per_byte,json=relayNsPerByte,proto3" json:"relay_ns_per_byte,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Hello) Reset() {
@@ -3722,6 +3725,13 @@ func (x *Hello) GetKnownPlans() *Plan {
 		return x.KnownPlans
 	}
 	return nil
+}
+
+func (x *Hello) GetRelayNsPerByte() float64 {
+	if x != nil {
+		return x.RelayNsPerByte
+	}
+	return 0
 }
 
 type DeviceOffer struct {
@@ -4013,9 +4023,11 @@ type Heartbeat struct {
 	// A reclaim notice for a spot instance: the process will have stopped by then.
 	ReclaimMs int64 `protobuf:"varint,4,opt,name=reclaim_ms,json=reclaimMs,proto3" json:"reclaim_ms,omitempty"`
 	// The steps of the parts that wait or run.
-	Parts         []*PartSteps `protobuf:"bytes,5,rep,name=parts,proto3" json:"parts,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Parts []*PartSteps `protobuf:"bytes,5,rep,name=parts,proto3" json:"parts,omitempty"`
+	// The latest value of Hello.relay_ns_per_byte.
+	RelayNsPerByte float64 `protobuf:"fixed64,6,opt,name=relay_ns_per_byte,json=relayNsPerByte,proto3" json:"relay_ns_per_byte,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Heartbeat) Reset() {
@@ -4081,6 +4093,13 @@ func (x *Heartbeat) GetParts() []*PartSteps {
 		return x.Parts
 	}
 	return nil
+}
+
+func (x *Heartbeat) GetRelayNsPerByte() float64 {
+	if x != nil {
+		return x.RelayNsPerByte
+	}
+	return 0
 }
 
 // PartSteps tells the leader what a part has done so far. It is only shown to users, and never enters the log.
@@ -6370,7 +6389,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bFragment\x12\x17\n" +
 	"\x04data\x18\x01 \x01(\fB\x03\x80\x01\x01R\x04data\x12\x1c\n" +
 	"\tremaining\x18\x02 \x01(\x04R\tremaining\"\r\n" +
-	"\vFragmentAck\"\xaf\x04\n" +
+	"\vFragmentAck\"\xda\x04\n" +
 	"\x05Hello\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x14\n" +
 	"\x05build\x18\x02 \x01(\tR\x05build\x126\n" +
@@ -6388,7 +6407,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\rfrees_witness\x18\r \x01(\bR\ffreesWitness\x12%\n" +
 	"\x0egrows_frugally\x18\x0e \x01(\bR\rgrowsFrugally\x126\n" +
 	"\vknown_plans\x18\x0f \x01(\v2\x15.rpp.internal.v1.PlanR\n" +
-	"knownPlans\"\xba\x04\n" +
+	"knownPlans\x12)\n" +
+	"\x11relay_ns_per_byte\x18\x10 \x01(\x01R\x0erelayNsPerByte\"\xba\x04\n" +
 	"\vDeviceOffer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
@@ -6425,14 +6445,15 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bpreempts\x18\t \x01(\bR\bpreempts\x12\x18\n" +
 	"\aspoiled\x18\n" +
 	" \x01(\bR\aspoiled\x12)\n" +
-	"\x04plan\x18\v \x01(\v2\x15.rpp.internal.v1.PlanR\x04plan\"\xcc\x01\n" +
+	"\x04plan\x18\v \x01(\v2\x15.rpp.internal.v1.PlanR\x04plan\"\xf7\x01\n" +
 	"\tHeartbeat\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x126\n" +
 	"\adevices\x18\x02 \x03(\v2\x1c.rpp.internal.v1.DeviceStateR\adevices\x12\x1a\n" +
 	"\bdraining\x18\x03 \x01(\bR\bdraining\x12\x1d\n" +
 	"\n" +
 	"reclaim_ms\x18\x04 \x01(\x03R\treclaimMs\x120\n" +
-	"\x05parts\x18\x05 \x03(\v2\x1a.rpp.internal.v1.PartStepsR\x05parts\"\xe3\x01\n" +
+	"\x05parts\x18\x05 \x03(\v2\x1a.rpp.internal.v1.PartStepsR\x05parts\x12)\n" +
+	"\x11relay_ns_per_byte\x18\x06 \x01(\x01R\x0erelayNsPerByte\"\xe3\x01\n" +
 	"\tPartSteps\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x15\n" +
 	"\x06age_us\x18\x02 \x01(\x04R\x05ageUs\x12\x14\n" +
