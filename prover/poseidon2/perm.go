@@ -42,11 +42,22 @@ type Perm struct {
 	choice     *choice          // shared by the permutations of one field and width
 }
 
-var perms = []*Perm{
-	newPerm(field.KoalaBear, &koalaBear16, "KB16"),
-	newPerm(field.KoalaBear, &koalaBear24, "KB24"),
-	newPerm(field.BabyBear, &babyBear16, "BB16"),
-	newPerm(field.BabyBear, &babyBear24, "BB24"),
+// A defaultPerm is made at its first use, because most processes need only one of them.
+type defaultPerm struct {
+	f     *field.Field
+	width int
+	get   func() *Perm
+}
+
+var defaultPerms = []defaultPerm{
+	newDefault(field.KoalaBear, &koalaBear16, "KB16"),
+	newDefault(field.KoalaBear, &koalaBear24, "KB24"),
+	newDefault(field.BabyBear, &babyBear16, "BB16"),
+	newDefault(field.BabyBear, &babyBear24, "BB24"),
+}
+
+func newDefault(f *field.Field, rc *roundConstants, name plan.Name) defaultPerm {
+	return defaultPerm{f, plan.Instances[name].Width, sync.OnceValue(func() *Perm { return newPerm(f, rc, name) })}
 }
 
 // New returns the instance of that field and width. It panics if there is none:
@@ -84,9 +95,9 @@ func FromConstants(f *field.Field, width int, c Constants) (*Perm, error) {
 
 // lookup returns the default instance of that field and width, or nil if there is none.
 func lookup(f *field.Field, width int) *Perm {
-	for _, p := range perms {
+	for _, p := range defaultPerms {
 		if p.f == f && p.width == width {
-			return p
+			return p.get()
 		}
 	}
 	return nil

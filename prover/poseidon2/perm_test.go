@@ -7,6 +7,8 @@ import (
 	"rpp-node/prover/field"
 )
 
+var perms = []*Perm{New(field.KoalaBear, 16), New(field.KoalaBear, 24), New(field.BabyBear, 16), New(field.BabyBear, 24)}
+
 func TestNew(t *testing.T) {
 	rounds := map[string]int{"koala-bear-16": 20, "koala-bear-24": 23, "baby-bear-16": 13, "baby-bear-24": 21}
 	for name, p := range instances {

@@ -52,7 +52,7 @@ func (c *Cmd) Serve(e *cli.Env, gpuName string) error {
 	// A terminal or a service manager sends these signals to the parent too. The parent decides whether its proofs go on.
 	signal.Ignore(syscall.SIGINT, syscall.SIGHUP, syscall.SIGTERM)
 	server := Server{
-		MemoryBytes: host.TotalMemory(), LimitBytes: configuredLimit(e), Available: host.UsableMemory,
+		LimitBytes: configuredLimit(e), Available: host.UsableMemory,
 		Code: func(err error) string {
 			code, _ := exit.Classify(err)
 			return code
@@ -61,8 +61,11 @@ func (c *Cmd) Serve(e *cli.Env, gpuName string) error {
 	server.AcceptWeaknesses = strings.Split(os.Getenv("RPP_ACCEPT_WEAKNESS"), ",")
 	parent := os.Getppid()
 	server.Orphaned = func() bool { return os.Getppid() != parent }
-	if c.As != "" {
-		server.Cluster = &clusterjobs.Cluster{Open: c.openCluster, MaxWorkers: uint32(c.MaxWorkers), AttachedBytes: server.attachedBudget()}
+	server.AfterGreeting = func() {
+		server.MemoryBytes = host.TotalMemory()
+		if c.As != "" {
+			server.Cluster = &clusterjobs.Cluster{Open: c.openCluster, MaxWorkers: uint32(c.MaxWorkers), AttachedBytes: server.attachedBudget()}
+		}
 	}
 	if gpuName != "" {
 		server.GPU = NewGPU(func() (GPUDevice, error) { return gpus.OpenChecked(gpuName, host.AvailableMemory) })

@@ -47,6 +47,8 @@ type Server struct {
 	AcceptWeaknesses []string
 	// Orphaned reports whether the client's process has ended. It may be nil.
 	Orphaned func() bool
+	// AfterGreeting may complete MemoryBytes and Cluster while the client writes its first request. It may be nil.
+	AfterGreeting func()
 
 	budget    *budget
 	calls     activity
@@ -61,13 +63,16 @@ func (s *Server) Serve(control *os.File) error {
 		return err
 	}
 	defer conn.Close()
-	s.budget = newBudget(s.limit(), s.Available)
 	if s.LimitBytes != 0 { // Otherwise it waits until the engine is idle, because it takes a third of the start.
 		memory.ReleaseProgram()
 	}
 	if _, err := conn.Write(append([]byte("RPPPIPE"), lowestVersion, highestVersion)); err != nil {
 		return clientGone(err)
 	}
+	if s.AfterGreeting != nil {
+		s.AfterGreeting()
+	}
+	s.budget = newBudget(s.limit(), s.Available)
 	// The collector runs when the heap has grown by a fifth, which with a heap of a few MiB means
 	// many times in a small proof. The ballast is never touched, so it takes no memory, but it lets
 	// about 10 MiB of garbage gather between collections. It starts a collection, so the greeting comes first.
