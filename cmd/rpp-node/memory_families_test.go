@@ -20,6 +20,7 @@ import (
 	"rpp-node/prover/container"
 	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/admission"
 	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
@@ -66,6 +67,10 @@ func gateFamilyMemory(t *testing.T, bin string, jobs int) (found familyMemory) {
 				g := &familyRun{t: t, bin: bin, dir: dir, threads: threads, name: fmt.Sprintf("%s/%s version %d, %s, %d threads", v.Family, v.Name, v.Version, hash, threads)}
 				g.prepare(v, witness, profile, hash)
 				g.prove(&found, v, hash, jobs, g.plans[0])
+				if peak, most := g.byCommand(v, hash, 0), admission.UnlimitedPeak(g.plans[0].Footprint); peak > most {
+					found.over++
+					t.Errorf("%s: took %d KiB without a limit, predicted %d", g.name, peak>>10, most>>10)
+				}
 				lean := g.plans.Smallest()
 				savesMuch := lean.Footprint.Peak < g.plans[0].Footprint.Peak*3/4
 				if savesMuch && (k == 0 || testenv.FullSize(t)) {
@@ -93,7 +98,7 @@ type familyRun struct {
 // prove runs the job on a device and by the command, with exactly the memory of a plan.
 func (g *familyRun) prove(found *familyMemory, v *circuit.Variant, hash merkle.Kind, jobs int, plan engine.ProvingPlan) {
 	g.limit = engine.Mebibytes(plan.Footprint.Peak) << 20
-	for _, peak := range append(g.onDevice(jobs), g.byCommand(v, hash)) {
+	for _, peak := range append(g.onDevice(jobs), g.byCommand(v, hash, g.limit)) {
 		part := float64(peak) / float64(g.limit)
 		found.closest = max(found.closest, part)
 		if part > 1 {
@@ -158,12 +163,13 @@ func (g *familyRun) onDevice(jobs int) (peaks []int64) {
 	return peaks
 }
 
-// byCommand proves the job with 'prove --memory-limit', and returns what the process took.
-func (g *familyRun) byCommand(v *circuit.Variant, hash merkle.Kind) int64 {
+// byCommand proves the job with 'prove --memory-limit', for which 0 is no limit, and returns what the process took.
+func (g *familyRun) byCommand(v *circuit.Variant, hash merkle.Kind, limit int64) int64 {
 	witness := filepath.Join(g.dir, "witness.bin")
 	g.must(os.WriteFile(witness, g.task.Witness, 0o600))
 	c := exec.Command(g.bin, "prove", "--json", "--family", v.Family, "--witness", witness, "--hash", hash.String(),
-		"--threads", strconv.Itoa(g.threads), fmt.Sprintf("--memory-limit=%dB", g.limit), "-o", filepath.Join(g.dir, "proof"))
+		"--threads", strconv.Itoa(g.threads), "-o", filepath.Join(g.dir, "proof"))
+	c.Args = append(c.Args, limitFlags(limit)...)
 	out, err := c.Output()
 	g.must(err)
 	file, err := os.ReadFile(filepath.Join(g.dir, "proof"))
@@ -173,6 +179,6 @@ func (g *familyRun) byCommand(v *circuit.Variant, hash merkle.Kind) int64 {
 		PeakBytes int64 `json:"peak_memory_bytes"`
 	}
 	g.must(json.Unmarshal(out, &r))
-	g.t.Logf("%s: predicted %d MiB, the command took %d", g.name, g.limit>>20, r.PeakBytes>>20)
+	g.t.Logf("%s: with a limit of %d MiB, the command took %d", g.name, limit>>20, r.PeakBytes>>20)
 	return r.PeakBytes
 }

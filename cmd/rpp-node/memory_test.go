@@ -70,6 +70,14 @@ func TestMemoryGate(t *testing.T) {
 
 var neededMemory = regexp.MustCompile(`E214-memory-limit.*needs (\d+) MiB`)
 
+// limitFlags returns the flags for a limit on memory, or none for 0.
+func limitFlags(bytes int64) []string {
+	if bytes == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("--memory-limit=%dB", bytes)}
+}
+
 // checkPrediction returns how far the prediction is from the measured peak, as a part of
 // it.
 func checkPrediction(t *testing.T, bin, circuit, profile string, rows int, hash string, threads int, flags ...string) float64 {
@@ -78,7 +86,7 @@ func checkPrediction(t *testing.T, bin, circuit, profile string, rows int, hash 
 	args = append(args, flags...)
 	cell := strings.Join(args[1:], " ")
 	run := func(limit int64) bench.Result {
-		out, err := exec.Command(bin, append(args, "--memory-limit", fmt.Sprint(limit))...).Output()
+		out, err := exec.Command(bin, append(args, limitFlags(limit)...)...).Output()
 		if err != nil {
 			t.Fatalf("%s, limit %d: %v", cell, limit, err)
 		}
@@ -93,6 +101,9 @@ func checkPrediction(t *testing.T, bin, circuit, profile string, rows int, hash 
 	t.Logf("%s: predicted %d MiB, measured %d MiB", cell, r.Predicted>>20, r.PeakBytes>>20)
 	if math.Abs(off) > 0.1 {
 		t.Errorf("%s: predicted %d MiB, measured %d MiB", cell, r.Predicted>>20, r.PeakBytes>>20)
+	}
+	if free := run(0); free.PeakBytes > free.Predicted {
+		t.Errorf("%s: without a limit, predicted %d MiB, measured %d MiB", cell, free.Predicted>>20, free.PeakBytes>>20)
 	}
 	limit := ((r.Predicted + 1<<20 - 1) >> 20) << 20
 	if kept := run(limit); kept.PeakBytes > limit {
