@@ -11,8 +11,7 @@ import (
 // contract applies to every backend interface of this package.
 //
 // Before the Server calls a backend, it checks the caller's permissions and tenant, and most of the request's sizes,
-// identifiers and enumerated values. It checks a client stream's messages as they are received, except those of a
-// ShardStream.
+// identifiers and enumerated values. It checks a client stream's messages as they are received.
 //
 // A backend returns a *fault.Error. The Server logs an unexpected error of another type, and sends the caller only an
 // internal error. The codes CodeNoLeader and CodeStarting promise that the call has had no effect. If the outcome is
@@ -133,17 +132,4 @@ type WorkerStream interface {
 // Workers is the backend of WorkerService. Session serves one worker's stream, and returns when the session ends.
 type Workers interface {
 	Session(ctx context.Context, caller Caller, stream WorkerStream) error
-}
-
-// ShardStream is the called worker's end of a stream between two workers that compute one proof together. Usually the
-// group's coordinator opens the stream to a helper.
-type ShardStream interface {
-	Receive() (*internalv1.Piece, error)
-	Send(*internalv1.Piece) error
-}
-
-// Shards is the backend of ShardService. Conduct serves one ShardStream. The backend must check that a lease (the
-// leader's grant to work on a job) admits the caller, because the Server does not know about leases.
-type Shards interface {
-	Conduct(ctx context.Context, caller Caller, stream ShardStream) error
 }

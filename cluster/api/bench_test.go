@@ -4,14 +4,13 @@ import (
 	"context"
 	"testing"
 
-	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/upload"
 )
 
-// largeAnswers is a backend whose proofs and pieces all consist of the same data.
+// largeAnswers is a backend whose proofs all consist of the same data.
 type largeAnswers struct {
 	Jobs
 	data []byte
@@ -21,21 +20,10 @@ func (l largeAnswers) FetchProof(context.Context, Caller, *rppv1.FetchProofReque
 	return &rppv1.FetchProofResponse{ProofFile: l.data}, nil
 }
 
-func (l largeAnswers) Conduct(_ context.Context, _ Caller, stream ShardStream) error {
-	for {
-		if err := stream.Send(&internalv1.Piece{Data: l.data[:512<<10]}); err != nil {
-			return err
-		}
-	}
-}
-
 // BenchmarkCalls measures the client and the server together, over loopback.
 func BenchmarkCalls(b *testing.B) {
 	data := make([]byte, 16<<20)
-	w, n := solo(b, func(c *Config) {
-		large := largeAnswers{c.Jobs, data}
-		c.Jobs, c.Shards = large, large
-	})
+	w, n := solo(b, func(c *Config) { c.Jobs = largeAnswers{c.Jobs, data} })
 	n.backend.tenants[job(1)] = []string{"acme"}
 	jobs := w.client(identity.Validator, "acme", n).Jobs
 	measure := func(name string, call func() error) {
@@ -58,15 +46,6 @@ func BenchmarkCalls(b *testing.B) {
 	})
 	measure("download", func() error {
 		_, err := jobs.FetchProof(ctx, &rppv1.FetchProofRequest{Id: digest(1)})
-		return err
-	})
-	stream, err := w.client(identity.Worker, "", n).Shards.Conduct(ctx)
-	if err != nil {
-		b.Fatal(err)
-	}
-	defer stream.Close()
-	measure("piece", func() error {
-		_, err := stream.Receive()
 		return err
 	})
 }

@@ -15,7 +15,6 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/pieces"
 	"rpp-node/cluster/internal/upload"
 )
 
@@ -89,7 +88,6 @@ type Client struct {
 	Join       internalv1connect.JoinServiceClient
 	Peer       internalv1connect.PeerServiceClient
 	Workers    internalv1connect.WorkerServiceClient
-	Shards     internalv1connect.ShardServiceClient
 	Health     HealthClient
 
 	http            *http.Client
@@ -130,8 +128,7 @@ func NewClient(c ClientConfig) *Client {
 		client.checks = &nodeChecks{turn: make(chan struct{}, 1)}
 	}
 	client.SetAddresses(c.Addresses)
-	retrying := newRetryTransport(client)
-	calls := connect.NewClient(retrying)
+	calls := connect.NewClient(newRetryTransport(client))
 	client.Jobs = rppv1connect.NewJobServiceClient(calls)
 	client.Cluster = rppv1connect.NewClusterServiceClient(calls)
 	client.Keys = rppv1connect.NewKeyServiceClient(calls)
@@ -145,7 +142,6 @@ func NewClient(c ClientConfig) *Client {
 	client.Join = internalv1connect.NewJoinServiceClient(calls)
 	client.Peer = peerClient{internalv1connect.NewPeerServiceClient(calls)}
 	client.Workers = internalv1connect.NewWorkerServiceClient(calls)
-	client.Shards = internalv1connect.NewShardServiceClient(connect.NewClient(retrying, pieces.ReuseBuffers))
 	client.Health = HealthClient{calls}
 	return client
 }

@@ -3,7 +3,6 @@ package api
 import (
 	"bytes"
 	"context"
-	"encoding"
 	"errors"
 	"fmt"
 	"io"
@@ -17,8 +16,7 @@ import (
 	"rpp-node/prover/plaintext"
 )
 
-// binaryCodec is the connect library's protobuf codec, except that it does not copy a message before decoding it. It
-// also decodes into an encoding.BinaryUnmarshaler, for package pieces.
+// binaryCodec is the connect library's protobuf codec, except that it does not copy a message before decoding it.
 type binaryCodec struct{ connectproto.BinaryCodec }
 
 func (*binaryCodec) UnmarshalRead(_ context.Context, src io.Reader, message any) error {
@@ -26,16 +24,14 @@ func (*binaryCodec) UnmarshalRead(_ context.Context, src io.Reader, message any)
 	if err != nil {
 		return err
 	}
-	switch m := message.(type) {
-	case encoding.BinaryUnmarshaler:
-		return m.UnmarshalBinary(data)
-	case proto.Message:
-		if err := proto.Unmarshal(data, m); err != nil {
-			return fmt.Errorf("unmarshal into %T: %w", message, err)
-		}
-		return nil
+	m, ok := message.(proto.Message)
+	if !ok {
+		return fmt.Errorf("%T is not a protobuf message", message)
 	}
-	return fmt.Errorf("%T is not a protobuf message", message)
+	if err := proto.Unmarshal(data, m); err != nil {
+		return fmt.Errorf("unmarshal into %T: %w", message, err)
+	}
+	return nil
 }
 
 // contentsOf returns the encoded message that the connect library passes to a codec. The library has already read the

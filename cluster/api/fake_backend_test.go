@@ -343,18 +343,6 @@ func (d *fakeBackend) NoteFetched(ctx context.Context, c Caller, r *internalv1.N
 	return note(ctx, d, c, r, &internalv1.NoteFetchedResponse{})
 }
 
-// Conduct serves a coordinator's stream by answering its first message.
-func (d *fakeBackend) Conduct(ctx context.Context, c Caller, stream ShardStream) error {
-	m, err := stream.Receive()
-	if err == nil {
-		_, err = note(ctx, d, c, m, m)
-	}
-	if err != nil {
-		return err
-	}
-	return stream.Send(m)
-}
-
 // Session answers every message with Taken.
 func (d *fakeBackend) Session(ctx context.Context, c Caller, stream WorkerStream) error {
 	for {

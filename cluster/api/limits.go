@@ -84,7 +84,6 @@ const (
 	peerProofBodyMax  = peerProofBytesMax + bodyOverheadBytes
 	reportBodyMax     = 128 << 10
 	restoreBodyMax    = restoreChunkMax + bodyOverheadBytes // for each message of the stream
-	pieceBodyMax      = 256<<10 + bodyOverheadBytes         // for each message between two workers that share a proof
 	profileBodyMax    = profiling.MaxBytes + bodyOverheadBytes
 	journalBytesMax   = 1 << 20
 

@@ -301,7 +301,7 @@ func (w lastMessageWriter) Write(envelope []byte) (int, error) {
 // isClientStream reports whether the caller sends a stream of messages. Each message is then bounded, but the whole
 // body is not.
 func (r *route) isClientStream() bool {
-	return r.action == identity.ClusterRestore || r.action == identity.WorkerSession || r.action == identity.ShardConduct
+	return r.action == identity.ClusterRestore || r.action == identity.WorkerSession
 }
 
 // readLimitOptions bounds the size of each message that the connect library reads. The content type is not known here,

@@ -6,8 +6,6 @@ import (
 	"io"
 	"time"
 
-	"connectrpc.com/connect/v2"
-
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/internal/pacing"
@@ -92,25 +90,6 @@ func (p peerService) ReadTrust(ctx context.Context, req *internalv1.ReadTrustReq
 
 func (p peerService) ReadHistory(ctx context.Context, req *internalv1.ReadHistoryRequest) (*internalv1.ReadHistoryResponse, error) {
 	return handleUnary(ctx, p.s, req, func(*internalv1.ReadHistoryRequest) error { return nil }, p.s.Peer.ReadHistory)
-}
-
-// shardService serves ShardService. The coordinator of a split proof calls Conduct to open a stream to a helper. A
-// helper also calls it, to download the traces or the quotient from an earlier participant.
-type shardService struct{ s *Server }
-
-func (h shardService) Conduct(ctx context.Context, stream internalv1connect.ShardServiceConductServerStream) error {
-	return h.s.streamError(ctx, h.s.Shards.Conduct(ctx, CallerOf(ctx), pieceStream{stream}))
-}
-
-// pieceStream reports the end of the caller's pieces as an error of the call. A plain io.EOF would count as an internal error.
-type pieceStream struct{ ShardStream }
-
-func (p pieceStream) Receive() (*internalv1.Piece, error) {
-	m, err := p.ShardStream.Receive()
-	if err == io.EOF {
-		return nil, connect.NewError(connect.CodeUnknown, err.Error()).WithCause(err)
-	}
-	return m, err
 }
 
 // workerService serves WorkerService. Session is a worker's long-lived stream to the leader.

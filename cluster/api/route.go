@@ -227,7 +227,6 @@ var routes = routesByPath(map[identity.Action]route{
 	identity.PeerReport:        {target: leaderForwarded, class: classReport, bodyBytesMax: reportBodyMax, timeout: smallTimeout, safety: sideEffectFree},
 
 	identity.WorkerSession: streamRoute(leaderDirect, peerProofBodyMax+journalBytesMax, unrepeatable),
-	identity.ShardConduct:  streamRoute(anyNode, pieceBodyMax, unrepeatable),
 
 	identity.HealthCheck: shortRoute(anyNode, sideEffectFree),
 	identity.HealthWatch: streamRoute(anyNode, smallBodyMax, sideEffectFree),

@@ -99,8 +99,6 @@ type Config struct {
 	Joiner  Joiner
 	Peer    Peer
 	Workers Workers
-	// Shards may be nil if this node does not help other workers with their proofs.
-	Shards Shards
 	// Capacity may be nil if this server does not serve the recorded load.
 	Capacity Capacity
 
@@ -195,9 +193,6 @@ func (s *Server) mountServices() {
 	internalv1connect.RegisterJoinServiceHandler(server, joinService{s})
 	internalv1connect.RegisterPeerServiceHandler(server, peerService{s})
 	internalv1connect.RegisterWorkerServiceHandler(server, workerService{s})
-	if s.Shards != nil {
-		internalv1connect.RegisterShardServiceHandler(server, shardService{s})
-	}
 	registerHealth(server, s.Health)
 	connecthttp.Mount(s.mux, server,
 		connecthttp.WithConditionalOptions(readLimitOptions),

@@ -102,7 +102,7 @@ func (w *world) node(role identity.Role, change ...func(*Config)) *node {
 			}
 			return w.leader.address, w.leader == n
 		},
-		Jobs: n.backend, Cluster: n.backend, Keys: n.backend, Circuits: circuitBackend{n.backend}, Aggregates: aggregateBackend{n.backend}, Tenants: tenantBackend{n.backend}, Incidents: n.backend, Control: n.backend, Audit: n.backend, Capacity: n.backend, Joiner: n.backend, Peer: n.backend, Workers: n.backend, Shards: n.backend,
+		Jobs: n.backend, Cluster: n.backend, Keys: n.backend, Circuits: circuitBackend{n.backend}, Aggregates: aggregateBackend{n.backend}, Tenants: tenantBackend{n.backend}, Incidents: n.backend, Control: n.backend, Audit: n.backend, Capacity: n.backend, Joiner: n.backend, Peer: n.backend, Workers: n.backend,
 		Health: alwaysServing{}, Log: quiet, Observer: n.observed,
 	}
 	for _, c := range change {

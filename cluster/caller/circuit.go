@@ -208,7 +208,8 @@ func (c *Circuit) inPieces() bool { return len(c.body)+len(c.values) > api.Defin
 
 func (c *Circuit) hashValues() (d valuesDigests, err error) {
 	if !c.inPieces() {
-		return valuesDigests{whole: fsm.DigestOf(c.values)}, nil
+		err = readValues(func() { d.whole = fsm.DigestOf(c.values) })
+		return d, err
 	}
 	err = readValues(func() { d.pieces = fsm.PiecesOf(c.values) })
 	d.whole = d.pieces.Digest()

@@ -35,7 +35,10 @@ func (c *Caller) RegisterShowing(ctx context.Context, circuit *Circuit, tenant, 
 	}
 	req := &rppv1.RegisterCircuitRequest{Tenant: tenant, Name: name, Body: circuit.body}
 	if !circuit.inPieces() {
-		req.Values = circuit.values
+		// The values may be the mapping of a file, which only readValues reads safely.
+		if err := readValues(func() { req.Values = bytes.Clone(circuit.values) }); err != nil {
+			return nil, err
+		}
 		return c.register(ctx, req)
 	}
 	digests, err := circuit.digests()

@@ -116,7 +116,7 @@ const (
 // CapacityReadLoad is CapacityService.
 const CapacityReadLoad Action = "/rpp.v1.CapacityService/ReadLoad"
 
-// JoinService, PeerService, WorkerService and ShardService.
+// JoinService, PeerService and WorkerService.
 const (
 	Join              Action = "/rpp.internal.v1.JoinService/Join"
 	PeerRenew         Action = "/rpp.internal.v1.PeerService/Renew"
@@ -138,7 +138,6 @@ const (
 	PeerTimeline      Action = "/rpp.internal.v1.PeerService/Timeline"
 	PeerTakeProfile   Action = "/rpp.internal.v1.PeerService/TakeProfile"
 	WorkerSession     Action = "/rpp.internal.v1.WorkerService/Session"
-	ShardConduct      Action = "/rpp.internal.v1.ShardService/Conduct"
 )
 
 // What has no procedure of ours.
@@ -146,6 +145,7 @@ const (
 	RaftStream        Action = "raft/stream"
 	FeedSend          Action = "feed/send"
 	FeedOffer         Action = "feed/offer"
+	LinkOpen          Action = "link/open"
 	HealthCheck       Action = "/grpc.health.v1.Health/Check"
 	HealthWatch       Action = "/grpc.health.v1.Health/Watch"
 	HealthList        Action = "/grpc.health.v1.Health/List"
@@ -284,11 +284,11 @@ var rights = map[Action]map[Role]Scope{
 	PeerTimeline:      {Voter: All},
 	PeerTakeProfile:   {Voter: All},
 	WorkerSession:     {Voter: All, Worker: All}, // a voter may have devices as well
-	ShardConduct:      {Voter: OwnLease, Worker: OwnLease},
 
 	RaftStream:        {Voter: All},
 	FeedSend:          {Validator: OwnLease, Operator: OwnLease}, // the lease must name the caller as a feeder
 	FeedOffer:         {Voter: All, Worker: All},
+	LinkOpen:          {Voter: OwnLease, Worker: OwnLease}, // the lease must name the caller as a participant
 	HealthCheck:       {Voter: All, Worker: All, Validator: All, Operator: All, Auditor: All},
 	HealthWatch:       {Voter: All, Worker: All, Validator: All, Operator: All, Auditor: All},
 	HealthList:        {Voter: All, Worker: All, Validator: All, Operator: All, Auditor: All},

@@ -20,7 +20,7 @@ import (
 var others = []identity.Action{
 	identity.RaftStream, identity.HealthCheck, identity.HealthWatch, identity.HealthList,
 	identity.HTTPHealth, identity.HTTPStatusNode, identity.HTTPStatusCluster, identity.HTTPMetrics,
-	identity.ArtifactKey, identity.ArtifactProof, identity.ArtifactWitness, identity.ActFor, identity.FeedSend, identity.FeedOffer,
+	identity.ArtifactKey, identity.ArtifactProof, identity.ArtifactWitness, identity.ActFor, identity.FeedSend, identity.FeedOffer, identity.LinkOpen,
 }
 
 var roles = []identity.Role{identity.Anonymous, identity.Voter, identity.Worker, identity.Validator, identity.Operator, identity.Auditor}

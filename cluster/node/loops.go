@@ -18,7 +18,7 @@ func (n *Node) openLoops() error {
 	loops := []func(context.Context){
 		n.peers.CloseExpired, n.stores.Disks.Run, n.discovery.JoinGossip, s.health.Announce, s.reporter.Run, n.keys.Follow,
 		n.peers.WatchRemovals, s.authority.KeepTrust, n.discovery.KeepAddresses, n.accepting(n.peers.Listener.Feeds(), n.devices.Feed),
-		n.recorder.Retain,
+		n.accepting(n.peers.Listener.Links(), n.devices.ServeLink), n.recorder.Retain,
 	}
 	if n.self.Role == identity.Voter {
 		loops = append(loops,

@@ -100,7 +100,7 @@ func (n *Node) openAPI() error {
 		Cluster: clusterBackend{s.status, s.access, s.members, s.keyring, s.authority, s.backups, s.incidents, s.keys, n.policy, s.profiler},
 		Peer:    peerBackend{s.authority, artifacts, n.proofs.signer, s.keyring, s.responder, n.proofs.timelines, s.fetches, s.profiler, n.census, s.backups, n.commit, n.history},
 		Keys:    s.keys, Circuits: s.circuits, Aggregates: s.aggregates, Incidents: s.incidents, Control: s.access, Audit: s.audit, Capacity: s.load,
-		Tenants: s.tenants, Joiner: s.admission, Workers: s.members, Shards: n.devices, Health: s.health,
+		Tenants: s.tenants, Joiner: s.admission, Workers: s.members, Health: s.health,
 	})
 	if err != nil {
 		return err

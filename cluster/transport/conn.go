@@ -20,6 +20,7 @@ type conn struct {
 	identity identity.Identity // written by the handshake's goroutine before anybody else has it
 	brief    bool              // as identity: without a certificate that counts, for one call
 	http2    bool              // as identity
+	link     bool              // as identity: it has negotiated ProtocolLink
 	windows  windows           // set when it is admitted
 
 	inAll, inHost *list.Element // under handshakes.mu

@@ -105,7 +105,10 @@ func (d *Dialer) dialOver(ctx context.Context, connect func(context.Context, str
 	}
 	tracked := &outgoing{Conn: base, of: &d.open}
 	base = tracked
-	if protocol == ProtocolHTTP2 || protocol == ProtocolFeed || protocol == ProtocolFeedRelay {
+	if protocol == ProtocolLink {
+		base = &readAhead{Conn: base}
+	}
+	if protocol == ProtocolHTTP2 || protocol == ProtocolFeed || protocol == ProtocolFeedRelay || protocol == ProtocolLink {
 		base = &wire{Conn: base}
 	}
 	t := tls.Client(base, d.config(protocol, want))

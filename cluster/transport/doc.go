@@ -1,8 +1,8 @@
 // Package transport provides a node's single TLS 1.3 listener, and the dialer for connections to
 // other nodes.
 //
-// ALPN selects the protocol of a connection: Raft, a Relay, a feed of attached traces, or HTTP for
-// the API. A client without ALPN gets HTTP. cluster/raft uses RaftLayer. The API uses HTTP, NewServer
+// ALPN selects the protocol of a connection: Raft, a Relay, a feed of attached traces, a link between two workers, or
+// HTTP for the API. A client without ALPN gets HTTP. cluster/raft uses RaftLayer. The API uses HTTP, NewServer
 // and PeerOf. Code that calls another node uses Dialer.
 //
 // Invariants:

@@ -15,11 +15,25 @@ func (l *Listener) Feeds() net.Listener { return l.feeds }
 // offers that protocol.
 func (l *Listener) FeedRelays() net.Listener { return l.feedRelays }
 
+// Links has the connections that negotiated ProtocolLink. All are nodes'.
+func (l *Listener) Links() net.Listener { return l.links }
+
+// actionOf returns the right that a caller needs for a feed or a link. It reports false for any other protocol.
+func actionOf(protocol string, caller identity.Role) (identity.Action, bool) {
+	switch {
+	case protocol == ProtocolLink:
+		return identity.LinkOpen, true
+	case protocol == ProtocolFeedRelay && caller.Node():
+		return identity.FeedOffer, true
+	}
+	return identity.FeedSend, protocol == ProtocolFeed || protocol == ProtocolFeedRelay
+}
+
 // AcceptFeed serves a connection that this node opened to a relay as if a caller had opened it to
 // the port, with the same checks and limits. The caller can only negotiate ProtocolFeed on it.
 func (l *Listener) AcceptFeed(relayed net.Conn) { l.take(Tunnel(relayed), ProtocolFeed) }
 
-// IdentityOf returns the identity that opened a connection from Feeds or FeedRelays. It is
+// IdentityOf returns the identity that opened a connection from Feeds, FeedRelays or Links. It is
 // Anonymous for a connection that no Listener has verified.
 func IdentityOf(c net.Conn) identity.Identity {
 	return PeerOf(ConnContext(context.Background(), c))

@@ -17,6 +17,8 @@ const (
 	// connection through a voter (docs/formats/feed.md).
 	ProtocolFeed      = "rpp-feed/1"
 	ProtocolFeedRelay = "rpp-feed-relay/1"
+	// ProtocolLink connects two workers that share a proof.
+	ProtocolLink = "rpp-link/1"
 )
 
 // Limits bound what strangers and peers can make a node hold. A field that is not
@@ -29,6 +31,8 @@ type Limits struct {
 	// Connections is how many may be open after their handshake, ConnectionsPerPeer of
 	// one identity.
 	Connections, ConnectionsPerPeer int
+	// LinksPerPeer is how many connections with ProtocolLink one node may have beside those.
+	LinksPerPeer int
 	// Anonymous is how many of these may have no certificate, AnonymousPerHost from one
 	// address. AnonymousLifetime ends them: a join is one call.
 	Anonymous, AnonymousPerHost int
@@ -44,6 +48,7 @@ var DefaultLimits = Limits{
 	HandshakesPerHost:  128,
 	Connections:        4096,
 	ConnectionsPerPeer: 64,
+	LinksPerPeer:       256, // A worker has at most 64 devices, and each needs two links to another worker.
 	Anonymous:          128,
 	AnonymousPerHost:   16,
 	AnonymousLifetime:  30 * time.Second,
@@ -57,6 +62,7 @@ func (l Limits) orDefault() Limits {
 		{&l.HandshakesPerHost, &d.HandshakesPerHost},
 		{&l.Connections, &d.Connections},
 		{&l.ConnectionsPerPeer, &d.ConnectionsPerPeer},
+		{&l.LinksPerPeer, &d.LinksPerPeer},
 		{&l.Anonymous, &d.Anonymous},
 		{&l.AnonymousPerHost, &d.AnonymousPerHost},
 		{&l.LargeFrames, &d.LargeFrames},

@@ -42,7 +42,7 @@ type Config struct {
 	Pressure *share.Pressure
 }
 
-// Listener shares one port between Raft, HTTP and feeds. Safe for concurrent use.
+// Listener shares one port between Raft, HTTP, feeds and links. Safe for concurrent use.
 type Listener struct {
 	base       net.Listener
 	cfg        Config
@@ -50,6 +50,7 @@ type Listener struct {
 	raft, http *queue
 	feeds      *queue
 	feedRelays *queue
+	links      *queue
 	handshakes *handshakes
 	peers      *peers
 	counts     counts
@@ -70,6 +71,7 @@ func Listen(base net.Listener, cfg Config) *Listener {
 		http:       newQueue(base.Addr()),
 		feeds:      newQueue(base.Addr()),
 		feedRelays: newQueue(base.Addr()),
+		links:      newQueue(base.Addr()),
 		handshakes: newHandshakes(cfg.Limits.Handshakes, cfg.Limits.HandshakesPerHost),
 		peers:      newPeers(cfg.Limits),
 	}
@@ -77,7 +79,7 @@ func Listen(base net.Listener, cfg Config) *Listener {
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	l.tls = &tls.Config{
 		MinVersion: tls.VersionTLS13,
-		NextProtos: []string{ProtocolRaft, ProtocolHTTP2, ProtocolHTTP1, ProtocolFeed},
+		NextProtos: []string{ProtocolRaft, ProtocolHTTP2, ProtocolHTTP1, ProtocolFeed, ProtocolLink},
 		// Asked for, not required: VerifyConnection knows what for.
 		ClientAuth: tls.RequestClientCert,
 		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
@@ -138,6 +140,7 @@ func (l *Listener) Close() error {
 	l.http.Close()
 	l.feeds.Close()
 	l.feedRelays.Close()
+	l.links.Close()
 	l.done.Wait()
 	return err
 }
@@ -198,8 +201,11 @@ func (l *Listener) serve(c *conn) {
 	}
 	protocol := t.ConnectionState().NegotiatedProtocol
 	if err == nil {
-		c.http2 = protocol == ProtocolHTTP2
-		if c.http2 && !c.brief {
+		c.http2, c.link = protocol == ProtocolHTTP2, protocol == ProtocolLink
+		if c.link || protocol == ProtocolFeed {
+			c.Conn = &readAhead{Conn: c.Conn} // before anybody else has it
+		}
+		if c.link || c.http2 && !c.brief {
 			c.Conn = &wire{Conn: c.Conn} // before anybody else has it
 		}
 		err = l.admit(c)
@@ -215,6 +221,8 @@ func (l *Listener) serve(c *conn) {
 			q = l.feeds
 		case ProtocolFeedRelay:
 			q = l.feedRelays
+		case ProtocolLink:
+			q = l.links
 		}
 		err = q.put(ctx, t)
 	}
@@ -255,11 +263,7 @@ func (l *Listener) verify(s tls.ConnectionState) (id identity.Identity, err erro
 	if s.NegotiatedProtocol == ProtocolRelay && !MayUseRelay(id.Role) {
 		return identity.Identity{}, errors.New("only nodes, operators and auditors may use the relay")
 	}
-	if s.NegotiatedProtocol == ProtocolFeed || s.NegotiatedProtocol == ProtocolFeedRelay {
-		action := identity.FeedSend
-		if s.NegotiatedProtocol == ProtocolFeedRelay && id.Role.Node() {
-			action = identity.FeedOffer
-		}
+	if action, ok := actionOf(s.NegotiatedProtocol, id.Role); ok {
 		// The handler checks the lease, which the handshake does not name.
 		if err := identity.AllowHolder(id, action, true); err != nil {
 			return identity.Identity{}, err

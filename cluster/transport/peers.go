@@ -21,17 +21,18 @@ type peers struct {
 	largeFrames int                         // under mu; the connections of workers with nodeWindows
 }
 
-// peer is an identity, or an address for those that have none.
+// peer is an identity, or an address for those that have none. An identity's links count separately.
 type peer struct {
 	id   identity.NodeID
 	host string
+	link bool
 }
 
 func peerOf(c *conn) peer {
 	if c.identity.Role == identity.Anonymous {
 		return peer{host: c.host}
 	}
-	return peer{id: c.identity.ID}
+	return peer{id: c.identity.ID, link: c.link}
 }
 
 // newPeers gives all tenants together half of the connections, and one tenant half of those.
@@ -51,6 +52,8 @@ func (p *peers) admit(c *conn) error {
 	mine, perPeer := len(p.open[key]), p.limits.ConnectionsPerPeer
 	if anonymous {
 		perPeer = p.limits.AnonymousPerHost
+	} else if c.link {
+		perPeer = p.limits.LinksPerPeer
 	}
 	limit, role, tenant := p.limits.Connections, c.identity.Role, c.identity.Tenant
 	if role != identity.Operator && role != identity.Voter {

@@ -100,18 +100,21 @@ func (w *Worker) beginFeed(ctx context.Context, caller identity.NodeID, r feed.R
 	return p
 }
 
-// receiveWitness receives a feed into a new memory file, checks it and seals the file.
+// receiveWitness receives a feed into a memory file, checks it and seals the file.
 func (w *Worker) receiveWitness(c net.Conn, r feed.Request, p *part) (*spool, error) {
-	return w.spoolWitness(p, p.Attached.Bytes, newFileSpool, func(s *spool) error {
+	return w.spoolWitness(p, p.Attached.Bytes, w.newWitnessSpool, func(s *spool) error {
 		return feed.Receive(c, r, feed.Witness{Size: p.Attached.Bytes, Digest: p.Spec.Witness}, s, feed.DefaultPace)
 	})
 }
 
+// newSpoolFunc returns an empty spool for a part's witness.
+type newSpoolFunc func(p *part, size int64) (*spool, error)
+
 // spoolWitness creates a spool (a buffer that can be read while it is written) for a part's witness, and calls fill to
 // write and check the contents. It publishes the spool first, so that other participants can read the witness while it
 // arrives. After an error, the spool is closed.
-func (w *Worker) spoolWitness(p *part, size int64, create func(size int64) (*spool, error), fill func(*spool) error) (*spool, error) {
-	s, err := create(size)
+func (w *Worker) spoolWitness(p *part, size int64, create newSpoolFunc, fill func(*spool) error) (*spool, error) {
+	s, err := create(p, size)
 	if err != nil {
 		return nil, err
 	}

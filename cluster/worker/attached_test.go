@@ -133,6 +133,10 @@ func TestFedWitnessReachesTheDeviceAndIsReleased(t *testing.T) {
 		}
 		time.Sleep(lease)
 		r.leader.report(r.t, fence(1), internalv1.Outcome_OUTCOME_PROVED)
+		if got := mappedContents(r.t, file, task.WitnessPadding); !bytes.Equal(got, []byte{0}) {
+			r.t.Errorf("after the proof, the memory file has %v", got)
+		}
+		time.Sleep(spareRetention)
 		if _, err := file.Stat(); !errors.Is(err, os.ErrClosed) {
 			r.t.Errorf("the memory file is still open (%v)", err)
 		}

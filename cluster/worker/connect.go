@@ -64,7 +64,7 @@ func (w *Worker) connectOnce(ctx context.Context, to *internalv1.Seat, request *
 	}
 	stop := context.AfterFunc(ctx, l.Close)
 	_ = l.Send(request) // If Send fails, Receive returns the cause.
-	answer, err := l.Receive()
+	answer, err := l.Receive(nil)
 	closedByContext := !stop()
 	if closedByContext {
 		return nil, nil, ctx.Err()

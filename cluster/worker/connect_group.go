@@ -43,9 +43,9 @@ func (dial *helperDial) Send(m *internalv1.Piece) error {
 	return dial.link.Send(m)
 }
 
-func (dial *helperDial) Receive() (*internalv1.Piece, error) {
+func (dial *helperDial) Receive(buffer []byte) (*internalv1.Piece, error) {
 	<-dial.done
-	return dial.link.Receive()
+	return dial.link.Receive(buffer)
 }
 
 // Close cancels the attempt, or closes the link that it has made.
@@ -68,9 +68,9 @@ func (dial *helperDial) currentLink() Link {
 // closedLink is the placeholder for a helper without a connection, so that the other links keep their indices.
 type closedLink struct{}
 
-func (closedLink) Send(*internalv1.Piece) error        { return io.ErrClosedPipe }
-func (closedLink) Receive() (*internalv1.Piece, error) { return nil, io.EOF }
-func (closedLink) Close()                              {}
+func (closedLink) Send(*internalv1.Piece) error              { return io.ErrClosedPipe }
+func (closedLink) Receive([]byte) (*internalv1.Piece, error) { return nil, io.EOF }
+func (closedLink) Close()                                    {}
 
 // awaitLinksFunc waits for a part's links, which are closed when the part ends. A helper gets one link, to its
 // coordinator. A coordinator gets an entry for each initial helper, in the order of their ranks.

@@ -25,7 +25,9 @@
 //	           two more for each device watch whether it is stuck, and whether its GPU has failed
 //	fetches    one for each part that is waiting for its witness or key, and one more while an
 //	           attached part is offered to the relays (the voters that pass its witness on)
-//	groups     in a split proof, one for each attempt to connect to another worker
+//	groups     in a split proof, one for each attempt to connect to another worker, and one that
+//	           tells the device how much of the witness has arrived
+//	files      one for each spare memory file
 //
 // The state machine in cluster/internal/workerstate makes the decisions. One mutex guards it. The mutex is
 // held only briefly, and never during a blocking call. The heartbeat goroutine does not use the mutex: it

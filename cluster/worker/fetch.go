@@ -46,7 +46,9 @@ func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinks
 		err = w.fetchKey(p, g, in.task)
 	}
 	if err == nil && p.Attached != nil { // The submitting program sends this witness (see attached.go).
+		finishPreparation := w.prepareDevice(p, *in.task, awaitValues)
 		err = w.awaitWitness(p)
+		finishPreparation()
 	}
 	if err == nil {
 		err = awaitValues(in.task)
@@ -111,6 +113,7 @@ func (w *Worker) attachWitness(p *part, t *Task) {
 	default: // The witness is in a memory file, which the device may take over (see handover.go).
 		t.WitnessFile, t.WitnessPadding = witness.spool.file.File, witness.spool.file.padding
 		t.HandOverWitness = func(owned OwnedWitness) { w.handOverWitness(p, owned) }
+		t.KeepsState = func(state KeptState) { w.recordKeptState(p, state) }
 	}
 }
 

@@ -103,7 +103,7 @@ func roleOf(group *internalv1.Crew, links []Link) (device.Role, []Link) {
 //
 // ServePeer sends nothing after it has returned. The stream's owner must then make a blocked Receive fail.
 func (w *Worker) ServePeer(ctx context.Context, caller [32]byte, stream PieceStream) error {
-	first, err := stream.Receive()
+	first, err := stream.Receive(nil)
 	if err != nil {
 		return err
 	}

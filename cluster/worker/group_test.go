@@ -156,7 +156,7 @@ func (e *pipeEnd) Send(m *internalv1.Piece) error {
 	}
 }
 
-func (e *pipeEnd) Receive() (*internalv1.Piece, error) {
+func (e *pipeEnd) Receive([]byte) (*internalv1.Piece, error) {
 	select {
 	case m := <-e.in:
 		if !e.owner.isFrozen() {
@@ -186,7 +186,7 @@ func (g *group) wantAtWork(frozen []int) {
 			t.Fatalf("rank %d has not begun after %v", m.rank, time.Since(g.began))
 		}
 		go coordinator.Links[m.rank-1].Send(&internalv1.Piece{Data: []byte{byte(m.rank)}})
-		if got, err := task.Links[0].Receive(); err != nil || got.Data[0] != byte(m.rank) {
+		if got, err := task.Links[0].Receive(nil); err != nil || got.Data[0] != byte(m.rank) {
 			t.Errorf("rank %d gets %v from its coordinator (%v)", m.rank, got, err)
 		}
 		m.leader.quiet(t)
@@ -263,7 +263,7 @@ func TestCoordinatorWithoutAnyHelperWaitsOnce(t *testing.T) {
 			c.t.Errorf("the device has its witness after %v", took)
 		}
 		for _, l := range task.Links[:task.Helpers()] {
-			if _, err := l.Receive(); err == nil {
+			if _, err := l.Receive(nil); err == nil {
 				c.t.Error("a frozen helper has answered")
 			}
 		}

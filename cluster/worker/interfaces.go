@@ -43,12 +43,13 @@ type Peers interface {
 	OpenLink(ctx context.Context, to *internalv1.Seat) (Link, error)
 }
 
-// PieceStream carries messages between two participants of a split proof. One goroutine sends and one receives. Receive
-// reuses two buffers in turn, so a piece's Data stays valid during the receipt of the next piece with data, but not of
-// the one after that. A piece with an Extent neither uses these buffers nor counts as a turn.
+// PieceStream carries messages between two participants of a split proof. One goroutine sends and one receives.
 type PieceStream interface {
+	// Send does not keep the piece's data.
 	Send(*internalv1.Piece) error
-	Receive() (*internalv1.Piece, error)
+	// Receive reads the data of an ordinary piece into buffer, and may return a long piece in several parts. A piece with
+	// an Extent gets new memory.
+	Receive(buffer []byte) (*internalv1.Piece, error)
 }
 
 // Link is a PieceStream that can be closed. Close may be called from any goroutine, more than once. Pieces that were
@@ -116,6 +117,28 @@ type Device interface {
 	// ResidentBytes returns the memory that the device uses now.
 	ResidentBytes() int64
 	Close() error
+}
+
+// Preparer is a Device that can begin a group's task while the witness is still arriving.
+type Preparer interface {
+	// Prepare announces the task of the participant with the given rank. Task.WitnessFile is incomplete, and Task.Cut has
+	// the shares of all participants. Prepare does not wait for the device, and returns nil if the device is not idle or
+	// lacks the key.
+	Prepare(t *Task, rank uint8) Preparation
+}
+
+// Preparation is a device's work on an arriving witness. The device's next Run of the same job continues it, if the
+// whole witness has been announced before.
+type Preparation interface {
+	// Arrived lets the device read the first bytes of the witness. The whole size says that the digest is correct.
+	Arrived(bytes int64)
+	KeptState
+}
+
+// KeptState is work on a split proof that a device holds outside a task, and that reads the worker's WitnessFile.
+type KeptState interface {
+	// Release lets the device free the work, unless a task has continued it. It does not wait.
+	Release()
 }
 
 // StuckReporter is a Device that can get stuck: its process hangs and cannot be killed.
@@ -193,6 +216,8 @@ type Task struct {
 	// HandOverWitness, if set, is called when the device wants to take WitnessFile over. It returns once the worker no
 	// longer needs the file.
 	HandOverWitness func(OwnedWitness)
+	// KeepsState, if set, is called if the device keeps its work for a takeover without having taken WitnessFile over.
+	KeepsState func(KeptState)
 	// KeptWitness, if set, replaces Witness and WitnessFile: the device has taken the witness over in an earlier task.
 	KeptWitness OwnedWitness
 }

@@ -35,6 +35,8 @@ type heldWitness struct {
 	spool *spool
 	owned OwnedWitness
 	size  int64
+	// reader, if set, is the device's state, which reads the spool's file.
+	reader KeptState
 }
 
 // usable reports whether a new part can be proved from the witness of an earlier part.
@@ -45,6 +47,9 @@ func (h heldWitness) release() {
 	if h.owned != nil {
 		h.owned.Release()
 	}
+	if h.reader != nil {
+		h.reader.Release()
+	}
 }
 
 // releaseWitness frees the witness of a part that has ended, or keeps it if a takeover may follow. The caller must hold
@@ -52,13 +57,21 @@ func (h heldWitness) release() {
 func (w *Worker) releaseWitness(p *part, failed bool) {
 	held, complete := p.witness.heldWitness, p.witness.complete
 	p.witness.heldWitness, p.witness.complete = heldWitness{}, false
+	if p.deviceState != nil {
+		held.reader = p.deviceState
+	}
 	if !complete {
-		return // The goroutine that receives the witness closes it.
+		held.spool = nil // The goroutine that receives the witness closes it.
+		held.release()
+		return
 	}
 	takeoverMayFollow := failed && p.IsHelper() && !p.jobEnded
-	if takeoverMayFollow && held.usable() {
+	switch {
+	case takeoverMayFollow && held.usable():
 		w.keepWitnessForTakeover(p, held)
-	} else {
+	case !failed && held.owned == nil: // The device has answered, so it no longer reads the file.
+		w.recycleWitness(p, held.spool)
+	default:
 		held.release()
 	}
 }

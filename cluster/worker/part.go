@@ -27,6 +27,9 @@ type part struct {
 
 	values *largeValues // guarded by Worker.mu; nil unless its circuit has large preprocessed values
 
+	// deviceState is set if the device holds results that read the witness. Worker.mu guards it.
+	deviceState KeptState
+
 	witness  witnessState
 	quotient *spool    // guarded by Worker.mu; the buffered quotient, if its group passes that from worker to worker
 	meter    sendMeter // measures how fast the part sends to its group

@@ -38,6 +38,7 @@ func (w *Worker) servePull(ctx context.Context, p *part, request *internalv1.Pie
 		return w.serveWitnessPull(ctx, p, request, to)
 	}
 	buffer, offset := make([]byte, device.MaxPieceBytes), boundedOffset(request.Offset)
+	defer clear(buffer)
 	for {
 		wait, stop := context.WithTimeout(ctx, keepAliveInterval)
 		data, err := w.awaitQuotient(wait, p).readAt(wait, buffer, offset)

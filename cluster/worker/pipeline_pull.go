@@ -35,20 +35,27 @@ type sourceReply struct {
 	err   error
 }
 
+// pullDestination stores a payload.
+type pullDestination struct {
+	io.Writer                    // takes the bytes in file order
+	buffer    func(n int) []byte // returns the memory into which at most n of those bytes are received next
+	panels    *spool             // takes the pieces in panel order, if it is in a memory file; may be nil
+}
+
 // payloadPull is a helper's download of one payload. One goroutine uses it.
 type payloadPull struct {
 	worker     *Worker
 	part       *part
 	next       *internalv1.Piece // the next request: the payload, and the offsets that have been reached
 	maxBytes   uint64
-	dst        io.Writer
+	dst        pullDestination
 	ranks      []int     // the sources that have not failed, the highest rank first
 	err        error     // the error of the source that failed last
 	lastDataAt time.Time // when the last data came, or else when the pull began
 }
 
 // pull writes a payload of at most maxBytes to dst. It prefers the given rank as its source, and then the lower ranks.
-func (w *Worker) pull(p *part, rank int, payload internalv1.Cargo, maxBytes int64, dst io.Writer) error {
+func (w *Worker) pull(p *part, rank int, payload internalv1.Cargo, maxBytes int64, dst pullDestination) error {
 	download := &payloadPull{worker: w, part: p, next: &internalv1.Piece{Cargo: payload}, maxBytes: uint64(maxBytes), dst: dst, err: errNoSource}
 	download.lastDataAt = w.cfg.Now()
 	for ; rank >= 0; rank-- {
@@ -144,6 +151,7 @@ func (download *payloadPull) dropSource(reply *sourceReply) {
 
 // read stores the pieces of a source until the last piece, or until the source is silent for the peer timeout.
 func (download *payloadPull) read(reply *sourceReply) error {
+	size := newPieceSize(int64(download.maxBytes))
 	for piece := reply.first; ; {
 		if len(piece.Data) > 0 {
 			download.recordDataGap()
@@ -153,7 +161,9 @@ func (download *payloadPull) read(reply *sourceReply) error {
 			return err
 		}
 		silence := time.AfterFunc(download.part.peerTimeout, reply.link.Close)
-		piece, err = reply.link.Receive()
+		began := download.worker.cfg.Now()
+		piece, err = reply.link.Receive(download.dst.buffer(size.bytes))
+		size.record(download.worker.cfg.Now().Sub(began))
 		silence.Stop()
 		if err != nil {
 			return err
@@ -174,15 +184,18 @@ func (download *payloadPull) recordDataGap() {
 // storePiece writes a piece of a payload to dst, and records the progress in request, from which a pull can resume.
 // An ordinary piece is appended, and advances Offset. A piece with an Extent is in panel order (a few columns at a time,
 // see package handover); it is scattered to its places in the file, and advances PanelOffset.
-func storePiece(dst io.Writer, piece, request *internalv1.Piece, maxBytes uint64) error {
+func storePiece(dst pullDestination, piece, request *internalv1.Piece, maxBytes uint64) error {
 	if e := piece.Extent; e != nil {
-		file, ok := dst.(panelWriter)
-		if !ok || file.panels.file == nil {
+		defer clear(piece.Data)
+		if dst.panels == nil || dst.panels.file == nil {
 			return errors.New("it sends the payload in panel order")
 		}
-		err := file.panels.scatter(handover.Extent{Offset: e.Offset, Run: e.Run, Stride: e.Stride}, piece.Data)
-		request.PanelOffset = uint64(file.panels.scatteredBytes())
+		err := dst.panels.scatter(handover.Extent{Offset: e.Offset, Run: e.Run, Stride: e.Stride}, piece.Data)
+		request.PanelOffset = uint64(dst.panels.scatteredBytes())
 		return err
+	}
+	if len(piece.Data) == 0 {
+		return nil
 	}
 	if request.Offset+uint64(len(piece.Data)) > maxBytes {
 		return errors.New("it sends too many bytes")

@@ -51,7 +51,10 @@ func (w *Worker) startQuotientRelay(p *part, size int64) Link {
 	r.ctx, r.cancel = context.WithCancel(p.ctx)
 	if r.isHelper {
 		w.goroutines.Go(func() {
-			err := w.pull(p, int(p.Group.Seat)-1 /* the previous rank */, internalv1.Cargo_CARGO_QUOTIENT, maxBytes, s)
+			buffer := make([]byte, device.MaxPieceBytes)
+			defer clear(buffer)
+			dst := pullDestination{Writer: s, buffer: func(int) []byte { return buffer }}
+			err := w.pull(p, int(p.Group.Seat)-1 /* the previous rank */, internalv1.Cargo_CARGO_QUOTIENT, maxBytes, dst)
 			if err == nil {
 				s.finish()
 			} else {
@@ -74,12 +77,12 @@ func (r *quotientRelay) Send(m *internalv1.Piece) error {
 
 // Receive returns a helper's next piece of the quotient. Nothing is sent to a coordinator, so its call blocks until the
 // relay is closed or the part ends.
-func (r *quotientRelay) Receive() (*internalv1.Piece, error) {
+func (r *quotientRelay) Receive(buffer []byte) (*internalv1.Piece, error) {
 	if !r.isHelper {
 		<-r.ctx.Done()
 		return nil, io.EOF
 	}
-	data, err := r.spool.readAt(r.ctx, make([]byte, device.MaxPieceBytes), r.offset)
+	data, err := r.spool.readAt(r.ctx, buffer, r.offset)
 	r.offset += int64(len(data))
 	return &internalv1.Piece{Data: data}, err
 }

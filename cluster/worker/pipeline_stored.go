@@ -81,7 +81,7 @@ func (w *Worker) setStoredWitness(p *part, s *spool) {
 // storeInFile moves a witness to a memory file. It frees each piece as soon as it is written, so that the witness is not
 // in memory twice. It overwrites the witness even after an error.
 func (w *Worker) storeInFile(p *part, witness []byte) (*spool, error) {
-	s, err := w.spoolWitness(p, int64(len(witness)), newFileSpool, func(s *spool) error {
+	s, err := w.spoolWitness(p, int64(len(witness)), w.newWitnessSpool, func(s *spool) error {
 		for piece := range slices.Chunk(witness, registered.MaxInlineBytes) {
 			if _, err := s.Write(piece); err != nil {
 				return err
@@ -154,7 +154,7 @@ func (w *Worker) pullToHeap(p *part, in *inputs, size int64) ([]byte, error) {
 		return nil, fault.New(fault.CodeTooBig, "witness: has %d bytes, but the limit is %d", size, circuit.MaxWitnessBytes)
 	}
 	store := &heapSpoolStore{in: in}
-	_, err := w.pullToSpool(p, size, func(size int64) (*spool, error) {
+	_, err := w.pullToSpool(p, size, func(_ *part, size int64) (*spool, error) {
 		store.discard() // what an earlier try has left
 		store = &heapSpoolStore{in: in, bytes: make([]byte, size)}
 		return &spool{store: store, changed: make(chan struct{})}, nil

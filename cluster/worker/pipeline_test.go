@@ -22,11 +22,12 @@ type scripted struct {
 	pieces chan *internalv1.Piece
 	closed chan struct{}
 	once   sync.Once
+	delay  time.Duration // of each Receive
 	asked  func(first *internalv1.Piece) []*internalv1.Piece
 }
 
 func newScripted(asked func(*internalv1.Piece) []*internalv1.Piece, pieces ...*internalv1.Piece) *scripted {
-	s := &scripted{pieces: make(chan *internalv1.Piece, 8), closed: make(chan struct{}), asked: asked}
+	s := &scripted{pieces: make(chan *internalv1.Piece, 32), closed: make(chan struct{}), asked: asked}
 	for _, m := range pieces {
 		s.pieces <- m
 	}
@@ -40,7 +41,8 @@ func (s *scripted) Send(m *internalv1.Piece) error {
 	return nil
 }
 
-func (s *scripted) Receive() (*internalv1.Piece, error) {
+func (s *scripted) Receive([]byte) (*internalv1.Piece, error) {
+	time.Sleep(s.delay)
 	select {
 	case m := <-s.pieces:
 		return m, nil
@@ -55,6 +57,7 @@ func (s *scripted) Close() { s.once.Do(func() { close(s.closed) }) }
 type earlierPeers struct {
 	answers     map[string][]*internalv1.Piece
 	unreachable bool
+	delay       time.Duration // of each piece
 	mu          sync.Mutex
 	asked       []string // the ranks and offsets of these requests
 }
@@ -63,7 +66,7 @@ func (e *earlierPeers) OpenLink(_ context.Context, to *internalv1.Seat) (Link, e
 	if e.unreachable {
 		return nil, io.ErrClosedPipe
 	}
-	return newScripted(func(first *internalv1.Piece) []*internalv1.Piece {
+	link := newScripted(func(first *internalv1.Piece) []*internalv1.Piece {
 		if first.Cargo != traces {
 			return []*internalv1.Piece{{Last: true}}
 		}
@@ -71,7 +74,9 @@ func (e *earlierPeers) OpenLink(_ context.Context, to *internalv1.Seat) (Link, e
 		defer e.mu.Unlock()
 		e.asked = append(e.asked, fmt.Sprint(to.Device, "@", first.Offset))
 		return e.answers[to.Device]
-	}), nil
+	})
+	link.delay = e.delay
+	return link, nil
 }
 
 // thirdOfFour is the grant of the attached job 1, whose witness is the byte 1, to the third participant of a group.

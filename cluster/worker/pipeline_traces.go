@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -51,12 +52,12 @@ func (w *Worker) pullWitness(p *part) {
 
 // pullToFile gets a witness of so many bytes into a memory file.
 func (w *Worker) pullToFile(p *part, size int64) (*spool, error) {
-	return w.pullToSpool(p, size, newFileSpool)
+	return w.pullToSpool(p, size, w.newWitnessSpool)
 }
 
 // pullToSpool gets a witness of size bytes into a new spool. The first try asks the preceding rank. A wrong digest may
 // be the fault of any lower rank, so the second try then asks the coordinator directly.
-func (w *Worker) pullToSpool(p *part, size int64, create func(size int64) (*spool, error)) (s *spool, err error) {
+func (w *Worker) pullToSpool(p *part, size int64, create newSpoolFunc) (s *spool, err error) {
 	const coordinatorRank = 0
 	ownRank := int(p.Group.Seat)
 	for _, rank := range []int{ownRank - 1, coordinatorRank} {
@@ -71,7 +72,7 @@ func (w *Worker) pullToSpool(p *part, size int64, create func(size int64) (*spoo
 // pullChecked fills a spool with the witness, from the given rank or a lower rank, and checks its digest.
 func (w *Worker) pullChecked(p *part, rank int, size int64, s *spool) error {
 	sink := feed.NewSink(s)
-	pullErr := w.pull(p, rank, internalv1.Cargo_CARGO_TRACES, size, panelWriter{sink, s})
+	pullErr := w.pull(p, rank, internalv1.Cargo_CARGO_TRACES, size, pullDestination{sink, sink.Buffer, s})
 	digest, err := sink.Wait()
 	if err := cmp.Or(err, pullErr); err != nil {
 		return &device.Error{Outcome: device.Orphaned, Code: fault.CodeNoLease, Reason: "the coordinator did not send the traces: " + err.Error()}
@@ -86,12 +87,6 @@ func (w *Worker) pullChecked(p *part, rank int, size int64, s *spool) error {
 	return err
 }
 
-// panelWriter is a destination of a pull that takes both orders.
-type panelWriter struct {
-	io.Writer        // takes the bytes in file order
-	panels    *spool // takes the pieces in panel order, which is possible only if it is in a memory file
-}
-
 // witnessSender sends a part's witness to one other participant. offset and panelOffset count the bytes that the
 // receiver has in file order and in panel order. The witness is complete when either count has reached its size.
 type witnessSender struct {
@@ -99,17 +94,24 @@ type witnessSender struct {
 	to                  PieceStream
 	offset, panelOffset int64
 	buffer              []byte
+	size                pieceSize
+	now                 func() time.Time
 }
 
 // serveWitnessPull answers another participant's pull, from the offsets in its request. It sends from the spool until
 // the witness is complete, or until the device has taken the witness over and supplies the rest.
 func (w *Worker) serveWitnessPull(ctx context.Context, p *part, request *internalv1.Piece, to PieceStream) error {
+	w.mu.Lock()
+	size := newPieceSize(p.witness.size)
+	w.mu.Unlock()
 	s := &witnessSender{
 		part:        p,
 		to:          to,
 		offset:      boundedOffset(request.Offset),
 		panelOffset: boundedOffset(request.PanelOffset),
-		buffer:      make([]byte, device.MaxPieceBytes),
+		buffer:      make([]byte, size.maxBytes),
+		size:        size,
+		now:         w.cfg.Now,
 	}
 	defer clear(s.buffer)
 	w.update(func() { p.activePulls++ })
@@ -177,12 +179,15 @@ func (s *witnessSender) sendNext(ctx context.Context, from *spool) error {
 			}
 			return wrapSendError(s.sendPanels(piece))
 		case hasFileOrder:
-			data, err := from.readAt(ctx, s.buffer, s.offset)
+			data, err := from.readAt(ctx, s.buffer[:s.size.bytes], s.offset)
 			if err != nil {
 				return err
 			}
 			s.offset += int64(len(data))
-			return wrapSendError(s.to.Send(&internalv1.Piece{Data: data}))
+			began := s.now()
+			err = s.to.Send(&internalv1.Piece{Data: data})
+			s.size.record(s.now().Sub(began))
+			return wrapSendError(err)
 		}
 		select {
 		case <-changed:

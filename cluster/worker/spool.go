@@ -37,12 +37,25 @@ func newFileSpool(size int64) (*spool, error) {
 	if err != nil {
 		return nil, fmt.Errorf("memory file: %w%s", err, rusage.LimitHint(err))
 	}
-	return &spool{store: file, file: file, changed: make(chan struct{})}, nil
+	return spoolIn(file), nil
+}
+
+// spoolIn returns an empty spool in an empty file.
+func spoolIn(file *memoryFile) *spool {
+	return &spool{store: file, file: file, changed: make(chan struct{})}
 }
 
 // newGrowingSpool returns an empty spool for at most so many bytes. It takes memory only for the bytes that are written.
 func newGrowingSpool(maxBytes int64) *spool {
 	return &spool{store: &growingStore{maxBytes: maxBytes}, changed: make(chan struct{})}
+}
+
+// Window implements feed.Memory. Only the writer may close a spool whose window it uses.
+func (s *spool) Window(n int) []byte {
+	if s.file == nil {
+		return nil
+	}
+	return s.file.window(n)
 }
 
 // Write appends bytes.
@@ -121,11 +134,16 @@ func (s *spool) Close() {
 	if s == nil {
 		return
 	}
+	s.stopReaders()
+	go s.store.Close()
+}
+
+// stopReaders makes all reads fail, including those that are under way.
+func (s *spool) stopReaders() {
 	s.mu.Lock()
 	s.closed = true
 	s.mu.Unlock()
 	s.update(0, false) // Wake the readers.
-	go s.store.Close()
 }
 
 // growingStore is a spool's store in a memory file, which the first Write creates. A slice in the Go heap would take

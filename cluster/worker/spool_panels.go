@@ -70,7 +70,7 @@ func (s *spool) receivedBytes() int64 {
 
 // gather reads back the bytes from a position to the end of its piece, using buffer. In the example above, position 24
 // gives b2 b3 with Offset 24. The position must begin a run and be less than scatteredBytes, and the buffer must have
-// device.MaxPieceBytes.
+// at least device.MaxPieceBytes.
 func (s *spool) gather(buffer []byte, position int64) (handover.Piece, error) {
 	s.mu.Lock()
 	i := sort.Search(len(s.placed), func(i int) bool { return s.placed[i].end > position })

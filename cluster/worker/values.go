@@ -6,6 +6,7 @@ import (
 	"io"
 	"math"
 	"slices"
+	"sync"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
@@ -57,8 +58,9 @@ func (w *Worker) fetchValues(p *part, g *internalv1.Grant) (await func(*Task) er
 	}
 	result := make(chan error, 1)
 	w.goroutines.Go(func() { result <- w.downloadValues(p, v) })
+	downloaded := sync.OnceValue(func() error { return <-result })
 	return func(t *Task) error {
-		if err := <-result; err != nil {
+		if err := downloaded(); err != nil {
 			return err
 		}
 		t.ValuesFile, t.ValuesPadding = v.file.File, v.file.padding

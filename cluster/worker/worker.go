@@ -72,6 +72,7 @@ type Worker struct {
 	state         *workerstate.State
 	parts         map[*workerstate.Part]*part         // waiting or running
 	keptWitnesses map[*workerstate.Device]keptWitness // kept for a takeover of a split proof; at most one per device
+	spareFiles    map[*workerstate.Device]*spareFile  // for the next witness of an idle device
 	values        []*largeValues                      // cached preprocessed values; the most recently used come first
 	changed       chan struct{}                       // closed and replaced by every update
 
@@ -110,6 +111,7 @@ func New(cfg Config) (*Worker, error) {
 		state:         state,
 		parts:         map[*workerstate.Part]*part{},
 		keptWitnesses: map[*workerstate.Device]keptWitness{},
+		spareFiles:    map[*workerstate.Device]*spareFile{},
 		changed:       make(chan struct{}),
 	}, nil
 }
@@ -192,6 +194,7 @@ func (w *Worker) perform(e workerstate.Effect) {
 	case workerstate.Fetch:
 		// The last argument is the part's timeout for its peers, the other workers of a split proof.
 		p := newPart(w.ctx, e.Part, max(stretch.Timeout(workerstate.PeerTimeout), w.state.Lease()))
+		p.witness.size = boundedOffset(e.Grant.WitnessBytes)
 		w.parts[e.Part] = p
 		awaitLinks := w.connectGroup(p)
 		w.goroutines.Go(func() { w.fetchInputs(p, e.Grant, awaitLinks) })

@@ -179,6 +179,7 @@ type Key interface {
 type JobKey interface {
 	Make(sp *spec.Spec, witness registered.Witness, o engine.Options) (*engine.Made, error)
 	Help(stream io.ReadWriteCloser, sp *spec.Spec, witness registered.Witness, o engine.Options) error
+	LoadArriving(sp *spec.Spec, witness []byte, rank int, a engine.Arrival, o engine.Options) error
 	PeakBytes(witness []byte, workers int) int64
 	Bytes() int64
 	Hides() bool

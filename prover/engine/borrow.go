@@ -70,7 +70,7 @@ func BorrowValues(values []byte, s *system.System, each func(n int, body func(fr
 // borrowWords returns aligned bytes as elements, and whether all of them are below the modulus.
 func borrowWords(data []byte, s *system.System, each func(n int, body func(from, to int))) ([]field.Elem, bool) {
 	const pieceWords = 1 << 16 // the words that one parallel task checks
-	words := unsafe.Slice((*field.Elem)(unsafe.Pointer(&data[0])), len(data)/field.WordBytes)
+	words := wordsOf(data)
 	var unreduced atomic.Bool
 	parallel.Blocks(each, len(words), pieceWords, func(from, to int) {
 		if !s.Ext.Base.Reduced(words[from:to]) {
@@ -78,4 +78,9 @@ func borrowWords(data []byte, s *system.System, each func(n int, body func(from,
 		}
 	})
 	return words, !unreduced.Load()
+}
+
+// wordsOf returns aligned bytes as elements.
+func wordsOf(data []byte) []field.Elem {
+	return unsafe.Slice((*field.Elem)(unsafe.Pointer(&data[0])), len(data)/field.WordBytes)
 }

@@ -30,6 +30,7 @@ type SplitState struct {
 	// OnTraces, if set, is called with the traces before they are loaded, and may change them. Release keeps it.
 	OnTraces func([]matrix.Matrix)
 	witness  *stark.Witness // the participant consumes the traces, so rely only on their widths and heights
+	prepared bool           // Job.Prepare has loaded the state, and no attempt has used it
 }
 
 // SplitStateIn returns the state in a holder. If the holder is empty, or has a state of the other width, it gets a new one.
@@ -78,7 +79,8 @@ func (s *SplitState) freeBuffers() {
 // means to overwrite and free them. A later attempt may need them again, however, so an owner without another copy can
 // ask for a handle on the participant (onStateLoaded), through which Reclaim recovers them.
 func (e *execution) loadState(o stark.Options) (*stark.Witness, error) {
-	s, k := e.state, e.Key.Key
+	s := e.state
+	s.prepared = false
 	if s.hasLoadedJob() && s.Job.Plan == o.Plan {
 		s.Job.Progress = o.Progress
 		return s.witness, nil
@@ -93,14 +95,19 @@ func (e *execution) loadState(o stark.Options) (*stark.Witness, error) {
 	if s.OnTraces != nil {
 		s.OnTraces(w.Traces)
 	}
-	heights := LogHeights(w.Traces)
-	err = k.Sys.CheckHeights(heights)
+	return w, e.loadWitness(supplied, w, o)
+}
+
+// loadWitness loads an empty state. It does not read the traces unless there is an accelerator.
+func (e *execution) loadWitness(supplied AttemptTraces, w *stark.Witness, o stark.Options) error {
+	s, k := e.state, e.Key.Key
+	err := k.Sys.CheckHeights(LogHeights(w.Traces))
 	if err == nil && k.Sys.Hides() && w.Masks == nil {
 		err = stark.ErrNoMasks
 	}
 	if err != nil {
 		supplied.discard()
-		return nil, err
+		return err
 	}
 	s.witness = w
 	part := shard.Part{Consume: supplied.Consume, Blocks: e.splitMode(Mode{Frugal: o.Frugal}, o.Plan).Blocks, Accelerator: o.Accelerator}
@@ -111,7 +118,7 @@ func (e *execution) loadState(o stark.Options) (*stark.Witness, error) {
 	if supplied.onStateLoaded != nil {
 		supplied.onStateLoaded(s.Participant)
 	}
-	return w, nil
+	return nil
 }
 
 // maxBlocks is the number of blocks of rows that this participant may hold under a plan, or 0 for any number.

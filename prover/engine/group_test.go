@@ -14,6 +14,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zeebo/blake3"
+
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/mask"
@@ -50,11 +52,12 @@ type team struct {
 	traces []matrix.Matrix
 	plan   shard.Plan
 
-	dims    *Dimensions
-	device  device.Device     // of the coordinator of an open proof
-	begin   func(stark.Stage) // of the coordinator of a closed group; may be nil
-	relayed bool
-	members []member // the coordinator first
+	dims        *Dimensions
+	device      device.Device     // of the coordinator of an open proof
+	begin       func(stark.Stage) // of the coordinator of a closed group; may be nil
+	relayed     bool
+	damageRelay func([]byte) []byte // changes the bytes that the helpers read from the relay; may be nil
+	members     []member            // the coordinator first
 }
 
 type member struct {
@@ -176,12 +179,18 @@ func (b *broadcast) Close() error {
 // broadcastCopy is a helper's end.
 type broadcastCopy struct {
 	*broadcast
-	at int64
+	at     int64
+	damage func([]byte) []byte
 }
 
 func (c *broadcastCopy) Read(b []byte) (int, error) {
 	<-c.closed
-	n, err := bytes.NewReader(c.Bytes()).ReadAt(b, c.at)
+	stream := c.Bytes()
+	if c.damage != nil {
+		time.Sleep(time.Millisecond) // The helper extends the chunks that it has.
+		stream = c.damage(bytes.Clone(stream))
+	}
+	n, err := bytes.NewReader(stream).ReadAt(b, c.at)
 	c.at += int64(n)
 	return n, err
 }
@@ -203,7 +212,7 @@ func (m *team) split(t *testing.T, first int, stop func() error) (proof []byte, 
 			job.group.Helpers = append(job.group.Helpers, &split.Peer{Stream: here})
 			helping.Go(func() {
 				helper := m.job(&m.members[i])
-				helper.group.Relay = &split.Peer{Stream: &broadcastCopy{broadcast: relay}}
+				helper.group.Relay = &split.Peer{Stream: &broadcastCopy{broadcast: relay, damage: m.damageRelay}}
 				_ = helper.help(&faulty{Conn: there, member: &m.members[i]}, m.options(&m.members[i]))
 			})
 		}
@@ -269,6 +278,40 @@ func TestRandomSplitsGiveTheWholeProof(t *testing.T) {
 		t.Errorf("shards have not moved in every way: %v", moves)
 	}
 	fmt.Printf("random-splits seeds=%d stolen=%d hedged=%d inherited=%d\n", seeds, moves[split.Stolen], moves[split.Hedged], moves[split.Inherited])
+}
+
+// A helper extends the chunks while they arrive. It must not keep rows of chunks that turn out to be wrong, because it would
+// then give wrong results after a takeover, and be blamed for them.
+func TestDamagedRelayLeavesNoRowsBehind(t *testing.T) {
+	const headerBytes, chunkBytes, digestBytes = 8, 4 * 4 << 8, 32
+	design := shapetest.Design{
+		Ext: field.KoalaBear4, Hash: merkle.Keccak, LogBlowup: 2, LogArity: 1, Queries: 4,
+		Tables: []shapetest.Table{{LogRows: 8, Free: 4, Derived: 4, Terms: 1, Degree: 3}},
+	}
+	for name, damage := range map[string]func([]byte) []byte{
+		"a flipped bit": func(b []byte) []byte {
+			b[len(b)-digestBytes-4] ^= 1
+			return b
+		},
+		"an early end": func(b []byte) []byte { return b[:len(b)-1] },
+		"a wrong chunk with its own digest": func(b []byte) []byte {
+			chunk := b[headerBytes:][:chunkBytes]
+			clear(chunk)
+			digest := blake3.Sum256(chunk)
+			copy(b[headerBytes+chunkBytes:], digest[:])
+			return b
+		},
+	} {
+		m := newTeam(t, design, 3)
+		m.plan, m.relayed, m.damageRelay = shard.Plan{LogShards: 2, LogCrown: 3, Even: true}, true, damage
+		if got, err := m.split(t, 0, nil); err != nil || !bytes.Equal(got, m.whole(t)) {
+			t.Errorf("%s: the coordinator does not finish the proof alone (%v)", name, err)
+		}
+		m.damageRelay = nil
+		if got, err := m.split(t, 1, nil); err != nil || !bytes.Equal(got, m.whole(t)) {
+			t.Errorf("%s: the helpers do not give the whole proof afterwards (%v)", name, err)
+		}
+	}
 }
 
 var hidingDesign = shapetest.Design{

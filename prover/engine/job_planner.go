@@ -105,13 +105,14 @@ func (p *limitPlanner) admit(m Mode) (StageHook, error) {
 	for stage := range f.Mapped {
 		f.Mapped[stage] += file
 	}
-	if !takesOver {
+	recycles := o.KeepMemory && !m.Frugal && (takesOver || (m.Split && dims.Traces.InPlace))
+	if !takesOver && !recycles {
 		return Admit(f, o.MemoryLimit, o.KeepMemory)
 	}
 	if err := CheckMemory(f.Peak, o.MemoryLimit); err != nil {
 		return nil, err
 	}
-	if o.KeepMemory && !m.Frugal {
+	if recycles {
 		return admission.Recycle(f, dims.Traces.HeldBytes, o.MemoryLimit), nil
 	}
 	return admission.ResetAndMinimize(f, o.MemoryLimit), nil

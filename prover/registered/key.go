@@ -171,6 +171,16 @@ func (k *Key) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness Witness, o 
 	return job.Help(stream, o)
 }
 
+// LoadArriving begins the work of a split's participant while its witness arrives (see engine.Job.Prepare). AwaitOutline must
+// have succeeded.
+func (k *Key) LoadArriving(sp *spec.Spec, witness []byte, rank int, a engine.Arrival, o engine.Options) error {
+	job, in, err := k.job(sp, Witness{Bytes: witness, Checked: true}, o)
+	if err != nil {
+		return err
+	}
+	return job.Prepare(o, rank, a, int64(tracesOffset(len(in.statementFile))), int64(len(witness)))
+}
+
 // checkDigest refuses a witness that the spec does not name.
 func checkDigest(sp *spec.Spec, witness []byte) error {
 	if d := blake3.Sum256(witness); d != sp.Witness {

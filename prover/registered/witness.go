@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"rpp-node/prover/definition"
+	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/wire"
 	"rpp-node/prover/mask"
@@ -66,6 +67,17 @@ func WitnessPieces(s *system.System, statementFile, tracesFile []byte, seed *[ma
 		return nil, blame(fmt.Errorf("%w: a hiding circuit needs a seed", ErrWitness))
 	}
 	return append(pieces, seed[:]), nil
+}
+
+// AwaitOutline waits for the start of an arriving witness, up to its first table. That part tells the job's size.
+func AwaitOutline(witness []byte, a engine.Arrival) error {
+	await := func(n int) error { return a.Await(int64(min(n, len(witness)))) }
+	if err := await(witnessHeaderBytes); err != nil || len(witness) < witnessHeaderBytes {
+		return err
+	}
+	statementBytes := binary.LittleEndian.Uint32(witness[witnessHeaderBytes-4:])
+	// The header of the traces is shorter than the padding that may follow it.
+	return await(tracesOffset(int(statementBytes)) + definition.Alignment)
 }
 
 // decodeWitness returns the statement file of a witness and all that follows it: the traces file, and

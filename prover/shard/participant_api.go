@@ -38,6 +38,13 @@ type ParticipantOf[T field.Element] interface {
 	// extension now, which takes one interpolation for all of them. It may also extend the lookup columns and the
 	// quotient's chunks, once these have been computed.
 	Expect(shards []int)
+	// ExtendTrace is Expect for one table of a proof that does not hide, on a CPU. It reads no other trace.
+	ExtendTrace(table int, shards []int)
+	// ExtendChunks extends those chunks of the quotient that have arrived, before any step has brought all of them. It does
+	// nothing in a hiding proof, whose masks join the chunks, or on an accelerator.
+	ExtendChunks(chunks []matrix.Matrix, arrived, shards []int)
+	// DiscardChunkRows undoes ExtendChunks, if the chunks have turned out to be wrong or incomplete.
+	DiscardChunkRows()
 	// Start lets an accelerator begin a step for which Do will be called, with the same pointer and shards. It
 	// does nothing without an accelerator, or for a step that Do refuses.
 	Start(s *StepOf[T], shards ...int)

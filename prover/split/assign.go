@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"rpp-node/prover/shard"
 	"rpp-node/prover/stark/footprint"
 )
 
@@ -70,6 +71,24 @@ func assignRanges(members, byShard []*member) {
 			byShard[from] = m
 		}
 	}
+}
+
+// InitialShards returns the shards that AssignShards gives to a rank of a new group with the given shares.
+func InitialShards(shares []int, rank int, plan shard.Plan) (shards []int) {
+	if rank >= len(shares) {
+		return nil
+	}
+	members, owners := make([]*member, len(shares)), make([]*member, 1<<plan.LogShards)
+	for i, share := range shares {
+		members[i] = &member{share: max(share, 1)}
+	}
+	assignRanges(members, owners)
+	for i, owner := range owners {
+		if owner == members[rank] {
+			shards = append(shards, i)
+		}
+	}
+	return shards
 }
 
 // reassign chooses an owner for one shard. The candidates are the first of these sets that is not empty. Helpers that

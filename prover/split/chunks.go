@@ -2,7 +2,6 @@ package split
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/zeebo/blake3"
 
@@ -72,8 +71,11 @@ func hashChunks(each tree.For, chunks []matrix.Matrix) []Digest {
 }
 
 // receiveChunks reads the chunks from l, which is nil if the request names a relay that this helper lacks. It checks
-// each frame's digest, that the chunks as a whole have the digest want, and that all elements are reduced.
-func receiveChunks(l *Link, j *shard.Job, each tree.For, want Digest) ([]matrix.Matrix, error) {
+// each frame's digest, that all elements are reduced, and that the chunks as a whole have the digest want.
+//
+// The chunks that have arrived are checked and passed to use while the next ones arrive. use gets all matrices, and the
+// indices of those that have become complete. After an error, the caller must discard what use has computed.
+func receiveChunks(l *Link, j *shard.Job, each tree.For, want Digest, use func(chunks []matrix.Matrix, arrived []int)) ([]matrix.Matrix, error) {
 	if l == nil {
 		return nil, fmt.Errorf("%w: the chunks are to come through a relay, but there is none", ErrFrame)
 	}
@@ -85,25 +87,51 @@ func receiveChunks(l *Link, j *shard.Job, each tree.For, want Digest) ([]matrix.
 			clear(chunks[i].Values) // Touch the pages here, so that the page faults happen in parallel.
 		}
 	})
-	// The frames are read without checking their digests, so that hashChunks can hash all chunks in parallel afterwards.
-	for i, chunk := range chunks {
-		if err := l.receiveUnchecked(field.Bytes(chunk.Values), &frameDigests[i]); err != nil {
-			return nil, err
+	// The reading goroutine owns l until it closes the channel.
+	arrivals := make(chan int, len(chunks))
+	go func() {
+		defer close(arrivals)
+		for i, chunk := range chunks {
+			if l.receiveUnchecked(field.Bytes(chunk.Values), &frameDigests[i]) != nil {
+				return
+			}
+			arrivals <- i
+		}
+	}()
+	var checkErr error
+	for first := range arrivals {
+		// A chunk occupies only one thread, so take all that are there.
+		arrived := []int{first}
+		for range len(arrivals) {
+			arrived = append(arrived, <-arrivals)
+		}
+		if checkErr != nil {
+			continue
+		}
+		_, checkErr = parallel.FirstError(each, len(arrived), func(_, k int) error {
+			return checkChunk(j, chunks[arrived[k]], frameDigests[arrived[k]])
+		})
+		if checkErr == nil {
+			use(chunks, arrived)
 		}
 	}
-	if !slices.Equal(hashChunks(each, chunks), frameDigests) {
-		return nil, l.fail(errChecksum)
+	if err := l.fail(checkErr); err != nil {
+		return nil, err
 	}
 	if digestOfChunks(frameDigests) != want {
 		return nil, fmt.Errorf("%w: the chunks differ from those that the request names", ErrFrame)
 	}
-	_, err := parallel.FirstError(each, len(chunks), func(_, i int) error {
-		if !j.Sys.Ext.Base.Reduced(chunks[i].Values) {
-			return fmt.Errorf("%w: a word is out of range", ErrFrame)
-		}
-		return nil
-	})
-	return chunks, l.fail(err)
+	return chunks, nil
+}
+
+func checkChunk(j *shard.Job, chunk matrix.Matrix, frameDigest Digest) error {
+	if blake3.Sum256(field.Bytes(chunk.Values)) != frameDigest {
+		return errChecksum
+	}
+	if !j.Sys.Ext.Base.Reduced(chunk.Values) {
+		return fmt.Errorf("%w: a word is out of range", ErrFrame)
+	}
+	return nil
 }
 
 // digestOfChunks returns the digest that identifies the chunks, which is the hash of their frames' digests.

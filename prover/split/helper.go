@@ -1,10 +1,12 @@
 package split
 
 import (
+	"slices"
 	"time"
 
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/shard"
+	"rpp-node/prover/system"
 )
 
 // In a split proof, one device (the coordinator) divides each step of the proof among several devices. The others are
@@ -138,10 +140,17 @@ func (p *participant[T]) updateChunks(held *heldChunks, j *shard.Job, r *request
 	if r.delivery == chunksViaRelay {
 		source = relay
 	}
-	matrices, err := receiveChunks(source, j, p.dev.For, r.chunksDigest)
+	commitsChunks := r.step.Kind == shard.Commit && r.step.Tree == shard.TreeID{Round: system.Quotient}
+	matrices, err := receiveChunks(source, j, p.dev.For, r.chunksDigest, func(chunks []matrix.Matrix, arrived []int) {
+		if commitsChunks {
+			p.ExtendChunks(chunks, arrived, slices.Concat(r.shards, r.expectedShards))
+		}
+	})
 	if err != nil {
+		p.DiscardChunkRows()
 		return err
 	}
+	setOnce(&p.chunksDigest, r.chunksDigest) // The rows belong to these chunks, even if the step is refused.
 	*held = heldChunks{matrices: matrices, digest: r.chunksDigest}
 	// The chunks have come directly. Close the relay, which would bring a second copy if a later joiner makes the
 	// coordinator use it.

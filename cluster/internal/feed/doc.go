@@ -1,9 +1,9 @@
 // Package feed carries the attached traces of a job from its caller to the worker that has the
-// lease (docs/formats/feed.md).
+// lease, and the data of a split proof from worker to worker (docs/formats/feed.md).
 //
 // The caller uses Send. The worker uses ReadRequest, Receive and Answer on each connection. If the
 // caller cannot connect to the worker, both connect to a voter: the worker with Offers, and the
-// voter joins the two connections in its Relay.
+// voter joins the two connections in its Relay. Workers reach each other with DialLink and ServeLink.
 //
 // Invariants:
 //

@@ -57,7 +57,7 @@ func ReadRequest(c net.Conn) (r Request, err error) {
 	return r, err
 }
 
-// Receive accepts a request, and copies the blob to w. The caller then passes the result to Answer.
+// Receive accepts a request, and copies the blob to w, which may be a Memory. The caller then passes the result to Answer.
 //
 // The error wraps ErrRejected or ErrStalled if the sender is at fault. It has the code
 // fault.CodeUnreachable if the connection broke, and is otherwise w's.
@@ -68,7 +68,7 @@ func Receive(c net.Conn, r Request, want Witness, w io.Writer, pace Pace) error 
 	if err := write(c, answerYes); err != nil {
 		return errorOf(0, err)
 	}
-	in := receiver{conn: &pacedReader{conn: c, pace: pace}, raw: make([]byte, min(want.Size, chunkBytes)), previous: make([]byte, min(want.Size, chunkBytes))}
+	in := receiver{conn: &pacedReader{conn: c, pace: pace}}
 	defer in.close()
 	sink := NewSink(w)
 	readErr := in.copyTo(sink, want.Size)
@@ -98,17 +98,16 @@ func rejected(format string, args ...any) error {
 
 // receiver reads the chunks of one feed.
 type receiver struct {
-	conn        *pacedReader
-	raw, packed []byte
-	previous    []byte        // the chunk that the sink may still read
-	decoder     *zstd.Decoder // nil until a chunk is compressed
+	conn    *pacedReader
+	packed  []byte
+	decoder *zstd.Decoder // nil until a chunk is compressed
 }
 
 // copyTo reads the chunks of so many bytes, and the end mark.
 func (r *receiver) copyTo(sink *Sink, size int64) error {
 	for left := size; ; {
 		r.conn.extend()
-		chunk, err := r.chunk(int(min(left, chunkBytes)))
+		chunk, err := r.chunk(sink.Buffer(int(min(left, chunkBytes))))
 		if errors.Is(err, os.ErrDeadlineExceeded) {
 			return fault.New(fault.CodeFeedStalled, "%w: %d of %d bytes were received, and then less than %d KiB within the worker's limit of %s",
 				ErrStalled, size-left, size, r.conn.pace.StepBytes>>10, r.conn.pace.Silence)
@@ -119,13 +118,13 @@ func (r *receiver) copyTo(sink *Sink, size int64) error {
 		if _, err := sink.Write(chunk); err != nil {
 			return err
 		}
-		r.raw, r.previous = r.previous, r.raw
 		left -= int64(len(chunk))
 	}
 }
 
-// chunk reads a chunk that must have the given uncompressed size. Size 0 is the end mark.
-func (r *receiver) chunk(size int) ([]byte, error) {
+// chunk reads a chunk that must fill raw. An empty chunk is the end mark.
+func (r *receiver) chunk(raw []byte) ([]byte, error) {
+	size := len(raw)
 	var head [headBytes]byte
 	if _, err := io.ReadFull(r.conn, head[:]); err != nil {
 		return nil, errorOf(0, err)
@@ -138,15 +137,16 @@ func (r *receiver) chunk(size int) ([]byte, error) {
 	case !compressed && length != size, compressed && length >= size:
 		return nil, rejected("a chunk has a length of %d bytes where %d are due", length, size)
 	case compressed:
-		return r.decompress(length, size)
+		return r.decompress(length, raw)
 	}
-	_, err := io.ReadFull(r.conn, r.raw[:size])
-	return r.raw[:size], errorOf(answerYes, err)
+	_, err := io.ReadFull(r.conn, raw)
+	return raw, errorOf(answerYes, err)
 }
 
-func (r *receiver) decompress(length, size int) (_ []byte, err error) {
+func (r *receiver) decompress(length int, raw []byte) (_ []byte, err error) {
+	size := len(raw)
 	if r.decoder == nil {
-		r.packed = make([]byte, len(r.raw))
+		r.packed = make([]byte, size) // No later chunk is longer.
 		r.decoder, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(chunkBytes), zstd.WithDecodeAllCapLimit(true))
 		if err != nil {
 			return nil, err
@@ -155,17 +155,15 @@ func (r *receiver) decompress(length, size int) (_ []byte, err error) {
 	if _, err := io.ReadFull(r.conn, r.packed[:length]); err != nil {
 		return nil, errorOf(0, err)
 	}
-	chunk, err := r.decoder.DecodeAll(r.packed[:length], r.raw[:0:size])
+	chunk, err := r.decoder.DecodeAll(r.packed[:length], raw[:0:size])
 	if err != nil || len(chunk) != size {
 		return nil, rejected("a chunk does not decompress to %d bytes", size)
 	}
 	return chunk, nil
 }
 
-// close overwrites the copies of the traces.
+// close overwrites the copy of the traces.
 func (r *receiver) close() {
-	clear(r.raw)
-	clear(r.previous)
 	clear(r.packed)
 	if r.decoder != nil {
 		r.decoder.Close()

@@ -236,6 +236,7 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 	})
 	p.clearAwaited(t)
 	p.updateWitnessAfterTask(reply)
+	p.reportKeptState(t, reply)
 	usage := p.unreportedUsage()
 	if err == nil {
 		result, err := d.resultFromReply(p, t, reply)

@@ -46,7 +46,7 @@ func fixedOverheadBytes(threads int) int64 {
 
 // environment returns the environment variables of a device's process.
 func environment(o Options) []string {
-	env := append(slices.Clone(o.Env), "GOTRACEBACK=single", device.DetailVariable+"="+device.DetailAll)
+	env := append(slices.Clone(o.Env), "GOTRACEBACK=single", device.DetailVariable+"="+device.DetailAll, device.PrepareVariable+"=1")
 	if o.Threads > 0 {
 		env = append(env, "GOMAXPROCS="+strconv.Itoa(o.Threads))
 	}

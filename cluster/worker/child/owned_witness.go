@@ -155,8 +155,7 @@ func (owned *ownedWitness) Kept() bool { return owned.orphaned.Load() && !owned.
 func (owned *ownedWitness) Release() {
 	owned.p.ownedWitness.CompareAndSwap(owned, nil)
 	owned.orphaned.Store(false)
-	leave := &device.Leave{ID: owned.taskID.Load()}
-	go func() { _ = owned.p.writeMessage(leave) }() // A process that has ended has nothing left to give up.
+	(&keptState{owned.p, owned.taskID.Load()}).Release()
 }
 
 // Recover implements worker.OwnedWitness. It reads a piece of the witness back from the process, and repeats its

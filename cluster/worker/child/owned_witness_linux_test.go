@@ -32,14 +32,14 @@ func (p *pipeEnd) Close() { p.close() }
 
 func (p *pipeEnd) Send(m *internalv1.Piece) error {
 	select {
-	case p.out <- m:
+	case p.out <- &internalv1.Piece{Data: bytes.Clone(m.Data)}:
 		return nil
 	case <-p.closed:
 		return io.ErrClosedPipe
 	}
 }
 
-func (p *pipeEnd) Receive() (*internalv1.Piece, error) {
+func (p *pipeEnd) Receive([]byte) (*internalv1.Piece, error) {
 	select {
 	case m := <-p.in:
 		return m, nil

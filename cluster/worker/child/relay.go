@@ -88,8 +88,10 @@ func (r *relay) forwardInbound(ctx context.Context, link uint8, l worker.Link) {
 	// Receive does not watch ctx, so AfterFunc sends the empty piece if ctx ends first. The deferred call unregisters it.
 	defer context.AfterFunc(ctx, sendEOF)()
 	defer sendEOF()
+	buffer := make([]byte, device.MaxPieceBytes)
+	defer clear(buffer)
 	for {
-		m, err := l.Receive()
+		m, err := l.Receive(buffer)
 		if err != nil || len(m.Data) == 0 {
 			return
 		}
@@ -112,7 +114,9 @@ func (r *relay) startSender(link uint8, l worker.Link) bool {
 	r.outbound[link] = out
 	r.senders.Go(func() {
 		for data := out.Take(); data != nil; data = out.Take() {
-			if err := l.Send(&internalv1.Piece{Data: data}); err != nil {
+			err := l.Send(&internalv1.Piece{Data: data})
+			device.ReleasePiece(data)
+			if err != nil {
 				break
 			}
 		}

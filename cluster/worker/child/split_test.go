@@ -39,7 +39,7 @@ func newScriptedLink(pieces [][]byte) *scriptedLink {
 	return l
 }
 
-func (l *scriptedLink) Receive() (*internalv1.Piece, error) {
+func (l *scriptedLink) Receive([]byte) (*internalv1.Piece, error) {
 	select {
 	case piece := <-l.pieces:
 		return &internalv1.Piece{Data: piece}, nil
@@ -54,7 +54,7 @@ func (l *scriptedLink) Send(m *internalv1.Piece) error {
 	if l.closed {
 		return io.ErrClosedPipe
 	}
-	l.sent = append(l.sent, m.Data)
+	l.sent = append(l.sent, bytes.Clone(m.Data))
 	l.end()
 	return nil
 }

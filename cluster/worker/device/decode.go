@@ -64,8 +64,12 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 		m = &Cancel{}
 	case KindCancelled:
 		m = &Cancelled{}
-	case KindReady:
-		m = &Ready{Threads: r.u32(), Kernels: r.name()}
+	case KindPrepare:
+		m = &Prepare{ID: r.u64(), Rank: r.u8(), Cut: r.cut(), Spec: r.rest(spec.MaxBytes)}
+	case KindArrived:
+		m = &Arrived{ID: r.u64(), Bytes: r.i64()}
+	case KindReady, KindReadyToPrepare:
+		m = &Ready{Threads: r.u32(), Kernels: r.name(), CanPrepare: k == KindReadyToPrepare}
 	case KindHeld:
 		m = &Held{Keys: r.keyIDs()}
 	case KindEvicted:
@@ -146,8 +150,7 @@ func (r *reader) task(k Kind) *Task {
 		// The witness is in the frame (0), in a memory file (1), or kept from the device's last task (2).
 		source := r.count(uint32(r.u8()), 2)
 		t.WitnessInFile, t.UsesKeptWitness = source == 1, source == 2
-		t.Cut = Cut{LogShards: r.u8(), Accelerated: r.flag(), Relayed: r.flag()}
-		t.Cut.Shares = append(t.Cut.Shares, r.take(int(r.u8()))...)
+		t.Cut = r.cut()
 		r.require(t.kind() == k) // A task that fits KindGroupTask must use that kind.
 	}
 	if isGroupTask {
@@ -158,6 +161,12 @@ func (r *reader) task(k Kind) *Task {
 		t.Witness = r.rest(circuit.MaxWitnessBytes)
 	}
 	return t
+}
+
+func (r *reader) cut() Cut {
+	c := Cut{LogShards: r.u8(), Accelerated: r.flag(), Relayed: r.flag()}
+	c.Shares = append(c.Shares, r.take(int(r.u8()))...)
+	return c
 }
 
 // hasValidGroupRole reports whether the role of a group task is valid, and fits its number of links. A helper has one

@@ -31,11 +31,24 @@ func (m *Task) encode() (head, tail []byte) {
 	}
 	if m.kind() == KindCutGroupTask {
 		// The first byte says where the witness is: in the frame (0), in a memory file (1), or kept by the device (2).
-		head = append(head, boolByte(m.WitnessInFile)+2*boolByte(m.UsesKeptWitness), m.Cut.LogShards, boolByte(m.Cut.Accelerated), boolByte(m.Cut.Relayed), byte(len(m.Cut.Shares)))
-		head = append(head, m.Cut.Shares...)
+		head = append(head, boolByte(m.WitnessInFile)+2*boolByte(m.UsesKeptWitness))
+		head = m.Cut.append(head)
 	}
 	head = binary.LittleEndian.AppendUint32(head, uint32(len(m.Spec)))
 	return append(head, m.Spec...), m.Witness
+}
+
+func (c *Cut) append(b []byte) []byte {
+	b = append(b, c.LogShards, boolByte(c.Accelerated), boolByte(c.Relayed), byte(len(c.Shares)))
+	return append(b, c.Shares...)
+}
+
+func (m *Prepare) encode() (head, tail []byte) {
+	return m.Cut.append(append(binary.LittleEndian.AppendUint64(nil, m.ID), m.Rank)), m.Spec
+}
+
+func (m *Arrived) encode() (head, tail []byte) {
+	return binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(nil, m.ID), uint64(m.Bytes)), nil
 }
 
 func (m *Piece) encode() (head, tail []byte) {

@@ -50,6 +50,9 @@ func Read(r io.Reader) (Message, error) {
 	if limit := maxPayloadBytes[k]; uint64(size) > uint64(limit) {
 		return nil, fmt.Errorf("%w: kind %d: %d bytes, but the limit is %d", ErrFrame, k, size, limit)
 	}
+	if k == KindPiece && size >= reusedPieceBytesMin {
+		return readLargePiece(r, int(size))
+	}
 	b, err := readPayload(r, int(size))
 	if err != nil {
 		return nil, fmt.Errorf("%w: kind %d: %w", ErrFrame, k, err)

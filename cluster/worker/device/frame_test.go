@@ -66,6 +66,9 @@ func samples() []Message {
 		&KeyProgress{Done: 250_000, Begun: 500_000},
 		&Cancel{},
 		&Cancelled{},
+		&Prepare{ID: 12, Rank: 2, Cut: Cut{LogShards: 4, Shares: []uint8{10, 3, 3}}, Spec: []byte("a spec")},
+		&Arrived{ID: 12, Bytes: 2 << 20},
+		&Ready{Threads: 2, Kernels: "cpu-avx512", CanPrepare: true},
 	}
 }
 

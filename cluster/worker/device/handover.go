@@ -10,8 +10,8 @@ import (
 )
 
 // A large witness arrives in a memory file that the worker and the device, its child process, share. The prover copies
-// the traces out of it, so the witness would be in memory twice. A proof that is split among devices, or runs in frugal
-// (low-memory) mode, avoids that by taking the file over: it frees the file's pages as it copies them.
+// the traces out of it, so the witness would be in memory twice. A frugal (low-memory) proof, or a split proof that lacks
+// the memory to read the file in place, avoids that by taking the file over: it frees the file's pages as it copies them.
 //
 // The worker may still be sending the file to other participants of the proof, so the device asks first. If a
 // participant joins later, the worker gets the witness back from the device, which recomputes it from the extended

@@ -103,7 +103,7 @@ func TestGPUKeepsNothingAfterAWrongResult(t *testing.T) {
 	for key, want := range map[custom.JobKey]int32{invalidProofKey{}: 1, staining{}: 0} {
 		g, keys := new(idleGPU), []loadedKey{{fingerprint: j.load().Fingerprint, prover: circuitKey{JobKey: key}}}
 		s := &server{o: Options{Now: time.Now}, out: io.Discard, cpu: device.NewCPU(1), gpu: &timedGPU{GPU: g, now: time.Now}, keys: keys}
-		if err := s.handle(j.task(t, Whole, 0), nil); err != nil {
+		if err := s.handle(inboxEntry{message: j.task(t, Whole, 0)}); err != nil {
 			t.Fatal(err)
 		}
 		if got := g.trims.Load(); got != want {
@@ -136,7 +136,7 @@ func TestBusyDeviceWipesItsBuffersAfterAHidingTask(t *testing.T) {
 		memory.Trim()
 		keys := []loadedKey{{fingerprint: j.load().Fingerprint, prover: circuitKey{JobKey: staining{hides: hides}}}}
 		s := &server{o: Options{Now: time.Now}, out: io.Discard, cpu: device.NewCPU(1), keys: keys}
-		if err := s.handle(j.task(t, Whole, 0), nil); err != nil {
+		if err := s.handle(inboxEntry{message: j.task(t, Whole, 0)}); err != nil {
 			t.Fatal(err)
 		}
 		kept := memory.Get(stainedWords)

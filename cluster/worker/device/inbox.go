@@ -27,6 +27,7 @@ type inbox struct {
 type inboxEntry struct {
 	message Message
 	err     error
+	arrival *arrival   // meaningful only if message is a Prepare
 	links   *taskLinks // the links of the latest group task; meaningful only if message is that task
 }
 
@@ -81,6 +82,7 @@ func (l *taskLinks) closeAll() {
 // and Join messages go directly to the latest group task, and are discarded if they belong to another task.
 func (b *inbox) readLoop(in io.Reader) {
 	latest := new(taskLinks) // the links of the latest group task; empty if there is none
+	var arriving *arrival    // of the latest request, if that is a Prepare
 	for {
 		m, err := Read(in)
 		if b.handleUrgent != nil && b.handleUrgent(m) {
@@ -93,6 +95,13 @@ func (b *inbox) readLoop(in io.Reader) {
 		case *Join:
 			latest.addHelper(m, b.quotientBytes)
 			continue
+		case *Arrived:
+			arriving.advance(m)
+			continue
+		case *Leave:
+			if arriving != nil && m.ID < arriving.id { // The Prepare has already released what it names.
+				continue
+			}
 		case *Cancel: // It stops all earlier requests. It is also queued, to be answered after them.
 			latest.closeAll()
 			latest = new(taskLinks)
@@ -101,7 +110,12 @@ func (b *inbox) readLoop(in io.Reader) {
 				latest = b.newLinks(m)
 			}
 		}
-		b.put(inboxEntry{m, err, latest})
+		arriving.end()
+		arriving = nil
+		if prepare, ok := m.(*Prepare); ok {
+			arriving = newArrival(prepare.ID)
+		}
+		b.put(inboxEntry{message: m, err: err, arrival: arriving, links: latest})
 		if err != nil {
 			latest.closeAll()
 			return

@@ -90,6 +90,9 @@ var maxPayloadBytes = map[Kind]int{
 	KindGPUWork:         8 + 4 + 8 + MaxReasonBytes,
 	KindMeasured:        usageBytes,
 
+	KindPrepare:        8 + 5 + math.MaxUint8 + spec.MaxBytes,
+	KindArrived:        2 * 8,
+	KindReadyToPrepare: 4 + 1 + MaxNameBytes,
 	KindPlannedCircuit: 1 + 32 + 4 + registered.MaxBodyBytes + maxInlineValuesBytes,
 	KindPlannedMapped:  1 + 32 + 4 + registered.MaxBodyBytes,
 }

@@ -66,10 +66,10 @@ func (s *server) openListener(l *taskLinks) (listener *split.Listener, closeList
 // Two requests get no heartbeat. A Leave has no answer at all. During a whole (unsplit) proof, the worker may not be
 // reading the device's output yet.
 func (s *server) startHeartbeat(m Message) (stop func()) {
-	_, isLeave := m.(*Leave)
+	hasNoAnswer := m.kind() == KindLeave || m.kind() == KindPrepare // Nobody may be reading the output.
 	t, isTask := m.(*Task)
 	isWholeProof := isTask && t.Role == Whole
-	if s.o.HeartbeatInterval == 0 || isLeave || isWholeProof {
+	if s.o.HeartbeatInterval == 0 || hasNoAnswer || isWholeProof {
 		return func() {}
 	}
 	ticker, stopped := time.NewTicker(s.o.HeartbeatInterval), make(chan struct{})

@@ -24,7 +24,7 @@ import (
 // bytes over links, which their workers relay as Piece messages.
 //
 // Cancel and Cancelled are in cancel.go. The messages with which a device takes over the memory of a witness, and gives
-// pieces of it back (Claim, Yield, Recover and Recovered), are in handover.go.
+// pieces of it back (Claim, Yield, Recover and Recovered), are in handover.go. Prepare and Arrived are in prepare.go.
 
 // Kind identifies the layout of a frame, which is one encoded message. Load, LoadCircuit, Task and Progress have several
 // layouts each, and their kind methods choose one by the fields that are set. For example, the Task of a whole proof is
@@ -54,24 +54,27 @@ const (
 	// These two are KindCircuit and KindMapped with a LoadCircuit.KeyKind.
 	KindPlannedCircuit Kind = 19
 	KindPlannedMapped  Kind = 20
+	KindPrepare        Kind = 21
+	KindArrived        Kind = 22
 
-	KindReady       Kind = 129
-	KindHeld        Kind = 130
-	KindStage       Kind = 131
-	KindProved      Kind = 132
-	KindFailed      Kind = 133
-	KindMeasured    Kind = 134
-	KindJournal     Kind = 135
-	KindGPUWork     Kind = 136
-	KindEvicted     Kind = 137
-	KindProgress    Kind = 138
-	KindClaim       Kind = 139
-	KindRecovered   Kind = 140
-	KindAdvance     Kind = 141
-	KindAwaiting    Kind = 142 // a Progress with AwaitedRank
-	KindSteps       Kind = 143
-	KindKeyProgress Kind = 144
-	KindCancelled   Kind = 145
+	KindReady          Kind = 129
+	KindHeld           Kind = 130
+	KindStage          Kind = 131
+	KindProved         Kind = 132
+	KindFailed         Kind = 133
+	KindMeasured       Kind = 134
+	KindJournal        Kind = 135
+	KindGPUWork        Kind = 136
+	KindEvicted        Kind = 137
+	KindProgress       Kind = 138
+	KindClaim          Kind = 139
+	KindRecovered      Kind = 140
+	KindAdvance        Kind = 141
+	KindAwaiting       Kind = 142 // a Progress with AwaitedRank
+	KindSteps          Kind = 143
+	KindKeyProgress    Kind = 144
+	KindCancelled      Kind = 145
+	KindReadyToPrepare Kind = 146 // a Ready with CanPrepare
 )
 
 // Message is the content of one frame.
@@ -166,8 +169,8 @@ type Join struct {
 	Shares []uint8 // the number of shards that each participant should own after the join, by rank
 }
 
-// Progress is the device's heartbeat while it handles a request other than a whole proof or a Leave. It is not an
-// answer.
+// Progress is the device's heartbeat while it handles a request other than a whole proof, a Prepare or a Leave.
+// It is not an answer.
 type Progress struct {
 	StepCount   uint64 // the number of stages, results and pieces of keys so far, over all requests
 	AwaitedRank uint8  // the rank of the helper for which an idle coordinator waits, or 0
@@ -198,6 +201,8 @@ type Calibrate struct{ Family string }
 type Ready struct {
 	Threads uint32
 	Kernels string // the name of the CPU's kernels, or of the GPU
+	// CanPrepare says that the device understands Prepare and Arrived.
+	CanPrepare bool
 }
 
 // Held answers a Load or a LoadCircuit. It lists all keys that the device has, least recently used first.
@@ -274,6 +279,13 @@ type StageUsage struct {
 	Wall time.Duration
 }
 
+func (m *Ready) kind() Kind {
+	if m.CanPrepare {
+		return KindReadyToPrepare
+	}
+	return KindReady
+}
+
 func (m *Progress) kind() Kind {
 	if m.AwaitedRank != 0 {
 		return KindAwaiting
@@ -287,7 +299,6 @@ func (*Join) kind() Kind        { return KindJoin }
 func (*Journal) kind() Kind     { return KindJournal }
 func (*Calibrate) kind() Kind   { return KindCalibrate }
 func (*Drop) kind() Kind        { return KindDrop }
-func (*Ready) kind() Kind       { return KindReady }
 func (*Held) kind() Kind        { return KindHeld }
 func (*Evicted) kind() Kind     { return KindEvicted }
 func (*Advance) kind() Kind     { return KindAdvance }

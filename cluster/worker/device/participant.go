@@ -45,13 +45,16 @@ type linkStream struct {
 	taskID uint64
 	link   uint8
 	in     *Queue      // the pieces that have arrived
-	unread []byte      // the rest of the piece that Read has taken last
+	piece  []byte      // that Read has taken last
+	unread []byte      // the rest of that piece
 	closed atomic.Bool // set by Close, which the prover calls if it has lost the peer or cannot decode its data
 }
 
 func (l *linkStream) Read(b []byte) (int, error) {
 	if len(l.unread) == 0 {
-		l.unread = l.in.Take()
+		ReleasePiece(l.piece)
+		l.piece = l.in.Take()
+		l.unread = l.piece
 		if l.unread == nil {
 			return 0, io.EOF
 		}
@@ -91,25 +94,17 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 	//	on a helper       coordinator, relay
 	queues := links.initial
 	s.stateSpecID = sp.ID()
-	g := &engine.Group{State: &s.state, Clock: &split.Clock{Now: s.o.Now, After: time.After}}
-	o.Group = g
-	// t.Cut says into how many shards the rows are divided, and how many of them each participant gets.
-	o.Plan.LogShards = int(t.Cut.LogShards)
-	if t.Cut.LogShards > 0 {
-		// An even plan gives every shard an equal part of the quotient and the openings. As in the coordinator's own
-		// choice of a plan, it is used unless a GPU takes part.
-		o.Plan.Even = !t.Cut.Accelerated
-	}
-	for _, shards := range t.Cut.Shares {
-		g.Shares = append(g.Shares, int(shards))
-	}
+	g := s.joinGroup(t.Cut, &o)
 	if t.Cut.Relayed {
 		last := len(queues) - 1
 		g.Relay = &split.Peer{Stream: &linkStream{server: s, taskID: t.ID, link: uint8(last), in: queues[last]}}
 		queues = queues[:last]
 	}
 	// A resumed proof already has work in its state, which the journal reports separately.
-	_, priorWork := s.state.Progress()
+	var priorWork shard.Work
+	if !s.prepared {
+		_, priorWork = s.state.Progress()
+	}
 	if t.Role&Helps != 0 {
 		l := &linkStream{server: s, taskID: t.ID, in: queues[0]}
 		err = k.Help(l, sp, t.Witness, o)
@@ -141,6 +136,22 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 	return result, err
 }
 
+// joinGroup gives the options a group without links, and the plan for a cut, which says into how many shards the rows are
+// divided, and how many of them each participant gets.
+func (s *server) joinGroup(cut Cut, o *engine.Options) *engine.Group {
+	o.Group = &engine.Group{State: &s.state, Clock: &split.Clock{Now: s.o.Now, After: time.After}}
+	o.Plan.LogShards = int(cut.LogShards)
+	if cut.LogShards > 0 {
+		// An even plan gives every shard an equal part of the quotient and the openings. As in the coordinator's own
+		// choice of a plan, it is used unless a GPU takes part.
+		o.Plan.Even = !cut.Accelerated
+	}
+	for _, shards := range cut.Shares {
+		o.Group.Shares = append(o.Group.Shares, int(shards))
+	}
+	return o.Group
+}
+
 // usedHelperResult reports whether a coordinator has used any result of a helper. An entry's Seat is the rank of the
 // participant that computed the result, and the coordinator has rank 0.
 func usedHelperResult(j *internalv1.Journal) bool {
@@ -154,6 +165,7 @@ func (s *server) releaseState() {
 		release()
 	}
 	s.stateSpecID, s.stateWitnessReleases = spec.ID{}, nil
+	s.prepared, s.preparedCPU = false, 0
 }
 
 // wipeAfterHidingTask overwrites the buffers that a hiding (zero-knowledge) task has left, unless its participant state

@@ -29,6 +29,8 @@ type Options struct {
 	KeyCacheBytes int64 // budget for the cached keys that are not in use; 0 for DefaultKeyCacheBytes
 	Now           func() time.Time
 	GPU           GPU // nil for none
+	// AnnouncesPrepare sets Ready.CanPrepare. It needs a worker that has set PrepareVariable.
+	AnnouncesPrepare bool
 	// OnTaskStart, if set, is called before a task is proved. Tests use it to make a device fail.
 	OnTaskStart func(witness []byte)
 	// HeartbeatInterval is the time between two Progress messages, or 0 for none. A worker's device needs them, because
@@ -75,7 +77,7 @@ func (s *server) handshake(in io.Reader, kernels string) error {
 	if err := WriteMagic(s.out); err != nil {
 		return err
 	}
-	if err := Write(s.out, &Ready{Threads: uint32(s.cpu.Workers()), Kernels: kernels}); err != nil {
+	if err := Write(s.out, &Ready{Threads: uint32(s.cpu.Workers()), Kernels: kernels, CanPrepare: s.o.AnnouncesPrepare}); err != nil {
 		return err
 	}
 	if err := ReadMagic(in); err != nil {
@@ -99,7 +101,7 @@ func (s *server) serveRequests(incoming *inbox) error {
 				if entry.err != nil {
 					return entry.err
 				}
-				if err := s.handle(entry.message, entry.links); err != nil {
+				if err := s.handle(entry); err != nil {
 					return err
 				}
 			}
@@ -126,8 +128,8 @@ func (s *server) serveRequests(incoming *inbox) error {
 //
 // A device normally forgets a proof when its task ends. But if a helper loses its coordinator, a new coordinator may
 // resume the proof, and the helper's work would have to be repeated. The helper therefore keeps its participant state
-// (the data that it holds of the proof) until an unrelated request arrives (keepsStateFor) or idleTimeout expires. It
-// cannot do so if the witness is in a file that still belongs to the worker.
+// (the data that it holds of the proof) until an unrelated request arrives (keepsStateFor) or idleTimeout expires. A
+// Prepare leaves such a state too.
 type server struct {
 	o              Options
 	out            io.Writer
@@ -142,6 +144,11 @@ type server struct {
 
 	state       engine.StateHolder // the participant state
 	stateSpecID spec.ID            // the spec of the proof to which state belongs; zero while state is empty
+	// prepared says that a Prepare has loaded the state, at a cost of preparedCPU, and that no task has used it yet.
+	prepared    bool
+	preparedCPU time.Duration
+	// readsInPlace says that the latest task has the memory to read the worker's file, and does not take it over.
+	readsInPlace bool
 	// stateWitnessReleases release the witnesses of the tasks that have used state. They are deferred until
 	// releaseState, because the state may still read its traces from those witnesses.
 	stateWitnessReleases []func()
@@ -163,7 +170,8 @@ func (s *server) write(m Message) error {
 
 // handle carries out one request, and writes its answer. A failed request is answered with Failed. handle returns only
 // errors of the pipes, of passed files and of the protocol, which end the process.
-func (s *server) handle(m Message, links *taskLinks) error {
+func (s *server) handle(request inboxEntry) error {
+	m := request.message
 	if !s.keepsStateFor(m) {
 		s.releaseState()
 		s.wipeAfterHidingTask()
@@ -176,7 +184,9 @@ func (s *server) handle(m Message, links *taskLinks) error {
 	case *LoadCircuit:
 		return s.loadCircuit(m)
 	case *Task:
-		return s.handleTask(m, links)
+		return s.handleTask(m, request.links)
+	case *Prepare:
+		return s.prepare(m, request.arrival)
 	case *Calibrate:
 		return s.calibrate(m)
 	case *Cancel:
@@ -190,6 +200,7 @@ func (s *server) handle(m Message, links *taskLinks) error {
 // keepsStateFor reports whether the participant state and the witness of the last task survive the request m:
 //
 //	a Task for the same spec that uses the kept witness           yes
+//	a group task for the spec that was prepared                   yes
 //	a Task for the same spec that resumes with its own witness    yes, unless the state has claimed its witness
 //	a Leave, which asks to release them                           only if it does not name the witness's last task
 //	any other request                                             no
@@ -201,7 +212,7 @@ func (s *server) keepsStateFor(m Message) bool {
 		if spec.IDOf(m.Spec) != s.stateSpecID {
 			return false
 		}
-		if m.UsesKeptWitness {
+		if m.UsesKeptWitness || (s.prepared && m.Role != Whole) {
 			return true
 		}
 		// A claimed witness is one whose memory the device has taken over from the worker (see Claim). There is no
@@ -218,6 +229,8 @@ func (s *server) handleTask(t *Task, links *taskLinks) error {
 		return err
 	}
 	meter := newMeter(s.o.Now)
+	meter.cpuAtStart -= s.preparedCPU
+	s.readsInPlace = false
 	reports := &reporter{taskID: t.ID, write: s.write, steps: stepLog{now: s.o.Now, began: meter.start}}
 	o := s.engineOptions(func(stage stark.Stage) {
 		meter.beginStage(stage)
@@ -228,10 +241,11 @@ func (s *server) handleTask(t *Task, links *taskLinks) error {
 	result, err := s.runProver(t, links, reports, o)
 	reports.stop()
 	s.stateWitnessReleases = append(s.stateWitnessReleases, release)
-	// Only a helper that has lost its coordinator keeps its state, and only if the state does not depend on a memory
-	// file that still belongs to the worker.
-	workerOwnsFile := t.WitnessInFile && s.witnessOwner.claimedWitness() == nil
-	if workerOwnsFile || !errors.Is(err, errOrphaned) {
+	s.prepared, s.preparedCPU = false, 0
+	// Only a helper that has lost its coordinator keeps its state. A memory file that it was to take over, but has not,
+	// leaves no memory for that.
+	lacksMemory := t.WitnessInFile && !s.readsInPlace && s.witnessOwner.claimedWitness() == nil
+	if lacksMemory || !errors.Is(err, errOrphaned) {
 		s.releaseState()
 	}
 	usage := meter.end()
@@ -269,7 +283,7 @@ func (s *server) runProver(t *Task, links *taskLinks, reports *reporter, o engin
 		o.Device = s.circuitCPU()
 		o.Begin = withPeakReset(o.Begin)
 	}
-	workerKeepsWitness := s.planMemory(t, k, &o)
+	s.readsInPlace = s.planMemory(t, k, &o) && !t.UsesKeptWitness
 	if s.o.OnTaskStart != nil {
 		s.o.OnTaskStart(t.Witness)
 	}
@@ -277,7 +291,7 @@ func (s *server) runProver(t *Task, links *taskLinks, reports *reporter, o engin
 		// The worker has already checked the digest of a witness that came in a memory file.
 		circuit.witnessInfo.Checked = t.WitnessInFile || t.UsesKeptWitness
 		s.needsWipe = s.needsWipe || circuit.Hides()
-		if w := s.witnessOwner.witnessOfTask(t.ID); w != nil && !workerKeepsWitness {
+		if w := s.witnessOwner.witnessOfTask(t.ID); w != nil && !s.readsInPlace {
 			circuit.witnessInfo.Handover = w.Witness
 		}
 		k = circuit
@@ -303,15 +317,14 @@ func withPeakReset(begin func(stark.Stage)) func(stark.Stage) {
 // over to save memory (see Claim). Under a memory limit, it also evicts cached keys until the proof fits, or sets
 // o.FreeMemory so that the engine does.
 func (s *server) planMemory(t *Task, key prover, o *engine.Options) (workerKeepsWitness bool) {
-	// A coordinator that begins alone may be joined by helpers, which need the witness. If the worker keeps it, the
-	// worker can send it while this process is busy. That costs little beside the data of all shards, which such a
-	// coordinator holds, so it is done if both fit.
-	workerKeepsWitness = t.Role == Coordinates|AcceptsHelpers && len(t.Cut.Shares) == 1
+	// A participant of a split reads the traces in the worker's file if even the whole proof would fit beside it. That
+	// saves a copy and its new pages, and the worker can send the witness to a joining helper while this process is busy.
+	// Without a limit, only a coordinator that begins alone does so, because it holds the data of all shards anyway.
 	if s.o.MemoryLimit <= 0 {
-		return workerKeepsWitness
+		return t.Role == Coordinates|AcceptsHelpers && len(t.Cut.Shares) == 1
 	}
 	needBytes, witnessBytes := key.PeakBytes(t.Witness, o.Device.Workers()), int64(len(t.Witness))
-	workerKeepsWitness = workerKeepsWitness && needBytes+witnessBytes <= s.o.MemoryLimit
+	workerKeepsWitness = t.Role != Whole && needBytes+witnessBytes <= s.o.MemoryLimit
 	if workerKeepsWitness {
 		needBytes += witnessBytes
 	}

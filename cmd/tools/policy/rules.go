@@ -276,12 +276,8 @@ var replacedWords = []struct {
 	{[]string{"door", "doors"}, "endpoint"},
 }
 
-// frozenNames lists, by folder, the names that keep a replaced word. Most follow a field of a message, or implement the
-// API call Conduct.
+// frozenNames lists, by folder, the names that keep a replaced word. They follow a field of a message.
 var frozenNames = map[string][]string{
-	"cluster/api":                   {"Conduct"},
-	"cluster/identity":              {"ShardConduct"},
-	"cluster/node/internal/devices": {"Conduct"},
-	"prover/engine":                 {"SeatBytes"},
-	"prover/split":                  {"Conducted"},
+	"prover/engine": {"SeatBytes"},
+	"prover/split":  {"Conducted"},
 }

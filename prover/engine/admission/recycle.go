@@ -8,7 +8,7 @@ import (
 // A process that takes part in a split proof (one that several processes compute together) would spend a fifth of its
 // time on page faults if every buffer got new pages. It therefore recycles: a new buffer takes the pages of freed
 // buffers, even those of the previous proof. The engine chooses this policy for an attempt that takes over the
-// traces' memory, if the process is to keep its buffers between proofs and is not in frugal (low-memory) mode,
+// traces' memory or reads it in place, if the process is to keep its buffers between proofs and is not in frugal (low-memory) mode,
 // unless RetainWithinPeak applies.
 //
 // Recycling must not make the process too large. The predicted footprint is no guide to its size, because it includes

@@ -4,6 +4,10 @@ package engine
 
 import shared "rpp-node/prover/engine"
 
+type Arrival = shared.Arrival
+
+var ErrNotPrepared = shared.ErrNotPrepared
+
 type Auditor = shared.Auditor
 
 const PlannedWorkers = shared.PlannedWorkers

@@ -177,7 +177,7 @@ func (e *execution) attempt(m Mode, o stark.Options, verify bool) (outcome, erro
 	defer helpers.Dismiss()
 	// The state is what this process holds of the proof. If it is already loaded, its results may depend on the steps
 	// of an earlier coordinator, so the attempt cannot count as coordinatorOnly.
-	startsEmpty := e.state.Job == nil
+	startsEmpty := e.state.Job == nil || e.state.prepared
 	w, onStage, err := e.admitAndLoadState(m, o)
 	if err != nil {
 		return outcome{}, err

@@ -71,8 +71,13 @@ func NewOn(each func(n int, body func(from, to int)), f *field.Field, seed *[See
 	for i, t := range traces {
 		tables[i] = field.Bytes(t.Values)
 	}
+	return FromDigest(each, f, seed, definition, statement, blake3sum.Sum(each, tables...))
+}
+
+// FromDigest is NewOn for a caller that has the BLAKE3 digest of the traces' words, table after table.
+func FromDigest(each func(n int, body func(from, to int)), f *field.Field, seed *[SeedBytes]byte, definition, statement []byte, traces [32]byte) *Source {
 	key, _ := blake3.NewKeyed(seed[:]) // fails only for a key of another length
-	_, _ = fmt.Fprintf(key, "rpp-node masks 1%s%s%s", blake3sum.Sum(each, definition), blake3.Sum256(statement), blake3sum.Sum(each, tables...))
+	_, _ = fmt.Fprintf(key, "rpp-node masks 1%s%s%s", blake3sum.Sum(each, definition), blake3.Sum256(statement), traces)
 	block, _ := aes.NewCipher(key.Sum(nil)) // likewise
 	return &Source{modulus: f.Modulus(), cipher: block}
 }

@@ -279,6 +279,8 @@ func (c *Coordinator) updateTimePerShard(r *call, took time.Duration) {
 	m := r.member
 	switch {
 	case r.barrier.isGrinding && c.isOpen(), len(r.shards) == 0: // These calls say nothing about the cost of a shard.
+	case r.barrier.isFirst && m.heldShards == nil: // The member may have extended the rows before its invitation.
+		m.timePerShard = max(m.timePerShard, m.earlierTimePerShard+took)
 	case r.barrier.isFirst, r.isHedge, r.isWarmUp: // These calls compute one shard from the traces up to this step.
 		m.timePerShard = max(m.timePerShard, took)
 	default:

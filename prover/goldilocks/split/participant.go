@@ -48,6 +48,7 @@ type ParticipantState struct {
 type Participant interface {
 	shard.TraceHolder
 	Made() shard.Work
+	ExtendTrace(table int, shards []int)
 
 	serve(s *ParticipantState, l, relay *Link, clock *optionalClock) error
 	coordinate(c *Coordinator, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error)
@@ -66,6 +67,15 @@ func (s *ParticipantState) Load(j *shard.Job, traces []matrix.Matrix, dev device
 	} else {
 		s.Participant = &participant[field.E]{ParticipantOf: shard.NewParticipantOf[field.E](j, traces, dev, part), dev: dev}
 	}
+}
+
+// ExtendTrace extends one table for some shards before the proof has begun (see shard.ParticipantOf). The time counts
+// toward the participant's time for a shard, so that a coordinator does not underestimate the cost of moving one.
+func (s *ParticipantState) ExtendTrace(table int, shards []int, clock *Clock) {
+	timer := (*optionalClock)(clock)
+	began := timer.now()
+	s.Participant.ExtendTrace(table, shards)
+	s.timePerShard += timer.now().Sub(began)
 }
 
 // participant implements Participant for the element type T.

@@ -30,6 +30,14 @@ func (o observed) SetAside() (reason string, changed <-chan struct{}) {
 	return worker.SetAsideReason(o.Device)
 }
 
+// Prepare implements worker.Preparer. A device without a process of its own prepares nothing.
+func (o observed) Prepare(t *worker.Task, rank uint8) worker.Preparation {
+	if d, ok := o.Device.(worker.Preparer); ok {
+		return d.Prepare(t, rank)
+	}
+	return nil
+}
+
 // Run runs a task on the device and records the result.
 func (o observed) Run(ctx context.Context, t *worker.Task, begin func(string)) (*worker.Result, error) {
 	began := o.dh.Self.Now()

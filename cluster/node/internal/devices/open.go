@@ -84,7 +84,7 @@ func (dh *Host) start(ctx context.Context, chance func() float64) (err error) {
 	set := aggregate.SetOf(dh.Self.ChainID).ID()
 	s.worker, err = worker.New(worker.Config{
 		Version: dh.Self.Version, Build: dh.Self.Build, CommandVersion: fsm.CommandVersion, AggregateSet: set[:],
-		Leader: sessions{dh}, Keys: provingKeys{dh}, Circuits: dh.Circuits, Witnesses: leasedInputs{dh}, Children: leasedInputs{dh}, Peers: helpers{dh},
+		Leader: sessions{dh}, Keys: provingKeys{dh}, Circuits: dh.Circuits, Witnesses: leasedInputs{dh}, Children: leasedInputs{dh}, Peers: participants{dh},
 		Relays: dh.offers(), Devices: s.devices, TimeLimits: dh.timeLimits,
 		Families: quickFamilies(), MeasureRelayTime: dh.MeasureRelayTime, Log: dh.Self.Log, Now: dh.Self.Now, Jitter: chance,
 	})

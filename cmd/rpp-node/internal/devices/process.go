@@ -44,6 +44,7 @@ func (c *ProcessCmd) Run(e *cli.Env) error {
 	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGUSR1, syscall.SIGUSR2)
 	host.IgnoreHangup()
 	o := device.Options{Threads: dev.Workers(), MemoryLimit: int64(c.Memory), KeyCacheBytes: int64(c.Keys), Now: time.Now}
+	o.AnnouncesPrepare = os.Getenv(device.PrepareVariable) != ""
 	return gpus.Serve(gpu.Name(e.Device), c.Slots, host.AvailableMemory, o)
 }
 

@@ -14,15 +14,34 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remembered"
 	"rpp-node/prover/custom"
+	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/registered"
 )
 
 // Map maps a definition file whose values a cluster takes in pieces, until the process ends. It returns nil for
 // any other input.
-func Map(name string) ([]byte, error) {
+func Map(name string) ([]byte, error) { return mapAbove(name, api.DefinitionBytesMax) }
+
+// mappedValuesBytesMin is the size from which copying preprocessed values delays a submission by milliseconds.
+const mappedValuesBytesMin = 4 << 20
+
+// MapForCluster is Map, but also maps a smaller file with many preprocessed values. A submission only hashes those,
+// unless the cluster lacks the circuit.
+func MapForCluster(name string) ([]byte, error) {
+	file, err := mapAbove(name, mappedValuesBytesMin)
+	if err != nil || len(file) > api.DefinitionBytesMax {
+		return file, err
+	}
+	if _, values, err := decode.Parts(file); err != nil || len(values) < mappedValuesBytesMin {
+		return nil, nil // The decoder explains what is wrong.
+	}
+	return file, nil
+}
+
+func mapAbove(name string, size int64) ([]byte, error) {
 	info, err := os.Stat(name)
-	if err != nil || !info.Mode().IsRegular() || info.Size() <= api.DefinitionBytesMax || info.Size() > definition.MaxBytes {
+	if err != nil || !info.Mode().IsRegular() || info.Size() <= size || info.Size() > definition.MaxBytes {
 		return nil, nil // The decoder explains what is wrong.
 	}
 	file, err := fileio.OpenSized(name, fileio.Format{Limit: definition.MaxBytes})
@@ -41,7 +60,9 @@ func Commit(s custom.Circuit, values []byte) ([]byte, error) {
 	if body != nil {
 		return body, nil
 	}
-	fmt.Fprintf(os.Stderr, "note: the definition has no commitment to its %s of preprocessed values; computing it may take minutes\n", output.Bytes(uint64(len(values))))
+	if len(values) > api.DefinitionBytesMax {
+		fmt.Fprintf(os.Stderr, "note: the definition has no commitment to its %s of preprocessed values; computing it may take minutes\n", output.Bytes(uint64(len(values))))
+	}
 	body, err := caller.Commit(s, values)
 	if err != nil {
 		return nil, err

@@ -92,7 +92,7 @@ func ReadBody(name string) (s custom.Circuit, largeValues []byte, err error) {
 // ReadCircuit reads a definition file, and refuses a circuit that no cluster accepts. The first result may lack
 // the preprocessed values and their commitment.
 func ReadCircuit(name string) (custom.Circuit, *caller.Circuit, error) {
-	large, err := largecircuit.Map(name)
+	large, err := largecircuit.MapForCluster(name)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -20,6 +20,7 @@ var changes = []change{
 	{"the field `older`", `Setting\)?\.(Get)?Older: removed|^field rpp\.v1\.Setting 6 |\.older\b`},
 	{"C518-old-release", `^field rpp\.internal\.v1\.(ReportRequest (21|24)|ReportResponse (3|9|2[01267])|Revoked \d) `},
 	{"names the plan in every grant", `^field rpp\.internal\.v1\.Plan 3 `},
+	{"`rpp-link/1`", `rpp\.internal\.v1\.ShardService`},
 }
 
 // Break reports whether a difference from the last release is deliberate.

@@ -22,6 +22,62 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// Signal is a message about a link.
+type Signal int32
+
+const (
+	Signal_SIGNAL_UNSPECIFIED Signal = 0
+	// The sender is alive.
+	Signal_SIGNAL_PING Signal = 1
+	// The sender has closed the link.
+	Signal_SIGNAL_END Signal = 2
+	// The sender has closed the link, because it has no grant that names the caller.
+	Signal_SIGNAL_NO_GRANT Signal = 3
+)
+
+// Enum value maps for Signal.
+var (
+	Signal_name = map[int32]string{
+		0: "SIGNAL_UNSPECIFIED",
+		1: "SIGNAL_PING",
+		2: "SIGNAL_END",
+		3: "SIGNAL_NO_GRANT",
+	}
+	Signal_value = map[string]int32{
+		"SIGNAL_UNSPECIFIED": 0,
+		"SIGNAL_PING":        1,
+		"SIGNAL_END":         2,
+		"SIGNAL_NO_GRANT":    3,
+	}
+)
+
+func (x Signal) Enum() *Signal {
+	p := new(Signal)
+	*p = x
+	return p
+}
+
+func (x Signal) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Signal) Descriptor() protoreflect.EnumDescriptor {
+	return file_rpp_internal_v1_internal_proto_enumTypes[0].Descriptor()
+}
+
+func (Signal) Type() protoreflect.EnumType {
+	return &file_rpp_internal_v1_internal_proto_enumTypes[0]
+}
+
+func (x Signal) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Signal.Descriptor instead.
+func (Signal) EnumDescriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{0}
+}
+
 // Cargo is the kind of payload that the participants of a group pass on to each other.
 type Cargo int32
 
@@ -57,11 +113,11 @@ func (x Cargo) String() string {
 }
 
 func (Cargo) Descriptor() protoreflect.EnumDescriptor {
-	return file_rpp_internal_v1_internal_proto_enumTypes[0].Descriptor()
+	return file_rpp_internal_v1_internal_proto_enumTypes[1].Descriptor()
 }
 
 func (Cargo) Type() protoreflect.EnumType {
-	return &file_rpp_internal_v1_internal_proto_enumTypes[0]
+	return &file_rpp_internal_v1_internal_proto_enumTypes[1]
 }
 
 func (x Cargo) Number() protoreflect.EnumNumber {
@@ -70,7 +126,7 @@ func (x Cargo) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cargo.Descriptor instead.
 func (Cargo) EnumDescriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{0}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{1}
 }
 
 type Outcome int32
@@ -133,11 +189,11 @@ func (x Outcome) String() string {
 }
 
 func (Outcome) Descriptor() protoreflect.EnumDescriptor {
-	return file_rpp_internal_v1_internal_proto_enumTypes[1].Descriptor()
+	return file_rpp_internal_v1_internal_proto_enumTypes[2].Descriptor()
 }
 
 func (Outcome) Type() protoreflect.EnumType {
-	return &file_rpp_internal_v1_internal_proto_enumTypes[1]
+	return &file_rpp_internal_v1_internal_proto_enumTypes[2]
 }
 
 func (x Outcome) Number() protoreflect.EnumNumber {
@@ -146,7 +202,7 @@ func (x Outcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Outcome.Descriptor instead.
 func (Outcome) EnumDescriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{1}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{2}
 }
 
 type Order int32
@@ -185,11 +241,11 @@ func (x Order) String() string {
 }
 
 func (Order) Descriptor() protoreflect.EnumDescriptor {
-	return file_rpp_internal_v1_internal_proto_enumTypes[2].Descriptor()
+	return file_rpp_internal_v1_internal_proto_enumTypes[3].Descriptor()
 }
 
 func (Order) Type() protoreflect.EnumType {
-	return &file_rpp_internal_v1_internal_proto_enumTypes[2]
+	return &file_rpp_internal_v1_internal_proto_enumTypes[3]
 }
 
 func (x Order) Number() protoreflect.EnumNumber {
@@ -198,9 +254,17 @@ func (x Order) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Order.Descriptor instead.
 func (Order) EnumDescriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{2}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{3}
 }
 
+// Piece is a message between the workers that share one proof. They send it on a link (docs/formats/feed.md), and not
+// through this API.
+//
+// A coordinator opens a link to each helper. If the helper's own grant names the caller, the helper answers the first
+// piece with an empty piece. All later pieces carry the devices' messages (docs/formats/step.md).
+//
+// A helper also opens links to an earlier participant of its group, to get the traces and the quotient. All answers
+// then carry those bytes; an empty piece says that the sender is waiting for more.
 type Piece struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Only in the first piece: the fence of the grant of the worker that is called.
@@ -215,7 +279,9 @@ type Piece struct {
 	// first piece: how many bytes the helper has in that order.
 	PanelOffset uint64 `protobuf:"varint,6,opt,name=panel_offset,json=panelOffset,proto3" json:"panel_offset,omitempty"`
 	// Set if the data is the next part of the witness in panel order.
-	Extent        *Extent `protobuf:"bytes,7,opt,name=extent,proto3" json:"extent,omitempty"`
+	Extent *Extent `protobuf:"bytes,7,opt,name=extent,proto3" json:"extent,omitempty"`
+	// Set if the piece concerns the link itself.
+	Signal        Signal `protobuf:"varint,8,opt,name=signal,proto3,enum=rpp.internal.v1.Signal" json:"signal,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -297,6 +363,13 @@ func (x *Piece) GetExtent() *Extent {
 		return x.Extent
 	}
 	return nil
+}
+
+func (x *Piece) GetSignal() Signal {
+	if x != nil {
+		return x.Signal
+	}
+	return Signal_SIGNAL_UNSPECIFIED
 }
 
 // Extent places data in a witness. The data consists of runs of equal length. The first run belongs at the offset, and
@@ -6122,7 +6195,7 @@ var File_rpp_internal_v1_internal_proto protoreflect.FileDescriptor
 
 const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\n" +
-	"\x1erpp/internal/v1/internal.proto\x12\x0frpp.internal.v1\x1a\x14rpp/v1/cluster.proto\x1a\x11rpp/v1/jobs.proto\"\xfa\x01\n" +
+	"\x1erpp/internal/v1/internal.proto\x12\x0frpp.internal.v1\x1a\x14rpp/v1/cluster.proto\x1a\x11rpp/v1/jobs.proto\"\xab\x02\n" +
 	"\x05Piece\x12*\n" +
 	"\x04seat\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x04seat\x12\x17\n" +
 	"\x04data\x18\x02 \x01(\fB\x03\x80\x01\x01R\x04data\x12,\n" +
@@ -6130,7 +6203,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x06offset\x18\x04 \x01(\x04R\x06offset\x12\x12\n" +
 	"\x04last\x18\x05 \x01(\bR\x04last\x12!\n" +
 	"\fpanel_offset\x18\x06 \x01(\x04R\vpanelOffset\x12/\n" +
-	"\x06extent\x18\a \x01(\v2\x17.rpp.internal.v1.ExtentR\x06extent\"J\n" +
+	"\x06extent\x18\a \x01(\v2\x17.rpp.internal.v1.ExtentR\x06extent\x12/\n" +
+	"\x06signal\x18\b \x01(\x0e2\x17.rpp.internal.v1.SignalR\x06signal\"J\n" +
 	"\x06Extent\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x03R\x06offset\x12\x10\n" +
 	"\x03run\x18\x02 \x01(\x03R\x03run\x12\x16\n" +
@@ -6634,7 +6708,13 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\blease_ms\x18\x02 \x01(\x03R\aleaseMs\x12.\n" +
 	"\x06fences\x18\x03 \x03(\v2\x16.rpp.internal.v1.FenceR\x06fences\"5\n" +
 	"\x05Taken\x12,\n" +
-	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence*D\n" +
+	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence*V\n" +
+	"\x06Signal\x12\x16\n" +
+	"\x12SIGNAL_UNSPECIFIED\x10\x00\x12\x0f\n" +
+	"\vSIGNAL_PING\x10\x01\x12\x0e\n" +
+	"\n" +
+	"SIGNAL_END\x10\x02\x12\x13\n" +
+	"\x0fSIGNAL_NO_GRANT\x10\x03*D\n" +
 	"\x05Cargo\x12\x15\n" +
 	"\x11CARGO_UNSPECIFIED\x10\x00\x12\x10\n" +
 	"\fCARGO_TRACES\x10\x01\x12\x12\n" +
@@ -6679,9 +6759,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bTimeline\x12 .rpp.internal.v1.TimelineRequest\x1a!.rpp.internal.v1.TimelineResponse\x12>\n" +
 	"\vTakeProfile\x12\x16.rpp.v1.ProfileRequest\x1a\x17.rpp.v1.ProfileResponse2^\n" +
 	"\rWorkerService\x12M\n" +
-	"\aSession\x12\x1e.rpp.internal.v1.WorkerMessage\x1a\x1e.rpp.internal.v1.LeaderMessage(\x010\x012M\n" +
-	"\fShardService\x12=\n" +
-	"\aConduct\x12\x16.rpp.internal.v1.Piece\x1a\x16.rpp.internal.v1.Piece(\x010\x01B6Z4rpp-node/cluster/api/proto/rpp/internalv1;internalv1b\x06proto3"
+	"\aSession\x12\x1e.rpp.internal.v1.WorkerMessage\x1a\x1e.rpp.internal.v1.LeaderMessage(\x010\x01B6Z4rpp-node/cluster/api/proto/rpp/internalv1;internalv1b\x06proto3"
 
 var (
 	file_rpp_internal_v1_internal_proto_rawDescOnce sync.Once
@@ -6695,226 +6773,226 @@ func file_rpp_internal_v1_internal_proto_rawDescGZIP() []byte {
 	return file_rpp_internal_v1_internal_proto_rawDescData
 }
 
-var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
+var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
 var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 81)
 var file_rpp_internal_v1_internal_proto_goTypes = []any{
-	(Cargo)(0),                    // 0: rpp.internal.v1.Cargo
-	(Outcome)(0),                  // 1: rpp.internal.v1.Outcome
-	(Order)(0),                    // 2: rpp.internal.v1.Order
-	(*Piece)(nil),                 // 3: rpp.internal.v1.Piece
-	(*Extent)(nil),                // 4: rpp.internal.v1.Extent
-	(*TimelineRequest)(nil),       // 5: rpp.internal.v1.TimelineRequest
-	(*TimelineResponse)(nil),      // 6: rpp.internal.v1.TimelineResponse
-	(*JoinRequest)(nil),           // 7: rpp.internal.v1.JoinRequest
-	(*JoinResponse)(nil),          // 8: rpp.internal.v1.JoinResponse
-	(*RenewRequest)(nil),          // 9: rpp.internal.v1.RenewRequest
-	(*RenewResponse)(nil),         // 10: rpp.internal.v1.RenewResponse
-	(*AdmitOperatorRequest)(nil),  // 11: rpp.internal.v1.AdmitOperatorRequest
-	(*AdmitOperatorResponse)(nil), // 12: rpp.internal.v1.AdmitOperatorResponse
-	(*RenewIssuerRequest)(nil),    // 13: rpp.internal.v1.RenewIssuerRequest
-	(*RenewIssuerResponse)(nil),   // 14: rpp.internal.v1.RenewIssuerResponse
-	(*OfferIssuerRequest)(nil),    // 15: rpp.internal.v1.OfferIssuerRequest
-	(*OfferIssuerResponse)(nil),   // 16: rpp.internal.v1.OfferIssuerResponse
-	(*TrustRecord)(nil),           // 17: rpp.internal.v1.TrustRecord
-	(*ReadTrustRequest)(nil),      // 18: rpp.internal.v1.ReadTrustRequest
-	(*ReadTrustResponse)(nil),     // 19: rpp.internal.v1.ReadTrustResponse
-	(*ReadHistoryRequest)(nil),    // 20: rpp.internal.v1.ReadHistoryRequest
-	(*ReadHistoryResponse)(nil),   // 21: rpp.internal.v1.ReadHistoryResponse
-	(*StoreWitnessRequest)(nil),   // 22: rpp.internal.v1.StoreWitnessRequest
-	(*StoreWitnessResponse)(nil),  // 23: rpp.internal.v1.StoreWitnessResponse
-	(*StoreCircuitRequest)(nil),   // 24: rpp.internal.v1.StoreCircuitRequest
-	(*StoreCircuitResponse)(nil),  // 25: rpp.internal.v1.StoreCircuitResponse
-	(*ReceiptRequest)(nil),        // 26: rpp.internal.v1.ReceiptRequest
-	(*ReceiptResponse)(nil),       // 27: rpp.internal.v1.ReceiptResponse
-	(*ChunkRequest)(nil),          // 28: rpp.internal.v1.ChunkRequest
-	(*ChunkResponse)(nil),         // 29: rpp.internal.v1.ChunkResponse
-	(*GossipKeyRequest)(nil),      // 30: rpp.internal.v1.GossipKeyRequest
-	(*GossipKeyResponse)(nil),     // 31: rpp.internal.v1.GossipKeyResponse
-	(*NoteFetchedRequest)(nil),    // 32: rpp.internal.v1.NoteFetchedRequest
-	(*NoteFetchedResponse)(nil),   // 33: rpp.internal.v1.NoteFetchedResponse
-	(*CountFilesRequest)(nil),     // 34: rpp.internal.v1.CountFilesRequest
-	(*CountFilesResponse)(nil),    // 35: rpp.internal.v1.CountFilesResponse
-	(*KeepFilesRequest)(nil),      // 36: rpp.internal.v1.KeepFilesRequest
-	(*KeepFilesResponse)(nil),     // 37: rpp.internal.v1.KeepFilesResponse
-	(*ReadIndexRequest)(nil),      // 38: rpp.internal.v1.ReadIndexRequest
-	(*ReadIndexResponse)(nil),     // 39: rpp.internal.v1.ReadIndexResponse
-	(*ReportRequest)(nil),         // 40: rpp.internal.v1.ReportRequest
-	(*SettingsProposal)(nil),      // 41: rpp.internal.v1.SettingsProposal
-	(*DevicesReport)(nil),         // 42: rpp.internal.v1.DevicesReport
-	(*KeyInDevices)(nil),          // 43: rpp.internal.v1.KeyInDevices
-	(*ReportResponse)(nil),        // 44: rpp.internal.v1.ReportResponse
-	(*Assessment)(nil),            // 45: rpp.internal.v1.Assessment
-	(*WantedKey)(nil),             // 46: rpp.internal.v1.WantedKey
-	(*Peer)(nil),                  // 47: rpp.internal.v1.Peer
-	(*Fence)(nil),                 // 48: rpp.internal.v1.Fence
-	(*WorkerMessage)(nil),         // 49: rpp.internal.v1.WorkerMessage
-	(*Fragment)(nil),              // 50: rpp.internal.v1.Fragment
-	(*FragmentAck)(nil),           // 51: rpp.internal.v1.FragmentAck
-	(*Hello)(nil),                 // 52: rpp.internal.v1.Hello
-	(*DeviceOffer)(nil),           // 53: rpp.internal.v1.DeviceOffer
-	(*Resident)(nil),              // 54: rpp.internal.v1.Resident
-	(*Heartbeat)(nil),             // 55: rpp.internal.v1.Heartbeat
-	(*PartSteps)(nil),             // 56: rpp.internal.v1.PartSteps
-	(*PartStep)(nil),              // 57: rpp.internal.v1.PartStep
-	(*DeviceState)(nil),           // 58: rpp.internal.v1.DeviceState
-	(*Receiving)(nil),             // 59: rpp.internal.v1.Receiving
-	(*Work)(nil),                  // 60: rpp.internal.v1.Work
-	(*PartReport)(nil),            // 61: rpp.internal.v1.PartReport
-	(*Journal)(nil),               // 62: rpp.internal.v1.Journal
-	(*JournalEntry)(nil),          // 63: rpp.internal.v1.JournalEntry
-	(*Dropped)(nil),               // 64: rpp.internal.v1.Dropped
-	(*LeaderMessage)(nil),         // 65: rpp.internal.v1.LeaderMessage
-	(*Welcome)(nil),               // 66: rpp.internal.v1.Welcome
-	(*Directive)(nil),             // 67: rpp.internal.v1.Directive
-	(*Grant)(nil),                 // 68: rpp.internal.v1.Grant
-	(*Plan)(nil),                  // 69: rpp.internal.v1.Plan
-	(*Crew)(nil),                  // 70: rpp.internal.v1.Crew
-	(*Regroup)(nil),               // 71: rpp.internal.v1.Regroup
-	(*Seat)(nil),                  // 72: rpp.internal.v1.Seat
-	(*Revoke)(nil),                // 73: rpp.internal.v1.Revoke
-	(*Renewal)(nil),               // 74: rpp.internal.v1.Renewal
-	(*Taken)(nil),                 // 75: rpp.internal.v1.Taken
-	nil,                           // 76: rpp.internal.v1.JoinResponse.SettingsEntry
-	nil,                           // 77: rpp.internal.v1.SettingsProposal.ValuesEntry
-	nil,                           // 78: rpp.internal.v1.SettingsProposal.UnproposedEntry
-	nil,                           // 79: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	nil,                           // 80: rpp.internal.v1.ReportResponse.SettingsEntry
-	nil,                           // 81: rpp.internal.v1.DeviceOffer.RatesEntry
-	nil,                           // 82: rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	nil,                           // 83: rpp.internal.v1.PartReport.StagesMsEntry
-	(*v1.HealthFinding)(nil),      // 84: rpp.v1.HealthFinding
-	(*v1.ProverReport)(nil),       // 85: rpp.v1.ProverReport
-	(*v1.KeyLoad)(nil),            // 86: rpp.v1.KeyLoad
-	(*v1.Violation)(nil),          // 87: rpp.v1.Violation
-	(*v1.ProfileRequest)(nil),     // 88: rpp.v1.ProfileRequest
-	(*v1.ProfileResponse)(nil),    // 89: rpp.v1.ProfileResponse
+	(Signal)(0),                   // 0: rpp.internal.v1.Signal
+	(Cargo)(0),                    // 1: rpp.internal.v1.Cargo
+	(Outcome)(0),                  // 2: rpp.internal.v1.Outcome
+	(Order)(0),                    // 3: rpp.internal.v1.Order
+	(*Piece)(nil),                 // 4: rpp.internal.v1.Piece
+	(*Extent)(nil),                // 5: rpp.internal.v1.Extent
+	(*TimelineRequest)(nil),       // 6: rpp.internal.v1.TimelineRequest
+	(*TimelineResponse)(nil),      // 7: rpp.internal.v1.TimelineResponse
+	(*JoinRequest)(nil),           // 8: rpp.internal.v1.JoinRequest
+	(*JoinResponse)(nil),          // 9: rpp.internal.v1.JoinResponse
+	(*RenewRequest)(nil),          // 10: rpp.internal.v1.RenewRequest
+	(*RenewResponse)(nil),         // 11: rpp.internal.v1.RenewResponse
+	(*AdmitOperatorRequest)(nil),  // 12: rpp.internal.v1.AdmitOperatorRequest
+	(*AdmitOperatorResponse)(nil), // 13: rpp.internal.v1.AdmitOperatorResponse
+	(*RenewIssuerRequest)(nil),    // 14: rpp.internal.v1.RenewIssuerRequest
+	(*RenewIssuerResponse)(nil),   // 15: rpp.internal.v1.RenewIssuerResponse
+	(*OfferIssuerRequest)(nil),    // 16: rpp.internal.v1.OfferIssuerRequest
+	(*OfferIssuerResponse)(nil),   // 17: rpp.internal.v1.OfferIssuerResponse
+	(*TrustRecord)(nil),           // 18: rpp.internal.v1.TrustRecord
+	(*ReadTrustRequest)(nil),      // 19: rpp.internal.v1.ReadTrustRequest
+	(*ReadTrustResponse)(nil),     // 20: rpp.internal.v1.ReadTrustResponse
+	(*ReadHistoryRequest)(nil),    // 21: rpp.internal.v1.ReadHistoryRequest
+	(*ReadHistoryResponse)(nil),   // 22: rpp.internal.v1.ReadHistoryResponse
+	(*StoreWitnessRequest)(nil),   // 23: rpp.internal.v1.StoreWitnessRequest
+	(*StoreWitnessResponse)(nil),  // 24: rpp.internal.v1.StoreWitnessResponse
+	(*StoreCircuitRequest)(nil),   // 25: rpp.internal.v1.StoreCircuitRequest
+	(*StoreCircuitResponse)(nil),  // 26: rpp.internal.v1.StoreCircuitResponse
+	(*ReceiptRequest)(nil),        // 27: rpp.internal.v1.ReceiptRequest
+	(*ReceiptResponse)(nil),       // 28: rpp.internal.v1.ReceiptResponse
+	(*ChunkRequest)(nil),          // 29: rpp.internal.v1.ChunkRequest
+	(*ChunkResponse)(nil),         // 30: rpp.internal.v1.ChunkResponse
+	(*GossipKeyRequest)(nil),      // 31: rpp.internal.v1.GossipKeyRequest
+	(*GossipKeyResponse)(nil),     // 32: rpp.internal.v1.GossipKeyResponse
+	(*NoteFetchedRequest)(nil),    // 33: rpp.internal.v1.NoteFetchedRequest
+	(*NoteFetchedResponse)(nil),   // 34: rpp.internal.v1.NoteFetchedResponse
+	(*CountFilesRequest)(nil),     // 35: rpp.internal.v1.CountFilesRequest
+	(*CountFilesResponse)(nil),    // 36: rpp.internal.v1.CountFilesResponse
+	(*KeepFilesRequest)(nil),      // 37: rpp.internal.v1.KeepFilesRequest
+	(*KeepFilesResponse)(nil),     // 38: rpp.internal.v1.KeepFilesResponse
+	(*ReadIndexRequest)(nil),      // 39: rpp.internal.v1.ReadIndexRequest
+	(*ReadIndexResponse)(nil),     // 40: rpp.internal.v1.ReadIndexResponse
+	(*ReportRequest)(nil),         // 41: rpp.internal.v1.ReportRequest
+	(*SettingsProposal)(nil),      // 42: rpp.internal.v1.SettingsProposal
+	(*DevicesReport)(nil),         // 43: rpp.internal.v1.DevicesReport
+	(*KeyInDevices)(nil),          // 44: rpp.internal.v1.KeyInDevices
+	(*ReportResponse)(nil),        // 45: rpp.internal.v1.ReportResponse
+	(*Assessment)(nil),            // 46: rpp.internal.v1.Assessment
+	(*WantedKey)(nil),             // 47: rpp.internal.v1.WantedKey
+	(*Peer)(nil),                  // 48: rpp.internal.v1.Peer
+	(*Fence)(nil),                 // 49: rpp.internal.v1.Fence
+	(*WorkerMessage)(nil),         // 50: rpp.internal.v1.WorkerMessage
+	(*Fragment)(nil),              // 51: rpp.internal.v1.Fragment
+	(*FragmentAck)(nil),           // 52: rpp.internal.v1.FragmentAck
+	(*Hello)(nil),                 // 53: rpp.internal.v1.Hello
+	(*DeviceOffer)(nil),           // 54: rpp.internal.v1.DeviceOffer
+	(*Resident)(nil),              // 55: rpp.internal.v1.Resident
+	(*Heartbeat)(nil),             // 56: rpp.internal.v1.Heartbeat
+	(*PartSteps)(nil),             // 57: rpp.internal.v1.PartSteps
+	(*PartStep)(nil),              // 58: rpp.internal.v1.PartStep
+	(*DeviceState)(nil),           // 59: rpp.internal.v1.DeviceState
+	(*Receiving)(nil),             // 60: rpp.internal.v1.Receiving
+	(*Work)(nil),                  // 61: rpp.internal.v1.Work
+	(*PartReport)(nil),            // 62: rpp.internal.v1.PartReport
+	(*Journal)(nil),               // 63: rpp.internal.v1.Journal
+	(*JournalEntry)(nil),          // 64: rpp.internal.v1.JournalEntry
+	(*Dropped)(nil),               // 65: rpp.internal.v1.Dropped
+	(*LeaderMessage)(nil),         // 66: rpp.internal.v1.LeaderMessage
+	(*Welcome)(nil),               // 67: rpp.internal.v1.Welcome
+	(*Directive)(nil),             // 68: rpp.internal.v1.Directive
+	(*Grant)(nil),                 // 69: rpp.internal.v1.Grant
+	(*Plan)(nil),                  // 70: rpp.internal.v1.Plan
+	(*Crew)(nil),                  // 71: rpp.internal.v1.Crew
+	(*Regroup)(nil),               // 72: rpp.internal.v1.Regroup
+	(*Seat)(nil),                  // 73: rpp.internal.v1.Seat
+	(*Revoke)(nil),                // 74: rpp.internal.v1.Revoke
+	(*Renewal)(nil),               // 75: rpp.internal.v1.Renewal
+	(*Taken)(nil),                 // 76: rpp.internal.v1.Taken
+	nil,                           // 77: rpp.internal.v1.JoinResponse.SettingsEntry
+	nil,                           // 78: rpp.internal.v1.SettingsProposal.ValuesEntry
+	nil,                           // 79: rpp.internal.v1.SettingsProposal.UnproposedEntry
+	nil,                           // 80: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	nil,                           // 81: rpp.internal.v1.ReportResponse.SettingsEntry
+	nil,                           // 82: rpp.internal.v1.DeviceOffer.RatesEntry
+	nil,                           // 83: rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	nil,                           // 84: rpp.internal.v1.PartReport.StagesMsEntry
+	(*v1.HealthFinding)(nil),      // 85: rpp.v1.HealthFinding
+	(*v1.ProverReport)(nil),       // 86: rpp.v1.ProverReport
+	(*v1.KeyLoad)(nil),            // 87: rpp.v1.KeyLoad
+	(*v1.Violation)(nil),          // 88: rpp.v1.Violation
+	(*v1.ProfileRequest)(nil),     // 89: rpp.v1.ProfileRequest
+	(*v1.ProfileResponse)(nil),    // 90: rpp.v1.ProfileResponse
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
-	48, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
-	0,  // 1: rpp.internal.v1.Piece.cargo:type_name -> rpp.internal.v1.Cargo
-	4,  // 2: rpp.internal.v1.Piece.extent:type_name -> rpp.internal.v1.Extent
-	17, // 3: rpp.internal.v1.JoinResponse.trust:type_name -> rpp.internal.v1.TrustRecord
-	76, // 4: rpp.internal.v1.JoinResponse.settings:type_name -> rpp.internal.v1.JoinResponse.SettingsEntry
-	17, // 5: rpp.internal.v1.ReadTrustResponse.record:type_name -> rpp.internal.v1.TrustRecord
-	48, // 6: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
-	84, // 7: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
-	42, // 8: rpp.internal.v1.ReportRequest.devices:type_name -> rpp.internal.v1.DevicesReport
-	41, // 9: rpp.internal.v1.ReportRequest.settings:type_name -> rpp.internal.v1.SettingsProposal
-	77, // 10: rpp.internal.v1.SettingsProposal.values:type_name -> rpp.internal.v1.SettingsProposal.ValuesEntry
-	78, // 11: rpp.internal.v1.SettingsProposal.unproposed:type_name -> rpp.internal.v1.SettingsProposal.UnproposedEntry
-	43, // 12: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
-	85, // 13: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
-	86, // 14: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
-	46, // 15: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
-	47, // 16: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
-	45, // 17: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
-	79, // 18: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	19, // 19: rpp.internal.v1.ReportResponse.trust:type_name -> rpp.internal.v1.ReadTrustResponse
-	80, // 20: rpp.internal.v1.ReportResponse.settings:type_name -> rpp.internal.v1.ReportResponse.SettingsEntry
-	84, // 21: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
-	52, // 22: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
-	55, // 23: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
-	61, // 24: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
-	64, // 25: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
-	50, // 26: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	51, // 27: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	53, // 28: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
-	54, // 29: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
-	54, // 30: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
-	69, // 31: rpp.internal.v1.Hello.known_plans:type_name -> rpp.internal.v1.Plan
-	81, // 32: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
-	82, // 33: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	48, // 34: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
-	70, // 35: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
-	69, // 36: rpp.internal.v1.Resident.plan:type_name -> rpp.internal.v1.Plan
-	58, // 37: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
-	56, // 38: rpp.internal.v1.Heartbeat.parts:type_name -> rpp.internal.v1.PartSteps
-	48, // 39: rpp.internal.v1.PartSteps.fence:type_name -> rpp.internal.v1.Fence
-	57, // 40: rpp.internal.v1.PartSteps.ended:type_name -> rpp.internal.v1.PartStep
-	57, // 41: rpp.internal.v1.PartSteps.under_way:type_name -> rpp.internal.v1.PartStep
-	48, // 42: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
-	48, // 43: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
-	48, // 44: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
-	60, // 45: rpp.internal.v1.DeviceState.work:type_name -> rpp.internal.v1.Work
-	60, // 46: rpp.internal.v1.DeviceState.key:type_name -> rpp.internal.v1.Work
-	59, // 47: rpp.internal.v1.DeviceState.receiving:type_name -> rpp.internal.v1.Receiving
-	48, // 48: rpp.internal.v1.Receiving.fence:type_name -> rpp.internal.v1.Fence
-	48, // 49: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
-	1,  // 50: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	83, // 51: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	62, // 52: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	87, // 53: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
-	63, // 54: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	48, // 55: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	66, // 56: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	68, // 57: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	73, // 58: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	74, // 59: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	75, // 60: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	50, // 61: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	51, // 62: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	71, // 63: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
-	67, // 64: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	48, // 65: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
-	2,  // 66: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	48, // 67: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	48, // 68: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	70, // 69: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	69, // 70: rpp.internal.v1.Grant.plan:type_name -> rpp.internal.v1.Plan
-	72, // 71: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	48, // 72: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
-	72, // 73: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
-	48, // 74: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	48, // 75: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	48, // 76: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	48, // 77: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
-	7,  // 78: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
-	9,  // 79: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
-	11, // 80: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
-	13, // 81: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
-	15, // 82: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
-	18, // 83: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
-	20, // 84: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
-	22, // 85: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	24, // 86: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
-	26, // 87: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	28, // 88: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	34, // 89: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
-	36, // 90: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
-	38, // 91: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
-	32, // 92: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
-	30, // 93: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	40, // 94: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	5,  // 95: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	88, // 96: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
-	49, // 97: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	3,  // 98: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	8,  // 99: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	10, // 100: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	12, // 101: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	14, // 102: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	16, // 103: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
-	19, // 104: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
-	21, // 105: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
-	23, // 106: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	25, // 107: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
-	27, // 108: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	29, // 109: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	35, // 110: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
-	37, // 111: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
-	39, // 112: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
-	33, // 113: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
-	31, // 114: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	44, // 115: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	6,  // 116: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	89, // 117: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
-	65, // 118: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	3,  // 119: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	99, // [99:120] is the sub-list for method output_type
-	78, // [78:99] is the sub-list for method input_type
-	78, // [78:78] is the sub-list for extension type_name
-	78, // [78:78] is the sub-list for extension extendee
-	0,  // [0:78] is the sub-list for field type_name
+	49, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
+	1,  // 1: rpp.internal.v1.Piece.cargo:type_name -> rpp.internal.v1.Cargo
+	5,  // 2: rpp.internal.v1.Piece.extent:type_name -> rpp.internal.v1.Extent
+	0,  // 3: rpp.internal.v1.Piece.signal:type_name -> rpp.internal.v1.Signal
+	18, // 4: rpp.internal.v1.JoinResponse.trust:type_name -> rpp.internal.v1.TrustRecord
+	77, // 5: rpp.internal.v1.JoinResponse.settings:type_name -> rpp.internal.v1.JoinResponse.SettingsEntry
+	18, // 6: rpp.internal.v1.ReadTrustResponse.record:type_name -> rpp.internal.v1.TrustRecord
+	49, // 7: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
+	85, // 8: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
+	43, // 9: rpp.internal.v1.ReportRequest.devices:type_name -> rpp.internal.v1.DevicesReport
+	42, // 10: rpp.internal.v1.ReportRequest.settings:type_name -> rpp.internal.v1.SettingsProposal
+	78, // 11: rpp.internal.v1.SettingsProposal.values:type_name -> rpp.internal.v1.SettingsProposal.ValuesEntry
+	79, // 12: rpp.internal.v1.SettingsProposal.unproposed:type_name -> rpp.internal.v1.SettingsProposal.UnproposedEntry
+	44, // 13: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
+	86, // 14: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
+	87, // 15: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
+	47, // 16: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
+	48, // 17: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
+	46, // 18: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
+	80, // 19: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	20, // 20: rpp.internal.v1.ReportResponse.trust:type_name -> rpp.internal.v1.ReadTrustResponse
+	81, // 21: rpp.internal.v1.ReportResponse.settings:type_name -> rpp.internal.v1.ReportResponse.SettingsEntry
+	85, // 22: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
+	53, // 23: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
+	56, // 24: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
+	62, // 25: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
+	65, // 26: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
+	51, // 27: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	52, // 28: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	54, // 29: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
+	55, // 30: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
+	55, // 31: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
+	70, // 32: rpp.internal.v1.Hello.known_plans:type_name -> rpp.internal.v1.Plan
+	82, // 33: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
+	83, // 34: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	49, // 35: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
+	71, // 36: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
+	70, // 37: rpp.internal.v1.Resident.plan:type_name -> rpp.internal.v1.Plan
+	59, // 38: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
+	57, // 39: rpp.internal.v1.Heartbeat.parts:type_name -> rpp.internal.v1.PartSteps
+	49, // 40: rpp.internal.v1.PartSteps.fence:type_name -> rpp.internal.v1.Fence
+	58, // 41: rpp.internal.v1.PartSteps.ended:type_name -> rpp.internal.v1.PartStep
+	58, // 42: rpp.internal.v1.PartSteps.under_way:type_name -> rpp.internal.v1.PartStep
+	49, // 43: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
+	49, // 44: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
+	49, // 45: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
+	61, // 46: rpp.internal.v1.DeviceState.work:type_name -> rpp.internal.v1.Work
+	61, // 47: rpp.internal.v1.DeviceState.key:type_name -> rpp.internal.v1.Work
+	60, // 48: rpp.internal.v1.DeviceState.receiving:type_name -> rpp.internal.v1.Receiving
+	49, // 49: rpp.internal.v1.Receiving.fence:type_name -> rpp.internal.v1.Fence
+	49, // 50: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	2,  // 51: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
+	84, // 52: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	63, // 53: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	88, // 54: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
+	64, // 55: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	49, // 56: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	67, // 57: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	69, // 58: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	74, // 59: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	75, // 60: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	76, // 61: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	51, // 62: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	52, // 63: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	72, // 64: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
+	68, // 65: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	49, // 66: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	3,  // 67: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
+	49, // 68: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	49, // 69: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	71, // 70: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	70, // 71: rpp.internal.v1.Grant.plan:type_name -> rpp.internal.v1.Plan
+	73, // 72: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	49, // 73: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
+	73, // 74: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
+	49, // 75: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	49, // 76: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	49, // 77: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	49, // 78: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	8,  // 79: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
+	10, // 80: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
+	12, // 81: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
+	14, // 82: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
+	16, // 83: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
+	19, // 84: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
+	21, // 85: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
+	23, // 86: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
+	25, // 87: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
+	27, // 88: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	29, // 89: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	35, // 90: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
+	37, // 91: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
+	39, // 92: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
+	33, // 93: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
+	31, // 94: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	41, // 95: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	6,  // 96: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	89, // 97: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
+	50, // 98: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	9,  // 99: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	11, // 100: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	13, // 101: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	15, // 102: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	17, // 103: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
+	20, // 104: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
+	22, // 105: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
+	24, // 106: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	26, // 107: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
+	28, // 108: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	30, // 109: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	36, // 110: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
+	38, // 111: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
+	40, // 112: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
+	34, // 113: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
+	32, // 114: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	45, // 115: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	7,  // 116: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	90, // 117: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
+	66, // 118: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	99, // [99:119] is the sub-list for method output_type
+	79, // [79:99] is the sub-list for method input_type
+	79, // [79:79] is the sub-list for extension type_name
+	79, // [79:79] is the sub-list for extension extendee
+	0,  // [0:79] is the sub-list for field type_name
 }
 
 func init() { file_rpp_internal_v1_internal_proto_init() }
@@ -6945,10 +7023,10 @@ func file_rpp_internal_v1_internal_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_internal_v1_internal_proto_rawDesc), len(file_rpp_internal_v1_internal_proto_rawDesc)),
-			NumEnums:      3,
+			NumEnums:      4,
 			NumMessages:   81,
 			NumExtensions: 0,
-			NumServices:   4,
+			NumServices:   3,
 		},
 		GoTypes:           file_rpp_internal_v1_internal_proto_goTypes,
 		DependencyIndexes: file_rpp_internal_v1_internal_proto_depIdxs,

@@ -19,8 +19,6 @@ const (
 	PeerServiceName = "rpp.internal.v1.PeerService"
 	// WorkerServiceName is the fully-qualified name of the WorkerService service.
 	WorkerServiceName = "rpp.internal.v1.WorkerService"
-	// ShardServiceName is the fully-qualified name of the ShardService service.
-	ShardServiceName = "rpp.internal.v1.ShardService"
 )
 
 // These constants are the procedure names of the RPCs defined in this package. They're exposed at
@@ -71,8 +69,6 @@ const (
 	PeerServiceTakeProfileProcedure = "/rpp.internal.v1.PeerService/TakeProfile"
 	// WorkerServiceSessionProcedure is the procedure name of the WorkerService's Session RPC.
 	WorkerServiceSessionProcedure = "/rpp.internal.v1.WorkerService/Session"
-	// ShardServiceConductProcedure is the procedure name of the ShardService's Conduct RPC.
-	ShardServiceConductProcedure = "/rpp.internal.v1.ShardService/Conduct"
 )
 
 var (
@@ -955,134 +951,4 @@ type workerServiceHandler struct{ svc WorkerServiceHandler }
 
 func (h workerServiceHandler) session(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
 	return h.svc.Session(ctx, WorkerServiceSessionServerStream{stream: stream})
-}
-
-var (
-	shardServiceConductSpec = sync.OnceValue(func() connect.Spec {
-		return connect.Spec{
-			StreamType: connect.StreamTypeBidi,
-			Schema:     internalv1.File_rpp_internal_v1_internal_proto.Services().ByName("ShardService").Methods().ByName("Conduct"),
-			Procedure:  ShardServiceConductProcedure,
-		}
-	})
-)
-
-// ShardServiceClient is a client for the rpp.internal.v1.ShardService service.
-type ShardServiceClient interface {
-	// Conduct is the stream that a coordinator opens to a helper. If the helper's own grant names the caller, the helper
-	// answers the first piece with an empty piece. All later pieces carry the devices' messages (docs/formats/step.md).
-	//
-	// A helper also opens this stream to an earlier participant of its group, to get the attached traces or the
-	// quotient. All answers then carry those bytes; an empty piece says that the sender is waiting for more.
-	Conduct(context.Context) (ShardServiceConductClientStream, error)
-}
-
-// NewShardServiceClient constructs a client for the rpp.internal.v1.ShardService service. Multiple
-// service clients may share a single connect.Client.
-func NewShardServiceClient(client *connect.Client) ShardServiceClient {
-	return &shardServiceClient{client: client}
-}
-
-// ShardServiceConductClientStream is the client stream for the ShardService's Conduct RPC.
-type ShardServiceConductClientStream struct {
-	stream connect.ClientStream
-}
-
-// SendHeaders opens the stream and flushes the request headers without a message. The first Send or
-// Receive does this implicitly.
-func (s ShardServiceConductClientStream) SendHeaders() error {
-	return s.stream.SendHeaders()
-}
-
-// Send sends a request message to the server.
-func (s ShardServiceConductClientStream) Send(req *internalv1.Piece) error {
-	return s.stream.Send(req)
-}
-
-// CloseSend closes the request side of the stream.
-func (s ShardServiceConductClientStream) CloseSend() error {
-	return s.stream.CloseSend()
-}
-
-// Receive returns the next response message from the server.
-func (s ShardServiceConductClientStream) Receive() (*internalv1.Piece, error) {
-	var res internalv1.Piece
-	if err := s.stream.Receive(&res); err != nil {
-		return nil, err
-	}
-	return &res, nil
-}
-
-// Close releases the stream's resources. It is idempotent and is typically deferred to clean up a
-// stream abandoned before io.EOF.
-func (s ShardServiceConductClientStream) Close() error {
-	return s.stream.Close()
-}
-
-// ShardServiceHandler is an implementation of the rpp.internal.v1.ShardService service.
-type ShardServiceHandler interface {
-	// Conduct is the stream that a coordinator opens to a helper. If the helper's own grant names the caller, the helper
-	// answers the first piece with an empty piece. All later pieces carry the devices' messages (docs/formats/step.md).
-	//
-	// A helper also opens this stream to an earlier participant of its group, to get the attached traces or the
-	// quotient. All answers then carry those bytes; an empty piece says that the sender is waiting for more.
-	Conduct(context.Context, ShardServiceConductServerStream) error
-}
-
-// RegisterShardServiceHandler registers svc as the rpp.internal.v1.ShardService implementation on
-// server.
-func RegisterShardServiceHandler(server *connect.Server, svc ShardServiceHandler) {
-	adapter := shardServiceHandler{svc: svc}
-	server.Register(
-		connect.Method{Spec: shardServiceConductSpec(), Handler: adapter.conduct},
-	)
-}
-
-// ShardServiceConductServerStream is the server stream for the ShardService's Conduct RPC.
-type ShardServiceConductServerStream struct {
-	stream connect.ServerStream
-}
-
-// Receive returns the next request message from the client.
-func (s ShardServiceConductServerStream) Receive() (*internalv1.Piece, error) {
-	var req internalv1.Piece
-	if err := s.stream.Receive(&req); err != nil {
-		return nil, err
-	}
-	return &req, nil
-}
-
-// SendHeaders flushes the response headers without a message. The first Send does this implicitly.
-func (s ShardServiceConductServerStream) SendHeaders() error {
-	return s.stream.SendHeaders()
-}
-
-// Send sends a response message to the client.
-func (s ShardServiceConductServerStream) Send(res *internalv1.Piece) error {
-	return s.stream.Send(res)
-}
-
-// UnimplementedShardServiceHandler returns CodeUnimplemented from all methods.
-type UnimplementedShardServiceHandler struct{}
-
-func (UnimplementedShardServiceHandler) Conduct(context.Context, ShardServiceConductServerStream) error {
-	return connect.NewError(connect.CodeUnimplemented, "rpp.internal.v1.ShardService.Conduct is not implemented")
-}
-
-type shardServiceClient struct {
-	client *connect.Client
-}
-
-func (c *shardServiceClient) Conduct(ctx context.Context) (ShardServiceConductClientStream, error) {
-	stream, err := c.client.CallClientStream(ctx, shardServiceConductSpec())
-	if err != nil {
-		return ShardServiceConductClientStream{}, err
-	}
-	return ShardServiceConductClientStream{stream: stream}, nil
-}
-
-type shardServiceHandler struct{ svc ShardServiceHandler }
-
-func (h shardServiceHandler) conduct(ctx context.Context, _ connect.Spec, stream connect.ServerStream) error {
-	return h.svc.Conduct(ctx, ShardServiceConductServerStream{stream: stream})
 }
