@@ -9,7 +9,7 @@
 # commands exit with 1 if a measurement exceeds its limit. 'build' only builds the program and
 # prints its path. 'make compare' also uses the tuned build.
 #
-# CELLS select the measurements: --shapes (wide, narrow, tiny, boundary, hiding, projects, recursion, goldilocks, or names such as keccak-f-14), --suites
+# CELLS select the measurements: --shapes (wide, narrow, tiny, boundary, hiding, projects, example, recursion, goldilocks, or names such as keccak-f-14), --suites
 # (poseidon2, poseidon2-w16, poseidon2-w8, keccak, keccak-bytes; with 0.9: keccak-bytes, sha256, blake3) and --pow-bits. Lists are separated by commas.
 # RPP_NODE names the engine, bin/rpp-node by default. RAYON_NUM_THREADS sets the threads.
 #

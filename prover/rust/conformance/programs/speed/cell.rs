@@ -5,7 +5,7 @@ use std::fmt;
 use rpp_p3_conformance::case::Suite;
 use rpp_p3_conformance::flags::Flags;
 
-use crate::projects::{PROJECTS, Project};
+use crate::projects::{KECCAK_EXAMPLE, PROJECTS, Project};
 use crate::{recursion, release};
 
 #[derive(Clone, Copy)]
@@ -220,7 +220,17 @@ impl Cell {
             group: "recursion",
             ..Shape::project(project)
         });
-        let all = [&SHAPES[..], &PROJECTS.map(Shape::project), &recursion].concat();
+        let example = [Shape {
+            group: "example",
+            ..Shape::project(KECCAK_EXAMPLE)
+        }];
+        let all = [
+            &SHAPES[..],
+            &PROJECTS.map(Shape::project),
+            &example,
+            &recursion,
+        ]
+        .concat();
         let shapes = choose(flags, "--shapes", &all, |s| vec![s.group.into(), s.name()])?;
         let suites = choose(flags, "--suites", &SUITES, |s| vec![s.0.into()])?;
         let pow_bits = flags.take("--pow-bits")?;

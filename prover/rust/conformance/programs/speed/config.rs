@@ -28,6 +28,10 @@ macro_rules! hashes {
         use p3::baby_bear::default_babybear_poseidon2_16 as permutation;
         config::hashes!(@sponge $mode, 16, 8, permutation, 16, 8, permutation)
     }};
+    (Poseidon2BabyBearW24, $mode:ident) => {{
+        use p3::baby_bear::{default_babybear_poseidon2_16, default_babybear_poseidon2_24};
+        config::hashes!(@sponge $mode, 24, 16, default_babybear_poseidon2_24, 16, 8, default_babybear_poseidon2_16)
+    }};
     (Poseidon2W8, $mode:ident) => {{
         use p3::goldilocks::default_goldilocks_poseidon2_8 as permutation;
         config::hashes!(@sponge $mode, 8, 4, permutation, 8, 4, permutation)

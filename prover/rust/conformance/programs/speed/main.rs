@@ -34,7 +34,7 @@ usage: speed time   [CELLS] [--pairs 5] [--call warm|first] [--build tuned|defau
        speed --field koala-bear --objective ... (the flags of `rpp-node bench compare --upstream`)
 
 time    Times the whole call of Plonky3's prover and of rpp-p3's in turns. A warm call follows an
-        untimed call, and a first call is the only call of a new process. A tuned build records
+        untimed call, and a first call is the only call of a new process, after a pause. A tuned build records
         Plonky3's times in FILE. A default build reads them, because
         its bound applies where the tuned build needs over a second.
 memory  Compares Plonky3's peak memory with that of rpp-p3 and the engine together.
@@ -42,7 +42,7 @@ cap     Has the engine prove hiding-14x261 in half of Plonky3's peak memory. The
         the one that the same seed gives without a limit.
 
 CELLS:
-  --shapes LIST   Groups (wide, narrow, tiny, boundary, hiding, projects, recursion, goldilocks) or shapes,
+  --shapes LIST   Groups (wide, narrow, tiny, boundary, hiding, projects, example, recursion, goldilocks) or shapes,
                   such as keccak-f-14. The times of recursion-setup and h-13-setup include each side's own set-up.
   --suites LIST   poseidon2, poseidon2-w16, keccak or keccak-bytes. A build for Plonky3 0.9 has
                   keccak-bytes, sha256 and blake3. Each project has a suite of its own, and Goldilocks

@@ -1,9 +1,10 @@
-//! Seven circuits with the shapes, fields and hash suites that public Plonky3 projects use.
+//! Seven circuits with the shapes, fields and hash suites that public Plonky3 projects use, and Plonky3's own example.
 
 use rpp_p3_conformance::case::Suite;
 
 use crate::cell::Cell;
 use crate::provers::{Run, Side, batch, uni};
+use crate::release::keccak_air::{KeccakAir, NUM_ROUNDS};
 use crate::rounds::RoundsAir;
 use crate::{config, p3};
 
@@ -79,3 +80,23 @@ pub const PROJECTS: [Project; 7] = [
     project!("masked-7x261", KoalaBear, 4, Poseidon2W16, hiding, log_blowup: 4, queries: 48,
         uni: RoundsAir { periodic: 35, ..table::<false>(7, 261) }),
 ];
+
+/// Plonky3's own example, which is the first proof of many users: its Keccak AIR over BabyBear, with 2^13 rows.
+pub const KECCAK_EXAMPLE: Project = Project {
+    name: "keccak-example",
+    suite: Suite::Poseidon2,
+    log_blowup: 1,
+    queries: 100,
+    set_up: |cell, side| {
+        type F = BabyBear;
+        let config = config::stark!(cell, 4, Poseidon2BabyBearW24, plain);
+        let (air, hashes) = (KeccakAir {}, (1 << 13) / NUM_ROUNDS);
+        let spare = cell.shape.log_blowup;
+        uni!(
+            config,
+            side,
+            air,
+            air.generate_random_trace_rows::<F>(hashes, spare)
+        )
+    },
+};

@@ -3,13 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use rpp_p3_conformance::case::Suite;
 use rpp_p3_conformance::flags::Flags;
 
 use crate::cell::{Cell, Circuit};
 use crate::p3::maybe_rayon::prelude::current_num_threads;
-use crate::projects::PROJECTS;
+use crate::projects::{KECCAK_EXAMPLE, PROJECTS};
 use crate::provers::{Run, Side, set_up};
 use crate::{child, recursion, release};
 
@@ -18,6 +19,12 @@ pub const CHILD_COMMAND: &str = "first-call-of-one-side";
 /// A quick cell gets further pairs, up to `MAX_PAIRS`, until Plonky3 has run for this long.
 const MIN_SECONDS: f64 = 0.5;
 const MAX_PAIRS: usize = 201;
+
+/// A proof that takes Plonky3 longer is not decided by the start of the engine.
+const LONG_SECONDS: f64 = 0.1;
+
+/// A virtual machine returns free pages to its host within this time. Sooner, a first call would get the pages of the previous call.
+const PAUSE: Duration = Duration::from_secs(3);
 
 /// The seconds of Plonky3's tuned build, by cell, grinding and threads.
 type Times = BTreeMap<String, f64>;
@@ -75,7 +82,7 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
         };
         let ratio = ours / upstream;
         if cell.shape.is_project() {
-            project_ratios.push(ratio);
+            project_ratios.push((ratio, upstream));
         }
         let miss = prover == FALLBACK || bound.is_some_and(|bound| ratio > bound);
         missed += usize::from(miss);
@@ -88,21 +95,23 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
         );
     }
     if project_ratios.len() == PROJECTS.len() {
-        let product: f64 = project_ratios.iter().product();
-        let mean = product.powf(1.0 / PROJECTS.len() as f64);
-        let bound = match (&*build, threads, &*call) {
-            ("tuned", 1, _) => Some(0.7),
-            ("tuned", 2, "first") => Some(0.8),
-            (_, 1, _) => Some(0.25),
-            _ => None,
+        let (all_bound, long_bound) = match (&*build, threads, &*call) {
+            ("tuned", 1, _) => (Some(0.7), None),
+            ("tuned", 2, "first") => (Some(0.8), Some(0.62)),
+            ("tuned", 2, _) => (None, Some(0.52)),
+            (_, 1, _) => (Some(0.25), None),
+            _ => (None, None),
         };
-        let miss = bound.is_some_and(|bound| mean > bound);
-        missed += usize::from(miss);
-        println!(
-            "\nThe geometric mean of the projects is {mean:.3}. Its bound is {}{}.",
-            bound.map_or("none".into(), |bound| bound.to_string()),
-            if miss { ": MISSED" } else { "" }
-        );
+        let over = |least: f64| {
+            let chosen = project_ratios
+                .iter()
+                .filter(|(_, seconds)| *seconds > least);
+            Vec::from_iter(chosen.map(|&(ratio, _)| ratio))
+        };
+        println!();
+        missed += usize::from(misses_mean("the projects", &over(0.0), all_bound));
+        let subject = format!("the projects that take Plonky3 over {LONG_SECONDS} s");
+        missed += usize::from(misses_mean(&subject, &over(LONG_SECONDS), long_bound));
     }
     match missed {
         0 => Ok(()),
@@ -110,6 +119,21 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
             "Cells that fell back or exceeded their bound: {missed}."
         )),
     }
+}
+
+/// Prints the geometric mean of some ratios, if there are any, and reports whether it exceeds its bound.
+fn misses_mean(subject: &str, ratios: &[f64], bound: Option<f64>) -> bool {
+    if ratios.is_empty() {
+        return false;
+    }
+    let mean = (ratios.iter().product::<f64>()).powf(1.0 / ratios.len() as f64);
+    let miss = bound.is_some_and(|bound| mean > bound);
+    println!(
+        "The geometric mean of {subject} is {mean:.3}. Its bound is {}{}.",
+        bound.map_or("none".into(), |bound| bound.to_string()),
+        if miss { ": MISSED" } else { "" }
+    );
+    miss
 }
 
 /// Returns the largest ratio that is allowed beside a tuned build that takes so many seconds.
@@ -123,6 +147,7 @@ fn tuned_bound(cell: Cell, seconds: f64, first: bool) -> f64 {
     };
     let is_h = [recursion::H.name, recursion::H_WITH_SET_UP].contains(&&*cell.shape.name());
     match cell.suite {
+        _ if cell.shape.name() == KECCAK_EXAMPLE.name && cfg!(target_feature = "avx2") => 0.85,
         _ if is_h && cfg!(target_feature = "avx2") => 0.62,
         _ if cell.shape.name() == recursion::WITH_SET_UP && cfg!(target_feature = "avx2") => 0.65,
         _ if first || !large || !cfg!(target_feature = "avx2") => small_bound,
@@ -180,7 +205,12 @@ fn measure(cell: Cell, min_pairs: usize, first: bool) -> Result<Timing, String> 
         for side in [pairs % 2, 1 - pairs % 2] {
             let (time, prover) = match &runs {
                 Some(runs) => call(&runs[side]),
-                None => child::run(CHILD_COMMAND, cell, SIDES[side], &[])?,
+                None => {
+                    if seconds[0].last().is_none_or(|&last| last > LONG_SECONDS) {
+                        std::thread::sleep(PAUSE);
+                    }
+                    child::run(CHILD_COMMAND, cell, SIDES[side], &[])?
+                }
             };
             seconds[side].push(time);
             if SIDES[side] == Side::Ours {
