@@ -19,5 +19,7 @@ mod p3;
 #[path = "release/symbolic_06.rs"]
 mod symbolic;
 
+use crate::base::gates::{omit as since_08, omit as since_09};
+
 pub use body::calls::public::*;
 pub use symbolic::QuotientAir;

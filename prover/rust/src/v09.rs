@@ -16,4 +16,6 @@ mod p3;
 #[path = "release/symbolic_07.rs"]
 mod symbolic;
 
+use crate::base::gates::{keep as since_08, keep as since_09};
+
 pub use body::calls::public::*;

@@ -5,6 +5,7 @@ pub(crate) mod debug_text;
 pub(crate) mod erased;
 pub(crate) mod error;
 pub(crate) mod freeing;
+pub(crate) mod gates;
 #[cfg_attr(
     not(all(
         any(target_os = "linux", target_os = "macos"),

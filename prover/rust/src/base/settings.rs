@@ -75,6 +75,13 @@ pub(crate) fn kernels() -> Option<String> {
     })
 }
 
+/// Returns the choice of `RPP_HUGE_PAGES`, if it makes one.
+#[cfg(target_os = "linux")]
+#[allow(dead_code, reason = "not every platform has an engine")]
+pub(crate) fn huge_pages() -> Option<bool> {
+    switch(variable("RPP_HUGE_PAGES")?)
+}
+
 /// Reports whether the user has given the engine a GPU.
 pub(crate) fn has_gpu() -> bool {
     is_set("RPP_GPU", &["cpu"])

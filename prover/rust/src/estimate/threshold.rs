@@ -1,8 +1,8 @@
 //! Estimates whether upstream finishes a proof sooner than a call through the engine.
 //!
 //! The engine does the same work in less time, but a call also pays for the export, the round trip
-//! and the verification, which hardly shrink with the height. The first call also starts the engine.
-//! The comparison is with upstream's prover alone, although the crate verifies that proof too.
+//! and the decoding, which hardly shrink with the height. The first call also starts the engine.
+//! The crate verifies the proof of either prover, so both estimates include the verification.
 //! Only the engine makes hiding proofs, so they need no estimate.
 //! The constants have the unit of the module `kernels`, and those for arithmetic hold for AVX2.
 
@@ -31,19 +31,20 @@ const ROW_HASHES: f64 = 4.0;
 const TREE_HASHES: f64 = 2.0;
 
 /// The round trip to the engine, and the engine's own start on a proof.
-const ROUND_TRIP: f64 = 1_000_000.0;
-/// Exporting the constraints of a column, and evaluating them in the verifier. Upstream's prover
-/// also evaluates them symbolically, so this is the difference.
-const EXPORT_COLUMN: f64 = 1800.0;
-/// Decoding and verifying one opened cell, without its hash.
-const VERIFY_CELL: f64 = 15.0;
+const ROUND_TRIP: f64 = 500_000.0;
+/// Exporting the constraints of a column. Upstream's prover also evaluates them symbolically, so this is the difference.
+const EXPORT_COLUMN: f64 = 1500.0;
+/// Encoding, sending and decoding one opened cell.
+const TRANSFER_CELL: f64 = 5.0;
+/// Verifying one opened cell, without its hash.
+const VERIFY_CELL: f64 = 4.0;
 /// The hashes of the verifier for one query and one level of the tallest tree.
-const VERIFY_HASHES: f64 = 6.5;
+const VERIFY_HASHES: f64 = 3.0;
 
 /// Starting the engine.
-const START: f64 = 10_000_000.0;
-/// Decoding and compiling the constraints of a column, at the engine's first proof of a circuit.
-const COMPILE_COLUMN: f64 = 1500.0;
+const START: f64 = 13_000_000.0;
+/// The new pages for the export of a column, and decoding and compiling its constraints, at the first proof of a circuit.
+const COMPILE_COLUMN: f64 = 4000.0;
 /// Sending the engine one byte of the preprocessed values, which takes one thread.
 const VALUE_BYTE: f64 = 1.2;
 /// A proof that takes less time is never worth a second process.
@@ -253,15 +254,17 @@ impl Estimate {
         let (leaves, nodes) = Hash::of_tree(parameters.suite);
         let query = work.columns * (VERIFY_CELL + leaves.single() / leaves.rate(prime))
             + work.levels * VERIFY_HASHES * nodes.single();
-        let checks = EXPORT_COLUMN * work.columns + f64::from(parameters.queries) * query;
+        let queries = f64::from(parameters.queries);
+        let verification = queries * query * rust;
+        let transfer = ROUND_TRIP + (EXPORT_COLUMN + queries * TRANSFER_CELL) * work.columns * rust;
         let requests = if build.converts { 2.0 } else { 1.0 };
         let ours =
-            requests * (ROUND_TRIP + checks * rust) + engine / useful_threads(build.engine_threads);
+            requests * (transfer + verification) + engine / useful_threads(build.engine_threads);
 
         let saving = if large && (build.limited || (build.gpu && gpu_supports(parameters))) {
             f64::INFINITY
         } else if upstream > LEAST_WORK {
-            MARGIN * upstream - ours
+            MARGIN * (upstream + verification) - ours
         } else {
             0.0
         };
@@ -368,8 +371,8 @@ mod tests {
         }
     }
 
-    fn estimate(build: &Build, parameters: Parameters, log_height: u32, width: usize) -> Estimate {
-        let shapes = vec![Shape {
+    fn shape(log_height: u32, width: usize) -> Shape<'static> {
+        Shape {
             log_height,
             width,
             preprocessed_width: 0,
@@ -377,7 +380,11 @@ mod tests {
             opens_next: false,
             rows: &[],
             public_values: Vec::new(),
-        }];
+        }
+    }
+
+    fn estimate(build: &Build, parameters: Parameters, log_height: u32, width: usize) -> Estimate {
+        let shapes = vec![shape(log_height, width)];
         Estimate::new(&Outline { parameters, shapes }, build)
     }
 
@@ -388,14 +395,21 @@ mod tests {
 
     #[test]
     fn the_decision_agrees_with_measured_warm_calls() {
-        // The last column is our time divided by upstream's, as the speed program measures it.
+        // The last column is the time of a call through the engine, divided by that of upstream's proof and its verification.
         let cases = [
-            (Avx2, Avx2, Suite::Poseidon2Width16, 1, 5, 2633, 2.92),
-            (Avx2, Avx2, Suite::Keccak, 1, 11, 2633, 0.72),
-            (Avx2, Avx2, Suite::Poseidon2Width16, 1, 12, 8, 1.16),
-            (Avx2, Avx2, Suite::Poseidon2Width16, 1, 16, 8, 0.56),
-            (Avx2, Avx2, Suite::Poseidon2Width16, 4, 7, 261, 1.04),
-            (Avx2, Avx2, Suite::Keccak, 2, 10, 11920, 0.72),
+            (Avx2, Avx2, Suite::Keccak, 1, 7, 164, 1.05),
+            (Avx2, Avx2, Suite::Keccak, 1, 11, 164, 0.78),
+            (Avx2, Avx2, Suite::Keccak, 1, 5, 2633, 1.39),
+            (Avx2, Avx2, Suite::Keccak, 1, 7, 2633, 1.08),
+            (Avx2, Avx2, Suite::Keccak, 1, 8, 2633, 0.88),
+            (Avx2, Avx2, Suite::Keccak, 1, 9, 2633, 0.74),
+            (Avx2, Avx2, Suite::Keccak, 1, 13, 17, 0.60),
+            (Avx2, Avx2, Suite::Poseidon2Width16, 1, 8, 164, 1.08),
+            (Avx2, Avx2, Suite::Poseidon2Width16, 1, 12, 164, 0.77),
+            (Avx2, Avx2, Suite::Poseidon2Width16, 1, 12, 17, 0.73),
+            (Avx2, Avx2, Suite::Poseidon2Width16, 1, 5, 2633, 1.21),
+            (Avx2, Avx2, Suite::Poseidon2Width16, 4, 7, 261, 0.93),
+            // These ratios leave out the verification of upstream's proof, which would move them towards 1.
             (Scalar, Avx2, Suite::Poseidon2Width16, 4, 7, 261, 0.14),
             (Scalar, Avx2, Suite::Keccak, 1, 12, 8, 0.55),
             (Scalar, Avx2, Suite::Keccak, 1, 5, 2633, 2.09),
@@ -419,41 +433,59 @@ mod tests {
 
     #[test]
     fn the_decision_agrees_with_measured_first_calls() {
-        // The speed program's projects. The last column says whether the engine is faster on one thread and on two threads.
+        // The last column is the same ratio as for warm calls, with AVX2 on one thread.
         let (keccak, poseidon2) = (Suite::Keccak, Suite::Poseidon2Width16);
         let cases = [
-            (poseidon2, 2, 50, 14, 50, 4, [true, true]),
-            (keccak, 1, 100, 13, 164, 0, [true, false]),
-            (keccak, 2, 50, 10, 11920, 0, [true, true]),
+            (keccak, 11, 164, 1.41),
+            (keccak, 13, 164, 0.78),
+            (keccak, 9, 2633, 1.20),
+            (keccak, 10, 2633, 0.94),
+            (keccak, 11, 17, 1.95),
+            (keccak, 15, 17, 0.60),
+            (poseidon2, 10, 164, 1.72),
+            (poseidon2, 12, 164, 1.03),
+            (poseidon2, 13, 164, 0.89),
+            (poseidon2, 12, 17, 1.44),
+            (poseidon2, 14, 17, 0.82),
+            (poseidon2, 8, 2633, 1.32),
         ];
-        for (suite, log_blowup, queries, log_height, width, messages, faster) in cases {
-            let mut parameters = parameters(suite, log_blowup);
-            parameters.queries = queries;
-            parameters.grinding.query = 16;
-            let shapes = vec![Shape {
-                log_height,
-                width,
-                preprocessed_width: 0,
-                messages,
-                opens_next: false,
-                rows: &[],
-                public_values: Vec::new(),
-            }];
-            let outline = Outline { parameters, shapes };
-            let chosen = [1, 2].map(|threads| {
-                let build = with_threads(threads, build(Avx512, Avx512));
-                !Estimate::new(&outline, &build).prefers_upstream(Some(0))
-            });
-            assert_eq!(chosen, faster, "2^{log_height} x {width}");
+        for (suite, log_height, width, ratio) in cases {
+            let estimate = estimate(&build(Avx2, Avx2), parameters(suite, 1), log_height, width);
+            let stays = estimate.prefers_upstream(Some(0));
+            assert_eq!(stays, ratio > 1.0, "2^{log_height} x {width}, {ratio}");
+        }
+    }
+
+    #[test]
+    fn the_large_projects_go_to_the_engine_at_their_first_call() {
+        let shapes = [
+            (Suite::Poseidon2Width16, 14, 50, 4),
+            (Suite::Keccak, 10, 11920, 0),
+        ];
+        for (suite, log_height, width, messages) in shapes {
+            for (set, threads) in [(Avx2, 1), (Avx2, 2), (Avx512, 1), (Avx512, 2)] {
+                let build = with_threads(threads, build(set, set));
+                let mut parameters = parameters(suite, 2);
+                parameters.grinding.query = 16;
+                let shapes = vec![Shape {
+                    messages,
+                    ..shape(log_height, width)
+                }];
+                let estimate = Estimate::new(&Outline { parameters, shapes }, &build);
+                assert!(!estimate.prefers_upstream(Some(0)), "{width}, {threads}");
+            }
         }
     }
 
     #[test]
     fn weaker_kernels_of_the_engine_need_larger_proofs_or_more_threads() {
         let first = |upstream, engine, suite| first_height(&build(upstream, engine), suite);
-        assert!(first(Avx2, Avx512, Suite::Poseidon2) < first(Avx2, Avx2, Suite::Poseidon2));
-        assert!(first(Avx2, Avx2, Suite::Keccak) < first(NeonSha3, NeonSha3, Suite::Keccak));
-        assert!(first(Neon, NeonSha3, Suite::Keccak) < first(Neon, Neon, Suite::Keccak));
+        let saving = |upstream, engine, suite| {
+            estimate(&build(upstream, engine), parameters(suite, 1), 14, 261).saving
+        };
+        assert!(saving(Avx2, Avx512, Suite::Poseidon2) > saving(Avx2, Avx2, Suite::Poseidon2));
+        assert!(saving(Avx2, Avx2, Suite::Keccak) > saving(NeonSha3, NeonSha3, Suite::Keccak));
+        assert!(saving(Neon, NeonSha3, Suite::Keccak) > saving(Neon, Neon, Suite::Keccak));
         for suite in [Suite::Keccak, Suite::Poseidon2, Suite::Sha256] {
             assert_eq!(first(Scalar, Scalar, suite), None);
         }
@@ -536,7 +568,7 @@ mod tests {
     #[test]
     fn the_engine_starts_once_the_missed_savings_pay_for_it() {
         let tuned = build(Avx2, Avx2);
-        let small = estimate(&tuned, parameters(Suite::Keccak, 1), 12, 164);
+        let small = estimate(&tuned, parameters(Suite::Keccak, 1), 11, 164);
         assert!(!small.prefers_upstream(None));
         let calls = (0..100).take_while(|calls| small.prefers_upstream(Some(calls * small.saving)));
         assert!((1..10).contains(&calls.count()));

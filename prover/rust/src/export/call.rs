@@ -5,6 +5,7 @@ use crate::base::checksum::checksum;
 use crate::base::host;
 use crate::base::panics::{air_panicked, guarded};
 use crate::export::key::{stale, words_checksum};
+use crate::export::quotient::Quotient;
 use crate::export::reading::{Accuracy, Reading};
 use crate::format::definition::{Circuit, Encoded, Outline, Shape, Table, encode};
 use crate::format::scheme::Hashing;
@@ -70,7 +71,9 @@ pub(crate) fn export(call: &dyn Call, outline: &Outline<'_>) -> Result<Encoded, 
             Some(key) => encode(outline, &circuit, &key.tables, key.record.values),
             None => {
                 let values_checksum = values_checksum(call, outline);
-                encode(outline, &circuit, &call.tables()?, values_checksum)
+                let tables = call.tables()?;
+                *call.reading().quotients.borrow_mut() = Quotient::of_tables(outline, &tables);
+                encode(outline, &circuit, &tables, values_checksum)
             }
         })
     })

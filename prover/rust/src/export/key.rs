@@ -9,6 +9,7 @@ use std::panic::RefUnwindSafe;
 use std::sync::atomic::AtomicBool;
 
 use crate::Error;
+use crate::export::quotient::Quotient;
 use crate::format::as_bytes;
 use crate::format::definition::Table;
 use crate::format::handle::{Record, lasting_checksum};
@@ -60,6 +61,7 @@ pub(crate) struct KeyState {
     pub record: Record,
     /// The AIRs are exported only once.
     pub tables: Vec<Table>,
+    pub quotients: Vec<Quotient>,
     /// Whether the cluster is expected to have the right preprocessed values, so that a job is first submitted without them.
     #[allow(dead_code, reason = "not every platform has an engine")]
     pub is_registered: AtomicBool,

@@ -4,6 +4,7 @@ pub(crate) mod call;
 pub(crate) mod dump;
 pub(crate) mod key;
 pub(crate) mod optional;
+pub(crate) mod quotient;
 pub(crate) mod reading;
 pub(crate) mod stand_in;
 pub(crate) mod unsupported;

@@ -14,6 +14,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use crate::Error;
 use crate::base::debug_text::Fields;
 use crate::export::key::KeyState;
+use crate::export::quotient::Quotient;
 use crate::export::stand_in::StandIn;
 
 /// A PCS with at most this many cached numbers is read at every call.
@@ -65,6 +66,8 @@ pub(crate) struct Reading {
     pub not_for_cluster: Option<Error>,
     /// The call of a key takes its parameters and its tables from here.
     key: Option<Arc<KeyState>>,
+    /// The quotient of each table, once the export or upstream's prover has found it. A key keeps its own.
+    pub quotients: RefCell<Vec<Quotient>>,
 }
 
 impl Reading {

@@ -223,9 +223,8 @@ fn put_table(out: &mut Vec<u8>, prime: Prime, shape: &Shape<'_>, table: &Table, 
     out.size(table.log_chunks);
     out.size(table.nodes.len() + groups.len());
     for &(operation, a, b) in table.nodes.iter().chain(groups) {
-        out.word(operation as u32);
-        out.word(a);
-        out.word(b);
+        let words = [operation as u32, a, b].map(u32::to_le_bytes);
+        out.extend_from_slice(words.as_flattened());
     }
     out.words(&table.constraints);
     out.list(&table.lookups, |out, column| {

@@ -27,20 +27,53 @@ pub(crate) enum Operation {
 /// An operation and its two numbers.
 pub(crate) type Node = (Operation, u32, u32);
 
+/// Stands for no node in the indexes of a graph.
+const ABSENT: NodeId = NodeId::MAX;
+
+/// Later columns are not worth a place in an index, because a variable may name any column.
+const INDEXED_COLUMNS: u32 = 1 << 20;
+
 /// A list of distinct nodes, in which operands come before their uses.
+///
+/// A search in one large map would miss the cache for most nodes. A node is therefore found beside its later operand,
+/// which is usually recent, or by its column. Only the nodes that find no place there are in the map.
 #[derive(Default)]
 pub(crate) struct Graph {
     nodes: Vec<Node>,
-    ids: QuickMap<Node, NodeId>,
+    /// For each node, the first two nodes whose later operand it is.
+    users: Vec<[NodeId; 2]>,
+    /// For each main column, its nodes in this row and in the next row.
+    columns: Vec<[NodeId; 2]>,
+    others: QuickMap<Node, NodeId>,
 }
 
 impl Graph {
-    /// Returns the position of a node, and adds the node if it is new.
+    /// Returns the position of a node, and adds the node if it is new. Its operands must be nodes of this graph.
+    #[inline]
     pub(crate) fn add(&mut self, node: Node) -> NodeId {
-        *self.ids.entry(node).or_insert_with(|| {
-            self.nodes.push(node);
-            super::saturate(self.nodes.len() - 1)
-        })
+        let indexed = match node {
+            (Operation::Main, row @ 0..2, column @ 0..INDEXED_COLUMNS) => {
+                let len = self.columns.len().max(column as usize + 1);
+                self.columns.resize(len, [ABSENT; 2]);
+                Some(&mut self.columns[column as usize][row as usize])
+            }
+            (
+                Operation::Sum | Operation::Difference | Operation::Product | Operation::Negation,
+                a,
+                b,
+            ) => (self.users[a.max(b) as usize].iter_mut())
+                .find(|user| **user == ABSENT || self.nodes[**user as usize] == node),
+            _ => None,
+        };
+        let place = indexed.unwrap_or_else(|| self.others.entry(node).or_insert(ABSENT));
+        if *place != ABSENT {
+            return *place;
+        }
+        let id = super::saturate(self.nodes.len());
+        *place = id;
+        self.nodes.push(node);
+        self.users.push([ABSENT; 2]);
+        id
     }
 
     pub(crate) fn into_nodes(self) -> Vec<Node> {
@@ -150,6 +183,25 @@ mod tests {
         (Negation, 9, 0),
         (Sum, 10, 5),
     ];
+
+    #[test]
+    fn a_node_keeps_its_first_position_in_every_index() {
+        let columns = [0, 5, 2, INDEXED_COLUMNS, u32::MAX].into_iter();
+        let mut nodes = Vec::from_iter(columns.flat_map(|c| [0, 1, 2].map(|row| (Main, row, c))));
+        nodes.extend([(Constant, 0, 0), (Periodic, 0, 0)]);
+        for a in 0..20 {
+            nodes.push((Negation, a, 0));
+            for b in 0..=a {
+                nodes.extend([(Sum, a, b), (Product, b, a), (Difference, a, b)]);
+            }
+        }
+        let mut graph = Graph::default();
+        for _ in 0..2 {
+            let ids = nodes.iter().map(|&node| graph.add(node) as usize);
+            assert!(ids.eq(0..nodes.len()));
+        }
+        assert_eq!(graph.into_nodes(), nodes);
+    }
 
     #[test]
     fn a_class_ignores_columns_and_signs_but_not_periods() {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::flaw::Flaw;
 use crate::Weakness;
 use crate::format::definition::{LookupColumn, LookupKind, Outline, Table};
-use crate::format::graph::{Node, Operation};
+use crate::format::graph::{Node, NodeId, Operation, QuickMap};
 use crate::format::prime::Prime;
 
 /// What is known about a node without a trace.
@@ -18,18 +18,45 @@ struct Static {
     unscaled: bool,
 }
 
-fn static_values(prime: Prime, nodes: &[Node]) -> Vec<Static> {
+type Statics = QuickMap<NodeId, Static>;
+
+/// Returns the nodes on which the counts and the flags of a table depend, in ascending order.
+fn counted_nodes(table: &Table) -> impl Iterator<Item = NodeId> {
+    let mut is_used = vec![false; table.nodes.len()];
+    for column in &table.lookups {
+        for message in &column.messages {
+            is_used[message.count as usize] = true;
+            is_used[message.flag as usize] |= matches!(column.kind, LookupKind::Exclusive);
+        }
+    }
+    for (id, &(operation, a, b)) in table.nodes.iter().enumerate().rev() {
+        match operation {
+            _ if !is_used[id] => {}
+            Operation::Sum | Operation::Difference | Operation::Product => {
+                (is_used[a as usize], is_used[b as usize]) = (true, true);
+            }
+            Operation::Negation => is_used[a as usize] = true,
+            _ => {}
+        }
+    }
+    (0..)
+        .zip(is_used)
+        .filter_map(|(id, is_used)| is_used.then_some(id))
+}
+
+fn static_values(prime: Prime, table: &Table) -> Statics {
     let modulus = u128::from(prime as u64);
-    let mut values: Vec<Static> = Vec::with_capacity(nodes.len());
-    for &(operation, a, b) in nodes {
+    let mut values = Statics::default();
+    for id in counted_nodes(table) {
+        let (operation, a, b) = table.nodes[id as usize];
         let combine = |apply: &dyn Fn(u128, u128) -> u128| {
-            let (a, b) = (values[a as usize], values[b as usize]);
+            let (a, b) = (values[&a], values[&b]);
             Static {
                 value: a.value.zip(b.value).map(|(a, b)| apply(a, b) % modulus),
                 unscaled: a.unscaled || b.unscaled,
             }
         };
-        values.push(match operation {
+        let value = match operation {
             Operation::Constant => Static {
                 value: Some(prime.decode(a, b).into()),
                 unscaled: false,
@@ -42,11 +69,12 @@ fn static_values(prime: Prime, nodes: &[Node]) -> Vec<Static> {
             Operation::Difference => combine(&|a, b| a + modulus - b),
             Operation::Product => combine(&|a, b| a * b),
             Operation::Negation => Static {
-                value: values[a as usize].value.map(|a| (modulus - a) % modulus),
-                ..values[a as usize]
+                value: values[&a].value.map(|a| (modulus - a) % modulus),
+                ..values[&a]
             },
             _ => Static::default(),
-        });
+        };
+        values.insert(id, value);
     }
     values
 }
@@ -74,7 +102,7 @@ impl Traffic {
         modulus: u128,
         column: &LookupColumn,
         nodes: &[Node],
-        values: &[Static],
+        values: &Statics,
         log_height: u32,
     ) {
         let is_exclusive = matches!(column.kind, LookupKind::Exclusive);
@@ -87,9 +115,9 @@ impl Traffic {
             let (least, most) = self.widths.unwrap_or((width, width));
             self.widths = Some((least.min(width), most.max(width)));
 
-            let count = values[message.count as usize];
+            let count = values[&message.count];
             self.has_unscaled_count |=
-                count.unscaled || (is_exclusive && values[message.flag as usize].unscaled);
+                count.unscaled || (is_exclusive && values[&message.flag].unscaled);
             let Some(value) = count.value else {
                 self.variable_counts += 1;
                 self.negated_counts +=
@@ -161,7 +189,7 @@ pub(super) fn flaws(outline: &Outline<'_>, tables: &[Table]) -> Vec<Flaw> {
         if table.lookups.is_empty() {
             continue;
         }
-        let values = static_values(prime, &table.nodes);
+        let values = static_values(prime, table);
         for (index, column) in table.lookups.iter().enumerate() {
             let subject = match column.kind {
                 LookupKind::Local => format!("lookup {index} of table {position}"),

@@ -70,7 +70,6 @@ pub fn config_with_queries(queries: usize, log_blowup: usize) -> Config {
 }
 
 /// Returns a prover whose keys accept the few queries of these tests.
-#[cfg_attr(not(feature = "rand_chacha"), allow(dead_code))]
 pub fn local() -> Prover {
     Prover::local().unwrap().with_security_floor(0)
 }
@@ -106,7 +105,7 @@ thread_local! {
     pub static AFTER_CHECKSUM: Cell<Option<fn()>> = const { Cell::new(None) };
     /// Runs when this thread next evaluates the constraints of a `Counter`.
     pub static ON_EVALUATION: Cell<Option<fn()>> = const { Cell::new(None) };
-    /// How often this thread has evaluated the constraints of a `Counter`.
+    /// How often this thread has evaluated the constraints of a `Counter` or a `Port`.
     pub static EVALUATIONS: Cell<usize> = const { Cell::new(0) };
 }
 
@@ -237,6 +236,7 @@ impl BaseAir<F> for Port {
 
 impl<AB: ExtensionBuilder<F = F> + InteractionBuilder> Air<AB> for Port {
     fn eval(&self, builder: &mut AB) {
+        EVALUATIONS.set(EVALUATIONS.get() + 1);
         let main = builder.main();
         let row = main.current_slice();
         // A lifted constraint stands before a plain one, so the export must keep their order.

@@ -49,6 +49,7 @@ macro_rules! release {
             mod check;
             pub mod circuits;
             mod consistency;
+            mod evaluations;
             pub mod goldilocks;
             #[cfg(feature = "rand_chacha")]
             mod key;

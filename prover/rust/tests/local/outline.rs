@@ -3,13 +3,15 @@
 use std::fs::File;
 use std::os::unix::fs::FileExt;
 
+use p3_batch_stark_08::{ProverData, StarkInstance};
 use p3_field_08::{PrimeCharacteristicRing, PrimeField32};
 use rpp_p3::Error;
 use rpp_p3::v08::Prover;
 
 use crate::isolation::{Isolated, eventually};
 use crate::spare::shared;
-use crate::v08::circuits::{Counter, F, ON_EVALUATION, PLAIN, config};
+use crate::v08::circuits::{Counter, Done, F, ON_EVALUATION, PLAIN, config};
+use crate::v08::power::{Power, batch, power};
 
 /// The trace is large enough for a second thread to copy it.
 const ROWS: usize = 1 << 20;
@@ -43,5 +45,28 @@ fn the_trace_is_extended_during_a_slow_export() {
             invalid,
             Some(Error::Unsatisfied { row: Some(0), .. })
         ));
+    });
+}
+
+#[test]
+fn the_outline_of_a_batch_fits_with_and_without_lookups() {
+    let isolated = Isolated::new().env("RAYON_NUM_THREADS", "2");
+    isolated.warns(&[], || {
+        let (config, prover) = (config(), Prover::local().unwrap());
+        for message_width in [0, 1] {
+            let tall = Power {
+                period: 2,
+                ..power(1 << 17)
+            };
+            let airs: [Power<true>; 2] = [
+                tall,
+                Power {
+                    message_width,
+                    ..power(32)
+                },
+            ];
+            batch!(instances, data = &config, &airs);
+            prover.prove_batch(&config, &instances, &data).unwrap();
+        }
     });
 }

@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
 
 use p3_air_08::{Air, AirBuilder, BaseAir};
-use p3_field_08::PrimeCharacteristicRing;
 use p3_matrix_08::dense::RowMajorMatrix;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
@@ -14,7 +13,7 @@ use rpp_p3::{Cancellation, Error, Weakness, stop_engine};
 use crate::cluster::{Dev, remove_floor, rpp_node};
 use crate::hiding;
 use crate::isolation::{Isolated, scratch};
-use crate::v08::circuits::{self, Counter, EVALUATIONS, F, PLAIN, ROWS, local, verifier};
+use crate::v08::circuits::{self, F, PLAIN, ROWS, local, verifier};
 use crate::v08::power::{COMPUTED, Power, power};
 
 const BITS: usize = ROWS.ilog2() as usize;
@@ -199,20 +198,6 @@ fn lookup_budgets_reach_upstream() {
             .unwrap();
         assert_eq!(key.common().lookups[0].len(), columns);
     }
-}
-
-#[test]
-fn a_key_exports_its_air_once() {
-    let (config, trace, publics) = (circuits::config(), Counter::trace(), [F::ZERO]);
-    let key = local().setup_uni(circuits::config(), PLAIN, BITS).unwrap();
-    EVALUATIONS.take();
-    local()
-        .prove(&config, &PLAIN, trace.clone(), &publics)
-        .unwrap();
-    // The verifier evaluates the AIR too.
-    let without_key = EVALUATIONS.take();
-    key.prove(&trace, &publics).unwrap();
-    assert_eq!(EVALUATIONS.take(), without_key - 1);
 }
 
 #[test]

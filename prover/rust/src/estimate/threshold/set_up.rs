@@ -1,10 +1,12 @@
 //! Estimates whether the engine should commit to the preprocessed columns of a circuit.
 
-use super::{Build, EXPORT_COLUMN, Estimate, LEAST_WORK, START, Work, rehashed_share};
+use super::{
+    Build, EXPORT_COLUMN, Estimate, LEAST_WORK, MARGIN, ROUND_TRIP, START, Work, rehashed_share,
+    useful_threads,
+};
 use crate::estimate::kernels::{Arithmetic, Hash};
 use crate::format::definition::Outline;
 use crate::format::parts::DIGEST_BYTES;
-use crate::format::scheme::Suite;
 
 /// Decoding and copying one byte of the digests, which takes one thread.
 const DECODE_BYTE: f64 = 0.9;
@@ -20,10 +22,7 @@ fn rehash_time(outline: &Outline<'_>, build: &Build, work: &Work) -> f64 {
     let parameters = &outline.parameters;
     let (leaves, nodes) = Hash::of_tree(parameters.suite);
     let cell = build.upstream_hash(parameters, leaves) / leaves.rate(parameters.prime);
-    let node = match parameters.suite {
-        Suite::KeccakBytes | Suite::Sha256 | Suite::Blake3 => nodes.single(),
-        _ => build.upstream_hash(parameters, nodes),
-    };
+    let node = build.upstream_hash(parameters, nodes);
     let shorter = outline.preprocessed_shapes().filter_map(|(_, shape)| {
         let rows = f64::from(shape.log_height.saturating_add(parameters.log_blowup)).exp2();
         (rows < work.preprocessed_rows)
@@ -58,6 +57,23 @@ pub(crate) fn set_up_pays(outline: &Outline<'_>, build: &Build, proof: Option<&E
         None => START + engine,
     };
     saved > LEAST_WORK + further_cost
+}
+
+/// Reports whether the engine and the check of its work make the commitment of a key sooner than this process alone.
+pub(crate) fn light_set_up_pays(outline: &Outline<'_>, build: &Build) -> bool {
+    // Code without optimisation is slower by far more than the estimates assume.
+    if build.debug {
+        return true;
+    }
+    let (parameters, work) = (&outline.parameters, Work::of(outline));
+    let arithmetic = Arithmetic::upstream(build.upstream, parameters.prime);
+    let hash = |hash| build.upstream_hash(parameters, hash);
+    let threads = useful_threads(build.upstream_threads);
+    let here = work.commitment_time(parameters, &arithmetic, hash) / threads;
+    let tree_bytes = 2.0 * work.preprocessed_rows * DIGEST_BYTES as f64;
+    let copy = tree_bytes * (DECODE_BYTE + TRANSFER_BYTE);
+    let check = rehash_time(outline, build, &work) / threads;
+    ROUND_TRIP + work.key_time(parameters, build, 1.0) + copy + check < MARGIN * here
 }
 
 #[cfg(test)]
@@ -95,6 +111,24 @@ mod tests {
                 assert!(!pays(&tuned, 17, true) && !pays(&tuned, 17, false));
             }
         }
+    }
+
+    #[test]
+    fn the_engine_commits_for_a_key_only_with_faster_kernels_or_more_threads() {
+        let tuned = || build(Avx512, Avx512);
+        let mut outline = recursion(16);
+        outline.shapes[0].preprocessed_width = 32;
+        let pays = |build| light_set_up_pays(&outline, &build);
+        assert!(!pays(tuned()) && !pays(with_threads(2, tuned())));
+        assert!(pays(build(Scalar, Avx2)));
+        assert!(pays(Build {
+            debug: true,
+            ..tuned()
+        }));
+        assert!(pays(Build {
+            engine_threads: 8,
+            ..build(Avx2, Avx512)
+        }));
     }
 
     #[test]

@@ -20,6 +20,7 @@ use p3::uni_stark::{
 use super::export::batch::Batch;
 use super::export::like;
 use super::export::uni::Uni;
+use super::export::verified_air::VerifiedAir;
 use super::facts::{
     ProverConstraintFolderWithLookups, VerifierConstraintFolderWithLookups, error_docs, map,
     output, success, with_bounds,
@@ -29,6 +30,7 @@ use super::symbolic::QuotientAir;
 use crate::base::erased::Type;
 use crate::base::freeing::release;
 use crate::calls::driver::{self, Verified};
+use crate::export::quotient::Quotient;
 use crate::export::stand_in;
 
 /// Sets the [stand-in](crate#your-own-types) for all configurations that have the type of `config`.
@@ -121,7 +123,11 @@ macro_rules! declare {
                     };
                     let call = Uni { trace: &kept, reading: call.reading, config, air, public_values, preprocessed };
                     let output = p3::uni_stark::prove_with_preprocessed(config, air, trace, public_values, preprocessed);
-                    map(output, |proof| fallback.finish(proof, &|proof| call.verify(proof), &|| driver::diagnose(&call)))
+                    map(output, |proof| {
+                        let quotient = Quotient::of_proof(proof.degree_bits, proof.opened_values.quotient_chunks.len(), config.is_zk());
+                        *call.reading.quotients.borrow_mut() = Vec::from_iter(quotient);
+                        fallback.finish(proof, &|proof| call.verify(proof), &|| driver::diagnose(&call))
+                    })
                 }
             }
         }
@@ -162,7 +168,14 @@ macro_rules! declare {
             let call = Batch::new(config, instances, prover_data, like::reading(config));
             driver::offer(&call).map(success).unwrap_or_else(|fallback| {
                 let output = p3::batch_stark::prove_batch(config, instances, prover_data);
-                map(output, |proof| fallback.finish(proof, &|proof| call.verify(proof), &|| driver::diagnose(&call)))
+                map(output, |proof| {
+                    let tables = proof.degree_bits.iter().zip(&proof.opened_values.instances);
+                    let quotients = tables.map_while(|(&bits, opened)| {
+                        Quotient::of_proof(bits, opened.base_opened_values.quotient_chunks.len(), config.is_zk())
+                    });
+                    *call.reading.quotients.borrow_mut() = quotients.collect();
+                    fallback.finish(proof, &|proof| call.verify(proof), &|| driver::diagnose(&call))
+                })
             })
         }
 
@@ -176,9 +189,10 @@ macro_rules! declare {
 
             fn verify(&self, proof: &Proof<SC>) -> Result<(), String> {
                 let key = self.verifier_key();
+                let air = VerifiedAir::new(self.air, self.reading.quotients.borrow().first(), proof.degree_bits);
                 verify_with_preprocessed(
                     self.config,
-                    self.air,
+                    &air,
                     proof,
                     self.public_values,
                     key.as_ref(),
@@ -194,13 +208,14 @@ macro_rules! declare {
             Val<SC>: $field,
             SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
             A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>
-                + for<'a> Air<VerifierConstraintFolderWithLookups<'a, SC>>
-                + Clone,
+                + for<'a> Air<VerifierConstraintFolderWithLookups<'a, SC>>,
         {
             type Proof = BatchProof<SC>;
 
             fn verify(&self, proof: &BatchProof<SC>) -> Result<(), String> {
-                let (airs, public_values) = self.verifier_inputs();
+                let airs = self.instances.iter().map(|instance| instance.air);
+                let airs = VerifiedAir::batch(airs, &self.reading.quotients.borrow(), &proof.degree_bits);
+                let public_values = Vec::from_iter(self.instances.iter().map(|instance| instance.public_values.clone()));
                 verify_batch(self.config, &airs, proof, &public_values, self.common)
                     .map_err(|error| format!("{error:?}"))
             }

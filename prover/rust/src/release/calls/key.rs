@@ -14,6 +14,7 @@ use p3::matrix::dense::RowMajorMatrix;
 use p3::uni_stark::{StarkGenericConfig, Val};
 
 use super::export::batch::{self, Batch};
+use super::export::verified_air::VerifiedAir;
 use super::facts::VerifierConstraintFolderWithLookups;
 use super::owned::{Owned, heights, reporting, verdict};
 use super::p3;
@@ -38,7 +39,8 @@ pub struct Key<SC: StarkGenericConfig, A> {
 impl Prover {
     /// Returns the key of a batch in which the trace of table `i` has `2^log_rows[i]` rows, with or without hiding.
     ///
-    /// The engine on this machine commits to the preprocessed columns, and the crate checks its work.
+    /// This process or the engine on this machine commits to the preprocessed columns, whichever is expected to
+    /// be faster. The crate checks the engine's work.
     /// The AIRs must return the same constraints and values for as long as the key lives.
     ///
     /// # Errors
@@ -252,7 +254,7 @@ where
         self.owned.check_heights(&proof.degree_bits)?;
         verify_batch(
             self.config(),
-            self.airs(),
+            &VerifiedAir::batch(self.airs(), self.owned.quotients(), &proof.degree_bits),
             proof,
             public_values,
             self.common(),

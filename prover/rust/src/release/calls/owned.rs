@@ -19,6 +19,7 @@ use crate::Error;
 use crate::base::panics::guarded;
 use crate::calls::route::{Place, Route};
 use crate::export::key::KeyState;
+use crate::export::quotient::Quotient;
 use crate::export::reading::Reading;
 use crate::export::stand_in::StandIn;
 
@@ -168,6 +169,10 @@ where
 }
 
 impl<SC, A, V> Owned<SC, A, V> {
+    pub(super) fn quotients(&self) -> &[Quotient] {
+        &self.state.quotients
+    }
+
     pub(super) fn to_bytes(&self) -> Vec<u8> {
         self.state.record.encode()
     }

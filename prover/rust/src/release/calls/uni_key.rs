@@ -13,6 +13,7 @@ use p3::uni_stark::{
 };
 
 use super::export::uni::{self, Uni};
+use super::export::verified_air::VerifiedAir;
 use super::owned::{Owned, heights, reporting, verdict};
 use super::p3;
 use super::prover::Prover;
@@ -223,7 +224,11 @@ where
         self.owned.check_heights(&[proof.degree_bits])?;
         verify_with_preprocessed(
             self.config(),
-            self.air(),
+            &VerifiedAir::new(
+                self.air(),
+                self.owned.quotients().first(),
+                proof.degree_bits,
+            ),
             proof,
             public_values,
             self.verifier_key(),

@@ -1,10 +1,10 @@
 //! A call of batch-stark's prover.
 
-use p3::air::Air;
 use p3::air::symbolic::{AirLayout, SymbolicExpressionExt};
+use p3::air::{Air, BaseAir};
 use p3::batch_stark::symbolic::get_log_num_quotient_chunks;
 use p3::batch_stark::{CommonData, ProverData, StarkInstance};
-use p3::field::Algebra;
+use p3::field::{Algebra, ExtensionField, Field};
 use p3::lookup::{InteractionSymbolicBuilder, LogUpGadget, LookupProtocol};
 use p3::matrix::dense::RowMajorMatrix;
 use p3::uni_stark::{StarkGenericConfig, Val};
@@ -50,17 +50,6 @@ impl<'a, SC: StarkGenericConfig, A> Batch<'a, SC, A> {
             tree,
             reading,
         }
-    }
-
-    /// Returns the AIRs and the public values as the verifier takes them.
-    pub(crate) fn verifier_inputs(&self) -> (Vec<A>, Vec<Vec<Val<SC>>>)
-    where
-        A: Clone,
-    {
-        let instances = self.instances.iter();
-        instances
-            .map(|instance| (instance.air.clone(), instance.public_values.clone()))
-            .unzip()
     }
 
     fn check_prover_data(&self) -> Result<(), Error> {
@@ -228,12 +217,37 @@ where
         ..layout
     });
     table.air.eval(&mut builder);
-    let constraints = Constraints {
+    let constraints = constraints_of(&builder);
+    drop(builder);
+    export_constraints::<SC, A>(table, constraints, is_zk)
+}
+
+/// Returns what an AIR has asserted.
+pub(crate) fn constraints_of<F: Field, EF: ExtensionField<F>>(
+    builder: &InteractionSymbolicBuilder<F, EF>,
+) -> Constraints<F, EF>
+where
+    SymbolicExpressionExt<F, EF>: Algebra<EF>,
+{
+    Constraints {
         base: builder.base_constraints(),
         extension: builder.extension_constraints(),
         order: builder.constraint_layout(),
-    };
-    drop(builder);
+    }
+}
+
+/// Exports a table whose AIR has asserted these constraints.
+pub(crate) fn export_constraints<SC, A>(
+    table: &Arguments<'_, Val<SC>, A>,
+    constraints: Constraints<Val<SC>, SC::Challenge>,
+    is_zk: usize,
+) -> Result<Table, Error>
+where
+    SC: StarkGenericConfig,
+    SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
+    A: BaseAir<Val<SC>>,
+{
+    let (layout, lookups, gadget) = (table.layout(), table.lookups, LogUpGadget::new());
     table.export(constraints, |air| {
         let height = table.trace.height;
         let rule = get_log_num_quotient_chunks::<_, SC::Challenge, _, _>;

@@ -98,9 +98,18 @@ where
     AB: ExtensionBuilder<F = F, Expr = SymbolicExpression<F>, ExprEF = SymbolicExpressionExt<F, EF>>,
 {
     fn eval(&self, builder: &mut AB) {
-        builder.assert_zero(balanced_sum(self.base));
-        builder.assert_zero_ext(balanced_sum(self.extension));
+        assert_sums(builder, self.base, self.extension);
     }
+}
+
+/// Asserts the sum of each list of constraints, which has the highest degree among them.
+pub(crate) fn assert_sums<AB: ExtensionBuilder>(
+    builder: &mut AB,
+    base: &[AB::Expr],
+    extension: &[AB::ExprEF],
+) {
+    builder.assert_zero(balanced_sum(base));
+    builder.assert_zero_ext(balanced_sum(extension));
 }
 
 /// Adds expressions as a balanced tree, because upstream walks and drops them recursively.

@@ -26,15 +26,15 @@ pub(crate) struct Walker<'a> {
     expressions: PhantomData<fn(&'a ()) -> &'a ()>,
 }
 
-enum Step<'a, L> {
-    /// Pushes the node of an expression onto the stack of results.
-    Visit(&'a SymbolicExpr<L>),
-    /// Does the same for an operand, which other expressions may share.
-    Operand(&'a Arc<SymbolicExpr<L>>),
-    /// Replaces the operands on the stack of results by their node.
-    Apply(Operation),
-    /// Remembers the last result as the node of this address.
-    Remember(*const ()),
+/// An expression whose operands do not all have a node yet.
+struct Pending<'a, L> {
+    operation: Operation,
+    /// The address under which the node is remembered, if other expressions may share this one.
+    address: Option<*const ()>,
+    /// The node of the first operand, once the second operand is being visited.
+    first: Option<NodeId>,
+    /// The second operand, until it is visited.
+    second: Option<&'a Arc<SymbolicExpr<L>>>,
 }
 
 impl<'a> Walker<'a> {
@@ -117,56 +117,51 @@ impl<'a> Walker<'a> {
         root: &'a SymbolicExpr<L>,
         add_leaf: impl Fn(&mut Self, &'a L) -> Result<NodeId, Error>,
     ) -> Result<NodeId, Error> {
-        let mut steps = Vec::with_capacity(32);
-        let mut results: Vec<NodeId> = Vec::with_capacity(16);
-        let pop = |results: &mut Vec<NodeId>| results.pop().expect("each visit leaves a result");
-        let binary = |operation, x, y| [Step::Apply(operation), Step::Operand(y), Step::Operand(x)];
-
-        steps.push(Step::Visit(root));
-        while let Some(step) = steps.pop() {
-            match step {
-                Step::Visit(expression) => match expression {
-                    SymbolicExpr::Leaf(leaf) => results.push(add_leaf(self, leaf)?),
-                    SymbolicExpr::Add { x, y, .. } => steps.extend(binary(Operation::Sum, x, y)),
-                    SymbolicExpr::Sub { x, y, .. } => {
-                        steps.extend(binary(Operation::Difference, x, y))
-                    }
-                    SymbolicExpr::Mul { x, y, .. } => {
-                        steps.extend(binary(Operation::Product, x, y))
-                    }
-                    SymbolicExpr::Neg { x, .. } => {
-                        steps.extend([Step::Apply(Operation::Negation), Step::Operand(x)])
-                    }
-                },
-                // An operand with one owner is reached only once, and a leaf is cheap to repeat.
-                Step::Operand(x)
-                    if Arc::strong_count(x) == 1 || matches!(**x, SymbolicExpr::Leaf(_)) =>
-                {
-                    steps.push(Step::Visit(x));
-                }
-                Step::Operand(x) => {
-                    let address = Arc::as_ptr(x).cast();
-                    match self.shared.get(&address) {
-                        Some(&id) => results.push(id),
-                        None => steps.extend([Step::Remember(address), Step::Visit(x)]),
-                    }
-                }
-                Step::Apply(operation) => {
-                    let b = if operation == Operation::Negation {
-                        0
-                    } else {
-                        pop(&mut results)
+        let mut stack: Vec<Pending<'a, L>> = Vec::with_capacity(16);
+        let (mut expression, mut address) = (root, None);
+        'visit: loop {
+            let mut id = match address.and_then(|address| self.shared.get(&address)) {
+                Some(&id) => id,
+                None => 'leaf: {
+                    let (operation, x, second) = match expression {
+                        SymbolicExpr::Leaf(leaf) => break 'leaf add_leaf(self, leaf)?,
+                        SymbolicExpr::Add { x, y, .. } => (Operation::Sum, x, Some(y)),
+                        SymbolicExpr::Sub { x, y, .. } => (Operation::Difference, x, Some(y)),
+                        SymbolicExpr::Mul { x, y, .. } => (Operation::Product, x, Some(y)),
+                        SymbolicExpr::Neg { x, .. } => (Operation::Negation, x, None),
                     };
-                    let a = pop(&mut results);
-                    results.push(self.graph.add((operation, a, b)));
+                    stack.push(Pending {
+                        operation,
+                        address,
+                        first: None,
+                        second,
+                    });
+                    (expression, address) = (x, shared_address(x));
+                    continue 'visit;
                 }
-                Step::Remember(address) => {
-                    self.shared.insert(address, results[results.len() - 1]);
+            };
+            while let Some(pending) = stack.last_mut() {
+                if let Some(y) = pending.second.take() {
+                    pending.first = Some(id);
+                    (expression, address) = (y, shared_address(y));
+                    continue 'visit;
                 }
+                let (a, b) = pending.first.map_or((id, 0), |first| (first, id));
+                id = self.graph.add((pending.operation, a, b));
+                if let Some(address) = pending.address {
+                    self.shared.insert(address, id);
+                }
+                stack.pop();
             }
+            return Ok(id);
         }
-        Ok(pop(&mut results))
     }
+}
+
+/// Returns the address of an operand, unless it has one owner and is reached only once, or is a leaf and cheap to repeat.
+fn shared_address<L>(operand: &Arc<SymbolicExpr<L>>) -> Option<*const ()> {
+    let is_shared = Arc::strong_count(operand) > 1 && !matches!(**operand, SymbolicExpr::Leaf(_));
+    is_shared.then(|| Arc::as_ptr(operand).cast())
 }
 
 fn leaf_node<F>(leaf: &BaseLeaf<F>) -> Result<Node, Error> {

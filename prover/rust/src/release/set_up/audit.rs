@@ -242,7 +242,7 @@ where
             (combine(&cells, &expected.weights) == expected.sums[first..][..count]).then_some(())?;
             matrices.push(self.scheme.salted(cells, expected.salts.as_deref(), first));
         }
-        Some(self.scheme.hash_rows(&Vec::from_iter(&matrices)))
+        Some(self.scheme.hash_rows(&matrices, count, 0..count))
     }
 
     /// Returns the digests of the matrices of one height, unless one of their blocks is missing.
@@ -331,6 +331,7 @@ mod tests {
     use super::super::commitments::Commitments;
     use super::super::rebuilt::Rows;
     use super::*;
+    use crate::base::limits::{Cancellation, Deadline, Limits};
     use crate::export::key::{KeySpec, Size};
     use crate::format::prime::Prime;
     use crate::format::scheme::{
@@ -399,6 +400,15 @@ mod tests {
             }
         }
 
+        fn matrices(&self) -> Box<dyn std::any::Any> {
+            let matrix = |(words, size): (&Vec<u32>, Size)| {
+                RowMajorMatrix::<F>::new(fields::elements(words), size.width)
+            };
+            Box::new(Vec::from_iter(
+                self.values.iter().zip(key().sizes).map(matrix),
+            ))
+        }
+
         fn columns<'a>(&'a self, key: &'a KeySpec) -> Columns<'a, 'a> {
             Columns {
                 sizes: &key.sizes,
@@ -463,7 +473,7 @@ mod tests {
             .map(|&word| u32::from_le_bytes(word));
         let weights: Vec<F> = fields::elements(&Vec::from_iter(weights));
 
-        let mut matrices = scheme.block(committed.columns(&key), 0, 0);
+        let mut matrices = scheme.extensions(committed.columns(&key));
         if let Some(change) = faults.cells {
             change(&mut matrices, &weights);
         }
@@ -495,10 +505,32 @@ mod tests {
     fn only_the_commitment_to_these_values_and_salts_passes() {
         let (key, right, faults) = (key(), Words::new(0, 0), &Faults::default());
         let scheme = Rebuilt::<F, u8, 32>::new(&key).unwrap();
-        let cap = scheme.cap(right.columns(&key)).unwrap();
+        let cap = (scheme.cap(right.matrices(), &right.salts, &Deadline::unlimited())).unwrap();
         assert_eq!(check(&right, faults), Some(cap));
         assert_eq!(check(&Words::new(1, 0), faults), None);
         assert_eq!(check(&Words::new(0, 1), faults), None);
+    }
+
+    #[test]
+    #[cfg_attr(miri, ignore = "hashing is too slow")]
+    fn the_cap_by_cosets_is_a_level_of_the_whole_tree_unless_the_call_is_cancelled() {
+        let (mut key, words) = (key(), Words::new(0, 0));
+        let cancellation = Cancellation::new();
+        cancellation.cancel();
+        let cancelled = Limits {
+            cancellation: Some(cancellation),
+            ..Limits::default()
+        };
+        for cap_height in 0..9 {
+            key.hashing.cap_heights[0] = cap_height;
+            let scheme = Rebuilt::<F, u8, 32>::new(&key).unwrap();
+            let mut levels = scheme.levels(&scheme.extensions(words.columns(&key)));
+            let level = levels.remove(LEAVES.ilog2().saturating_sub(cap_height) as usize);
+            let cap = |deadline| scheme.cap(words.matrices(), &words.salts, &deadline);
+            let expected = Rebuilt::<F, u8, 32>::encode_cap(level);
+            assert_eq!(cap(Deadline::unlimited()), expected, "{cap_height}");
+            assert_eq!(cap(cancelled.begin()), None);
+        }
     }
 
     #[test]

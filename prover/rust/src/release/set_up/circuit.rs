@@ -1,11 +1,9 @@
 //! The arguments of a set-up, and what follows from them without a commitment.
 
-use p3::air::symbolic::SymbolicExpressionExt;
-use p3::air::{Air, AirBuilder, BaseAir};
-use p3::batch_stark::ProverData;
+use p3::air::BaseAir;
 use p3::batch_stark::common::{GlobalPreprocessed, PreprocessedInstanceMeta};
-use p3::field::{Algebra, Field, PrimeCharacteristicRing};
-use p3::lookup::{InteractionSymbolicBuilder, Lookup};
+use p3::field::{Field, PrimeCharacteristicRing};
+use p3::lookup::Lookup;
 use p3::matrix::dense::RowMajorMatrix;
 use p3::uni_stark::{StarkGenericConfig, Val};
 
@@ -13,42 +11,14 @@ use super::export::config;
 use super::export::pcs_types::Commitment;
 use super::export::table::{Arguments, Trace};
 use super::p3;
-use super::symbolic::{Periodic, since_07};
+use super::symbolic::IS_06;
 use crate::Error;
 use crate::base::panics::{air_panicked, guarded};
 use crate::base::settings;
-use crate::base::tolerant::call_tolerantly;
+use crate::estimate::threshold::Build;
 use crate::export::reading::{Accuracy, Reading};
 use crate::format::definition::{Circuit, Outline, Table};
 use crate::format::scheme::{Kind, Parameters};
-
-/// The last two arguments of upstream's `from_airs_and_degrees_with_lookup_budgets`.
-pub(crate) type LookupBudgets = (Vec<usize>, usize);
-
-/// Has upstream derive the lookups of a batch, and returns its data without preprocessed columns.
-pub(crate) fn derive_lookups<SC, A>(
-    config: &SC,
-    airs: &[A],
-    degree_bits: &[usize],
-    #[allow(unused_variables, reason = "Plonky3 0.6 has no budgets")] budgets: Option<
-        &LookupBudgets,
-    >,
-) -> Result<ProverData<SC>, Error>
-where
-    SC: StarkGenericConfig,
-    SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
-    A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
-{
-    let bare = &Vec::from_iter(airs.iter().map(Bare))[..];
-    since_07! {
-        if let Some((overrides, log_blowup)) = budgets {
-            let upstream = ProverData::<SC>::from_airs_and_degrees_with_lookup_budgets::<Bare<'_, A>>;
-            return call_tolerantly!(upstream, (config, bare, degree_bits, &overrides[..], *log_blowup) => ProverData<SC>);
-        }
-    }
-    let upstream = ProverData::<SC>::from_airs_and_degrees::<Bare<'_, A>>;
-    call_tolerantly!(upstream, (config, bare, degree_bits) => ProverData<SC>)
-}
 
 /// Returns the verifier's description of a batch's preprocessed columns.
 pub(crate) fn global<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
@@ -171,6 +141,11 @@ impl<'a, SC: StarkGenericConfig, A: BaseAir<Val<SC>>> SetUp<'a, SC, A> {
         })
     }
 
+    /// Returns the properties of this program that decide who commits faster.
+    pub(crate) fn build(&self) -> Build {
+        Build::current(config::pool_size().unwrap_or(1), self.threads, IS_06)
+    }
+
     pub(crate) fn values(&self) -> Result<Vec<RowMajorMatrix<Val<SC>>>, Error> {
         values(self.airs, self.degree_bits, self.config.is_zk())
     }
@@ -189,52 +164,5 @@ impl<'a, SC: StarkGenericConfig, A: BaseAir<Val<SC>>> SetUp<'a, SC, A> {
             commitment: Vec::new(),
         };
         Ok((circuit, tables.map_err(air_panicked)??))
-    }
-}
-
-/// An AIR that withholds the values of its preprocessed columns, so that upstream commits to nothing.
-struct Bare<'a, A>(&'a A);
-
-impl<F: Clone, A: BaseAir<F>> BaseAir<F> for Bare<'_, A> {
-    fn width(&self) -> usize {
-        self.0.width()
-    }
-
-    fn preprocessed_width(&self) -> usize {
-        self.0.preprocessed_width()
-    }
-
-    fn num_public_values(&self) -> usize {
-        self.0.num_public_values()
-    }
-
-    fn num_periodic_columns(&self) -> usize {
-        self.0.num_periodic_columns()
-    }
-
-    fn periodic_columns(&self) -> Periodic<'_, F> {
-        self.0.periodic_columns()
-    }
-
-    fn main_next_row_columns(&self) -> Vec<usize> {
-        self.0.main_next_row_columns()
-    }
-
-    fn preprocessed_next_row_columns(&self) -> Vec<usize> {
-        self.0.preprocessed_next_row_columns()
-    }
-
-    fn num_constraints(&self) -> Option<usize> {
-        self.0.num_constraints()
-    }
-
-    fn max_constraint_degree(&self) -> Option<usize> {
-        self.0.max_constraint_degree()
-    }
-}
-
-impl<AB: AirBuilder, A: Air<AB>> Air<AB> for Bare<'_, A> {
-    fn eval(&self, builder: &mut AB) {
-        self.0.eval(builder);
     }
 }

@@ -14,13 +14,13 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::audit::{Audit, Auditor};
-use super::commitment::parents;
 use super::export::copier::{NoHash, Salted, Trees, cap_words};
 use super::facts::may_have_field;
 use super::nodes::Leaf;
 use super::rebuilt::{Columns, Rebuilt, Rows};
 use super::tree::assemble;
 use super::{data, p3};
+use crate::base::limits::Deadline;
 use crate::export::key::KeySpec;
 use crate::format::as_bytes;
 use crate::format::prime::Prime;
@@ -28,8 +28,9 @@ use crate::format::scheme::Suite;
 
 /// The commitments of one scheme.
 pub(crate) trait Commitments {
-    /// Returns upstream's encoding of the commitment. This holds one coset at a time.
-    fn cap(&self, columns: Columns<'_, '_>) -> Option<Vec<u8>>;
+    /// Returns upstream's encoding of the commitment to a `Vec` of matrices over this field, unless the call must end early.
+    fn cap(&self, values: Box<dyn Any>, salts: &[Vec<u32>], deadline: &Deadline)
+    -> Option<Vec<u8>>;
 
     /// Returns the prover's data of upstream's hiding PCS, whose trees have salts, and the encoding of its commitment.
     fn salted_data(&self, columns: Columns<'_, '_>) -> Option<(Vec<u8>, Box<dyn Any>)>;
@@ -86,23 +87,17 @@ where
     W: Packable,
     [W; DIGEST]: Leaf<F> + Serialize + DeserializeOwned,
 {
-    fn cap(&self, columns: Columns<'_, '_>) -> Option<Vec<u8>> {
-        let log_blowup = self.parameters.log_blowup as usize;
-        let mut cap = Vec::new();
-        for coset in 0..1 << log_blowup {
-            let levels = self.levels(&self.block(columns, log_blowup, coset));
-            let depth = self.cap_height.saturating_sub(log_blowup);
-            cap.extend_from_slice(&levels[(levels.len() - 1).saturating_sub(depth)]);
-        }
-        // Every matrix has a row in each coset, so no rows enter the levels above the cosets.
-        for _ in self.cap_height..log_blowup {
-            cap = parents(&self.compress, &cap, &[]);
-        }
-        Self::encode_cap(cap)
+    fn cap(
+        &self,
+        values: Box<dyn Any>,
+        salts: &[Vec<u32>],
+        deadline: &Deadline,
+    ) -> Option<Vec<u8>> {
+        Self::encode_cap(self.cap_by_cosets(*values.downcast().ok()?, salts, deadline)?)
     }
 
     fn salted_data(&self, columns: Columns<'_, '_>) -> Option<(Vec<u8>, Box<dyn Any>)> {
-        let (matrices, salt) = (self.block(columns, 0, 0), self.parameters.salt() as usize);
+        let (matrices, salt) = (self.extensions(columns), self.parameters.salt() as usize);
         let bytes = |level| Some(as_bytes(&cap_words(&MerkleCap::<F, _>::new(level))?).to_vec());
         let levels = self.levels(&matrices);
         let cap = levels[(levels.len() - 1).saturating_sub(self.cap_height)].clone();

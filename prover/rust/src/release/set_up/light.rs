@@ -11,11 +11,12 @@ use p3::field::Algebra;
 use p3::lookup::{InteractionSymbolicBuilder, Lookup};
 use p3::uni_stark::{StarkGenericConfig, Val};
 
-use super::circuit::{Export, LookupBudgets, SetUp, derive_lookups, global};
+use super::circuit::{Export, SetUp, global};
 use super::export::pcs_types::commitment;
-use super::export::{batch, fields, uni};
+use super::export::{fields, uni};
 use super::facts::FORMAT;
 use super::light_commit::{Committer, another_scheme, commit, values_checksum};
+use super::lookups::{LookupBudgets, derive_lookups, export_recorded, record};
 use super::p3;
 use super::salts::{FieldSalts, Generator};
 use super::symbolic::IS_06;
@@ -24,6 +25,7 @@ use crate::base::erased::Type;
 use crate::base::panics::guarded;
 use crate::export::call::return_freed_columns;
 use crate::export::key::{KeySpec, KeyState, Salts, Size, stale};
+use crate::export::quotient::Quotient;
 use crate::export::reading::Reading;
 use crate::export::stand_in::StandIn;
 use crate::format::as_bytes;
@@ -97,11 +99,14 @@ where
 {
     let set_up = begin(config, airs, Kind::Batch, origin, request)?;
     let (bits, budgets) = (set_up.degree_bits, request.lookup_budgets.as_ref());
-    let mut data = guarded(|| derive_lookups(config, airs, bits, budgets)).map_err(|panic| {
-        Error::invalid(format!("Plonky3 derives no lookups from the AIRs: {panic}"))
-    })??;
+    let recorded = record::<SC, A>(airs);
+    let mut data =
+        guarded(|| derive_lookups(config, &recorded, bits, budgets)).map_err(|panic| {
+            Error::invalid(format!("Plonky3 derives no lookups from the AIRs: {panic}"))
+        })??;
     let lookups = Vec::from_iter(data.common.lookups.iter().map(|lookups| &lookups[..]));
-    let export: &Export<'_, _, _> = &|table| batch::export::<SC, A>(table, config.is_zk());
+    let export: &Export<'_, _, _> =
+        &|table| export_recorded::<SC, A>(&recorded, table, config.is_zk());
     let key = open(&set_up, &lookups, export, origin, request)?;
     let commitment = commitment::<SC>(&key);
     data.common.preprocessed = commitment.map(|commitment| global::<SC, A>(airs, bits, commitment));
@@ -153,20 +158,25 @@ fn open<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
     let body_checksum = |outline, tables| {
         lasting_checksum([encode_body(outline, &circuit, tables, Periodic::Unfixed)])
     };
+    let encoded = LazyCell::new(|| encode(&outline, &circuit, &tables, 0));
+    let periodic = periodic_checksum(&tables);
     let mut record = Record {
         release: RELEASE,
         degree_bits: set_up.degree_bits.to_vec(),
         commitment: Vec::new(),
         scheme: body_checksum(&no_tables, &[]),
-        circuit: body_checksum(&outline, &tables),
+        circuit: match periodic {
+            // Without periodic columns, the engine's body has nothing to fix.
+            None => lasting_checksum([&encoded.body]),
+            Some(_) => body_checksum(&outline, &tables),
+        },
         salts: spec.salts_checksum(),
         values: 0,
-        periodic: periodic_checksum(&tables),
+        periodic,
     };
     if let Origin::Saved(saved) = origin {
         compare(saved, &record)?;
     }
-    let encoded = LazyCell::new(|| encode(&outline, &circuit, &tables, 0));
     if committer.uses_engine {
         engine::check_circuit(committer.identity.as_deref(), &encoded, &committer.deadline)?;
     }
@@ -184,6 +194,7 @@ fn open<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
     let key = KeyState {
         spec,
         record,
+        quotients: Quotient::of_tables(&outline, &tables),
         tables,
         is_registered: AtomicBool::new(true),
     };

@@ -23,6 +23,7 @@ use p3::symmetric::{
 };
 
 use super::export::fields;
+use super::facts::{compress_many, hash_many};
 use super::p3;
 use crate::format::scheme::{Permutation, Suite};
 
@@ -51,6 +52,17 @@ fn packed<P: PackedValue, const N: usize>(
     })
 }
 
+/// Applies a function over bytes. From Plonky3 0.8 on, such a function fills its own vectors.
+fn batched(
+    function: impl PseudoCompressionFunction<[u8; 32], 2> + Sync + 'static,
+) -> Compress<[u8; 32]> {
+    Box::new(move |pairs| {
+        let mut parents = vec![[0; 32]; pairs.len()];
+        compress_many(&function, pairs, &mut parents);
+        parents
+    })
+}
+
 /// Returns the digest of each row of some cells, whose width is given.
 pub(crate) type HashRows<F, Digest> = Box<dyn Fn(&[F], usize) -> Vec<Digest> + Sync>;
 
@@ -72,6 +84,17 @@ fn packed_rows<P: PackedValue, PW: PackedValue, const N: usize>(
             (0..=last).map(move |lane| array::from_fn(|i| digest[i].as_slice()[lane]))
         });
         digests.collect()
+    })
+}
+
+/// Is like `batched` for the rows of a matrix.
+fn batched_rows<F: Field>(
+    hash: impl CryptographicHasher<F, [u8; 32]> + Sync + 'static,
+) -> HashRows<F, [u8; 32]> {
+    Box::new(move |cells, width| {
+        let mut digests = vec![[0; 32]; cells.len() / width];
+        hash_many(&hash, cells, &mut digests);
+        digests
     })
 }
 
@@ -204,7 +227,7 @@ impl Digest for [u8; 32] {
         macro_rules! try_hash {
             ($hash:expr, $suite:ident, $challenger:ident) => {
                 if suite == Suite::$suite {
-                    return Some(packed::<u8, 32>(CompressionFunctionFromHasher::new($hash)));
+                    return Some(batched(CompressionFunctionFromHasher::new($hash)));
                 }
             };
         }
@@ -226,7 +249,7 @@ impl<F: Field> Leaf<F> for [u8; 32] {
         macro_rules! try_hash {
             ($hash:expr, $suite:ident, $challenger:ident) => {
                 if suite == Suite::$suite {
-                    return Some(packed_rows::<F, u8, 32>(SerializingHasher::new($hash)));
+                    return Some(batched_rows(SerializingHasher::new($hash)));
                 }
             };
         }

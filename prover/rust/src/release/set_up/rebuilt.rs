@@ -3,6 +3,8 @@
 //! A hiding PCS draws its own salts, so it can neither check nor repeat a light set-up. Its functions are
 //! therefore built again from the parameters that were read. `light_commit` compares them with the caller's PCS.
 
+use std::ops::Range;
+
 use p3::field::{Packable, TwoAdicField};
 use p3::matrix::Matrix;
 use p3::matrix::dense::RowMajorMatrix;
@@ -84,56 +86,54 @@ where
         Rows { cells, salts }
     }
 
-    /// Returns the digests of the rows of matrices that have one height.
-    pub(crate) fn hash_rows(&self, matrices: &[&Rows<F>]) -> Vec<[W; DIGEST]> {
+    /// Returns the digests of some rows of those matrices that have the given height, if there are any.
+    pub(crate) fn hash_rows(
+        &self,
+        matrices: &[Rows<F>],
+        height: usize,
+        rows: Range<usize>,
+    ) -> Vec<[W; DIGEST]> {
         let (salt, hash) = (self.parameters.salt() as usize, &self.hash);
-        let height = matrices.first().map_or(0, |rows| rows.cells.height());
+        let matrices = Vec::from_iter(matrices.iter().filter(|m| m.cells.height() == height));
+        if matrices.is_empty() {
+            return Vec::new();
+        }
         let width = matrices.iter().map(|rows| rows.cells.width + salt).sum();
         let task = |task: usize| {
-            let wanted = task * TASK_ROWS..height.min((task + 1) * TASK_ROWS);
+            let first = rows.start + task * TASK_ROWS;
+            let wanted = first..rows.end.min(first + TASK_ROWS);
+            if let ([only], 0) = (&matrices[..], salt) {
+                return hash(&only.cells.values[first * width..wanted.end * width], width);
+            }
             let mut joined = Vec::with_capacity(wanted.len() * width);
             for row in wanted {
-                for Rows { cells, salts } in matrices {
+                for Rows { cells, salts } in &matrices {
                     joined.extend_from_slice(&cells.values[row * cells.width..][..cells.width]);
                     joined.extend_from_slice(&salts[row * salt..][..salt]);
                 }
             }
             hash(&joined, width)
         };
-        (0..height.div_ceil(TASK_ROWS))
+        (0..rows.len().div_ceil(TASK_ROWS))
             .into_par_iter()
             .map(task)
             .collect::<Vec<_>>()
             .concat()
     }
 
-    /// Returns one of `2^log_blocks` blocks of each extension.
-    pub(crate) fn block(
-        &self,
-        columns: Columns<'_, '_>,
-        log_blocks: usize,
-        number: usize,
-    ) -> Vec<Rows<F>> {
-        let log_blowup = self.parameters.log_blowup as usize;
-        let reversed = (0..log_blocks).fold(0, |reversed, bit| 2 * reversed + (number >> bit) % 2);
+    /// Returns the whole extension of each matrix.
+    pub(crate) fn extensions(&self, columns: Columns<'_, '_>) -> Vec<Rows<F>> {
         let matrix = |(i, size): (usize, &Size)| {
             let values = self.padded(elements(&columns.values[i]), size.width);
-            let root = F::two_adic_generator(values.height().ilog2() as usize + log_blowup);
-            let shift = F::GENERATOR * root.exp_u64(reversed as u64);
-            let cells = extend(values, log_blowup - log_blocks, shift);
-            let first = number * cells.height();
-            self.salted(cells, columns.salts.get(i).map(Vec::as_slice), first)
+            let cells = extend(values, self.parameters.log_blowup as usize, F::GENERATOR);
+            self.salted(cells, columns.salts.get(i).map(Vec::as_slice), 0)
         };
         columns.sizes.iter().enumerate().map(matrix).collect()
     }
 
     /// Returns the levels of the tree over these matrices, from the leaves to the root.
     pub(crate) fn levels(&self, matrices: &[Rows<F>]) -> Vec<Vec<[W; DIGEST]>> {
-        let digests = |height: usize| {
-            let group =
-                Vec::from_iter(matrices.iter().filter(|rows| rows.cells.height() == height));
-            self.hash_rows(&group)
-        };
+        let digests = |height: usize| self.hash_rows(matrices, height, 0..height);
         let leaves = matrices
             .iter()
             .map(|rows| rows.cells.height())

@@ -10,18 +10,17 @@ use p3::field::Algebra;
 use p3::lookup::{InteractionSymbolicBuilder, Lookup};
 use p3::uni_stark::{PreprocessedProverData, PreprocessedVerifierKey, StarkGenericConfig, Val};
 
-use super::circuit::{Export, LookupBudgets, SetUp, derive_lookups, global};
+use super::circuit::{Export, SetUp, global};
 use super::commitment::{self, Restore};
 use super::export::fields::words;
 use super::export::pcs_types::Committed;
 use super::export::table::matrix_checksum;
-use super::export::{batch, config, uni};
+use super::export::uni;
+use super::lookups::{LookupBudgets, derive_lookups, export_recorded, record};
 use super::p3;
-use super::symbolic::IS_06;
 use crate::base::checksum::checksum;
 use crate::base::settings;
 use crate::base::statistics::record_set_up;
-use crate::estimate::threshold::Build;
 use crate::export::call::return_freed_columns;
 use crate::export::reading::Reading;
 use crate::format::definition::encode;
@@ -69,10 +68,12 @@ where
     A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
 {
     let (set_up, restore) = SetUp::whole(config, airs, degree_bits, Kind::Batch)?;
-    let mut data = derive_lookups(config, airs, degree_bits, budgets).ok()?;
+    let recorded = record::<SC, A>(airs);
+    let mut data = derive_lookups(config, &recorded, degree_bits, budgets).ok()?;
     let lookups = Vec::from_iter(data.common.lookups.iter().map(|lookups| &lookups[..]));
-    let (commitment, tree) =
-        set_up.commit(restore, &lookups, &|table| batch::export::<SC, A>(table, 0))?;
+    let (commitment, tree) = set_up.commit(restore, &lookups, &|table| {
+        export_recorded::<SC, A>(&recorded, table, 0)
+    })?;
     data.common.preprocessed = Some(global::<SC, A>(airs, degree_bits, commitment));
     data.prover_only.preprocessed_prover_data = Some(tree);
     Some(data)
@@ -94,8 +95,7 @@ impl<'a, SC: StarkGenericConfig, A: BaseAir<Val<SC>>> SetUp<'a, SC, A> {
             return None;
         }
         let set_up = Self::new(config, airs, degree_bits, kind, Reading::default()).ok()?;
-        let build = Build::current(config::pool_size().unwrap_or(1), set_up.threads, IS_06);
-        policy::wants_engine(&set_up.outline().ok()?, &build).then_some((set_up, restore))
+        policy::wants_engine(&set_up.outline().ok()?, &set_up.build()).then_some((set_up, restore))
     }
 
     /// Has the engine make upstream's whole data.

@@ -85,7 +85,7 @@ fn converse(engine: &Engine, arrivals: &Arrivals, waiters: &Waiters) -> Result<(
     let mut reading = Connection::open(engine, deadline, memory.as_fd()).map_err(unreachable)?;
     let mut writing = reading.try_clone().map_err(unreachable)?;
     let request = Request::new(Action::Follow, deadline).encode(engine, false)?;
-    send_frame(&mut writing, REQUEST, &[&request]);
+    send_frame(&mut writing, REQUEST, &request);
     thread::scope(|scope| {
         let reader = thread::Builder::new()
             .name("rpp-p3 follower".into())
@@ -131,7 +131,7 @@ fn send_jobs(
             send_frame(
                 &mut *connection,
                 FOLLOW,
-                &[&last_number.to_le_bytes(), &job],
+                &[&last_number.to_le_bytes()[..], &job],
             );
         }
         if checked.elapsed() >= socket::TIMEOUT {

@@ -1,7 +1,7 @@
-//! Shared memory on Linux: an anonymous file, in huge pages where the kernel has them.
+//! Shared memory on Linux: an anonymous file, in huge pages where they suit the machine.
 //!
 //! With pages of 4 KiB, most of the time goes into allocating, mapping and freeing them. Huge pages
-//! make those steps and the copy together about five times as fast.
+//! make those steps and the copy together about five times as fast, unless a host must provide them first.
 
 use std::ffi::{c_int, c_void};
 use std::fs::File;
@@ -10,8 +10,10 @@ use std::ops::Range;
 use std::os::fd::{AsFd, AsRawFd, BorrowedFd, FromRawFd, OwnedFd};
 use std::os::unix::fs::FileExt;
 use std::ptr::null_mut;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
+use super::pages::prefers_huge_pages;
 use crate::base::host::check_file_size;
 use crate::format::traces::Traces;
 
@@ -20,10 +22,18 @@ const HUGE_PAGE: usize = 2 << 20;
 /// Asks Linux 6.1 or later to back a range with huge pages now. `libc` names it only for glibc.
 const MADV_COLLAPSE: c_int = 25;
 
+/// Asks Linux 5.14 or later to allocate the pages of a range now, and to report a shortage as an error.
+const MADV_POPULATE_WRITE: c_int = 23;
+
+/// So many bytes of new pages stay in the cache between their clearing and the copy.
+const POPULATED_BYTES: usize = 256 << 10;
+
 pub(super) struct SharedMemory {
     file: File,
     /// Cleared at the first refusal, because the search for a huge page can be slow.
     try_huge_pages: AtomicBool,
+    /// Writing is faster than mapping small pages, but the kernel lets only one thread write to a file at a time.
+    writer: Mutex<()>,
 }
 
 impl SharedMemory {
@@ -58,6 +68,12 @@ impl SharedMemory {
                 Err(_) => self.try_huge_pages.store(false, Relaxed),
             }
         }
+        let writer = self.writer.try_lock();
+        if rest.is_empty()
+            || (writer.is_err() && self.fill_small_pages(rest.clone(), traces).is_ok())
+        {
+            return Ok(());
+        }
         traces
             .pieces(rest)
             .try_for_each(|(offset, bytes)| self.file.write_all_at(&bytes, offset as u64))
@@ -69,40 +85,67 @@ impl SharedMemory {
             self.file.write_all_at(&[0], offset as u64)?;
         }
 
-        let space = AddressSpace::reserve(range.len() + HUGE_PAGE)?;
-        let start = space
-            .start
-            .map_addr(|address| address.next_multiple_of(HUGE_PAGE));
-        let (access, flags) = (
-            libc::PROT_READ | libc::PROT_WRITE,
-            libc::MAP_SHARED | libc::MAP_FIXED,
-        );
-        let offset = libc::off_t::try_from(range.start).map_err(io::Error::other)?;
-        // SAFETY: The mapping replaces a part of our own reservation, to which nothing refers.
-        mapped(unsafe {
-            libc::mmap(
-                start,
-                range.len(),
-                access,
-                flags,
-                self.file.as_raw_fd(),
-                offset,
-            )
-        })?;
-        // SAFETY: The range is the mapping above, and the advice does not change its contents.
-        if unsafe { libc::madvise(start, range.len(), MADV_COLLAPSE) } != 0 {
-            return Err(io::Error::last_os_error());
-        }
+        let mapping = Mapping::new(&self.file, range.clone())?;
+        mapping.advise(range.clone(), MADV_COLLAPSE)?;
+        mapping.copy(range, traces);
+        Ok(())
+    }
 
-        for (offset, bytes) in traces.pieces(range.clone()) {
-            // SAFETY: The piece lies in `range`, which is mapped at `start` and cannot overlap the
-            // caller's traces. No reference to the mapping exists.
-            unsafe {
-                let target = start.cast::<u8>().add(offset - range.start);
-                target.copy_from_nonoverlapping(bytes.as_ptr(), bytes.len());
-            }
+    fn fill_small_pages(&self, range: Range<usize>, traces: &Traces<'_>) -> io::Result<()> {
+        let mapping = Mapping::new(&self.file, range.clone())?;
+        for start in range.clone().step_by(POPULATED_BYTES) {
+            let part = start..range.end.min(start + POPULATED_BYTES);
+            mapping.advise(part.clone(), MADV_POPULATE_WRITE)?;
+            mapping.copy(part, traces);
         }
         Ok(())
+    }
+}
+
+/// A range of a file, which is mapped at a multiple of the size of a huge page.
+struct Mapping {
+    start: *mut c_void,
+    range: Range<usize>,
+    _space: AddressSpace,
+}
+
+impl Mapping {
+    fn new(file: &File, range: Range<usize>) -> io::Result<Self> {
+        let _space = AddressSpace::reserve(range.len() + HUGE_PAGE)?;
+        let start = (_space.start).map_addr(|address| address.next_multiple_of(HUGE_PAGE));
+        let access = libc::PROT_READ | libc::PROT_WRITE;
+        let flags = libc::MAP_SHARED | libc::MAP_FIXED;
+        let offset = libc::off_t::try_from(range.start).map_err(io::Error::other)?;
+        // SAFETY: The mapping replaces a part of our own reservation, to which nothing refers.
+        mapped(unsafe { libc::mmap(start, range.len(), access, flags, file.as_raw_fd(), offset) })?;
+        Ok(Self {
+            start,
+            range,
+            _space,
+        })
+    }
+
+    /// Returns the address of a part of the file.
+    fn address(&self, part: &Range<usize>) -> *mut c_void {
+        assert!(self.range.start <= part.start && part.end <= self.range.end);
+        self.start.wrapping_byte_add(part.start - self.range.start)
+    }
+
+    /// Has the kernel allocate the pages of a part of the file.
+    fn advise(&self, part: Range<usize>, advice: c_int) -> io::Result<()> {
+        // SAFETY: The part is mapped, and neither advice of this module changes its contents.
+        if unsafe { libc::madvise(self.address(&part), part.len(), advice) } != 0 {
+            return Err(io::Error::last_os_error());
+        }
+        Ok(())
+    }
+
+    fn copy(&self, part: Range<usize>, traces: &Traces<'_>) {
+        for (offset, bytes) in traces.pieces(part) {
+            let target = self.address(&(offset..offset + bytes.len())).cast::<u8>();
+            // SAFETY: The piece is mapped, and cannot overlap the caller's traces. No reference to the mapping exists.
+            unsafe { target.copy_from_nonoverlapping(bytes.as_ptr(), bytes.len()) };
+        }
     }
 }
 
@@ -116,7 +159,8 @@ impl From<OwnedFd> for SharedMemory {
     fn from(memory: OwnedFd) -> Self {
         Self {
             file: memory.into(),
-            try_huge_pages: AtomicBool::new(true),
+            try_huge_pages: AtomicBool::new(prefers_huge_pages()),
+            writer: Mutex::new(()),
         }
     }
 }
@@ -154,5 +198,47 @@ impl Drop for AddressSpace {
     fn drop(&mut self) {
         // SAFETY: This value owns the range, and no reference into it exists.
         unsafe { libc::munmap(self.start, self.len) };
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Read;
+
+    use super::*;
+    use crate::format::definition::Shape;
+    use crate::format::prime::Prime;
+
+    #[test]
+    #[cfg_attr(miri, ignore = "it needs files")]
+    fn every_way_of_filling_gives_the_same_file() {
+        let words = Vec::from_iter(0..1_300_001);
+        let shapes = [3, words.len(), 70_001].map(|width| Shape {
+            log_height: 0,
+            width,
+            preprocessed_width: 0,
+            messages: 0,
+            opens_next: false,
+            rows: &words[..width],
+            public_values: Vec::new(),
+        });
+        let traces = Traces::new(Prime::BabyBear, &shapes);
+        let mut expected = vec![0; traces.len()];
+        for (offset, bytes) in traces.pieces(0..traces.len()) {
+            expected[offset..][..bytes.len()].copy_from_slice(&bytes);
+        }
+        for (is_huge, has_other_writer) in
+            [(false, false), (false, true), (true, false), (true, true)]
+        {
+            let memory = SharedMemory::new(traces.len()).unwrap();
+            memory.try_huge_pages.store(is_huge, Relaxed);
+            let _other_writer = has_other_writer.then(|| memory.writer.lock());
+            for range in [HUGE_PAGE..traces.len(), 0..HUGE_PAGE] {
+                memory.fill(range, &traces).unwrap();
+            }
+            let mut copied = Vec::new();
+            (&memory.file).read_to_end(&mut copied).unwrap();
+            assert!(copied == expected, "{is_huge}, {has_other_writer}");
+        }
     }
 }

@@ -12,6 +12,9 @@ mod local;
 #[cfg_attr(target_os = "macos", path = "memory_macos.rs")]
 mod memory;
 mod outline;
+#[cfg(target_os = "linux")]
+#[path = "pages_linux.rs"]
+mod pages;
 mod process;
 mod request;
 mod seed;

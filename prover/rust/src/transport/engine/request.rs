@@ -1,5 +1,7 @@
 //! The frame that says what a call is for.
 
+use std::borrow::Cow;
+
 use super::process::Engine;
 use crate::base::limits::Deadline;
 use crate::format::Put;
@@ -101,12 +103,17 @@ impl<'a> Request<'a> {
         }
     }
 
-    /// Returns the contents of the frame, unless the engine would not understand the request.
-    pub(super) fn encode(&self, engine: &Engine, defers: bool) -> Result<Vec<u8>, Error> {
-        let mut frame = Vec::new();
-        frame.word(self.action as u32);
-        frame.size(self.threads);
-        frame.bytes(&self.encoded.body);
+    /// Returns the parts of the frame, unless the engine would not understand the request.
+    pub(super) fn encode(
+        &self,
+        engine: &Engine,
+        defers: bool,
+    ) -> Result<[Cow<'a, [u8]>; 3], Error> {
+        // The body of a wide table has megabytes, so it is not copied.
+        let (mut head, body, mut frame) = (Vec::new(), &self.encoded.body, Vec::new());
+        head.word(self.action as u32);
+        head.size(self.threads);
+        head.size(body.len());
         frame.bytes(&self.encoded.statement);
         frame.bytes(self.seed.map_or(&[], |seed| seed));
         frame.bytes(self.job.map_or(&[], |job| job));
@@ -132,6 +139,6 @@ impl<'a> Request<'a> {
                  cancellation of a job, which need version 12 of the protocol",
             ));
         }
-        Ok(frame)
+        Ok([head.into(), body.into(), frame.into()])
     }
 }

@@ -3,8 +3,8 @@
 use std::io;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::sync::OnceLock;
+use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::{AcqRel, Relaxed};
-use std::sync::atomic::{AtomicBool, AtomicUsize};
 
 use super::connection::Connection;
 use super::memory::SharedMemory;
@@ -15,6 +15,9 @@ use crate::format::traces::Traces;
 
 /// A thread copies this many bytes at a time. It is a multiple of the size of a huge page.
 const WINDOW: usize = 4 << 20;
+
+/// A copy of so many bytes takes longer than starting a thread for it.
+const HELPER_BYTES: usize = 1 << 20;
 
 /// More threads than this only compete for the memory bus.
 const MAX_THREADS: usize = 8;
@@ -78,9 +81,8 @@ impl<'a> Transfer<'a> {
         }
     }
 
-    /// Reports whether other threads than the caller's take part in the copy.
-    pub(super) fn is_parallel(&self) -> bool {
-        self.threads > 1 && self.traces.len() > WINDOW
+    pub(super) fn len(&self) -> usize {
+        self.traces.len()
     }
 
     pub(super) fn copy(self) -> Result<OwnedFd, Error> {
@@ -89,7 +91,7 @@ impl<'a> Transfer<'a> {
     }
 
     /// Copies the traces while this thread does other work, and returns the memory and that result.
-    /// If the copy ends before the work does, a copying thread passes the memory to `filled_early`.
+    /// The thread that ends the copy passes the memory to `filled`, even if the work has not ended.
     ///
     /// The work stays on this thread, so it needs neither `Send` nor `Sync`. The copying threads are
     /// not rayon's: waiting for those could make this thread run another job of the caller's pool.
@@ -97,7 +99,7 @@ impl<'a> Transfer<'a> {
     pub(super) fn copy_during<T>(
         self,
         work: impl FnOnce() -> Result<T, Error>,
-        filled_early: &(dyn Fn(BorrowedFd<'_>) + Sync),
+        filled: &(dyn Fn(BorrowedFd<'_>) + Sync),
     ) -> Result<(OwnedFd, T), Error> {
         let Self {
             memory,
@@ -108,7 +110,6 @@ impl<'a> Transfer<'a> {
         let windows = len.div_ceil(WINDOW);
         let next = AtomicUsize::new(0);
         let copied = AtomicUsize::new(0);
-        let working = AtomicBool::new(true);
         let failure = OnceLock::new();
         let cancel = || next.store(windows, Relaxed);
         let copy = || {
@@ -118,20 +119,23 @@ impl<'a> Transfer<'a> {
                 if let Err(error) = memory.fill(range, traces) {
                     let _ = failure.set(error);
                     cancel();
-                } else if copied.fetch_add(1, AcqRel) + 1 == windows && working.load(Relaxed) {
-                    filled_early(memory.as_fd());
+                } else if copied.fetch_add(1, AcqRel) + 1 == windows {
+                    filled(memory.as_fd());
                 }
             }
         };
 
         let mut span = None;
         let result = std::thread::scope(|scope| {
-            for _ in 1..threads.min(MAX_THREADS).min(windows) {
+            for _ in 1..threads
+                .min(MAX_THREADS)
+                .min(len.div_ceil(HELPER_BYTES))
+                .min(windows + 1)
+            {
                 // If a thread cannot be started, the others do its share.
                 let _ = std::thread::Builder::new().spawn_scoped(scope, copy);
             }
             let result = work().inspect_err(|_| cancel());
-            working.store(false, Relaxed);
             span = Some(tracing::info_span!("copy", bytes = len).entered());
             copy();
             result

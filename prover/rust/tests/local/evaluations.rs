@@ -1,0 +1,64 @@
+//! A call runs each AIR once symbolically and once in the verifier. A key makes the symbolic run in its set-up.
+
+use super::circuits::{Config, Counter, Done, EVALUATIONS, F, PLAIN, PORTS, Port, ROWS, config, local};
+use super::p3::batch_stark::{self, BatchProof};
+use super::p3::field::PrimeCharacteristicRing;
+use super::p3::uni_stark::{self, Proof};
+use super::rpp;
+use crate::isolation::{Isolated, assert_outcomes};
+
+const LOG_ROWS: usize = ROWS.ilog2() as usize;
+
+/// Returns the result of a call, and how often it has evaluated an AIR.
+fn counted<T>(call: impl FnOnce() -> T) -> (T, usize) {
+    EVALUATIONS.take();
+    (call(), EVALUATIONS.take())
+}
+
+#[test]
+fn a_call_of_the_engine_evaluates_each_air_twice() {
+    let (config, prover) = (config(), local());
+    let prove = || prover.prove(&config, &PLAIN, Counter::trace(), &[F::ZERO]).unwrap();
+    assert_eq!(counted(prove).1, 2);
+
+    let traces = [Port::trace(0..ROWS), Port::trace((0..ROWS).rev())];
+    let (instances, data) = Port::batch(&config, &traces);
+    let prove = || prover.prove_batch(&config, &instances, &data).unwrap();
+    assert_eq!(counted(prove).1, 2 * PORTS.len());
+}
+
+#[test]
+fn a_key_evaluates_each_air_once_in_its_set_up_and_once_for_each_proof() {
+    let (key, runs) = counted(|| local().setup_uni(config(), PLAIN, LOG_ROWS).unwrap());
+    let (proof, proving) = counted(|| key.prove(&Counter::trace(), &[F::ZERO]).unwrap());
+    let ((), verifying) = counted(|| key.verify(&proof, &[F::ZERO]).unwrap());
+    assert_eq!([runs, proving, verifying], [1; 3]);
+    assert!(key.verify(&proof, &[F::ONE]).is_err());
+
+    let (traces, publics) = ([Port::trace(0..ROWS), Port::trace((0..ROWS).rev())], [vec![], vec![]]);
+    let (key, runs) = counted(|| local().setup(config(), PORTS, &[LOG_ROWS; 2]).unwrap());
+    let (proof, proving) = counted(|| key.prove(&traces, &publics).unwrap());
+    let ((), verifying) = counted(|| key.verify(&proof, &publics).unwrap());
+    assert_eq!([runs, proving, verifying], [PORTS.len(); 3]);
+    let (_, data) = Port::batch(key.config(), &traces);
+    assert_eq!(format!("{:?}", key.common().lookups), format!("{:?}", data.common.lookups));
+}
+
+#[test]
+fn a_small_proof_adds_only_the_evaluation_in_the_verifier() {
+    Isolated::new().warns(&[], || {
+        // A call of Plonky3 0.6 also checks that the blow-up suffices for the constraints.
+        let further = 1 + usize::from(super::symbolic::IS_06);
+        let (config, publics) = (config(), [F::ZERO]);
+        let (_, theirs): (Proof<Config>, _) = counted(|| uni_stark::prove(&config, &PLAIN, Counter::trace(), &publics).done());
+        let (_, ours): (Proof<Config>, _) = counted(|| rpp::prove(&config, &PLAIN, Counter::trace(), &publics).done());
+        assert_eq!(ours, theirs + further);
+
+        let traces = [Port::trace(0..ROWS), Port::trace((0..ROWS).rev())];
+        let (instances, data) = Port::batch(&config, &traces);
+        let (_, theirs): (BatchProof<Config>, _) = counted(|| batch_stark::prove_batch(&config, &instances, &data).done());
+        let (_, ours): (BatchProof<Config>, _) = counted(|| rpp::prove_batch(&config, &instances, &data).done());
+        assert_eq!(ours, theirs + further * PORTS.len());
+        assert_outcomes([0, 2, 0]);
+    });
+}
