@@ -182,7 +182,7 @@ func (s *Scheduler) updateRate(d *device, j *job, wall time.Duration) {
 // is credited with a whole proof in 20 s.
 func (s *Scheduler) updateRatesFromReport(l *lease, r Report) {
 	took := s.plausibleRunTime(l, r.Wall)
-	timeAlone := l.wholeProofTime(took + s.preparationTime(l, took))
+	timeAlone := l.wholeProofTime(took)
 	if l.isCoordinator() {
 		const allShards = 1 << logShardsMax // A shard is a range of the proof's rows.
 		beganAlone := l.initialShards == allShards
@@ -196,20 +196,6 @@ func (s *Scheduler) updateRatesFromReport(l *lease, r Report) {
 		}
 	}
 	s.updateRate(l.device, l.job, timeAlone)
-}
-
-// preparationTime estimates the work that the coordinator of a group has done while its attached traces arrived. The
-// reported time, took, begins after that, so the device would otherwise seem faster with each split.
-//
-// How much it can prepare depends on the circuit's tables. The result is therefore what the part lacks of its predicted
-// time, up to the time of the transfer, and up to half of the whole work.
-func (s *Scheduler) preparationTime(l *lease, took time.Duration) time.Duration {
-	if !l.isCoordinator() || !l.job.isAttached() {
-		return 0
-	}
-	transfer := clampDuration(float64(l.job.AttachedBytes) / s.groups.pipelineRate(l.job, devicesOf(l.groupLeases())) * 1e9)
-	waited := s.now.Sub(l.grantedAt) - took
-	return max(min(l.predictRunTime()-took, transfer, waited, took), 0)
 }
 
 // updateHelperRates corrects the rates of the helpers of coordinator c by the same factor as the coordinator's rate,

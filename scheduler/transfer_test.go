@@ -130,28 +130,3 @@ func TestModestGainSplitsAJoinableProofFromTheStart(t *testing.T) {
 		t.Errorf("%+v", grants)
 	}
 }
-
-func TestWorkDuringTheTransferDoesNotMakeDevicesSeemFaster(t *testing.T) {
-	const transfer = 2 * time.Second
-	for name, c := range map[string]struct {
-		saved    time.Duration // of the predicted time, by the report
-		isFaster bool
-	}{
-		"the transfer explains the short time": {saved: transfer * 3 / 4},
-		"the devices are faster":               {saved: 2 * transfer, isFaster: true},
-	} {
-		l, job := relayFleet(t, 10, 10), bulky(0)
-		job.Job.AttachedBytes = 200e6
-		l.step(job)
-		g := l.step(CallerSeen{Job: job.Job.ID})[0]
-		d, j := l.deviceByID[g.Device], l.jobs[g.Job]
-		before, report := d.predictRunTime(j), reportOf(g, Proved)
-		report.Wall = g.Predicted - c.saved
-		l.at = l.at.Add(transfer)
-		l.pass(report.Wall)
-		l.step(report)
-		if after := d.predictRunTime(j); (after < before*99/100) != c.isFaster {
-			t.Errorf("%s: the predicted time goes from %v to %v", name, before, after)
-		}
-	}
-}
