@@ -112,6 +112,10 @@ func (w *Worker) attachWitness(p *part, t *Task) {
 		t.KeptWitness = witness.owned
 	default: // The witness is in a memory file, which the device may take over (see handover.go).
 		t.WitnessFile, t.WitnessPadding = witness.spool.file.File, witness.spool.file.padding
+		p.UnpredictedBytes = t.WitnessPadding
+		if len(p.Group.GetSeats()) > 1 { // A participant's prediction assumes that its device takes the file over.
+			p.UnpredictedBytes += witness.size
+		}
 		t.HandOverWitness = func(owned OwnedWitness) { w.handOverWitness(p, owned) }
 		t.KeepsState = func(state KeptState) { w.recordKeptState(p, state) }
 	}

@@ -120,23 +120,24 @@ func (w *Worker) ServePeer(ctx context.Context, caller [32]byte, stream PieceStr
 
 // serveCoordinatorLink hands the stream to the helper's part p as a link, and sends the link's pieces until it ends.
 func serveCoordinatorLink(ctx context.Context, p *part, stream PieceStream) error {
-	l := &helperLink{PieceStream: stream, out: make(chan *internalv1.Piece)}
+	l := &helperLink{PieceStream: stream, out: make(chan *internalv1.Piece), sent: make(chan error)}
 	l.ctx, l.cancel = context.WithCancel(p.ctx)
 	defer l.cancel()
 	p.coordinatorLink <- l
 	// The first, empty piece answers the coordinator's dial. All sends happen here, so that none can outlast this call.
-	for m := new(internalv1.Piece); ; {
-		if err := stream.Send(m); err != nil {
-			return err
-		}
+	err := stream.Send(new(internalv1.Piece))
+	for err == nil {
 		select {
-		case m = <-l.out:
+		case m := <-l.out:
+			err = stream.Send(m)
+			l.sent <- err
 		case <-l.ctx.Done():
 			return nil
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 	}
+	return err
 }
 
 // claimRequestedPart returns the part that the first piece of a stream names. It waits up to grantWait, because the
@@ -170,10 +171,12 @@ func (w *Worker) claimRequestedPart(ctx context.Context, caller [32]byte, first 
 	return p, nil
 }
 
-// helperLink is a helper's end of the link to its coordinator. Send passes each piece to serveCoordinatorLink.
+// helperLink is a helper's end of the link to its coordinator. Send passes each piece to serveCoordinatorLink, and
+// waits for the result, because its caller then overwrites the data.
 type helperLink struct {
 	PieceStream
 	out    chan *internalv1.Piece
+	sent   chan error
 	ctx    context.Context
 	cancel context.CancelFunc
 }
@@ -183,7 +186,7 @@ func (l *helperLink) Close() { l.cancel() }
 func (l *helperLink) Send(m *internalv1.Piece) error {
 	select {
 	case l.out <- m:
-		return nil
+		return <-l.sent
 	case <-l.ctx.Done():
 		return io.ErrClosedPipe
 	}

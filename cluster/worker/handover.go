@@ -47,6 +47,7 @@ func (w *Worker) handOverWitness(p *part, owned OwnedWitness) {
 		if witness := &p.witness; witness.complete { // releaseWitness clears this if the part has ended during the wait.
 			witness.spool.Close()
 			witness.spool, witness.owned = nil, owned
+			p.UnpredictedBytes = 0
 		}
 	})
 }

@@ -340,3 +340,24 @@ func TestHeartbeatsShowTheWitnessWhileItArrives(t *testing.T) {
 		})
 	}
 }
+
+func TestNextFeedWaitsForTheMemoryOfAWitnessThatIsReadInPlace(t *testing.T) {
+	withGroup(t, tablePeers(), func(r *rig, leader *conn) {
+		g, next := tableGrant(r.t, 1), registeredGrant(2)
+		g.PeakBytes = uint64(r.dev.info.MemoryBytes) - uint64(len(tableWitness))
+		task := startHelper(r, leader, g)
+		next.Witness, next.Attached, next.WitnessBytes, next.Feeders = nil, true, 1, [][]byte{feeder[:]}
+		leader.grant(next)
+		awaitsFeed := func() (awaits bool) {
+			part := r.under(fence(2))
+			r.locked(func() { awaits = r.state.AwaitsFeed(part) })
+			return awaits
+		}
+		if awaitsFeed() {
+			r.t.Error("the next witness may come while the file is there")
+		}
+		if task.HandOverWitness(new(tableOwnedWitness)); !awaitsFeed() {
+			r.t.Error("the next witness waits although the device has taken the file over")
+		}
+	})
+}

@@ -171,3 +171,26 @@ func TestHelperKeepsTheTracesForTheNextCoordinator(t *testing.T) {
 		})
 	}
 }
+
+// The caller of Send overwrites the data afterwards, however slow the coordinator's link is.
+func TestHelpersAnswerIsSentBeforeSendReturns(t *testing.T) {
+	withGroup(t, tablePeers(), func(r *rig, leader *conn) {
+		g := tableGrant(r.t, 1)
+		leader.grant(g)
+		received := make(chan string, 2)
+		go r.ServePeer(r.t.Context(), [32]byte{0}, newScripted(func(m *internalv1.Piece) []*internalv1.Piece {
+			time.Sleep(time.Millisecond)
+			received <- string(m.Data)
+			return nil
+		}, &internalv1.Piece{Seat: g.Fence}))
+		<-received
+		var link Link
+		r.dev.set(func() { link = r.dev.tasks[0].Links[0] })
+		answer := []byte("an answer")
+		err := link.Send(&internalv1.Piece{Data: answer})
+		clear(answer)
+		if got := <-received; err != nil || got != "an answer" {
+			r.t.Errorf("the coordinator gets %q (%v)", got, err)
+		}
+	})
+}

@@ -27,11 +27,17 @@ const (
 	spareRetainedBytesMax = 1 << 30
 )
 
-// recycleWitness makes a spare file from the witness of a part that has succeeded, or else frees it. The caller must hold
-// w.mu.
+// recycleWitness makes a spare file from the witness of a part that has succeeded, or else frees it. The part must have left
+// w.parts, and the caller must hold w.mu.
 func (w *Worker) recycleWitness(p *part, s *spool) {
 	d := p.Device
-	if s == nil || s.file == nil || (d.MemoryBytes != 0 && s.file.size > d.MemoryBytes/spareLimitDivisor) {
+	if s == nil || s.file == nil {
+		s.Close()
+		return
+	}
+	capacity := s.file.size + s.file.padding
+	isSmall := d.MemoryBytes == 0 || capacity <= d.MemoryBytes/spareLimitDivisor
+	if !isSmall || !w.onlyAwaitsWitnessOf(d, capacity) {
 		s.Close()
 		return
 	}
@@ -52,9 +58,9 @@ func (w *Worker) keepSpareFile(d *workerstate.Device, file *memoryFile) {
 	}
 	ctx, cancel := context.WithTimeout(w.ctx, retention)
 	defer cancel()
-	spare := &spareFile{memoryFile: file}
+	spare := &spareFile{file: file, capacity: file.size}
 	w.update(func() { w.spareFiles[d] = spare })
-	w.await(ctx, func() bool { return w.spareFiles[d] != spare || !w.onlyAwaitsWitnessFor(d, spare) })
+	w.await(ctx, func() bool { return w.spareFiles[d] != spare || !w.onlyAwaitsWitnessOf(d, spare.capacity) })
 	w.mu.Lock()
 	if w.spareFiles[d] == spare {
 		delete(w.spareFiles, d)
@@ -68,26 +74,27 @@ func (w *Worker) keepSpareFile(d *workerstate.Device, file *memoryFile) {
 
 // spareFile is a device's spare file. Worker.mu guards it.
 type spareFile struct {
-	*memoryFile
-	taken bool // a part owns the file
+	file     *memoryFile
+	capacity int64
+	taken    bool // a part owns the file
 }
 
-// onlyAwaitsWitnessFor reports whether all parts of a device still wait for a witness that suits the spare file. The
-// caller must hold w.mu.
-func (w *Worker) onlyAwaitsWitnessFor(d *workerstate.Device, spare *spareFile) bool {
+// onlyAwaitsWitnessOf reports whether all parts of a device still wait for a witness that suits a spare file of the given
+// capacity. The caller must hold w.mu.
+func (w *Worker) onlyAwaitsWitnessOf(d *workerstate.Device, capacity int64) bool {
 	for _, p := range w.parts {
-		if p.Device == d && (p.inputs != nil || p.witness.spool != nil || !spare.suits(p, p.witness.size)) {
+		if p.Device == d && (p.inputs != nil || p.witness.spool != nil || !p.mayReceiveInto(capacity, p.witness.size)) {
 			return false
 		}
 	}
 	return true
 }
 
-// suits reports whether a part may receive a witness of the given size into the file.
-func (f *spareFile) suits(p *part, size int64) bool {
-	unused := f.size - size
+// mayReceiveInto reports whether the part may receive a witness of the given size into a file of the given capacity.
+func (p *part) mayReceiveInto(capacity, size int64) bool {
+	unused := capacity - size
 	fits := p.Device.MemoryBytes == 0 || p.PeakBytes()+unused <= p.Device.MemoryBytes
-	return unused >= 0 && unused <= f.size/spareWasteDivisor && fits
+	return unused >= 0 && unused <= capacity/spareWasteDivisor && fits
 }
 
 // newWitnessSpool returns an empty spool for a part's witness. It is in the device's spare file, or else in a new file.
@@ -96,8 +103,8 @@ func (w *Worker) newWitnessSpool(p *part, size int64) (*spool, error) {
 	w.update(func() {
 		spare := w.spareFiles[p.Device]
 		delete(w.spareFiles, p.Device)
-		if spare != nil && spare.suits(p, size) {
-			spare.taken, file = true, spare.memoryFile
+		if spare != nil && p.mayReceiveInto(spare.capacity, size) {
+			spare.taken, file = true, spare.file
 		}
 	})
 	if file == nil {

@@ -56,6 +56,16 @@ func TestSpareFileGivesWayToAnotherJob(t *testing.T) {
 	})
 }
 
+func TestBusyDeviceKeepsNoSpareFile(t *testing.T) {
+	withFeeds(t, func(r *feedRig) {
+		file := r.feedJob(1)
+		r.leader.grant(grant(2))
+		if time.Sleep(r.dev.takes); !isClosed(file) {
+			r.t.Error("the file stays beside the next proof")
+		}
+	})
+}
+
 // A device that has been stopped may still hold results that read the file.
 func TestWitnessOfARevokedPartIsNotUsedAgain(t *testing.T) {
 	withFeeds(t, func(r *feedRig) {

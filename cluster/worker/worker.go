@@ -220,6 +220,6 @@ func (w *Worker) perform(e workerstate.Effect) {
 func (w *Worker) removePart(p *part, succeeded bool) {
 	p.cancel()
 	p.inputs.wipe()
-	w.releaseWitness(p, !succeeded)
 	delete(w.parts, p.Part)
+	w.releaseWitness(p, !succeeded)
 }

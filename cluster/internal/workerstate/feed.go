@@ -73,7 +73,7 @@ func (s *State) AwaitsFeed(p *Part) bool {
 	}
 	// The witness must fit beside the running part's predicted or measured memory, whichever is larger. A MemoryBytes of
 	// 0 sets no limit.
-	return d.running == nil || d.MemoryBytes == 0 || max(d.running.peakBytes, d.ResidentBytes.Load()) <= d.MemoryBytes-p.Attached.Bytes
+	return d.running == nil || d.MemoryBytes == 0 || d.running.usedBytes() <= d.MemoryBytes-p.Attached.Bytes
 }
 
 // FeedablePart returns the job's part with the fence (lease ID) f if the caller may feed it now, or else nil.

@@ -65,12 +65,14 @@ type Part struct {
 	preempts      bool             // the device may pause its running part for this part
 
 	// These fields follow the part through its phases.
-	feed            feedState // how far the client is with sending the witness (see feed.go)
-	inheritsWitness bool      // it reuses the witness of its device's previous part (see takeover.go)
-	epoch           uint64    // the generation of the job's circuit keys, or 0 if unknown; it never changes
-	fence           Fence     // the ID of the current lease
-	phase           partPhase
-	deadline        time.Time // the end of the lease
+	// UnpredictedBytes is the memory of the witness's file that peakBytes does not include.
+	UnpredictedBytes int64
+	feed             feedState // how far the client is with sending the witness (see feed.go)
+	inheritsWitness  bool      // it reuses the witness of its device's previous part (see takeover.go)
+	epoch            uint64    // the generation of the job's circuit keys, or 0 if unknown; it never changes
+	fence            Fence     // the ID of the current lease
+	phase            partPhase
+	deadline         time.Time // the end of the lease
 	runClock
 	grantedAt time.Time // it never changes
 	fetched   bool      // the inputs have arrived, or fetching them has failed
@@ -88,6 +90,11 @@ func (p *Part) Fence() Fence        { return p.fence }
 
 // PeakBytes is the memory that the part is predicted to need.
 func (p *Part) PeakBytes() int64 { return p.peakBytes }
+
+// usedBytes is the memory of a running part: the predicted or the measured amount, whichever is larger.
+func (p *Part) usedBytes() int64 {
+	return max(p.peakBytes+p.UnpredictedBytes, p.Device.ResidentBytes.Load())
+}
 
 // Info describes a device. It never changes.
 type Info struct {

@@ -20,7 +20,7 @@ func (s *State) admitPreemptor(d *Device) {
 	if pausedPart.preempts || pausedPart.Alone {
 		return
 	}
-	usedBytes := max(pausedPart.peakBytes, d.ResidentBytes.Load())
+	usedBytes := pausedPart.usedBytes()
 	at := slices.IndexFunc(d.queue, func(p *Part) bool {
 		// A MemoryBytes of 0 means no limit. The paused part keeps its memory.
 		fits := d.MemoryBytes == 0 || p.peakBytes <= d.MemoryBytes-usedBytes

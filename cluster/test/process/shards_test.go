@@ -50,8 +50,12 @@ var stopping = []patch{
 			time.Sleep(5 * time.Millisecond)
 		}
 	}
+	lies := t.Role == Helps && os.Remove(notes+"lie") == nil
+	if lies && s.prepared != nil {
+		s.state.Release()
+	}
 	expanded := &engine.SplitStateIn(&s.state).OnTraces
-	if *expanded = nil; t.Role == Helps && os.Remove(notes+"lie") == nil {
+	if *expanded = nil; lies {
 		*expanded = func(traces []matrix.Matrix) {
 			_ = os.WriteFile(notes+"liar", []byte(strconv.Itoa(os.Getppid())), 0o600)
 			for _, m := range traces {

@@ -27,7 +27,7 @@ type inbox struct {
 type inboxEntry struct {
 	message Message
 	err     error
-	arrival *arrival   // meaningful only if message is a Prepare
+	arrival *arrival   // nil unless message is a Prepare
 	links   *taskLinks // the links of the latest group task; meaningful only if message is that task
 }
 

@@ -61,15 +61,16 @@ func (s *server) openListener(l *taskLinks) (listener *split.Listener, closeList
 }
 
 // startHeartbeat writes a Progress message at every Options.HeartbeatInterval, until stop is called at the end of the
-// request m. If the device is making a proving key and has advanced, a KeyProgress may follow.
+// request. If the device is making a proving key and has advanced, a KeyProgress may follow.
 //
 // Two requests get no heartbeat. A Leave has no answer at all. During a whole (unsplit) proof, the worker may not be
-// reading the device's output yet.
-func (s *server) startHeartbeat(m Message) (stop func()) {
-	hasNoAnswer := m.kind() == KindLeave || m.kind() == KindPrepare // Nobody may be reading the output.
+// reading the device's output yet. Nor does it read during a Prepare, which gets heartbeats once it delays a request.
+func (s *server) startHeartbeat(request inboxEntry) (stop func()) {
+	m := request.message
+	_, isLeave := m.(*Leave)
 	t, isTask := m.(*Task)
 	isWholeProof := isTask && t.Role == Whole
-	if s.o.HeartbeatInterval == 0 || hasNoAnswer || isWholeProof {
+	if s.o.HeartbeatInterval == 0 || isLeave || isWholeProof {
 		return func() {}
 	}
 	ticker, stopped := time.NewTicker(s.o.HeartbeatInterval), make(chan struct{})
@@ -78,6 +79,9 @@ func (s *server) startHeartbeat(m Message) (stop func()) {
 		for {
 			select {
 			case <-ticker.C:
+				if request.arrival != nil && !request.arrival.Due() {
+					continue
+				}
 				// A broken pipe is detected when the answer is written.
 				_ = s.write(&Progress{StepCount: s.stepCount.Load(), AwaitedRank: uint8(s.awaitedRank.Load())})
 				keyProgress := s.keyProgress.Swap(nil)

@@ -169,8 +169,8 @@ type Join struct {
 	Shares []uint8 // the number of shards that each participant should own after the join, by rank
 }
 
-// Progress is the device's heartbeat while it handles a request other than a whole proof, a Prepare or a Leave.
-// It is not an answer.
+// Progress is the device's heartbeat while it handles a request other than a whole proof or a Leave. It is not an
+// answer.
 type Progress struct {
 	StepCount   uint64 // the number of stages, results and pieces of keys so far, over all requests
 	AwaitedRank uint8  // the rank of the helper for which an idle coordinator waits, or 0

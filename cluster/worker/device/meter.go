@@ -12,6 +12,7 @@ type meter struct {
 	now               func() time.Time
 	start, stageStart time.Time
 	cpuAtStart        time.Duration // the CPU time of the process when the task began
+	earlier           Usage         // the work for the task before it began
 	stage             stark.Stage   // the current stage; empty before the first
 	stages            []StageUsage  // the stages that have ended
 }
@@ -20,6 +21,13 @@ func newMeter(now func() time.Time) *meter {
 	resetPeak()
 	m := &meter{now: now, start: now(), cpuAtStart: cpuTime()}
 	return m
+}
+
+// include adds the times of a preparation, which may be nil. The leader learns the device's speed from the wall time.
+func (m *meter) include(preparation *Usage) {
+	if preparation != nil {
+		m.earlier = *preparation
+	}
 }
 
 // beginStage records the duration of the current stage, if any, and begins the stage s.
@@ -34,7 +42,8 @@ func (m *meter) beginStage(s stark.Stage) {
 // end returns the usage so far. It omits the current stage, which is stark.StageDone after a complete proof.
 func (m *meter) end() Usage {
 	return Usage{
-		Wall: max(m.now().Sub(m.start), 0), CPU: max(cpuTime()-m.cpuAtStart, 0), PeakBytes: peakBytes(), Stages: m.stages,
+		Wall: m.earlier.Wall + max(m.now().Sub(m.start), 0), CPU: m.earlier.CPU + max(cpuTime()-m.cpuAtStart, 0),
+		PeakBytes: peakBytes(), Stages: m.stages,
 	}
 }
 

@@ -101,9 +101,9 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 		queues = queues[:last]
 	}
 	// A resumed proof already has work in its state, which the journal reports separately.
-	var priorWork shard.Work
-	if !s.prepared {
-		_, priorWork = s.state.Progress()
+	_, priorWork := s.state.Progress()
+	if s.prepared != nil { // A preparation counts as this task's own work.
+		priorWork = shard.Work{}
 	}
 	if t.Role&Helps != 0 {
 		l := &linkStream{server: s, taskID: t.ID, in: queues[0]}
@@ -165,7 +165,7 @@ func (s *server) releaseState() {
 		release()
 	}
 	s.stateSpecID, s.stateWitnessReleases = spec.ID{}, nil
-	s.prepared, s.preparedCPU = false, 0
+	s.prepared = nil
 }
 
 // wipeAfterHidingTask overwrites the buffers that a hiding (zero-knowledge) task has left, unless its participant state

@@ -3,6 +3,7 @@ package device
 import (
 	"errors"
 	"sync/atomic"
+	"time"
 
 	"rpp-node/prover/engine"
 	"rpp-node/prover/registered"
@@ -91,6 +92,18 @@ func (a *arrival) Await(n int64) error {
 // Due implements engine.Arrival.
 func (a *arrival) Due() bool { return a.ended.Load() }
 
+// timedArrival adds up the time in which the device waits for bytes.
+type timedArrival struct {
+	*arrival
+	now    func() time.Time
+	waited time.Duration
+}
+
+func (a *timedArrival) Await(n int64) error {
+	defer func(began time.Time) { a.waited += a.now().Sub(began) }(a.now())
+	return a.arrival.Await(n)
+}
+
 // prepare handles a Prepare.
 func (s *server) prepare(m *Prepare, a *arrival) error {
 	t := &Task{ID: m.ID, Spec: m.Spec, Cut: m.Cut, WitnessInFile: true}
@@ -99,17 +112,19 @@ func (s *server) prepare(m *Prepare, a *arrival) error {
 		return err
 	}
 	s.stateWitnessReleases = append(s.stateWitnessReleases, release)
-	before := cpuTime()
-	if err := s.loadArriving(t, int(m.Rank), a); err != nil {
+	meter, timed := newMeter(s.o.Now), &timedArrival{arrival: a, now: s.o.Now}
+	if err := s.loadArriving(t, int(m.Rank), timed); err != nil {
 		s.releaseState()
 		return nil
 	}
-	s.stateSpecID, s.prepared, s.preparedCPU = spec.IDOf(m.Spec), true, cpuTime()-before
+	usage := meter.end()
+	usage.Wall = max(usage.Wall-timed.waited, 0)
+	s.stateSpecID, s.prepared = spec.IDOf(m.Spec), &usage
 	return nil
 }
 
 // loadArriving loads the participant state, if the device has the key and the memory to read the witness in place.
-func (s *server) loadArriving(t *Task, rank int, a *arrival) error {
+func (s *server) loadArriving(t *Task, rank int, a engine.Arrival) error {
 	sp, err := spec.Decode(t.Spec)
 	if err != nil {
 		return err

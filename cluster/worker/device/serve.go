@@ -144,9 +144,8 @@ type server struct {
 
 	state       engine.StateHolder // the participant state
 	stateSpecID spec.ID            // the spec of the proof to which state belongs; zero while state is empty
-	// prepared says that a Prepare has loaded the state, at a cost of preparedCPU, and that no task has used it yet.
-	prepared    bool
-	preparedCPU time.Duration
+	// prepared is the time that a Prepare has spent on the state. It is nil unless that state awaits its first task.
+	prepared *Usage
 	// readsInPlace says that the latest task has the memory to read the worker's file, and does not take it over.
 	readsInPlace bool
 	// stateWitnessReleases release the witnesses of the tasks that have used state. They are deferred until
@@ -177,7 +176,7 @@ func (s *server) handle(request inboxEntry) error {
 		s.wipeAfterHidingTask()
 	}
 	defer s.wipeAfterHidingTask() // after the answer, which it would otherwise delay
-	defer s.startHeartbeat(m)()
+	defer s.startHeartbeat(request)()
 	switch m := m.(type) {
 	case *Load:
 		return s.loadKey(m)
@@ -212,7 +211,7 @@ func (s *server) keepsStateFor(m Message) bool {
 		if spec.IDOf(m.Spec) != s.stateSpecID {
 			return false
 		}
-		if m.UsesKeptWitness || (s.prepared && m.Role != Whole) {
+		if m.UsesKeptWitness || (s.prepared != nil && m.Role != Whole) {
 			return true
 		}
 		// A claimed witness is one whose memory the device has taken over from the worker (see Claim). There is no
@@ -229,7 +228,7 @@ func (s *server) handleTask(t *Task, links *taskLinks) error {
 		return err
 	}
 	meter := newMeter(s.o.Now)
-	meter.cpuAtStart -= s.preparedCPU
+	meter.include(s.prepared)
 	s.readsInPlace = false
 	reports := &reporter{taskID: t.ID, write: s.write, steps: stepLog{now: s.o.Now, began: meter.start}}
 	o := s.engineOptions(func(stage stark.Stage) {
@@ -241,11 +240,11 @@ func (s *server) handleTask(t *Task, links *taskLinks) error {
 	result, err := s.runProver(t, links, reports, o)
 	reports.stop()
 	s.stateWitnessReleases = append(s.stateWitnessReleases, release)
-	s.prepared, s.preparedCPU = false, 0
+	s.prepared = nil
 	// Only a helper that has lost its coordinator keeps its state. A memory file that it was to take over, but has not,
-	// leaves no memory for that.
-	lacksMemory := t.WitnessInFile && !s.readsInPlace && s.witnessOwner.claimedWitness() == nil
-	if lacksMemory || !errors.Is(err, errOrphaned) {
+	// leaves no memory for that. A worker that cannot prepare tasks would not release a state that reads its file.
+	mayKeepFile := s.witnessOwner.claimedWitness() != nil || (s.readsInPlace && s.o.AnnouncesPrepare)
+	if (t.WitnessInFile && !mayKeepFile) || !errors.Is(err, errOrphaned) {
 		s.releaseState()
 	}
 	usage := meter.end()

@@ -75,7 +75,7 @@ func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *optio
 		if r.isNotice() { // A notice has no step, and gets no answer.
 			continue
 		}
-		if err := p.updateChunks(&chunks, s.Job, r, l, relay); err != nil {
+		if err := p.updateChunks(&chunks, s, r, l, relay, clock); err != nil {
 			return l.fail(err)
 		}
 		if r.chunksDigest == chunks.digest { // A request names the chunks that its step needs by their digest.
@@ -134,7 +134,7 @@ type heldChunks struct {
 }
 
 // updateChunks receives the chunks into held, if the request announces that they follow on l or on the relay.
-func (p *participant[T]) updateChunks(held *heldChunks, j *shard.Job, r *request[T], l, relay *Link) error {
+func (p *participant[T]) updateChunks(held *heldChunks, s *ParticipantState, r *request[T], l, relay *Link, clock *optionalClock) error {
 	if r.delivery == chunksAlreadySent {
 		return nil
 	}
@@ -143,9 +143,11 @@ func (p *participant[T]) updateChunks(held *heldChunks, j *shard.Job, r *request
 		source = relay
 	}
 	commitsChunks := r.step.Kind == shard.Commit && r.step.Tree == shard.TreeID{Round: system.Quotient}
-	matrices, err := receiveChunks(source, j, p.dev.For, r.chunksDigest, func(chunks []matrix.Matrix, arrived []int) {
+	matrices, err := receiveChunks(source, s.Job, p.dev.For, r.chunksDigest, func(chunks []matrix.Matrix, arrived []int) {
 		if commitsChunks {
+			began := clock.now()
 			p.ExtendChunks(chunks, arrived, slices.Concat(r.shards, r.expectedShards))
+			s.timePerShard += clock.now().Sub(began) / time.Duration(max(len(r.shards), 1))
 		}
 	})
 	if err != nil {
