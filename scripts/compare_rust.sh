@@ -3,7 +3,7 @@
 #   scripts/compare_rust.sh time [--build tuned|default|both] [--release 0.8|0.9] [--call warm|first] [--pairs 5] [CELLS]
 #   scripts/compare_rust.sh memory [--build tuned|default] [CELLS]
 #   scripts/compare_rust.sh cap [--build tuned|default]
-#   scripts/compare_rust.sh build [--build tuned|default] [--release 0.8|0.9]
+#   scripts/compare_rust.sh build [--build tuned|default] [--release 0.8|0.9] [--program speed|interfaces]
 # 'time' compares the duration of whole calls in alternating runs. Default: both builds. 'memory'
 # compares peak memory. 'cap' has the engine make a hiding proof in half of Plonky3's memory. These
 # commands exit with 1 if a measurement exceeds its limit. 'build' only builds the program and
@@ -30,12 +30,12 @@ build() (
     export RUSTFLAGS='-C target-cpu=native' CARGO_PROFILE_RELEASE_LTO=thin CARGO_PROFILE_RELEASE_CODEGEN_UNITS=1
   fi
   cargo build --release --locked --manifest-path "$root/prover/rust/Cargo.toml" --target-dir "$target/$1" \
-    -p rpp-p3-conformance --bin speed --no-default-features --features "$feature,parallel" >&2 &&
-    echo "$target/$1/release/speed"
+    -p rpp-p3-conformance --bin "$name" --no-default-features --features "$feature,parallel" >&2 &&
+    echo "$target/$1/release/$name"
 )
 
 [ $# -gt 0 ] || usage
-command=$1 builds=tuned release=0.8 flags=()
+command=$1 builds=tuned release=0.8 name=speed flags=()
 shift
 [ "$command" != time ] || builds=both
 while [ $# -gt 0 ]; do
@@ -43,6 +43,7 @@ while [ $# -gt 0 ]; do
   case $1 in
     --build) builds=$2 ;;
     --release) release=$2 ;;
+    --program) name=$2 ;;
     *) flags+=("$1" "$2") ;;
   esac
   shift 2

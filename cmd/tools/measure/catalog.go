@@ -98,7 +98,8 @@ type cell struct {
 // catalog returns all measurements in the order in which they run.
 func catalog(split splitOptions) []measurement {
 	shapes := split.shapes()
-	return slices.Concat(split.measurements(shapes), releaseMeasurements(), split.releaseMeasurements(shapes), familyMeasurements(), testMeasurements, rustMeasurements())
+	return slices.Concat(split.measurements(shapes), releaseMeasurements(), split.releaseMeasurements(shapes), familyMeasurements(), testMeasurements, rustMeasurements(),
+		[]measurement{frugalMeasurement(), interfacesMeasurement()})
 }
 
 // named returns the measurements that have one of the names, or that are in a group with one of the names.

@@ -51,12 +51,15 @@ var statusClient = &http.Client{Transport: &http.Transport{}, Timeout: time.Minu
 
 func (c *cluster) dir(node string) string { return filepath.Join(c.name, node) }
 
-// start starts three voters and a worker.
-func (c *cluster) start() error {
-	for _, node := range []struct{ name, role string }{{founder, "voter"}, {"b", "voter"}, {"c", "voter"}, {"w", "worker"}} {
-		if err := c.addNode(node.name, node.role); err != nil {
+// start starts three voters, and a worker with the given flags.
+func (c *cluster) start(workerFlags ...string) error {
+	for _, name := range []string{founder, "b", "c"} {
+		if err := c.addNode(name, "voter"); err != nil {
 			return err
 		}
+	}
+	if err := c.addNode("w", "worker", workerFlags...); err != nil {
+		return err
 	}
 	return c.admitClient()
 }
@@ -77,8 +80,8 @@ func (c *cluster) token(role string, flags ...string) (string, error) {
 }
 
 // addNode launches a node, and waits until it is ready.
-func (c *cluster) addNode(name, role string) error {
-	if err := c.launch(name, role); err != nil {
+func (c *cluster) addNode(name, role string, serveFlags ...string) error {
+	if err := c.launch(name, role, serveFlags...); err != nil {
 		return fmt.Errorf("node %s: %w", name, err)
 	}
 	return c.nodes[len(c.nodes)-1].awaitReady()

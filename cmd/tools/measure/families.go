@@ -29,7 +29,7 @@ func familyMeasurement(family, variant string, proofs int) measurement {
 	row := family + "/" + variant
 	column := func(heading string) cell { return cell{Table: "families", Row: row, Column: heading} }
 	p95 := figure{Name: "prove-p95", About: "proving time, 95th percentile", Unit: milliseconds, Cell: column("prove p95, ms")}
-	verify := figure{Name: "verify-p95", About: "verification time, 95th percentile", Unit: milliseconds}
+	verify := figure{Name: "verify-p95", About: "verification time, 95th percentile", Unit: milliseconds, Cell: column("verify p95, ms")}
 	if family == "consensus" {
 		p95.Limit, verify.Limit = consensusProveLimit, consensusVerifyLimit
 	}

@@ -43,6 +43,7 @@ func releaseMeasurements() []measurement {
 		local("release-goldilocks", "a small shape H, which hides and has preprocessed columns", circuitProof(shape(goldilocks.Files), "--threads=1")),
 		clusterMeasurement(),
 		tinyMeasurement(),
+		startMeasurement(),
 		large,
 	}
 }
