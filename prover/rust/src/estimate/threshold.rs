@@ -41,9 +41,10 @@ const VERIFY_CELL: f64 = 4.0;
 /// The hashes of the verifier for one query and one level of the tallest tree.
 const VERIFY_HASHES: f64 = 3.0;
 
-/// Starting the engine.
-const START: f64 = 13_000_000.0;
+/// Starting the engine, and the new pages of its first proof.
+const START: f64 = 16_000_000.0;
 /// The new pages for the export of a column, and decoding and compiling its constraints, at the first proof of a circuit.
+/// Other threads copy the traces and commit to them meanwhile.
 const COMPILE_COLUMN: f64 = 4000.0;
 /// Sending the engine one byte of the preprocessed values, which takes one thread.
 const VALUE_BYTE: f64 = 1.2;
@@ -269,7 +270,7 @@ impl Estimate {
             0.0
         };
         let start = START
-            + COMPILE_COLUMN * work.columns
+            + COMPILE_COLUMN * work.columns / useful_threads(build.engine_threads)
             + work.key_time(parameters, build, rehashed_share(outline));
         // The conversions saturate, so a negative saving becomes 0.
         Self {
@@ -454,6 +455,11 @@ mod tests {
             let stays = estimate.prefers_upstream(Some(0));
             assert_eq!(stays, ratio > 1.0, "2^{log_height} x {width}, {ratio}");
         }
+        // On two threads, the start weighs more, and the project `rounds-13x164` has the ratio 1.06.
+        let mut parameters = parameters(keccak, 1);
+        parameters.grinding.query = 16;
+        let two_threads = with_threads(2, build(Avx2, Avx2));
+        assert!(estimate(&two_threads, parameters, 13, 164).prefers_upstream(Some(0)));
     }
 
     #[test]
