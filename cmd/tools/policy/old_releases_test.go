@@ -18,9 +18,6 @@ var historyPages = []string{releasesPage, "docs/CHANGELOG.md", "docs/operate/upg
 // plonky3Version matches a release of Plonky3, whose numbers overlap with ours.
 var plonky3Version = regexp.MustCompile(`Plonky3 \d+\.\d+\.\d+`)
 
-// measuredRelease matches the words that say which release a published figure describes.
-var measuredRelease = regexp.MustCompile(`measured for release \d+\.\d+\.\d+`)
-
 // oldReleases returns a function that reports whether a line has the commit or the version number of any release.
 func oldReleases(t *testing.T) func(line string) bool {
 	t.Helper()
@@ -35,7 +32,6 @@ func oldReleases(t *testing.T) func(line string) bool {
 	// The delimiters keep a version number from matching inside an IP address.
 	release := regexp.MustCompile(`(^|[^.\d])(` + strings.Join(names, "|") + `)`)
 	return func(line string) bool {
-		line = measuredRelease.ReplaceAllString(line, "")
 		return release.MatchString(plonky3Version.ReplaceAllString(line, ""))
 	}
 }
@@ -70,7 +66,7 @@ func TestOldReleasesAreRecognised(t *testing.T) {
 		"the scheduler of `eebaf464`":            true,
 		"release b6e17a1":                        true,
 		"--listen 10.0.1.0:7400":                 false,
-		"It was measured for release 0.6.0.":     false,
+		"It was measured for release 0.6.0.":     true,
 		"Plonky3 0.7.0":                          false,
 		"Plonky3 0.7.0 needs 0.6.0":              true,
 	} {
