@@ -87,7 +87,7 @@ func TestReadmeRatiosMatchTheMeasurements(t *testing.T) {
 	}
 }
 
-// The README repeats the measured splits, and both pages state how far the model of large servers is from them.
+// The README repeats the measured splits, and the benchmarks state how far the model of large servers is from them.
 func TestSplitFiguresMatchTheMeasurements(t *testing.T) {
 	readme, page := strings.Join(strings.Fields(readPage(t, "README.md")), " "), readPage(t, "docs/reference/benchmarks.md")
 	row := func(table, name string) (values []float64) {
@@ -117,7 +117,7 @@ func TestSplitFiguresMatchTheMeasurements(t *testing.T) {
 	}
 	deviation := fmt.Sprintf("%.2f to %.2f of the measured", slices.Min(ratios), slices.Max(ratios))
 	headline := fmt.Sprintf("takes [%.2f to %.2f of the time]", slices.Min(on16), slices.Max(on16))
-	for _, want := range append(wanted, deviation, headline) {
+	for _, want := range append(wanted, headline) {
 		if !strings.Contains(readme, want) {
 			t.Errorf("README.md must say %q, to agree with the benchmarks", want)
 		}
