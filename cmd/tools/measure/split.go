@@ -96,8 +96,14 @@ func (c splitCase) sample(s *session, done, count int) (samples []paired.Sample,
 	prove := func(role string, pair int) (run splitRun, err error) {
 		work := func(s *session) error {
 			if clusters[role] == nil || c.Only == onlyFirst {
-				if clusters[role], err = c.start(s, fmt.Sprint(role, "-", pair+1), programs[role]); err != nil {
+				name := fmt.Sprint(role, "-", pair+1)
+				if clusters[role], err = c.startSplitCluster(s, name, programs[role], c.workers, c.shareOf(c.workers)); err != nil {
 					return fmt.Errorf("start the cluster of the %s: %w", role, err)
+				}
+			}
+			if c.Only == onlyLater {
+				if err := clusters[role].warmUp(c.shape.stem); err != nil {
+					return fmt.Errorf("warm up the cluster of the %s: %w", role, err)
 				}
 			}
 			if run, err = clusters[role].prove(c.shape); err == nil {
@@ -126,18 +132,6 @@ func (c splitCase) sample(s *session, done, count int) (samples []paired.Sample,
 		samples = append(samples, more...)
 	}
 	return append(samples, paired.Sample{Name: slowestFigure, Value: slowest}), nil
-}
-
-// start returns a slowed cluster that is ready for its first timed proof.
-func (c splitCase) start(s *session, name, program string) (*splitCluster, error) {
-	cluster, err := c.startSplitCluster(s, name, program, c.workers, c.shareOf(c.workers))
-	if err != nil || c.Only != onlyLater {
-		return cluster, err
-	}
-	return cluster, cluster.atFullSpeed(func() error {
-		_, _, err := cluster.proveUntimed(c.shape.stem)
-		return err
-	})
 }
 
 func (c splitCase) samplePair(pair int, prove func(role string, pair int) (splitRun, error)) ([]paired.Sample, error) {

@@ -19,6 +19,7 @@ type splitCluster struct {
 	throttle *throttle
 	idle     idleLoads // of the slowed workers and their devices
 	proofs   int       // the number of proofs so far
+	ended    time.Time // of the last proof
 }
 
 // fullSpeed is a share that no process of a one-thread worker reaches.

@@ -81,6 +81,7 @@ func (c *splitCluster) submit(stem string) (string, outcome, error) {
 		c.network.attach(pid, &link{})
 		c.slowProcess(pid)
 	})
+	c.ended = time.Now()
 	var job struct{ ID string }
 	if err == nil {
 		err = json.Unmarshal(out.stdout, &job)
@@ -103,6 +104,19 @@ func (c *splitCluster) proveUntimed(stem string) (cpu, latency time.Duration, er
 		return 0, 0, err
 	}
 	return c.devicesCPUTime() - before, out.wall, c.forget(job)
+}
+
+// warmFor is shorter than the minute after which an idle worker releases its buffers. The slowing does not stretch that minute.
+const warmFor = 45 * time.Second
+
+// warmUp makes an untimed proof, unless the cluster has just made one. That proof is slowed too, because the devices learn
+// their speed from it.
+func (c *splitCluster) warmUp(stem string) error {
+	if time.Since(c.ended) < warmFor {
+		return nil
+	}
+	_, _, err := c.proveUntimed(stem)
+	return err
 }
 
 // prove times a proof on the slowed cluster, and keeps its timeline beside the logs.
