@@ -31,8 +31,8 @@ func probe(bytes int64) error {
 	return nil
 }
 
-// unmapRegion leaves the region to the garbage collector.
-func unmapRegion(region) {}
+// unmapRegion leaves the region to the garbage collector, which would leave a witness in the process.
+func unmapRegion(r region) { wipe(r.words) }
 
 // renew cannot replace pages of the Go heap.
 func renew([]uint32) bool { return false }
