@@ -28,6 +28,8 @@ pub(crate) struct Recording<F, EF>(Mutex<Option<Constraints<F, EF>>>);
 /// An AIR that withholds its preprocessed values, and runs only once.
 ///
 /// Upstream takes the lookups from its first run of an AIR. Its later runs only find the degree of the constraints.
+///
+/// The first run has no permutation columns, so constraints that exist only with such columns are not recorded.
 pub(crate) type RecordedAir<'a, SC, A> =
     Proxy<'a, A, Recording<Val<SC>, <SC as StarkGenericConfig>::Challenge>>;
 
