@@ -16,8 +16,16 @@ func mappedContents(t testing.TB, file *os.File, padding int64) []byte {
 	if err != nil {
 		t.Fatal(err)
 	}
-	mapped, err := syscall.Mmap(int(file.Fd()), 0, int(info.Size()-padding), syscall.PROT_READ, syscall.MAP_SHARED)
+	// Unlike Fd, Control is synchronised with the worker, which closes the file later.
+	raw, err := file.SyscallConn()
 	if err != nil {
+		t.Fatal(err)
+	}
+	var mapped []byte
+	controlErr := raw.Control(func(fd uintptr) {
+		mapped, err = syscall.Mmap(int(fd), 0, int(info.Size()-padding), syscall.PROT_READ, syscall.MAP_SHARED)
+	})
+	if err := errors.Join(controlErr, err); err != nil {
 		t.Fatal(err)
 	}
 	defer syscall.Munmap(mapped)
