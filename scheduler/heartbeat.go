@@ -34,6 +34,7 @@ func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 	}
 	w.reclaimAt, w.outboundOnly = e.ReclaimAt, e.OutboundOnly
 	w.relayTime = cmp.Or(e.RelayTime, w.relayTime)
+	w.leastRelayTime = min(cmp.Or(w.leastRelayTime, w.relayTime), w.relayTime)
 	var renewed []Fence
 	for _, d := range w.devices {
 		var state DeviceState // A device that the heartbeat omits counts as having no parts.

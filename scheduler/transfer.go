@@ -95,8 +95,14 @@ func (h Host) coreCellTime() float64 { return cmp.Or(h.CellTime*h.cores(), refer
 
 func (d *device) host(j *job) Host {
 	host := Host{Threads: d.threads, RelayTime: d.worker.relayTime}
-	if !d.isGPU {
-		host.CellTime = d.cellTime(j.rateIndex)
+	if d.isGPU {
+		return host
+	}
+	host.CellTime = d.cellTime(j.rateIndex)
+	// A relay time that has risen shows that the cores have become slower, but only a proof corrects the device's rate.
+	// Until then, the later time would make transfers seem too expensive beside the computation.
+	if d.rateHistory[j.rateIndex] == nil {
+		host.RelayTime = d.worker.leastRelayTime
 	}
 	return host
 }

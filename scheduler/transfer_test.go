@@ -95,6 +95,27 @@ func TestHeartbeatCorrectsTheRelayTime(t *testing.T) {
 	l.wantMembers(1, 2)
 }
 
+// The cores of a burstable machine become slower for proving and for relaying alike.
+func TestRisenRelayTimeCountsOnlyBesideAMeasuredRate(t *testing.T) {
+	for name, c := range map[string]struct {
+		isMeasured bool
+		want       int
+	}{"a calibrated rate": {false, 2}, "a measured rate": {true, 1}} {
+		t.Run(name, func(t *testing.T) {
+			l, job := relayFleet(t, 2, 2), bulky(1e9)
+			for _, d := range l.devices {
+				if c.isMeasured {
+					rate := l.rates.index(job.Job.RateKey)
+					l.noteMeasurement(d, rate, d.cellTime(rate), time.Second)
+				}
+				l.step(Heartbeat{Worker: d.worker.id, RelayTime: 100})
+			}
+			l.step(job)
+			l.wantMembers(1, c.want)
+		})
+	}
+}
+
 func TestJoinPaysForAllItsTransfers(t *testing.T) {
 	for name, c := range map[string]struct {
 		relayTimes                  []float64

@@ -79,7 +79,7 @@ func (s *Scheduler) openSession(w *worker, e WorkerJoined) {
 	s.groups.handleWorkerJoined(w, e)
 	w.supportsSplits = !e.NoSplits
 	w.outboundOnly = e.OutboundOnly
-	w.relayTime = e.RelayTime
+	w.relayTime, w.leastRelayTime = e.RelayTime, e.RelayTime
 	w.identity = e.Identity
 	w.newcomer = e.Newcomer
 	w.keepsWitness = e.KeepsWitness

@@ -15,9 +15,6 @@ const (
 	relayTimesKept               = 3
 )
 
-// relayTimes has the latest measurements, oldest first.
-type relayTimes []float64
-
 // calibrateTransfers makes the first measurement, and starts the later ones. The devices must be idle.
 func (w *Worker) calibrateTransfers() {
 	if w.cfg.MeasureRelayTime == nil || w.ctx.Err() != nil {
@@ -27,8 +24,8 @@ func (w *Worker) calibrateTransfers() {
 	w.goroutines.Go(func() { w.watchRelayTime(latest) })
 }
 
-// measureRelayTime reports a new median, and returns the measurements behind it.
-func (w *Worker) measureRelayTime(latest relayTimes) relayTimes {
+// measureRelayTime reports a new median, and returns the measurements behind it, oldest first.
+func (w *Worker) measureRelayTime(latest []float64) []float64 {
 	nanos, err := w.cfg.MeasureRelayTime()
 	if err != nil {
 		w.cfg.Log.Warn("could not measure the cost of a transfer", "error", err)
@@ -46,7 +43,7 @@ func (w *Worker) measureRelayTime(latest relayTimes) relayTimes {
 
 // watchRelayTime repeats the measurement until Run ends. It waits until the worker has no part, because a proof would
 // slow the measurement down.
-func (w *Worker) watchRelayTime(latest relayTimes) {
+func (w *Worker) watchRelayTime(latest []float64) {
 	for pause := relayPauseMin; ; pause = min(2*pause, relayPauseMax) {
 		select {
 		case <-time.After(pause):

@@ -133,9 +133,13 @@ func (l *Link) writeFrame(m *internalv1.Piece) error {
 // encodeFrame returns a frame in two parts. The first fills at most one TLS record, so a small piece takes one write.
 // The rest is the piece's own memory.
 func encodeFrame(m *internalv1.Piece) (first, rest []byte, err error) {
-	fields, err := proto.Marshal(&internalv1.Piece{
-		Seat: m.Seat, Cargo: m.Cargo, Offset: m.Offset, PanelOffset: m.PanelOffset, Last: m.Last, Extent: m.Extent, Signal: m.Signal,
-	})
+	withoutData := new(internalv1.Piece)
+	for field, value := range m.ProtoReflect().Range {
+		if field.Name() != "data" {
+			withoutData.ProtoReflect().Set(field, value)
+		}
+	}
+	fields, err := proto.Marshal(withoutData)
 	if err != nil || len(m.Data) > MaxPieceBytes {
 		return nil, nil, errors.Join(err, fmt.Errorf("a piece with %d bytes cannot be sent", len(m.Data)))
 	}

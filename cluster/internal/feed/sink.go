@@ -35,7 +35,8 @@ func NewSink(store io.Writer) *Sink { return &Sink{store: store, hash: blake3.Ne
 func (s *Sink) Buffer(n int) []byte {
 	if memory, ok := s.store.(Memory); ok {
 		window := memory.Window(n)
-		if s.inPlace = window != nil; s.inPlace {
+		s.inPlace = window != nil
+		if s.inPlace {
 			return window
 		}
 	}

@@ -134,30 +134,53 @@ func faster(a, b Usage) Usage {
 	return a
 }
 
-// grindTriesPerWorker is the number of nonces that each thread tries in one search of meanGrindTime.
-const grindTriesPerWorker = 1 << 14
+const (
+	// grindTriesPerWorker is the number of nonces that each thread tries in one search of timeGrindRound.
+	grindTriesPerWorker = 1 << 14
+	// A round repeats the search until each thread has had grindRoundCPUTime. A shorter round could fit between two pauses
+	// of a process whose CPU time is limited. grindSearchesMax ends the round if the CPU time is unknown.
+	grindRoundCPUTime, grindSearchesMax = 30 * time.Millisecond, 256
+	// The median of the rounds ignores one stall of the machine, which the extrapolation would multiply.
+	grindRounds = 3
+)
 
-// meanGrindTime estimates the time of 2^bits tries, which is the mean time of grinding. It extrapolates from the median
-// of a few short searches, because the extrapolation would multiply a single stall of the machine.
-func (s *server) meanGrindTime(sys *system.System, bits int) (time.Duration, error) {
-	puzzle, workers, now := challenger.New(sys.Hash, sys.Ext).Puzzle(), s.cpu.Workers(), s.o.Now
-	// A search starts at nonce 0, and returns its solution or the end of its range, so its result counts the tries. It
-	// uses the highest difficulty, so that it rarely ends early.
-	search := func() (uint32, error) {
-		if s.gpu != nil { // as many nonces as in one step of a proof
-			return s.gpu.Solve(puzzle, sys, challenger.MaxPoWBits, 0, 4*grindTriesPerWorker)
+// meanGrindTime estimates the time of 2^bits tries, which is the mean time of grinding. All samples have the same hash
+// and field, so a process times the tries only once.
+func (s *server) meanGrindTime(sys *system.System, bits int) (_ time.Duration, err error) {
+	if s.grindTryTime == 0 {
+		var times [grindRounds]float64
+		for i := range times {
+			if times[i], err = s.timeGrindRound(sys); err != nil {
+				return 0, err
+			}
 		}
-		return puzzle.Solve(sys.Hash, sys.Ext.Base, challenger.MaxPoWBits, 0, uint32(workers)*grindTriesPerWorker, workers)
+		slices.Sort(times[:])
+		s.grindTryTime = times[grindRounds/2]
 	}
-	var times [5]float64
-	for i := range times {
-		began := now()
-		tried, err := search()
+	return time.Duration(math.Ldexp(s.grindTryTime, bits)), nil
+}
+
+// timeGrindRound returns the elapsed nanoseconds for one try.
+//
+// A search starts at nonce 0, and returns its solution or the end of its range, so its result counts the tries. It uses
+// the highest difficulty, so that it rarely ends early.
+func (s *server) timeGrindRound(sys *system.System) (float64, error) {
+	puzzle, workers := challenger.New(sys.Hash, sys.Ext).Puzzle(), s.cpu.Workers()
+	began := s.o.Now()
+	if s.gpu != nil { // It tries as many nonces as in one step of a proof.
+		tried, err := s.gpu.Solve(puzzle, sys, challenger.MaxPoWBits, 0, 4*grindTriesPerWorker)
+		return float64(s.o.Now().Sub(began)) / float64(tried), err
+	}
+	tries, enoughCPUTime := 0.0, cpuTime()+time.Duration(workers)*grindRoundCPUTime
+	for range grindSearchesMax {
+		tried, err := puzzle.Solve(sys.Hash, sys.Ext.Base, challenger.MaxPoWBits, 0, uint32(workers)*grindTriesPerWorker, workers)
 		if err != nil {
 			return 0, err
 		}
-		times[i] = float64(now().Sub(began)) / float64(tried)
+		tries += float64(tried)
+		if cpuTime() >= enoughCPUTime {
+			break
+		}
 	}
-	slices.Sort(times[:])
-	return time.Duration(math.Ldexp(times[len(times)/2], bits)), nil
+	return float64(s.o.Now().Sub(began)) / tries, nil
 }

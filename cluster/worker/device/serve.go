@@ -141,6 +141,7 @@ type server struct {
 	calibrationErr error // the GPU computed a sample wrongly; every task fails with this error, to inform the leader
 	// fastestSample is the time of the fastest sample, and its work as engine.Cells counts it.
 	fastestSample Usage
+	grindTryTime  float64 // the nanoseconds for one try of grinding, or 0 before the first sample
 
 	state       engine.StateHolder // the participant state
 	stateSpecID spec.ID            // the spec of the proof to which state belongs; zero while state is empty

@@ -263,26 +263,40 @@ func TestServeKeepsKeys(t *testing.T) {
 	}
 }
 
-// A sample of witnesses that takes a second stands for all that a proof tries on average,
-// though the machine stalls in one.
-func TestMeanGrind(t *testing.T) {
+// meanGrindTimeBy measures with a clock that is a function of the CPU time which the process has used since the call.
+func meanGrindTimeBy(t *testing.T, elapsed func(cpu time.Duration) time.Duration) time.Duration {
 	j, err := smallJob()
 	if err != nil {
 		t.Fatal(err)
 	}
-	var clock time.Time
-	calls := 0
-	s := &server{cpu: device.NewCPU(1)}
-	s.o.Now = func() time.Time {
-		if calls++; calls == 2 {
-			clock = clock.Add(time.Hour)
-		}
-		clock = clock.Add(time.Second)
-		return clock
+	s, began := &server{cpu: device.NewCPU(1)}, cpuTime()
+	s.o.Now = func() time.Time { return time.Time{}.Add(elapsed(cpuTime() - began)) }
+	mean, err := s.meanGrindTime(j.keys.PK.Sys, 20)
+	if err != nil {
+		t.Fatal(err)
 	}
-	got, err := s.meanGrindTime(j.keys.PK.Sys, 20)
-	if want := time.Second << 20 / grindTriesPerWorker; got != want || err != nil {
-		t.Errorf("%v, %v, want %v", got, err, want)
+	return mean
+}
+
+func TestMeanGrindTimeIgnoresOneStall(t *testing.T) {
+	calls := 0
+	got := meanGrindTimeBy(t, func(time.Duration) time.Duration {
+		calls++
+		stall := time.Duration(min(calls-1, 1)) * 1000 * time.Hour
+		return stall + time.Duration(calls)*time.Second
+	})
+	// Each other round takes a second, in which it makes between one search and grindSearchesMax.
+	const ofOneSearch = time.Second << 20 / grindTriesPerWorker
+	if got > ofOneSearch || got < ofOneSearch/grindSearchesMax {
+		t.Errorf("the mean time is %v", got)
+	}
+}
+
+func TestMeanGrindTimeIncludesThePausesOfACPUQuota(t *testing.T) {
+	const burst, pause = 25 * time.Millisecond, time.Hour
+	got := meanGrindTimeBy(t, func(cpu time.Duration) time.Duration { return cpu + cpu/burst*pause })
+	if got < pause/grindSearchesMax {
+		t.Errorf("the mean time is %v, so the measurement has fitted between two pauses", got)
 	}
 }
 
