@@ -1,4 +1,5 @@
-//! A call runs each AIR once symbolically and once in the verifier. A key makes the symbolic run in its set-up.
+//! A call runs each AIR once symbolically and once in the verifier. A key makes the symbolic run in its set-up,
+//! and a second one for a table with lookups.
 
 use super::circuits::{Config, Counter, Done, EVALUATIONS, F, PLAIN, PORTS, Port, ROWS, config, local};
 use super::p3::batch_stark::{self, BatchProof};
@@ -28,7 +29,7 @@ fn a_call_of_the_engine_evaluates_each_air_twice() {
 }
 
 #[test]
-fn a_key_evaluates_each_air_once_in_its_set_up_and_once_for_each_proof() {
+fn a_key_evaluates_each_air_symbolically_only_in_its_set_up() {
     let (key, runs) = counted(|| local().setup_uni(config(), PLAIN, LOG_ROWS).unwrap());
     let (proof, proving) = counted(|| key.prove(&Counter::trace(), &[F::ZERO]).unwrap());
     let ((), verifying) = counted(|| key.verify(&proof, &[F::ZERO]).unwrap());
@@ -39,7 +40,7 @@ fn a_key_evaluates_each_air_once_in_its_set_up_and_once_for_each_proof() {
     let (key, runs) = counted(|| local().setup(config(), PORTS, &[LOG_ROWS; 2]).unwrap());
     let (proof, proving) = counted(|| key.prove(&traces, &publics).unwrap());
     let ((), verifying) = counted(|| key.verify(&proof, &publics).unwrap());
-    assert_eq!([runs, proving, verifying], [PORTS.len(); 3]);
+    assert_eq!([runs, proving, verifying], [2, 1, 1].map(|each| each * PORTS.len()));
     let (_, data) = Port::batch(key.config(), &traces);
     assert_eq!(format!("{:?}", key.common().lookups), format!("{:?}", data.common.lookups));
 }

@@ -58,6 +58,7 @@ macro_rules! release {
             #[allow(unused_imports)]
             #[path = $crates]
             mod p3;
+            mod permutation_columns;
             pub mod power;
             mod proofs;
             #[cfg(feature = "rand_chacha")]

@@ -207,19 +207,29 @@ where
     SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
     A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
 {
-    let (layout, lookups, gadget) = (table.layout(), table.lookups, LogUpGadget::new());
+    let constraints = evaluate(table.air, table.layout(), table.lookups.len());
+    export_constraints::<SC, A>(table, constraints, is_zk)
+}
+
+/// Returns what an AIR asserts in a table with so many lookups.
+pub(crate) fn evaluate<F: Field, EF: ExtensionField<F>>(
+    air: &impl Air<InteractionSymbolicBuilder<F, EF>>,
+    layout: AirLayout,
+    lookups: usize,
+) -> Constraints<F, EF>
+where
+    SymbolicExpressionExt<F, EF>: Algebra<EF>,
+{
     // An AIR that reads the permutation trace must find it, although it is then unsupported.
-    let accumulators = usize::from(!lookups.is_empty());
+    let accumulators = usize::from(lookups > 0);
     let mut builder = InteractionSymbolicBuilder::new(AirLayout {
-        permutation_width: lookups.len() + accumulators,
-        num_permutation_challenges: lookups.len() * gadget.num_challenges(),
+        permutation_width: lookups + accumulators,
+        num_permutation_challenges: lookups * LogUpGadget::new().num_challenges(),
         num_permutation_values: accumulators,
         ..layout
     });
-    table.air.eval(&mut builder);
-    let constraints = constraints_of(&builder);
-    drop(builder);
-    export_constraints::<SC, A>(table, constraints, is_zk)
+    air.eval(&mut builder);
+    constraints_of(&builder)
 }
 
 /// Returns what an AIR has asserted.

@@ -20,6 +20,13 @@ pub(crate) struct Constraints<F, EF> {
 }
 
 impl<F: Field, EF: ExtensionField<F>> Constraints<F, EF> {
+    /// Returns the degree of each constraint.
+    pub(crate) fn degrees(&self) -> Vec<usize> {
+        let base = self.base.iter().map(|base| base.degree_multiple());
+        let extension = self.extension.iter().map(|ext| ext.degree_multiple());
+        base.chain(extension).collect()
+    }
+
     /// Returns some constraints over the base field, among which is one of the highest degree. `ids` has the node of
     /// every constraint.
     ///

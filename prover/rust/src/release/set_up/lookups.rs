@@ -1,9 +1,10 @@
-//! Has upstream derive the lookups of a batch, with one symbolic run of each AIR that also serves the export.
+//! Has upstream derive the lookups of a batch, with symbolic runs that also serve the export.
 
-use std::sync::{Mutex, PoisonError};
+use std::mem::replace;
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use p3::air::Air;
-use p3::air::symbolic::SymbolicExpressionExt;
+use p3::air::symbolic::{AirLayout, SymbolicExpressionExt};
 use p3::batch_stark::ProverData;
 use p3::field::{Algebra, ExtensionField, Field};
 use p3::lookup::InteractionSymbolicBuilder;
@@ -23,13 +24,32 @@ use crate::format::definition::Table;
 pub(crate) type LookupBudgets = (Vec<usize>, usize);
 
 /// The constraints of an AIR, from its first symbolic run until its export.
-pub(crate) struct Recording<F, EF>(Mutex<Option<Constraints<F, EF>>>);
+pub(crate) struct Recording<F, EF>(Mutex<State<F, EF>>);
 
-/// An AIR that withholds its preprocessed values, and runs only once.
+enum State<F, EF> {
+    Empty,
+    Recorded(Constraints<F, EF>),
+    /// Every further run evaluates the AIR.
+    Off,
+}
+
+impl<F, EF> Recording<F, EF> {
+    fn lock(&self) -> MutexGuard<'_, State<F, EF>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Ends the recording, and returns its constraints.
+    fn stop(&self) -> Option<Constraints<F, EF>> {
+        match replace(&mut *self.lock(), State::Off) {
+            State::Recorded(constraints) => Some(constraints),
+            State::Empty | State::Off => None,
+        }
+    }
+}
+
+/// An AIR that withholds its preprocessed values, and runs only once for upstream.
 ///
 /// Upstream takes the lookups from its first run of an AIR. Its later runs only find the degree of the constraints.
-///
-/// The first run has no permutation columns, so constraints that exist only with such columns are not recorded.
 pub(crate) type RecordedAir<'a, SC, A> =
     Proxy<'a, A, Recording<Val<SC>, <SC as StarkGenericConfig>::Challenge>>;
 
@@ -40,13 +60,14 @@ where
     A: Air<InteractionSymbolicBuilder<F, EF>>,
 {
     fn eval(&self, builder: &mut InteractionSymbolicBuilder<F, EF>) {
-        let mut recorded = self.state.0.lock().unwrap_or_else(PoisonError::into_inner);
-        match &*recorded {
-            Some(constraints) => assert_sums(builder, &constraints.base, &constraints.extension),
-            None => {
+        let mut state = self.state.lock();
+        match &*state {
+            State::Empty => {
                 self.air.eval(builder);
-                *recorded = Some(batch::constraints_of(builder));
+                *state = State::Recorded(batch::constraints_of(builder));
             }
+            State::Recorded(recorded) => assert_sums(builder, &recorded.base, &recorded.extension),
+            State::Off => self.air.eval(builder),
         }
     }
 }
@@ -56,13 +77,45 @@ pub(crate) fn record<SC: StarkGenericConfig, A>(airs: &[A]) -> Vec<RecordedAir<'
     let wrap = |air| Proxy {
         air,
         has_values: false,
-        state: Recording(Mutex::new(None)),
+        state: Recording(Mutex::new(State::Empty)),
     };
     airs.iter().map(wrap).collect()
 }
 
 /// Has upstream derive the lookups of a batch, and returns its data without preprocessed columns.
+///
+/// Upstream's first run of an AIR has no permutation columns, and an AIR can assert more once it finds them. An AIR with
+/// lookups therefore runs again, with the columns of its proofs, and the export gets the constraints of that run.
 pub(crate) fn derive_lookups<SC, A>(
+    config: &SC,
+    airs: &[RecordedAir<'_, SC, A>],
+    degree_bits: &[usize],
+    budgets: Option<&LookupBudgets>,
+) -> Result<ProverData<SC>, Error>
+where
+    SC: StarkGenericConfig,
+    SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
+    A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
+{
+    let data = call_upstream(config, airs, degree_bits, budgets)?;
+    for (proxy, lookups) in airs.iter().zip(&data.common.lookups) {
+        if lookups.is_empty() {
+            continue;
+        }
+        let assumed = proxy.state.stop().map(|first| first.degrees());
+        let layout = AirLayout::from_air(proxy.air);
+        let constraints = batch::evaluate(proxy.air, layout, lookups.len());
+        if assumed != Some(constraints.degrees()) {
+            // Upstream has packed the lookups for other degrees than it would have found.
+            airs.iter().for_each(|proxy| drop(proxy.state.stop()));
+            return call_upstream(config, airs, degree_bits, budgets);
+        }
+        *proxy.state.lock() = State::Recorded(constraints);
+    }
+    Ok(data)
+}
+
+fn call_upstream<SC, A>(
     config: &SC,
     airs: &[RecordedAir<'_, SC, A>],
     degree_bits: &[usize],
@@ -96,12 +149,7 @@ where
     SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
     A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
 {
-    let Recording(recorded) = &airs[table.position].state;
-    let recorded = recorded
-        .lock()
-        .unwrap_or_else(PoisonError::into_inner)
-        .take();
-    match recorded {
+    match airs[table.position].state.stop() {
         Some(constraints) => batch::export_constraints::<SC, A>(table, constraints, is_zk),
         None => batch::export::<SC, A>(table, is_zk),
     }
