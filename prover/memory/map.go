@@ -55,6 +55,10 @@ func Probe(bytes int64) error {
 	return nil
 }
 
+// MappingsAreLimited reports whether the process has a limit on its address space or its data, such as ulimit -v.
+// Unlike Probe, it takes nothing from other goroutines.
+func MappingsAreLimited() bool { return mappingsAreLimited() }
+
 func mapBytes(size int) []byte {
 	raw, err := allocate(size)
 	if err != nil {

@@ -31,6 +31,9 @@ func probe(bytes int64) error {
 	return nil
 }
 
+// mappingsAreLimited is false, because these buffers lie in the Go heap, whose address space never shrinks.
+func mappingsAreLimited() bool { return false }
+
 // unmapRegion leaves the region to the garbage collector, which would leave a witness in the process.
 func unmapRegion(r region) { wipe(r.words) }
 

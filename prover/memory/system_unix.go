@@ -4,6 +4,7 @@ package memory
 
 import (
 	"fmt"
+	"math"
 	"syscall"
 	"unsafe"
 )
@@ -18,6 +19,17 @@ func probe(bytes int64) error {
 		return err
 	}
 	return syscall.Munmap(raw)
+}
+
+func mappingsAreLimited() bool {
+	const unlimited = math.MaxInt64 // The systems' values for no limit are at least this.
+	for _, resource := range []int{syscall.RLIMIT_AS, syscall.RLIMIT_DATA} {
+		var limit syscall.Rlimit
+		if syscall.Getrlimit(resource, &limit) != nil || limit.Cur < unlimited {
+			return true
+		}
+	}
+	return false
 }
 
 func unmapRegion(r region) {

@@ -64,7 +64,8 @@ func (k *keeper) begin(d demand, limited bool) {
 }
 
 func (k *keeper) isPlentiful(bytes int64) bool {
-	if memory.Probe(plentyFactor*(bytes+arenaBytes)) != nil {
+	// Kept buffers count against such a limit, and so would a probe. Go ends a program whose heap cannot grow.
+	if memory.MappingsAreLimited() {
 		return false
 	}
 	if bytes < fewBytes {
