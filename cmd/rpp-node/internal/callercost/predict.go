@@ -8,7 +8,7 @@ const (
 	None SetUp = "none"
 	// Plonky3 keeps the whole LDE and its Merkle tree in the program.
 	Plonky3 SetUp = "plonky3"
-	// Light has the engine commit one coset at a time, and keeps a handle.
+	// Light commits one coset at a time, in the program or in its engine, and keeps only the commitment.
 	Light SetUp = "light"
 )
 
@@ -75,6 +75,9 @@ const extendShare = 0.3
 // and uses all threads.
 const plonky3Factor = 1.45
 
+// ownCommitmentShare is the time of a light set-up in which that program commits by itself, over that of Plonky3's set-up.
+const ownCommitmentShare = 0.9
+
 // OnCluster predicts the figures of each set-up if a cluster makes the proof.
 func (c Circuit) OnCluster(m Machine, cluster Cluster) (list []Figures) {
 	// The workers share the making of the key. The values go to the voters first, and from there to the workers.
@@ -127,17 +130,20 @@ func (c Circuit) ownPart(setUp SetUp, m Machine) (p part) {
 	p.later = Proof{programBytes + c.traceBytes, callMS + serialMS(traceCost, c.traceBytes) + serialMS(proofCost, c.proofBytes)}
 	// The program has the values twice while it converts them for the engine.
 	sending := Proof{c.valueBytes + c.sentBytes(), serialMS(valuesCost, c.sentBytes())}
+	plonky3MS, valuesMS := plonky3Factor*c.onAllThreads(m, c.keyMS), serialMS(valuesCost, c.valueBytes)
 	switch setUp {
 	case Plonky3:
 		p.later.MemoryBytes += c.extensionBytes + c.saltBytes + c.treeBytes()
-		p.later.MS += 2 * serialMS(valuesCost, c.valueBytes)
-		p.first.MS = plonky3Factor*c.onAllThreads(m, c.keyMS) + serialMS(valuesCost, c.valueBytes)
+		p.later.MS += 2 * valuesMS
+		p.first.MS = plonky3MS + valuesMS
 	case Light:
-		// The program checks the engine's whole tree, copies its leaves, and has one sum for each row of the LDE.
+		// The engine commits wherever memory is short, so its peak is the one that a machine must hold.
+		// The program then checks the engine's whole tree, copies its leaves, and has one sum for each row of the LDE.
 		const sumBytes = 8
 		checking := max(2*c.valueBytes, c.sentBytes()+c.saltBytes, c.saltBytes+c.treeBytes()*3/2) + sumBytes*c.leaves
 		p.setUpBytes = p.later.MemoryBytes + checking + engineBytes + c.sentBytes() + c.cosetBytes
-		p.first.MS = c.onAllThreads(m, c.keyMS) + sending.MS + serialMS(auditCost, c.shorterBytes+c.treeBytes())
+		engineMS := c.onAllThreads(m, c.keyMS) + sending.MS + serialMS(auditCost, c.shorterBytes+c.treeBytes())
+		p.first.MS = min(engineMS, ownCommitmentShare*plonky3MS+valuesMS)
 	}
 	p.first = Proof{p.later.MemoryBytes + sending.MemoryBytes, p.first.MS + p.later.MS + sending.MS}
 	if setUp == Plonky3 {

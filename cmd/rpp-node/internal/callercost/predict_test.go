@@ -86,3 +86,15 @@ func TestLightCommitmentAgreesWithMeasurements(t *testing.T) {
 		t.Errorf("the predictions are %.2f of the measured memory, and %.2f of the measured ratio of times", memory, time)
 	}
 }
+
+// With many threads, the serial check of the engine's tree would take longer than all of Plonky3's set-up.
+func TestProgramCommitsByItselfWhereThatIsFaster(t *testing.T) {
+	c := shapeH(t, 15, 70)
+	for _, threads := range []int{1, 16, 256} {
+		m := Machine{Threads: threads}
+		light, plonky3 := c.ownPart(Light, m), c.ownPart(Plonky3, m)
+		if light.first.MS >= plonky3.first.MS || light.setUpBytes < c.cosetBytes {
+			t.Errorf("%d threads: the light set-up gives %+v, and Plonky3's %+v", threads, light, plonky3)
+		}
+	}
+}
