@@ -31,7 +31,7 @@ fn read(directory: &Path, prefix: &str, sources: &mut Sources) {
             continue;
         }
         let text = fs::read_to_string(path).unwrap();
-        let without_tests = text.split("\nmod tests {").next().unwrap();
+        let without_tests = text.split("mod tests {").next().unwrap();
         let lines = without_tests
             .lines()
             .filter(|line| !line.trim_start().starts_with("//"));

@@ -90,6 +90,15 @@ func (b *budget) capacity(traces int64) int64 {
 	return b.ledger.capacity(b.availableBytes, traces)
 }
 
+// spareBytes measures the memory that the engine neither holds nor has promised to a call. It is 0 if that is not known.
+func (b *budget) spareBytes() int64 {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.measured = time.Time{} // The client may have allocated much since the last measurement.
+	r := b.read()
+	return max(0, min(r.availableBytes, b.ledger.limit)-max(r.held, b.ledger.used()))
+}
+
 // willMap announces how much memory a running call needs outside the Go heap from now on.
 func (b *budget) willMap(c *claim, bytes int64) {
 	b.update(func() { c.mapped = bytes })

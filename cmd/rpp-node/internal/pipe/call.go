@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/binary"
 	"fmt"
 	"io"
 	"net"
@@ -108,7 +109,9 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 		err = c.follow()
 	case actionCheckCircuit:
 		defer c.budget.leaveGarbage()
-		err = c.checkCircuit(q)
+		if err = c.checkCircuit(q); err == nil {
+			answer = binary.LittleEndian.AppendUint64(nil, uint64(c.budget.spareBytes()))
+		}
 	case actionConvert:
 		defer c.budget.leaveGarbage()
 		answer, err = convert(q)

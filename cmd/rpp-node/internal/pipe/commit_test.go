@@ -289,3 +289,25 @@ func TestLightCommitmentRefusesALeakBeforeItTakesTheValues(t *testing.T) {
 	}
 	checkParts(t, c.call(withAudit(j), accepting("short-table,short-salt")), wantedLightParts(j))
 }
+
+func TestCheckOfACircuitReportsTheSpareMemory(t *testing.T) {
+	const plenty = 64 << 30
+	for name, c := range map[string]struct{ limit, available, least, most int64 }{
+		"an idle machine":    {available: plenty, least: plenty / 2, most: plenty - baseBytes},
+		"a full machine":     {available: baseBytes},
+		"an unknown machine": {},
+		"a limit":            {limit: 2 * baseBytes, available: plenty, most: baseBytes},
+	} {
+		t.Run(name, func(t *testing.T) {
+			j := withoutCommitment(newJob(4, 3, 0))
+			server := &Server{MemoryBytes: 2 * plenty, LimitBytes: c.limit, Available: func() int64 { return c.available }}
+			a := serveWith(t, server).call(j, j.request(actionCheckCircuit))
+			if a.last != frameProof || len(a.payload) != 8 {
+				t.Fatalf("the check ends with frame %d (%q)", a.last, a.payload)
+			}
+			if spare := int64(binary.LittleEndian.Uint64(a.payload)); spare < c.least || spare > c.most {
+				t.Errorf("%d bytes are spare, want %d to %d", spare, c.least, c.most)
+			}
+		})
+	}
+}

@@ -14,6 +14,12 @@ pub(crate) fn check_file_size(len: u64) -> io::Result<()> {
     }
 }
 
+/// Reports whether `ulimit -v` or `ulimit -d` applies, under which a refused allocation aborts this program.
+pub(crate) fn limits_mappings() -> bool {
+    let limits = [Resource::As, Resource::Data].map(getrlimit);
+    limits.iter().any(|limit| limit.current.is_some())
+}
+
 /// Prevents a core dump of this program, which is about to abort.
 pub(crate) fn disable_core_dumps() {
     let (current, maximum) = (Some(0), Some(0));

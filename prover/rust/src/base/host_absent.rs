@@ -4,6 +4,10 @@ pub(crate) fn check_file_size(_: u64) -> std::io::Result<()> {
     Ok(())
 }
 
+pub(crate) fn limits_mappings() -> bool {
+    false
+}
+
 pub(crate) fn disable_core_dumps() {}
 
 pub(crate) fn return_free_memory() {}

@@ -1,4 +1,4 @@
 //! The layer that predicts whether the engine or upstream is faster.
 
-mod kernels;
+pub(crate) mod kernels;
 pub(crate) mod threshold;

@@ -305,7 +305,7 @@ impl Estimate {
 static MISSED_SAVINGS: AtomicU64 = AtomicU64::new(0);
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use super::Set::{Avx2, Avx512, Neon, NeonSha3, Scalar};
     use super::*;
     use crate::format::scheme::{Challenger, Grinding, Kind};
@@ -331,7 +331,7 @@ mod tests {
         }
     }
 
-    pub(super) fn build(upstream: Set, engine: Set) -> Build {
+    pub(crate) fn build(upstream: Set, engine: Set) -> Build {
         Build {
             upstream,
             cpu: engine,
@@ -355,7 +355,7 @@ mod tests {
     }
 
     /// Returns three tables of a recursion circuit. In the speed program, the tallest table has 2^17 rows.
-    pub(super) fn recursion(log_height: u32) -> Outline<'static> {
+    pub(crate) fn recursion(log_height: u32) -> Outline<'static> {
         let tables = [(0, 80, 60, 8), (2, 64, 24, 8), (3, 32, 4, 2)];
         let shapes = tables.map(|(halvings, width, preprocessed_width, messages)| Shape {
             log_height: log_height - halvings,

@@ -1,6 +1,7 @@
 //! The layer that commits to preprocessed columns, as far as that needs no release of Plonky3.
 
 pub(crate) mod policy;
+mod reservation;
 
 /// The seed of a key's default salts, for `ChaCha12Rng::from_seed`.
 ///

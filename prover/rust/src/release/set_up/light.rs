@@ -177,9 +177,12 @@ fn open<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
     if let Origin::Saved(saved) = origin {
         compare(saved, &record)?;
     }
-    if committer.uses_engine {
-        engine::check_circuit(committer.identity.as_deref(), &encoded, &committer.deadline)?;
-    }
+    let spare_bytes = match committer.uses_engine {
+        true => {
+            engine::check_circuit(committer.identity.as_deref(), &encoded, &committer.deadline)?
+        }
+        false => 0,
+    };
 
     let prime = outline.parameters.prime;
     if let Origin::Saved(saved) = origin {
@@ -188,7 +191,8 @@ fn open<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
     } else if spec.sizes.is_empty() {
         record.values = values_checksum(&set_up.values()?, prime)?;
     } else {
-        (record.commitment, record.values) = commit(set_up, &spec, &encoded, committer)?;
+        (record.commitment, record.values) =
+            commit(set_up, &spec, &encoded, committer, spare_bytes)?;
     }
     drop(encoded);
     let key = KeyState {

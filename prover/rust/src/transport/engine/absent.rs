@@ -78,7 +78,7 @@ pub(crate) fn check_identity(_: &Path) -> Result<(), Error> {
     absent()
 }
 
-pub(crate) fn check_circuit(_: Option<&Path>, _: &Encoded, _: &Deadline) -> Result<(), Error> {
+pub(crate) fn check_circuit(_: Option<&Path>, _: &Encoded, _: &Deadline) -> Result<u64, Error> {
     absent()
 }
 
