@@ -1,7 +1,6 @@
 package scheduler
 
 import (
-	"cmp"
 	"slices"
 	"time"
 )
@@ -33,8 +32,7 @@ func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 		s.rates.capacityStale = true
 	}
 	w.reclaimAt, w.outboundOnly = e.ReclaimAt, e.OutboundOnly
-	w.relayTime = cmp.Or(e.RelayTime, w.relayTime)
-	w.leastRelayTime = min(cmp.Or(w.leastRelayTime, w.relayTime), w.relayTime)
+	w.noteRelayTime(e.RelayTime)
 	var renewed []Fence
 	for _, d := range w.devices {
 		var state DeviceState // A device that the heartbeat omits counts as having no parts.

@@ -93,16 +93,28 @@ func (h Host) cores() float64 { return float64(min(max(h.Threads, 1), threadsMax
 // coreCellTime is the nanoseconds for a cell on one core, whereas CellTime is for all cores together.
 func (h Host) coreCellTime() float64 { return cmp.Or(h.CellTime*h.cores(), referenceCellTime) }
 
-func (d *device) host(j *job) Host {
-	host := Host{Threads: d.threads, RelayTime: d.worker.relayTime}
-	if d.isGPU {
-		return host
+// noteRelayTime ignores a report that is absent or impossible.
+func (w *worker) noteRelayTime(reported float64) {
+	if relay := plausibleRelayTime(reported); relay > 0 {
+		w.relayTime = relay
+		w.leastRelayTime = min(cmp.Or(w.leastRelayTime, relay), relay)
 	}
-	host.CellTime = d.cellTime(j.rateIndex)
-	// A relay time that has risen shows that the cores have become slower, but only a proof corrects the device's rate.
-	// Until then, the later time would make transfers seem too expensive beside the computation.
-	if d.rateHistory[j.rateIndex] == nil {
-		host.RelayTime = d.worker.leastRelayTime
+}
+
+// unmeasuredSlowdown is the factor by which the device's cores have become slower without a proof having corrected its
+// rate. The worker's relay time shows that factor. Relay times are divided by it, because transfers would otherwise seem
+// too expensive beside the computation.
+func (d *device) unmeasuredSlowdown(j *job) float64 {
+	if d.isGPU || d.rateHistory[j.rateIndex] != nil || d.worker.relayTime == 0 {
+		return 1
+	}
+	return d.worker.relayTime / d.worker.leastRelayTime
+}
+
+func (d *device) host(j *job) Host {
+	host := Host{Threads: d.threads, RelayTime: d.worker.relayTime / d.unmeasuredSlowdown(j)}
+	if !d.isGPU {
+		host.CellTime = d.cellTime(j.rateIndex)
 	}
 	return host
 }
@@ -115,6 +127,7 @@ func (p *groups) transferRate(d *device, j *job) float64 {
 // relayRate is the bytes per second that pass through d in the group of the coordinator.
 func (p *groups) relayRate(j *job, d, coordinator *device) float64 {
 	host := d.host(j)
+	host.RelayTime = d.worker.relayTime / coordinator.unmeasuredSlowdown(j) // The coordinator's rate predicts the computation.
 	// Proving speeds are noisy, so an estimate from the lowest of them would be too pessimistic. d therefore counts as
 	// having the coordinator's speed, unless it is clearly slower or faster (rateRatio).
 	if !d.isGPU && !coordinator.isGPU {

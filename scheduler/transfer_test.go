@@ -108,11 +108,24 @@ func TestRisenRelayTimeCountsOnlyBesideAMeasuredRate(t *testing.T) {
 					rate := l.rates.index(job.Job.RateKey)
 					l.noteMeasurement(d, rate, d.cellTime(rate), time.Second)
 				}
-				l.step(Heartbeat{Worker: d.worker.id, RelayTime: 100})
 			}
+			l.step(Heartbeat{Worker: "a", RelayTime: 100})
+			reconnected := helloOf("b", 2<<30)
+			reconnected.RelayTime = 100
+			l.step(reconnected)
 			l.step(job)
 			l.wantMembers(1, c.want)
 		})
+	}
+}
+
+func TestHelperWhoseRelayTimeHasRisenIsLeftOut(t *testing.T) {
+	l := relayFleet(t, 2, 2, 2, 2, 2)
+	l.step(Heartbeat{Worker: "b", RelayTime: 100})
+	l.step(Heartbeat{Worker: "b", RelayTime: math.NaN()})
+	grants := l.step(bulky(200e6))
+	if len(grants) != 4 || slices.ContainsFunc(grants, func(g Grant) bool { return g.Worker == "b" }) {
+		t.Errorf("%+v", grants)
 	}
 }
 

@@ -17,7 +17,7 @@ type worker struct {
 	outboundOnly   bool       // other nodes cannot connect to it
 	otherRelease   bool       // It runs another release than the leader, but may form groups within that release.
 	relayTime      float64    // the latest that it has reported; see Host.RelayTime
-	leastRelayTime float64    // the least that it has reported in its session
+	leastRelayTime float64    // the least that its process has reported
 	link           linkState
 	connected      bool // It has a session.
 	lastSeen       time.Time

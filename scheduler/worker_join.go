@@ -79,7 +79,10 @@ func (s *Scheduler) openSession(w *worker, e WorkerJoined) {
 	s.groups.handleWorkerJoined(w, e)
 	w.supportsSplits = !e.NoSplits
 	w.outboundOnly = e.OutboundOnly
-	w.relayTime, w.leastRelayTime = e.RelayTime, e.RelayTime
+	if e.Process != w.process {
+		w.relayTime, w.leastRelayTime = 0, 0
+	}
+	w.noteRelayTime(e.RelayTime)
 	w.identity = e.Identity
 	w.newcomer = e.Newcomer
 	w.keepsWitness = e.KeepsWitness

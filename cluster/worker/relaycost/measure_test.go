@@ -6,7 +6,7 @@ import (
 )
 
 func TestOneStallDoesNotChangeTheResult(t *testing.T) {
-	const nanosPerByte = 3
+	const nanosPerByte, roundBytes = 3, roundPasses * memoryBytes
 	// Each round reads the clock at its start and at its end.
 	steps := []time.Duration{0, time.Minute, 0, nanosPerByte * roundBytes, 0, 2 * roundBytes}
 	var now time.Time
