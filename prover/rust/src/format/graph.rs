@@ -81,22 +81,6 @@ impl Graph {
     }
 }
 
-/// Returns the number of nodes on the longest path from a node to a leaf.
-pub(crate) fn depth(nodes: &[Node]) -> u32 {
-    let mut depths: Vec<u32> = Vec::with_capacity(nodes.len());
-    for &(operation, a, b) in nodes {
-        let below = match operation {
-            Operation::Sum | Operation::Difference | Operation::Product => {
-                depths[a as usize].max(depths[b as usize])
-            }
-            Operation::Negation => depths[a as usize],
-            _ => 0,
-        };
-        depths.push(below + 1);
-    }
-    depths.into_iter().fold(0, u32::max)
-}
-
 /// Returns a class for each node. The nodes of one class have the same degree under every rule that takes the larger
 /// degree for a sum, and that tells leaves apart only by their kind and their period.
 pub(crate) fn degree_classes(nodes: &[Node], periods: &[usize]) -> Vec<NodeId> {
@@ -207,10 +191,5 @@ mod tests {
     fn a_class_ignores_columns_and_signs_but_not_periods() {
         let expected = [0, 0, 1, 1, 2, 3, 4, 4, 5, 4, 4, 6];
         assert_eq!(degree_classes(&NODES, &[4, 4, 8]), expected);
-    }
-
-    #[test]
-    fn the_depth_is_that_of_the_longest_path() {
-        assert_eq!([0, 6, 7, 12].map(|len| depth(&NODES[..len])), [0, 1, 2, 5]);
     }
 }

@@ -2,15 +2,18 @@
 
 use std::borrow::Cow;
 use std::collections::HashSet;
+use std::sync::Arc;
 
-use p3::air::symbolic::{AirLayout, ConstraintLayout, SymbolicExpression, SymbolicExpressionExt};
+use p3::air::symbolic::{
+    AirLayout, ConstraintLayout, ExtLeaf, SymbolicExpr, SymbolicExpression, SymbolicExpressionExt,
+};
 use p3::air::{Air, BaseAir, ExtensionBuilder};
 use p3::field::{ExtensionField, Field, PrimeCharacteristicRing};
 
 use super::p3;
 use super::symbolic::Periodic;
 use crate::base::freeing::drop_elsewhere;
-use crate::format::graph::{Node, NodeId, degree_classes, depth};
+use crate::format::graph::{Node, NodeId, degree_classes};
 
 /// What an AIR asserted on a symbolic builder.
 pub(crate) struct Constraints<F, EF> {
@@ -49,13 +52,46 @@ impl<F: Field, EF: ExtensionField<F>> Constraints<F, EF> {
             .collect()
     }
 
-    /// Frees the expressions, which have these nodes. The call need not wait for those of a wide table.
-    pub(crate) fn release(self, nodes: &[Node]) {
+    /// Frees the expressions, which have at least so many nodes. The call need not wait for those of a wide table.
+    pub(crate) fn release(self, nodes: usize) {
         const MANY_NODES: usize = 1 << 14;
-        /// Upstream's destructor is recursive, and only the caller's thread is known to have the stack for more.
-        const MOST_DEPTH: u32 = 256;
-        if nodes.len() >= MANY_NODES && depth(nodes) <= MOST_DEPTH {
-            drop_elsewhere(self);
+        if nodes.max(self.order.total_constraints()) >= MANY_NODES {
+            drop_elsewhere(Dismantled(self));
+        }
+    }
+}
+
+/// Constraints that are dropped without recursion.
+///
+/// Upstream's destructor is recursive, and only the caller's thread is known to have the stack for it.
+struct Dismantled<F, EF>(Constraints<F, EF>);
+
+impl<F, EF> Drop for Dismantled<F, EF> {
+    fn drop(&mut self) {
+        let Self(Constraints {
+            base, extension, ..
+        }) = self;
+        dismantle(extension, |leaf| {
+            if let ExtLeaf::Base(expression) = leaf {
+                base.push(expression);
+            }
+        });
+        dismantle(base, drop);
+    }
+}
+
+/// Empties a list of expressions, and passes on each leaf that no other expression shares.
+fn dismantle<L>(stack: &mut Vec<SymbolicExpr<L>>, mut on_leaf: impl FnMut(L)) {
+    while let Some(expression) = stack.pop() {
+        match expression {
+            SymbolicExpr::Leaf(leaf) => on_leaf(leaf),
+            SymbolicExpr::Neg { x, .. } => stack.extend(Arc::into_inner(x)),
+            SymbolicExpr::Add { x, y, .. }
+            | SymbolicExpr::Sub { x, y, .. }
+            | SymbolicExpr::Mul { x, y, .. } => {
+                stack.extend(Arc::into_inner(x));
+                stack.extend(Arc::into_inner(y));
+            }
         }
     }
 }
@@ -128,5 +164,35 @@ fn balanced_sum<E: PrimeCharacteristicRing>(terms: &[E]) -> E {
             let (left, right) = terms.split_at(terms.len() / 2);
             balanced_sum(left) + balanced_sum(right)
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use p3::air::symbolic::{BaseEntry, SymbolicVariable};
+    use p3::field::extension::BinomialExtensionField;
+    use p3::koala_bear::KoalaBear as F;
+
+    use super::*;
+
+    #[test]
+    #[cfg_attr(miri, ignore = "there are too many nodes")]
+    fn deep_expressions_are_freed_without_recursion() {
+        let cell = SymbolicVariable::<F>::new(BaseEntry::Main { offset: 0 }, 0);
+        let bottom = Arc::new(SymbolicExpression::from(cell));
+        let chain = || {
+            let start = SymbolicExpr::Neg {
+                x: Arc::clone(&bottom),
+                degree_multiple: 1,
+            };
+            (0..100_000).fold(start, |x, _| x.clone() + x)
+        };
+        let lifted = SymbolicExpressionExt::<F, BinomialExtensionField<F, 4>>::from(chain());
+        drop(Dismantled(Constraints {
+            base: vec![chain()],
+            extension: vec![lifted],
+            order: ConstraintLayout::default(),
+        }));
+        assert_eq!(Arc::strong_count(&bottom), 1);
     }
 }

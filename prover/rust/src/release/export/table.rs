@@ -202,7 +202,7 @@ impl<'a, F: Field, A: BaseAir<F>> Arguments<'a, F, A> {
             base: &constraints.representatives(&ids, &nodes, &periodic),
             extension,
         });
-        constraints.release(&nodes);
+        constraints.release(nodes.len());
         let columns = periodic.iter().map(|column| words(column));
         Ok(Table {
             name: type_names::air(type_name::<A>()),

@@ -22,6 +22,7 @@ use super::salts::{FieldSalts, Generator};
 use super::symbolic::IS_06;
 use crate::Error;
 use crate::base::erased::Type;
+use crate::base::freeing::Postponement;
 use crate::base::panics::guarded;
 use crate::export::call::return_freed_columns;
 use crate::export::key::{KeySpec, KeyState, Salts, Size, stale};
@@ -82,6 +83,7 @@ pub(crate) fn uni<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>>(
         request,
     )?;
     let export: &Export<'_, _, _> = &|table| uni::export::<SC, A>(table, config.is_zk());
+    let _freeing = Postponement::begin();
     open(&set_up, &[&[]], export, origin, request)
 }
 
@@ -99,6 +101,7 @@ where
 {
     let set_up = begin(config, airs, Kind::Batch, origin, request)?;
     let (bits, budgets) = (set_up.degree_bits, request.lookup_budgets.as_ref());
+    let _freeing = Postponement::begin();
     let recorded = record::<SC, A>(airs);
     let mut data =
         guarded(|| derive_lookups(config, &recorded, bits, budgets)).map_err(|panic| {

@@ -17,6 +17,7 @@ use super::export::table::Arguments;
 use super::p3;
 use super::symbolic::since_07;
 use crate::Error;
+use crate::base::freeing::Postponement;
 use crate::base::tolerant::call_tolerantly;
 use crate::format::definition::Table;
 
@@ -97,14 +98,17 @@ where
     SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
     A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
 {
+    let _freeing = Postponement::begin();
     let data = call_upstream(config, airs, degree_bits, budgets)?;
     for (proxy, lookups) in airs.iter().zip(&data.common.lookups) {
         if lookups.is_empty() {
             continue;
         }
-        let assumed = proxy.state.stop().map(|first| first.degrees());
+        let first = proxy.state.stop();
         let layout = AirLayout::from_air(proxy.air);
         let constraints = batch::evaluate(proxy.air, layout, lookups.len());
+        let assumed = first.as_ref().map(Constraints::degrees);
+        first.into_iter().for_each(|first| first.release(0));
         if assumed != Some(constraints.degrees()) {
             // Upstream has packed the lookups for other degrees than it would have found.
             airs.iter().for_each(|proxy| drop(proxy.state.stop()));
