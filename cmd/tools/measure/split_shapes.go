@@ -13,7 +13,7 @@ import (
 	"rpp-node/prover/shapetest"
 )
 
-// A splitShape is a circuit with its inputs. All its measurements share its files and the time of its whole proof.
+// A splitShape is a circuit with its inputs. All its measurements share its files.
 type splitShape struct {
 	name, about string
 	files       func(testing.TB) (circuit, statement, traces []byte) // nil if the files exist already
@@ -61,7 +61,8 @@ func withLogRows(d shapetest.Design, logRows int) shapetest.Design {
 	return d
 }
 
-// prepare writes the files, and measures the whole proof with the subject, unless an earlier measurement has done so.
+// prepare writes the files, unless an earlier measurement has done so. It measures the whole proof with the subject again
+// for each measurement, because the speed of a shared machine changes within minutes.
 func (shape *splitShape) prepare(s *session, o splitOptions, program string) error {
 	if shape.stem == "" {
 		stem := filepath.Join(s.shared, "shape-"+shape.name)
@@ -70,7 +71,7 @@ func (shape *splitShape) prepare(s *session, o splitOptions, program string) err
 		}
 		shape.stem = stem
 	}
-	if shape.whole != 0 {
+	if o.Whole != 0 {
 		return nil
 	}
 	return s.within(func(s *session) error {
