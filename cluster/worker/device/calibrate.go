@@ -115,7 +115,7 @@ func (s *server) measure(sample string) (Usage, error) {
 		usage.Cells, logHeights = made.Cells, made.File.LogHeights
 		s.warmedUp = true
 	}
-	grind, err := s.meanGrindTime(k.PK.Sys, bits)
+	grind, err := s.meanGrindTime(k.PK.Sys, bits, cpuTime)
 	usage.Wall += grind
 	// For measureRegistered, count the sample's work again in the way of a registered circuit. That count is a predicted
 	// cost which includes grinding, rather than a number of trace cells.
@@ -146,11 +146,11 @@ const (
 
 // meanGrindTime estimates the time of 2^bits tries, which is the mean time of grinding. All samples have the same hash
 // and field, so a process times the tries only once.
-func (s *server) meanGrindTime(sys *system.System, bits int) (_ time.Duration, err error) {
+func (s *server) meanGrindTime(sys *system.System, bits int, cpuTime func() time.Duration) (_ time.Duration, err error) {
 	if s.grindTryTime == 0 {
 		var times [grindRounds]float64
 		for i := range times {
-			if times[i], err = s.timeGrindRound(sys); err != nil {
+			if times[i], err = s.timeGrindRound(sys, cpuTime); err != nil {
 				return 0, err
 			}
 		}
@@ -164,7 +164,7 @@ func (s *server) meanGrindTime(sys *system.System, bits int) (_ time.Duration, e
 //
 // A search starts at nonce 0, and returns its solution or the end of its range, so its result counts the tries. It uses
 // the highest difficulty, so that it rarely ends early.
-func (s *server) timeGrindRound(sys *system.System) (float64, error) {
+func (s *server) timeGrindRound(sys *system.System, cpuTime func() time.Duration) (float64, error) {
 	puzzle, workers := challenger.New(sys.Hash, sys.Ext).Puzzle(), s.cpu.Workers()
 	began := s.o.Now()
 	if s.gpu != nil { // It tries as many nonces as in one step of a proof.

@@ -263,40 +263,43 @@ func TestServeKeepsKeys(t *testing.T) {
 	}
 }
 
-// meanGrindTimeBy measures with a clock that is a function of the CPU time which the process has used since the call.
-func meanGrindTimeBy(t *testing.T, elapsed func(cpu time.Duration) time.Duration) time.Duration {
+// meanGrindTimeBy measures in a process whose CPU time advances by searchCPUTime at each reading.
+func meanGrindTimeBy(t *testing.T, searchCPUTime time.Duration, elapsed func(cpu time.Duration) time.Duration) time.Duration {
 	j, err := smallJob()
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, began := &server{cpu: device.NewCPU(1)}, cpuTime()
-	s.o.Now = func() time.Time { return time.Time{}.Add(elapsed(cpuTime() - began)) }
-	mean, err := s.meanGrindTime(j.keys.PK.Sys, 20)
+	var cpu time.Duration
+	s := &server{cpu: device.NewCPU(1)}
+	s.o.Now = func() time.Time { return time.Time{}.Add(elapsed(cpu)) }
+	mean, err := s.meanGrindTime(j.keys.PK.Sys, 20, func() time.Duration {
+		cpu += searchCPUTime
+		return cpu
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return mean
 }
 
+// Each round has one search, which takes a second, but the first round also has a stall.
 func TestMeanGrindTimeIgnoresOneStall(t *testing.T) {
 	calls := 0
-	got := meanGrindTimeBy(t, func(time.Duration) time.Duration {
+	got := meanGrindTimeBy(t, grindRoundCPUTime, func(time.Duration) time.Duration {
 		calls++
-		stall := time.Duration(min(calls-1, 1)) * 1000 * time.Hour
+		stall := time.Duration(min(calls-1, 1)) * time.Hour
 		return stall + time.Duration(calls)*time.Second
 	})
-	// Each other round takes a second, in which it makes between one search and grindSearchesMax.
-	const ofOneSearch = time.Second << 20 / grindTriesPerWorker
-	if got > ofOneSearch || got < ofOneSearch/grindSearchesMax {
-		t.Errorf("the mean time is %v", got)
+	if want := time.Second << 20 / grindTriesPerWorker; got != want {
+		t.Errorf("the mean time is %v, want %v", got, want)
 	}
 }
 
 func TestMeanGrindTimeIncludesThePausesOfACPUQuota(t *testing.T) {
-	const burst, pause = 25 * time.Millisecond, time.Hour
-	got := meanGrindTimeBy(t, func(cpu time.Duration) time.Duration { return cpu + cpu/burst*pause })
-	if got < pause/grindSearchesMax {
-		t.Errorf("the mean time is %v, so the measurement has fitted between two pauses", got)
+	const burst, pause, searches = 25 * time.Millisecond, time.Second, 16
+	got := meanGrindTimeBy(t, grindRoundCPUTime/searches, func(cpu time.Duration) time.Duration { return cpu / burst * pause })
+	if want := pause << 20 / (searches * grindTriesPerWorker); got != want { // Each round has one pause.
+		t.Errorf("the mean time is %v, want %v", got, want)
 	}
 }
 
