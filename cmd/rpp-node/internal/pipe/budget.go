@@ -34,12 +34,19 @@ type budget struct {
 	timer          *time.Timer
 }
 
-// newBudget returns a budget with a fixed limit, or without one if the limit is 0.
-func newBudget(limit int64, available func() int64) *budget {
+// newBudget returns a budget without a limit.
+func newBudget(available func() int64) *budget {
 	return &budget{
-		available: available, ledger: ledger{limit: cmp.Or(limit, math.MaxInt64), expired: map[keyID]time.Time{}},
+		available: available, ledger: ledger{limit: math.MaxInt64, expired: map[keyID]time.Time{}},
 		waiting: map[*claim]chan<- grant{}, heapLimit: math.MaxInt64,
 	}
+}
+
+// setLimit sets the limit before the first claim. A limit of 0 means none.
+func (b *budget) setLimit(limit int64) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.ledger.limit = cmp.Or(limit, math.MaxInt64)
 }
 
 // join begins a claim. The channel receives a grant when the call can prepare, and one more after each call of queue.

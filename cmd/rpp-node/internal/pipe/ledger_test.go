@@ -26,7 +26,9 @@ type ledgerRig struct {
 
 // newLedgerRig has a limit that leaves so many MiB for keys and calls.
 func newLedgerRig(limit int64) *ledgerRig {
-	return &ledgerRig{ledger: newBudget(baseBytes+limit*mib, nil).ledger, reading: reading{now: time.Unix(1, 0)}, grants: map[*claim]grant{}}
+	b := newBudget(nil)
+	b.setLimit(baseBytes + limit*mib)
+	return &ledgerRig{ledger: b.ledger, reading: reading{now: time.Unix(1, 0)}, grants: map[*claim]grant{}}
 }
 
 func (r *ledgerRig) pass(pause time.Duration) {

@@ -36,9 +36,12 @@ func inOwnProcess(t *testing.T) bool {
 
 // startUntimed starts an engine whose ledger decides only after events, so that no pause frees its buffers.
 func startUntimed(t *testing.T, memoryBytes int64) *client {
-	c := serveWith(t, &Server{MemoryBytes: memoryBytes, Available: func() int64 { return 0 }})
-	c.server.budget.update(func() { c.server.budget.timer = time.NewTimer(time.Hour) })
-	return c
+	server := &Server{MemoryBytes: memoryBytes, Available: func() int64 { return 0 }}
+	// This runs before the first event, which would start the real timer.
+	server.AfterGreeting = func() {
+		server.budget.update(func() { server.budget.timer = time.NewTimer(time.Hour) })
+	}
+	return serveWith(t, server)
 }
 
 // leftBy makes a proof, and returns it with the number of bytes that stay mapped after the call.

@@ -22,7 +22,8 @@ func admittedPlan(c plantest.Case) (_ engine.ProvingPlan, keys engine.KeyKind, _
 	s := (&job{sys: c.Sys}).circuit()
 	_, copied := traceBytes(s, must(s.ZeroStatement(c.Statement().LogHeights)))
 	limit := c.Limit + decodedBytes(q.body) + copied
-	server := &Server{LimitBytes: limit, budget: newBudget(limit, nil)}
+	server := &Server{LimitBytes: limit, budget: newBudget(nil)}
+	server.budget.setLimit(limit)
 	keys = server.usualKey(s) | engine.KeyCompact | engine.KeyDivided
 	call := &call{Server: server, dev: device.NewCPU(c.Workers)}
 	plans, d, err := call.plan(q, s, engine.Mode{})

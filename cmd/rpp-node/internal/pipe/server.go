@@ -66,13 +66,14 @@ func (s *Server) Serve(control *os.File) error {
 	if s.LimitBytes != 0 { // Otherwise it waits until the engine is idle, because it takes a third of the start.
 		memory.ReleaseProgram()
 	}
+	s.budget = newBudget(s.Available)
 	if _, err := conn.Write(append([]byte("RPPPIPE"), lowestVersion, highestVersion)); err != nil {
 		return clientGone(err)
 	}
 	if s.AfterGreeting != nil {
 		s.AfterGreeting()
 	}
-	s.budget = newBudget(s.limit(), s.Available)
+	s.budget.setLimit(s.limit())
 	// The collector runs when the heap has grown by a fifth, which with a heap of a few MiB means
 	// many times in a small proof. The ballast is never touched, so it takes no memory, but it lets
 	// about 10 MiB of garbage gather between collections. It starts a collection, so the greeting comes first.
