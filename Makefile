@@ -7,7 +7,7 @@ export GOFLAGS := $(shell GOFLAGS='$(GOFLAGS)'; . .ci/env 2> /dev/null; echo "$$
 export CGO_ENABLED := 0
 
 # No test, demo or measurement may reach the cluster that the caller's shell selects.
-unexport $(shell cat prover/testenv/cluster_variables.txt)
+unexport $(shell cat prover/platform/testenv/cluster_variables.txt)
 
 # These targets run analysers and tests, which are faster if they collect garbage less often.
 check lint cross-types compat-api kernels licence-check vuln generate: export GOGC = 400
@@ -140,7 +140,7 @@ compat: compat-api compat-releases ## check that the Go API, Rust crate, command
 compat-releases: build
 	@. .ci/parts; \
 	part go test -vet=off -run '^TestCompat' ./cmd/rpp-node; \
-	part env GATE=1 go test -vet=off -timeout 4h -run '^TestDataOfReleasesOpen$$' ./cluster/local; \
+	part env GATE=1 go test -vet=off -timeout 4h -run '^TestDataOfReleasesOpen$$' ./cluster/node/local; \
 	part .ci/rust compat; \
 	end_parts
 
@@ -166,7 +166,7 @@ avx512: ## run the short kernel tests in an emulator, unless this CPU has AVX-51
 fuzz: ## run every fuzz target for FUZZTIME (default: 5s)
 	.ci/fuzz $(FUZZTIME)
 
-web := cluster/console/web
+web := cluster/monitor/console/web
 $(web)/node_modules: $(web)/package-lock.json
 	npm ci --loglevel=error --prefix $(web)
 
@@ -193,7 +193,7 @@ generate-check: ## fail if a generated file differs from the output of its gener
 
 nonces: ## run the tests, and record the proof-of-work nonces that they use
 	@used=$$(mktemp) && RPP_TEST_RECORD_NONCES=$$used GOFLAGS='$(GOFLAGS) -count=1' scripts/test.sh && \
-	LC_ALL=C sort -u $$used > prover/testenv/testdata/nonces.txt && rm $$used
+	LC_ALL=C sort -u $$used > prover/platform/testenv/testdata/nonces.txt && rm $$used
 
 ##### Gates
 #
@@ -246,17 +246,17 @@ gate-shards: ## share proofs among workers while shards move, rows are corrupted
 		rust-key ./cluster/test/process TestRustKeyGate \
 		random-splits ./prover/engine TestRandomSplitsGiveTheWholeProof \
 		random-takeovers ./prover/engine TestRandomTakeoversGiveTheWholeProof \
-		random-joins ./prover/decode TestHelpersThatJoinAndLeaveGiveTheWholeProof
+		random-joins ./prover/usercircuit TestHelpersThatJoinAndLeaveGiveTheWholeProof
 
 gate-console: $(web)/node_modules ## test every console view in Chromium for accessibility, and watch real proofs being split; writes screenshots to artifacts/console
-	@.ci/gate $@ console ./cluster/console TestConsoleGate console-live ./cluster/console TestLiveGate
+	@.ci/gate $@ console ./cluster/monitor/console TestConsoleGate console-live ./cluster/monitor/console TestLiveGate
 
 gate-site: site ## check every link of the manual's site, and search the site in Chromium without a network
 	@.ci/gate $@ site ./cmd/tools/site TestSiteGate
 
 .PHONY: console-images
 console-images: $(web)/node_modules ## take the manual's screenshots of the console again, into docs/images (needs Chromium; starts a cluster)
-	go test -vet=off -count=1 ./cluster/console -run TestManualImagesShowThisPage -update-images
+	go test -vet=off -count=1 ./cluster/monitor/console -run TestManualImagesShowThisPage -update-images
 
 GPU ?= opencl
 gate-gpu: ## compare the results of OpenCL and of the PTX with CPU results, count waits and copies, run the trial script, and test a faulty GPU worker (needs root; default: GPU=opencl, such as PoCL)
@@ -267,7 +267,7 @@ gate-gpu: ## compare the results of OpenCL and of the PTX with CPU results, coun
 		gpu-cancel ./cluster/test/process TestCancelledJobsKeepTheGPUProcessGate
 
 gate-verifier: ## check that mutated proofs are rejected without a panic, and that every rejection code occurs
-	@.ci/gate $@ verifier ./prover/verifier TestMutants \
+	@.ci/gate $@ verifier ./prover/system/verifier TestMutants \
 		recursive-verifier ./prover/aggregate/internal/check TestMutantsGate
 
 gate-circuits: ## check that false statements, manipulated proofs and circuits with a missing constraint are detected
@@ -276,8 +276,8 @@ gate-circuits: ## check that false statements, manipulated proofs and circuits w
 		data-flow ./prover/aggregate TestReleasedProgramsHashAllAdvice
 
 gate-cluster: ## test a cluster in one process with kills under load, flipped bits in files, and 64 excess clients; preload and prove every variant; restore and recover 400 damaged backups
-	@.ci/gate $@ cluster ./cluster/local TestClusterGate \
-		preload ./cluster/local TestPreloadAndRotate \
+	@.ci/gate $@ cluster ./cluster/node/local TestClusterGate \
+		preload ./cluster/node/local TestPreloadAndRotate \
 		backups ./cluster/node 'Test(RestoreOf|RecoveryFrom)ADamagedBackup'
 
 gate-fleet: ## let 2,000 workers join with one token and disappear; no job may be lost, and the state must not grow
@@ -299,7 +299,7 @@ gate-aggregate-cluster: ## aggregate in a cluster with a killed worker and a kil
 	@.ci/gate $@ aggregate-cluster ./cluster/test/process TestAggregateGate
 
 gate-tenants: ## prove 10,000 circuits once each within bounded space, and release other tenants' jobs beside the costliest circuits; limit the memory for the admission of 1,000 extreme definitions; simulate a day of 200 workers and 20 tenants, and three hours of work stealing; stop all voters during a proof
-	@.ci/gate $@ tenants ./cluster/local TestTenantsGate \
+	@.ci/gate $@ tenants ./cluster/node/local TestTenantsGate \
 		admission ./cluster/node TestAdmissionGate \
 		mixed-day ./cluster/test/sim TestMixedDayGate \
 		stealing-day ./cluster/test/sim TestStealingHoursGate \
@@ -326,7 +326,7 @@ gate-monitoring: ## cause the event behind every metric and alert, and check the
 	@.ci/gate $@ monitoring ./cluster/test/process TestMonitoringGate
 
 gate-slow: ## make one of four workers ten times slower; the other workers must steal its jobs
-	@.ci/gate $@ slow ./cluster/local TestSlowWorkerGate
+	@.ci/gate $@ slow ./cluster/node/local TestSlowWorkerGate
 
 gate-kubernetes: ## apply the Kubernetes manifests on a real API server, and recover a cluster with the programs of their pods
 	@.ci/kubernetes

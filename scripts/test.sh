@@ -10,7 +10,7 @@ set -euo pipefail
 unit=(./prover/... ./scheduler/... ./store/...)
 integration=(./cluster/... ./cmd/...)
 # Without --short, these packages run clusters in real time. Other tests would starve their devices and cause elections.
-real_time='^rpp-node/(cluster/(client|local|test/process)|cmd/(rpp-node|rpp-node/internal/pipe|simnet))$'
+real_time='^rpp-node/(cluster/(client|node/local|test/process)|cmd/(rpp-node|rpp-node/internal/pipe|simnet))$'
 # These packages only compute, so they may use the cores that those clusters leave idle.
 computing='^rpp-node/(prover/|scheduler|cluster/test/sim$)'
 packages=() logs=logs tier=full name=test

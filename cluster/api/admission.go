@@ -4,8 +4,8 @@ import (
 	"sync"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/share"
+	"rpp-node/cluster/internal/base/share"
+	"rpp-node/cluster/network/identity"
 )
 
 // admission keeps a flood of calls from exhausting the node's memory, and keeps one tenant from locking out the others.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/share"
+	"rpp-node/cluster/internal/base/share"
+	"rpp-node/cluster/network/identity"
 )
 
 // auditRateLimiter limits the rate of certain calls that add a record to the audit log but cost the caller nothing else.

@@ -6,8 +6,8 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/upload"
+	"rpp-node/cluster/internal/transfer/upload"
+	"rpp-node/cluster/network/identity"
 )
 
 // largeAnswers is a backend whose proofs all consist of the same data.

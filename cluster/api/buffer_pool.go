@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/internal/share"
+	"rpp-node/cluster/internal/base/share"
 )
 
 // bufferPool keeps the buffers of large request bodies for later requests, because the page faults of a new buffer cost

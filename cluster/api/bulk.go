@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"rpp-node/cluster/internal/wipe"
+	"rpp-node/cluster/internal/transfer/wipe"
 )
 
 // bulkBytesMin is the size from which a request can bypass the normal decoding (see readBulk), and from which a bytes

@@ -3,8 +3,8 @@ package api
 import (
 	"context"
 
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/share"
+	"rpp-node/cluster/internal/base/share"
+	"rpp-node/cluster/network/identity"
 )
 
 // Caller describes the sender of a request, as this node has verified it.

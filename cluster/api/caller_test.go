@@ -17,7 +17,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 )
 
 // owners says that job 1 is tenant one's and job 2 tenant two's. It cannot look job 3 up, and it

@@ -10,8 +10,8 @@ import (
 	"unicode"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
-	"rpp-node/prover/spec"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/prover/definition/spec"
 )
 
 // The check functions validate the fields of a request before a backend sees it. Each error names the invalid field.

@@ -7,8 +7,8 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/profiling"
+	"rpp-node/cluster/network/identity"
 )
 
 // This file validates the requests of ClusterService and KeyService. The general checks are in check.go.

@@ -15,7 +15,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/upload"
+	"rpp-node/cluster/internal/transfer/upload"
 )
 
 // ClientConfig configures a Client.

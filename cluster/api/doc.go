@@ -11,7 +11,7 @@
 //  1. The path must be in the route table.
 //  2. The server identifies the caller by the connection's certificate. If a voter forwarded
 //     the call, the server verifies the certificate that the voter saw, and uses that instead.
-//  3. The permission table (cluster/identity) must grant the action to the caller's role.
+//  3. The permission table (cluster/network/identity) must grant the action to the caller's role.
 //  4. There must be capacity for the call. Request slots and body bytes are limited per class,
 //     role, tenant and caller.
 //  5. If only the leader can handle the call and this node is not the leader, a voter forwards a

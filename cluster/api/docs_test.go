@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 )
 
 var update = flag.Bool("update", false, "rewrite the tables of docs/api.md")

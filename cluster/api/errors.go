@@ -15,7 +15,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // This file converts errors between *fault.Error, which backends and clients use, and *connect.Error, which is sent.

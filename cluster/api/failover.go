@@ -9,7 +9,7 @@ import (
 	"connectrpc.com/connect/v2"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/internal/base/stretch"
 )
 
 // A frozen or very slow node keeps its connections open, so a call could wait for it until the call's limit expires.

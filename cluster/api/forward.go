@@ -17,8 +17,8 @@ import (
 	"connectrpc.com/connect/v2"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/redact"
+	"rpp-node/cluster/network/identity"
 )
 
 // A voter (a Raft member) that is not the leader acts as a reverse proxy for users' calls that need the leader. The

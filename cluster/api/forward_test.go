@@ -18,8 +18,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/redact"
+	"rpp-node/cluster/network/identity"
 )
 
 func submit(family string) *rppv1.SubmitRequest {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/internal/base/stretch"
 )
 
 // greetTimeout limits the wait for a node's first answer, and equals the limit for a session's welcome message. A

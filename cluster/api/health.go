@@ -7,8 +7,8 @@ import (
 	"connectrpc.com/connect/v2"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/wait"
+	"rpp-node/cluster/internal/base/wait"
+	"rpp-node/cluster/network/identity"
 )
 
 // This file implements the standard service grpc.health.v1.Health. Its messages have other names here (see

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 )
 
 func TestLargeAnswersAreBoundedPerCaller(t *testing.T) {

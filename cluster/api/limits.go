@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/internal/profiling"
-	"rpp-node/prover/container"
+	"rpp-node/prover/definition/container"
 )
 
 // This file collects the API's limits and timeouts, for both the Server and the Client.

@@ -18,8 +18,8 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/share"
+	"rpp-node/cluster/internal/base/share"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/test/memorytable"
 )
 

@@ -15,9 +15,9 @@ import (
 	"connectrpc.com/connect/v2/connecthttp"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/base/stack"
 	"rpp-node/cluster/internal/redact"
-	"rpp-node/cluster/internal/stack"
+	"rpp-node/cluster/network/identity"
 )
 
 // errCertificateExpired is the cause with which a stream is cancelled when the caller's certificate expires.

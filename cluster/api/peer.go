@@ -8,7 +8,7 @@ import (
 
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
-	"rpp-node/cluster/internal/pacing"
+	"rpp-node/cluster/internal/transfer/pacing"
 )
 
 // The handlers in this file serve the internal services, which nodes call. Most of them pass a validation function (see

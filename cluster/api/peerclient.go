@@ -5,7 +5,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
-	"rpp-node/cluster/internal/upload"
+	"rpp-node/cluster/internal/transfer/upload"
 )
 
 // peerClient is the generated client of PeerService, except that it sends witnesses, circuits and large proofs without

@@ -5,8 +5,8 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/profiling"
+	"rpp-node/cluster/network/identity"
 )
 
 func heapRequest() *rppv1.ProfileRequest {

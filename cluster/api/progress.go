@@ -11,7 +11,7 @@ import (
 
 	"connectrpc.com/connect/v2"
 
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 )
 
 // This file keeps slow transfers from being mistaken for stalled calls. A progressReporter tells the client that its

@@ -9,7 +9,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 )
 
 // callQueues keep a Client's calls below the limits that a node sets for one caller (see admission). Each kind of call

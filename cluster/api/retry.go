@@ -11,8 +11,8 @@ import (
 	"connectrpc.com/connect/v2"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/wait"
+	"rpp-node/cluster/internal/base/wait"
+	"rpp-node/cluster/network/identity"
 )
 
 // callWithRetry makes a unary call. If ctx has neither a deadline nor a StallLimit (a limit on the time without

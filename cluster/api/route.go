@@ -9,7 +9,7 @@ import (
 
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 )
 
 // routeTarget says which nodes can handle a call. Server.destination applies it.

@@ -10,7 +10,7 @@ import (
 	"unicode/utf16"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 )
 
 // A refusal names its code and when to try again once, in every protocol: what stands twice

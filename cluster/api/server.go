@@ -16,10 +16,10 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
-	"rpp-node/cluster/crash"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/share"
+	"rpp-node/cluster/internal/base/share"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/process/crash"
 )
 
 // Observer receives the outcome of each request, for metrics. The code is "ok" or an error code. An error without a

@@ -16,8 +16,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 )
 
 // slowNet is a network in memory. Its links accept any number of bytes at once, like the largest buffers of a kernel

@@ -22,7 +22,7 @@ import (
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 )
 
 // A watcher that goes away ends the backend's watch, through a follower as well.

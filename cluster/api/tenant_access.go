@@ -7,8 +7,8 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/redact"
+	"rpp-node/cluster/network/identity"
 )
 
 // This file isolates tenants, which are the accounts that own jobs. It decides which tenant a request acts for, and

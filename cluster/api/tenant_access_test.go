@@ -8,8 +8,8 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/redact"
+	"rpp-node/cluster/network/identity"
 )
 
 var ctx = context.Background()

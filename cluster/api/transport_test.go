@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 )
 
 // A short-lived client closes its idle connections right after its last call. It would leak a connection that is still busy.

@@ -12,7 +12,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/api/proto/rpp/v1/rppv1connect"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/upload"
+	"rpp-node/cluster/internal/transfer/upload"
 )
 
 func TestEveryTryOfAnUploadHasTheWholeMessage(t *testing.T) {

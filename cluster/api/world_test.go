@@ -17,8 +17,8 @@ import (
 	"go.uber.org/goleak"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

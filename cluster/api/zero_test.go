@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/wait"
+	"rpp-node/cluster/internal/base/wait"
 )
 
 func TestClientWithOnlyAnAddress(t *testing.T) {

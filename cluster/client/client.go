@@ -8,9 +8,9 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/client/caller"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 )
 
 // Client calls a cluster with one user's identity. It is safe for any number of concurrent calls, and may stay open for

@@ -13,14 +13,14 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/client"
-	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/config/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
 	"rpp-node/prover/p3"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/verifier"
 )
 
 func open(t *testing.T) *client.Client {

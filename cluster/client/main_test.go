@@ -10,13 +10,13 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/identity/identitytest"
-	"rpp-node/cluster/local"
+	"rpp-node/cluster/network/identity/identitytest"
+	"rpp-node/cluster/node/local"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/child"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 func init() {

@@ -4,7 +4,7 @@ import (
 	"flag"
 	"testing"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 var rustTests = flag.String("rust-tests", "", "the test program of the Rust crate, which finds the engine through RPP_NODE")

@@ -24,13 +24,13 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
 	"rpp-node/cluster/client"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/local"
+	"rpp-node/cluster/client/caller"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
+	"rpp-node/cluster/node/local"
 	"rpp-node/cluster/test/poll"
-	"rpp-node/cluster/transport"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/hosts"
+	"rpp-node/cluster/network/hosts"
 )
 
 // Name is the form of a node's name.

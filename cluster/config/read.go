@@ -12,7 +12,7 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // MaxBytes bounds a configuration file.

@@ -14,12 +14,12 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/keys"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/keys"
 	"rpp-node/cluster/test/extremes"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/testenv/paired"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/platform/testenv/paired"
+	"rpp-node/prover/system/weakness"
 )
 
 var firstDefinition = flag.Uint64("first-definition", 0, "the first seed of TestAdmissionGate")

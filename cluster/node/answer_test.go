@@ -8,8 +8,8 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/prover/testenv"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/platform/testenv"
 )
 
 func TestRepeatedCallGetsALongAnswer(t *testing.T) {

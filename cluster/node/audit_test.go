@@ -13,9 +13,9 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/test/poll"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/store/audit"
 )
 

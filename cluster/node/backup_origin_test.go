@@ -9,15 +9,15 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/backup"
-	"rpp-node/cluster/bootstrap"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/config/datadir"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
-	"rpp-node/prover/testenv"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/backup"
+	"rpp-node/cluster/node/bootstrap"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/platform/testenv"
 )
 
 func (b *savedBackup) report(t *testing.T) *backup.Report {

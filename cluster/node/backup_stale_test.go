@@ -12,14 +12,14 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/backup"
-	"rpp-node/cluster/bootstrap"
-	"rpp-node/cluster/caller"
-	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/client/caller"
+	"rpp-node/cluster/config/datadir"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
-	"rpp-node/prover/testenv"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/backup"
+	"rpp-node/cluster/node/bootstrap"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/platform/testenv"
 )
 
 // fileStamp changes whenever a file is written.

@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 )
 
 func (w *world) transferLeadership(ctx context.Context) {

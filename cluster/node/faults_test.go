@@ -11,13 +11,13 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/backup"
-	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/backup"
+	"rpp-node/cluster/node/bootstrap"
 	"rpp-node/cluster/test/poll"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 func (w *world) awaitHealthy() {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"net"
 
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 )
 
 // accepting returns a loop that passes each connection of a listener to serve, in a goroutine of its own.

@@ -18,9 +18,9 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/artifact"
 )
 

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/client/caller"
+	"rpp-node/cluster/network/identity"
 )
 
 // behindForward returns an operator who can connect only to one address, behind which target chooses a node.

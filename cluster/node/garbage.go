@@ -3,8 +3,8 @@ package node
 import (
 	"sync"
 
-	"rpp-node/cluster/ballast"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/process/ballast"
 )
 
 // heapBallast allocates memory that counts as live, but is never read or written. The garbage collector runs when

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"rpp-node/cluster/ballast"
+	"rpp-node/cluster/process/ballast"
 )
 
 func TestVoterHasSpaceForGarbage(t *testing.T) {

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/backup"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/node/backup"
 	"rpp-node/cluster/test/fakedisk"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // belowReserve is free space that a node can use, but not for jobs.

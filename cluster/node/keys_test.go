@@ -12,11 +12,11 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/keys"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/keyservice"
 	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/keys"
 	"rpp-node/prover/circuit"
 )
 

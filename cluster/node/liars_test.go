@@ -14,10 +14,10 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/bootstrap"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/store"
 	"rpp-node/store/audit"

@@ -5,8 +5,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/release"
+	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/artifact"
 )
 

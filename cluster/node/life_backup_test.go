@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/cluster/backup"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/node/backup"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/artifact"
 )
 

@@ -10,10 +10,10 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/config/datadir"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 	"rpp-node/store/audit"
 )
 

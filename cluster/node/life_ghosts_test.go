@@ -11,8 +11,8 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 )
 
 // ghost is somebody whose certificate counts no more. It has a connection that it opened when

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/monitor/health"
 	"rpp-node/cluster/test/fakedisk"
 )
 

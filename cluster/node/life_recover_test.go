@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/cluster/backup"
-	"rpp-node/cluster/bootstrap"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/backup"
+	"rpp-node/cluster/node/bootstrap"
+	"rpp-node/cluster/state/fsm"
 )
 
 // rebuildFrom replaces all voters by a voter that is recovered from a backup, and adds voters until there are as many

@@ -12,13 +12,13 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/bootstrap"
-	"rpp-node/cluster/caller"
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/client/caller"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/internal/replication/raft"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/bootstrap"
 	"rpp-node/cluster/test/poll"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // lifeYears is how long the gate goes on: past the end of the cluster's first root.

@@ -3,8 +3,8 @@ package node
 import (
 	"context"
 
-	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/feed"
+	"rpp-node/cluster/network/identity"
 )
 
 // openLoops starts the node's background work. The API is already open, so the nodes that this

@@ -3,8 +3,8 @@ package node
 import (
 	"io"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/commit"
+	"rpp-node/cluster/internal/replication/commit"
+	"rpp-node/cluster/state/fsm"
 )
 
 // observedMachine is the state machine as Raft drives it. It keeps the trust record and the audit log in step with

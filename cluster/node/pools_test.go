@@ -12,8 +12,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Neither an absence nor a new data directory ends the drain or quarantine of a pool worker.

@@ -10,7 +10,7 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/test/extremes"
 	"rpp-node/store/artifact"
 )

@@ -10,8 +10,8 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/node/internal/reporting"
+	"rpp-node/cluster/state/fsm"
 )
 
 // instance returns the ID of a process that starts now, for a report that a test writes itself.

@@ -12,11 +12,11 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/test/poll"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 func (w *world) votes(name string) bool {

@@ -14,7 +14,7 @@ import (
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // keyHolder is a device that keeps as many keys as fit into its memory.

@@ -8,16 +8,16 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/worker"
 	"rpp-node/prover/circuit"
-	proverdevice "rpp-node/prover/device"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/circuit/family"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
-	"rpp-node/prover/key/derive"
+	proverdevice "rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/system/soundness"
 )
 
 // A rule runs before a device proves a task. A result or an error takes the place of the proof.

@@ -16,19 +16,19 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/bootstrap"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/config/datadir"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/identity/identitytest"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/identity/identitytest"
+	"rpp-node/cluster/node/bootstrap"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/test/fakedisk"
 	"rpp-node/cluster/test/fakenet"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // world runs nodes in the virtual time of a synctest bubble, on a network in memory. Every part of a node is real,

@@ -12,8 +12,8 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/replica"
+	"rpp-node/cluster/internal/replication/replica"
+	"rpp-node/cluster/state/fsm"
 )
 
 func wantWiped(t *testing.T, what string, buffers ...[]byte) {
@@ -26,7 +26,7 @@ func wantWiped(t *testing.T, what string, buffers ...[]byte) {
 // Every way out of a submission wipes the witness, but only after the slowest voter has received it.
 func TestVotersWipeAStoredWitness(t *testing.T) {
 	file := func(ending string) []byte {
-		b, err := os.ReadFile("../../prover/decode/testdata/08-batch-goldilocks2-poseidon2w8-hiding-salt4." + ending)
+		b, err := os.ReadFile("../../prover/usercircuit/testdata/08-batch-goldilocks2-poseidon2w8-hiding-salt4." + ending)
 		check(t, err)
 		return b
 	}

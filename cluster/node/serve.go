@@ -13,13 +13,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/console"
-	"rpp-node/cluster/crash"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/commit"
-	"rpp-node/cluster/internal/replica"
+	"rpp-node/cluster/internal/replication/commit"
+	"rpp-node/cluster/internal/replication/replica"
+	"rpp-node/cluster/monitor/console"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 	"rpp-node/cluster/node/internal/access"
 	"rpp-node/cluster/node/internal/auditlog"
 	"rpp-node/cluster/node/internal/backups"
@@ -34,7 +33,8 @@ import (
 	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/node/internal/status"
 	"rpp-node/cluster/node/internal/verify"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/process/crash"
+	"rpp-node/cluster/state/fsm"
 )
 
 // leastRequestBytes lets a tenant register the largest circuit, although a fifth of the memory for requests is kept for

@@ -4,8 +4,7 @@ import (
 	"runtime"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/access"
 	"rpp-node/cluster/node/internal/auditlog"
 	"rpp-node/cluster/node/internal/backups"
@@ -21,6 +20,7 @@ import (
 	"rpp-node/cluster/node/internal/status"
 	"rpp-node/cluster/node/internal/storage"
 	"rpp-node/cluster/node/internal/verify"
+	"rpp-node/cluster/state/fsm"
 )
 
 // services has the parts that answer API calls. A worker has them too, but the API server forwards

@@ -9,8 +9,8 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/health"
 	"rpp-node/cluster/internal/settings"
+	"rpp-node/cluster/monitor/health"
 	"rpp-node/store/artifact"
 )
 

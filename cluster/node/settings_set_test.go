@@ -11,9 +11,9 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
 	"rpp-node/cluster/internal/settings"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/worker"
 )
 

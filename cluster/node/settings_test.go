@@ -12,9 +12,9 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/health"
 	"rpp-node/cluster/internal/settings"
-	"rpp-node/prover/testenv"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/prover/platform/testenv"
 )
 
 // files stands for the configuration files of a test's voters, by name.

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 func TestReplicationOverASlowLink(t *testing.T) {

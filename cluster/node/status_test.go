@@ -20,9 +20,9 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/monitor/load"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
 )

@@ -10,10 +10,10 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/config/datadir"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/artifact"
 )
 

@@ -9,11 +9,11 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/leader"
+	"rpp-node/cluster/internal/leader"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/artifact"
 )
 

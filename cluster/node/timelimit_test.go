@@ -7,7 +7,7 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/node/internal/policy"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/usercircuit/registered"
 	"rpp-node/scheduler"
 )
 

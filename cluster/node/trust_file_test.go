@@ -6,9 +6,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/trust"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/internal/membership/trust"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/test/poll"
 )
 

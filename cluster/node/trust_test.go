@@ -7,11 +7,11 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/test/poll"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/store/audit"
 )
 

@@ -7,10 +7,10 @@ import (
 	"testing/synctest"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/keys"
+	"rpp-node/cluster/monitor/health"
 	"rpp-node/cluster/node/internal/status"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/keys"
 	"rpp-node/cluster/test/poll"
 )
 

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/artifact"
 )
 

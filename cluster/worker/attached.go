@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/base/stretch"
 	"rpp-node/cluster/internal/feed"
-	"rpp-node/cluster/internal/stretch"
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/network/identity"
 )
 
 // The cluster does not store the witness (the traces) of an attached job. The submitting program, called the caller,

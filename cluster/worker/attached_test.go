@@ -16,9 +16,9 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/feed"
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/network/identity"
 )
 
 // The answers of docs/formats/feed.md.

@@ -11,7 +11,7 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/scheduler"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/internal/base/stretch"
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
 )

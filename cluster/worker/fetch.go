@@ -10,10 +10,10 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/container"
+	"rpp-node/prover/definition/container"
 )
 
 // A part is a device's work on one job. The leader's grant describes the part, but the device also needs its inputs:

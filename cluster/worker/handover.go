@@ -9,7 +9,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/handover"
+	"rpp-node/prover/engine/handover"
 )
 
 // The workers that share a split proof download (pull) the witness from each other. A worker normally serves pulls from

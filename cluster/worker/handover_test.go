@@ -18,9 +18,9 @@ import (
 	"rpp-node/cluster/internal/feed"
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/handover"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
+	"rpp-node/prover/engine/handover"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // tableWitness has two rows of two columns, so its panel order is 1, 3, 2, 4.

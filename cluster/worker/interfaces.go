@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/feed"
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/handover"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/engine/handover"
 )
 
 // This file defines what a Worker needs from its node: connections, sources of inputs, and devices. A grant is the

@@ -13,7 +13,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 )
 
 var testSet = bytes.Repeat([]byte{1}, 32)

@@ -15,7 +15,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 )
 
 const (

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/internal/base/stretch"
 	"rpp-node/cluster/internal/workerstate"
-	"rpp-node/prover/handover"
+	"rpp-node/prover/engine/handover"
 )
 
 // The helpers of a split proof need two large payloads: the witness and the quotient. The participants pass them on to

@@ -10,9 +10,9 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // Before a device can begin its part (its work on a job), the worker must fetch the job's witness. This file does so

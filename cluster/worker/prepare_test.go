@@ -12,7 +12,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/internal/workerstate"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 )
 
 // preparing is a device that notes what it is told about an arriving witness.

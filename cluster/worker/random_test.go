@@ -17,8 +17,8 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/field"
-	"rpp-node/prover/spec"
 )
 
 // seedsVariable asks for more seeds than every run has time for.

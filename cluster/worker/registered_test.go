@@ -9,8 +9,8 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/prover/family"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/spec"
 )
 
 // leasedCircuits serves a circuit only under the first lease.

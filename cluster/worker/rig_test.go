@@ -19,9 +19,9 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
-	"rpp-node/prover/spec"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/internal/base/stretch"
 	"rpp-node/cluster/internal/workerstate"
 )
 

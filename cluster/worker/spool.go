@@ -7,7 +7,7 @@ import (
 	"os"
 	"sync"
 
-	"rpp-node/cluster/worker/rusage"
+	"rpp-node/cluster/process/rusage"
 )
 
 // spool is a buffer with one writer, whose readers can follow the writer while it is still writing. A worker uses it to

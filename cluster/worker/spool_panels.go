@@ -9,7 +9,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/handover"
+	"rpp-node/prover/engine/handover"
 )
 
 // The workers of a split proof pass the witness on to each other. A worker receives it into a spool, which is a buffer

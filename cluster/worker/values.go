@@ -10,7 +10,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // A user's circuit can have gigabytes of preprocessed values (the contents of its fixed columns), which a device needs

@@ -12,10 +12,10 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/circuit/family"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
 )
 
 // twoPieces serves values of two pieces. The download of the second piece fails under the first lease.

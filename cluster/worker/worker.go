@@ -9,14 +9,14 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/internal/base/stretch"
 	"rpp-node/cluster/internal/workerstate"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/aggregate"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
-	"rpp-node/prover/spec"
 )
 
 // Config holds a worker's settings and dependencies.

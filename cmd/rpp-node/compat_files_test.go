@@ -16,21 +16,21 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/incident"
 	"rpp-node/cmd/rpp-node/internal/votekey"
 	"rpp-node/prover/circuit/gadget"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // filesOfRelease copies the files that a release wrote for its users from its data fixture to a
-// new directory. Package cluster/local tests the rest of the fixture.
+// new directory. Package cluster/node/local tests the rest of the fixture.
 func filesOfRelease(t *testing.T, release string) (dir string) {
 	t.Helper()
-	f, err := os.Open(filepath.Join("..", "..", "cluster", "local", "testdata", release+".tar.zst"))
+	f, err := os.Open(filepath.Join("..", "..", "cluster", "node", "local", "testdata", release+".tar.zst"))
 	if err != nil {
 		t.Fatal(err)
 	}

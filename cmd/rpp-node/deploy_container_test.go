@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // podScript begins a script in which the function pod runs the image's entry point as a process. Each of the named

@@ -15,7 +15,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // deployed returns a value of a YAML file below deploy as text, or "" if no document has it. In

@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // shellBlocks are the blocks of a document that a reader may paste into a shell.

@@ -10,7 +10,7 @@ import (
 
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/circuittest/small"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // familyScript is what a stranger does with any family: from the exported circuit, the bare

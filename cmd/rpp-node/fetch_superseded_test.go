@@ -11,11 +11,11 @@ import (
 	"testing"
 
 	"rpp-node/cluster/client"
-	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/config/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/family"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/platform/testenv"
 )
 
 // supersededJob has a proof of version 1 of transaction/single in the backup of release 204ec010.

@@ -9,7 +9,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // The empty value of every text flag is refused or gets a warning. An empty output file is always refused.

@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"testing"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 const rememberIdentities = "export RPP_REMEMBER=$PWD/remembered\n"

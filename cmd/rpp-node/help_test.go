@@ -15,7 +15,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/help"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 func TestDefaultDataDirectory(t *testing.T) {

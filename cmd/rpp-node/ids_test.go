@@ -13,7 +13,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // idCluster starts two voters, of which the first has a device, and gives them a job of each kind and a history.

@@ -17,13 +17,13 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/remembered"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // A test binary joins with a token that names the test's own listener, while the shell's variables name another listener.
@@ -82,7 +82,7 @@ func TestClusterVariablesAreComplete(t *testing.T) {
 		if flag, ok := node.(*kong.Flag); ok {
 			for _, name := range flag.Envs {
 				if name != cli.LogLevelVariable && !slices.Contains(listed, name) {
-					t.Errorf("--%s reads %s: add it to prover/testenv/cluster_variables.txt", flag.Name, name)
+					t.Errorf("--%s reads %s: add it to prover/platform/testenv/cluster_variables.txt", flag.Name, name)
 				}
 			}
 		}

@@ -17,7 +17,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"rpp-node/cluster/crash"
+	"rpp-node/cluster/process/crash"
 	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/bench"
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
@@ -36,7 +36,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/serve"
 	"rpp-node/cmd/rpp-node/internal/validator"
 	"rpp-node/cmd/rpp-node/internal/webconsole"
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 	"rpp-node/prover/poseidon2"
 )
 

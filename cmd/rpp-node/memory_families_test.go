@@ -17,15 +17,15 @@ import (
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/child"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/container"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/container"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/admission"
-	"rpp-node/prover/family"
-	"rpp-node/prover/key/derive"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/soundness"
 )
 
 // jobsWithinTheLimit are proved one after the other by a device that may take exactly what is

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"rpp-node/cmd/rpp-node/internal/bench"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // TestMemoryGate runs benchmarks, from the consensus-sized one up, as processes of their

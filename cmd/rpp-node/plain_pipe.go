@@ -6,7 +6,7 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/pipe"
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 )
 
 // The first proof of a Rust program waits for 'rpp-node pipe', so that command line skips the parser if there is

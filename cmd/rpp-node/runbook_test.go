@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // section is a part of a document, from its heading to the next one.

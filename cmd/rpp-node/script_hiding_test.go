@@ -11,12 +11,12 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/verifier"
 )
 
 // secretCell is the value in the first row of a secret column. No output may show it.

@@ -16,7 +16,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"rpp-node/cluster/local"
+	"rpp-node/cluster/node/local"
 	"rpp-node/cmd/rpp-node/internal/serve"
 )
 

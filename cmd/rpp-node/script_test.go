@@ -14,7 +14,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/store/keydir"
 )
 
@@ -99,7 +99,7 @@ func scriptParams() testscript.Params {
 			root, err := filepath.Abs(filepath.Join("..", ".."))
 			env.Setenv("VECTORS", filepath.Join(root, "prover", "testdata", "vectors", "batch2"))
 			env.Setenv("CIRCUITS", filepath.Join(root, "prover", "definition", "testdata"))
-			env.Setenv("GOLDILOCKS", filepath.Join(root, "prover", "decode", "testdata"))
+			env.Setenv("GOLDILOCKS", filepath.Join(root, "prover", "usercircuit", "testdata"))
 			env.Setenv("SUPERSEDED", filepath.Join(root, "cmd", "rpp-node", "testdata", "superseded"))
 			env.Setenv("AGGREGATES", filepath.Join(root, "prover", "aggregate", "testdata"))
 			env.Setenv("DOCS", filepath.Join(root, "docs"))

@@ -3,11 +3,11 @@ package main
 import (
 	"os"
 
-	"rpp-node/cluster/identity/identitytest"
+	"rpp-node/cluster/network/identity/identitytest"
 	"rpp-node/cluster/node/nodetest"
 	"rpp-node/cmd/rpp-node/internal/remembered"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 func init() {

@@ -11,7 +11,7 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // spellings has every long spelling that the reference of 0.8.0 lists, and arguments with which it is complete.

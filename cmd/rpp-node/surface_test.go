@@ -19,7 +19,7 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/monitor/metrics"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/tools/compat/intended"
 )

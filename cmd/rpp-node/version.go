@@ -7,10 +7,10 @@ import (
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/gpu"
-	"rpp-node/prover/kernels"
 	"rpp-node/prover/key"
+	"rpp-node/prover/platform/kernels"
 )
 
 // versionCmd says what this binary is.

@@ -10,14 +10,14 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/p3"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/verifier"
+	"rpp-node/prover/system/weakness"
 )
 
 // weakCircuit has two counters, and one weakness. Its zero value has none.

@@ -19,17 +19,17 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
 	"rpp-node/cluster/client"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
 	"rpp-node/prover/p3"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/proof"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit"
 )
 
 // entryPoint is a way to prove, check or verify a user's circuit.
@@ -299,7 +299,7 @@ func appendField(b, field []byte) []byte {
 
 // frame returns the request as docs/formats/pipe.md describes it.
 func (e engineCall) frame(c *weakCircuit) ([]byte, error) {
-	body, _, err := decode.Parts(c.Definition)
+	body, _, err := usercircuit.Parts(c.Definition)
 	request := make([]byte, 8)
 	if e.identity != "" {
 		request[0] = 2

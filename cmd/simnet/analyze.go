@@ -5,7 +5,7 @@ import (
 
 	"rpp-node/cmd/simnet/internal/scenario"
 	"rpp-node/cmd/simnet/internal/summary"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // analyzeCmd holds summaries against limits.

@@ -7,7 +7,7 @@ import (
 	"runtime"
 	"strings"
 
-	"rpp-node/cluster/worker/rusage"
+	"rpp-node/cluster/process/rusage"
 	"rpp-node/cmd/simnet/internal/scenario"
 )
 

@@ -16,10 +16,10 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/config/datadir"
 	"rpp-node/cmd/simnet/internal/harness"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // Exit codes, as those of rpp-node.

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/cluster/identity/identitytest"
+	"rpp-node/cluster/network/identity/identitytest"
 	"rpp-node/cmd/simnet/internal/summary"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 func init() {

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"rpp-node/cmd/simnet/internal/summary"
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // TestMeasureStress runs the stress test of the runbook, and records the 95th percentiles of each run. The run itself

@@ -12,12 +12,12 @@ import (
 
 	"github.com/zeebo/blake3"
 
-	"rpp-node/prover/bundle"
-	"rpp-node/prover/container"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/verifier"
 )
 
 func TestAggregateOfTwoFamilies(t *testing.T) {

@@ -13,9 +13,9 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/key"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/system/soundness"
 )
 
 var update = goflag.Bool("update", false, "rewrite the last edition of catalog.json")

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/aggregate/internal/machine"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // flow follows single elements through the copies and the hashes of a program. It ignores arithmetic, so that a

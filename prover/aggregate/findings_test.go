@@ -5,9 +5,9 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/lint"
 	"rpp-node/prover/lookup"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/usercircuit/lint"
 )
 
 // The unit pack has one message for both sides of a list. A row that asks has the count 1, for which the weight is declared.

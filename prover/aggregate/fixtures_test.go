@@ -7,15 +7,15 @@ import (
 	"testing"
 
 	"rpp-node/prover/aggregate/internal/program"
-	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/container"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/system/soundness"
 )
 
 const testChain = 7

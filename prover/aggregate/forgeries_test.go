@@ -11,16 +11,16 @@ import (
 	"rpp-node/prover/aggregate/internal/machine"
 	"rpp-node/prover/aggregate/internal/program"
 	"rpp-node/prover/air"
-	"rpp-node/prover/challenger"
-	"rpp-node/prover/codec"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/verifier"
 )
 
 // A damaged proof fails many assertions at once, because its challenges change. The children in these tests

@@ -7,15 +7,15 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/container"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/platform/testenv/paired"
+	"rpp-node/prover/system/soundness"
 )
 
 // TestLeavesGate aggregates up to 64 blocks with the parameters of the release.

@@ -3,11 +3,11 @@ package aggregate
 import (
 	"fmt"
 
-	"rpp-node/prover/bundle"
-	"rpp-node/prover/container"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/internal/wire"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/spec"
 )
 
 // JobInput is a job whose proof is an input of an aggregate. The job need not have finished.

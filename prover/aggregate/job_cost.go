@@ -1,9 +1,9 @@
 package aggregate
 
 import (
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/internal/required"
-	"rpp-node/prover/spec"
 )
 
 const (

@@ -6,11 +6,11 @@ import (
 	"fmt"
 
 	"rpp-node/prover/aggregate/internal/program"
-	"rpp-node/prover/device"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/internal/required"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/spec"
 )
 
 // Key is the proving key of one program. A device of a cluster holds such keys one by one, so that it

@@ -9,17 +9,17 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/container"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/spec"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 var jobOptions = engine.Options{Device: cpu, Plan: shard.DefaultPlan(), KeepMemory: true}

@@ -6,12 +6,12 @@ import (
 
 	"github.com/zeebo/blake3"
 
-	"rpp-node/prover/bundle"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
 	"rpp-node/prover/internal/required"
-	"rpp-node/prover/spec"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/verifier"
 )
 
 // VerifyJob checks that a file is the proof of a node job. Like VerifyNode, it accepts chains that

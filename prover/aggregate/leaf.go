@@ -4,17 +4,17 @@ import (
 	"fmt"
 	"slices"
 
-	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/codec"
-	"rpp-node/prover/container"
-	"rpp-node/prover/device"
-	"rpp-node/prover/family"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/internal/required"
-	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/system/verifier"
 )
 
 // admit returns the lift that takes a proof, or says why none does. It does not read f.Proof.

@@ -3,7 +3,7 @@ package aggregate
 import (
 	"fmt"
 
-	"rpp-node/prover/bundle"
+	"rpp-node/prover/circuit/bundle"
 )
 
 // maxRepeats bounds by how many items a result may exceed the entries of its files. An aggregate can be joined

@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/container"
+	"rpp-node/prover/definition/container"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // These tests plan aggregates with the released set. Items depend only on records, so nothing is proved.

@@ -8,8 +8,8 @@ import (
 	"rpp-node/prover/aggregate/internal/machine"
 	"rpp-node/prover/aggregate/internal/program"
 	"rpp-node/prover/circuit/gadget"
-	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
+	"rpp-node/prover/system/codec"
 )
 
 // leafInput is the proof that a lift verifies.

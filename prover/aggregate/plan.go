@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"math/bits"
 
-	"rpp-node/prover/bundle"
-	"rpp-node/prover/container"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/stark"
 )
 
 // Input is a proof of a family, or an aggregate that is not sealed. A plan does not read its proof.

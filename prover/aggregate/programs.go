@@ -6,7 +6,7 @@ import (
 	"rpp-node/prover/aggregate/internal/check"
 	"rpp-node/prover/aggregate/internal/machine"
 	"rpp-node/prover/aggregate/internal/program"
-	"rpp-node/prover/codec"
+	"rpp-node/prover/system/codec"
 )
 
 // input is everything that a run of a program takes as advice.

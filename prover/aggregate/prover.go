@@ -7,16 +7,16 @@ import (
 
 	"rpp-node/prover/aggregate/internal/check"
 	"rpp-node/prover/aggregate/internal/program"
-	"rpp-node/prover/bundle"
-	"rpp-node/prover/codec"
-	"rpp-node/prover/container"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/definition/container"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/verifier"
 )
 
 // Kind is a kind of node.

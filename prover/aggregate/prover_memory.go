@@ -4,7 +4,7 @@ import (
 	"runtime/debug"
 
 	"rpp-node/prover/engine"
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 )
 
 // freeMemoryFor refuses a program whose nodes cannot fit the memory limit, before its key takes any memory. It releases the keys of

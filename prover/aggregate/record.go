@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"rpp-node/prover/aggregate/internal/machine"
-	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/circuit/bundle"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"

@@ -8,13 +8,13 @@ import (
 	"rpp-node/prover/aggregate/internal/program"
 	"rpp-node/prover/air"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
-	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/soundness"
 )
 
 // The names under which the machine's seeds are derived.

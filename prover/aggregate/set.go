@@ -8,13 +8,13 @@ import (
 
 	"rpp-node/prover/aggregate/internal/check"
 	"rpp-node/prover/chain/tree"
-	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/key"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/verifier"
 )
 
 // setDepth is the depth of the Merkle tree of a set.

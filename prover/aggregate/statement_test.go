@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // rulesProgram is a lift without the verifier. It states a hash of the two joints.

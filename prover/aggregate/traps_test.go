@@ -8,15 +8,15 @@ import (
 
 	"rpp-node/prover/aggregate/internal/machine"
 	"rpp-node/prover/aggregate/internal/program"
-	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/codec"
-	"rpp-node/prover/container"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/definition/container"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/verifier"
 )
 
 // These tests are mistakes that recursive verifiers have had. A run that fails shows nothing about the

@@ -3,7 +3,7 @@
 // constraints that must evaluate to zero, and bus interactions that must balance. The prover, the
 // verifier, the keys and the rpp-circuit-1 files all use this form.
 //
-// A circuit is made by a Builder (see prover/circuit) or decoded from a file (prover/interop). It
+// A circuit is made by a Builder (see prover/circuit) or decoded from a file (prover/definition/interop). It
 // is validated once, and all later code trusts it. Four evaluators interpret the graph:
 //
 //   - EvalPointOf evaluates it at one point of the extension field, for the verifier.

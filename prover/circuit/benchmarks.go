@@ -6,7 +6,7 @@ import (
 
 	"rpp-node/prover/circuit/bench"
 	"rpp-node/prover/circuit/bench/p2lookups"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // Benchmarks lists the benchmark circuits, in the order in which they are shown.

@@ -7,8 +7,8 @@ import (
 
 	"rpp-node/prover/circuit/bench"
 	"rpp-node/prover/circuit/gadget"
+	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/field"
-	"rpp-node/prover/ntt"
 )
 
 // Every benchmark is found by its name, which no family has, and its sample has the

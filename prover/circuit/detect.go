@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"sync"
 
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // ErrNoFamily is wrapped by the errors of FamilyOf.

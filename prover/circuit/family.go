@@ -12,7 +12,7 @@ import (
 	"rpp-node/prover/circuit/rules"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // Variant is one size of a family's circuit in one version, with keys of its own.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"rpp-node/prover/ntt"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/engine/ntt"
+	"rpp-node/prover/platform/testenv"
 )
 
 // Names go into key files and paths.

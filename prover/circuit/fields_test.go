@@ -15,10 +15,10 @@ import (
 	"rpp-node/prover/circuit/consensus"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/ledger"
+	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/ntt"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // A witness with any one field changed is refused, or its traces do not prove what the

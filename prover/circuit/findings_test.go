@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/lint"
 	"rpp-node/prover/lookup"
+	"rpp-node/prover/usercircuit/lint"
 )
 
 func TestFamiliesHaveNoFindings(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/circuit/gadget"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 )

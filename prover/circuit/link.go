@@ -7,7 +7,7 @@ import (
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/rules"
 	"rpp-node/prover/field"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // Boundary is the state at the start or at the end of a statement. In a bundle, each statement

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"testing"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // Public values made without a trace are those that the trace has.

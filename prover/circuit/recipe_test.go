@@ -7,7 +7,7 @@ import (
 	"rpp-node/prover/circuit/bench"
 	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/gadget"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // Rows that kernels make from records, many at a time, are those that one makes alone from its

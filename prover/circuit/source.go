@@ -8,7 +8,7 @@ import (
 	"rpp-node/prover/circuit/rules"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // entry is an element of the registry. Its only implementation is source, whose type

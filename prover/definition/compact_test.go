@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/weakness"
 )
 
 func TestCompactKeysMakeTheSameProofs(t *testing.T) {

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"testing"
 
-	"rpp-node/prover/codec"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/verifier"
 )
 
 func init() { testenv.UseRecordedNonces() }

@@ -14,13 +14,13 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/merkle/tree"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/verifier"
 )
 
 // readAll reads the three files, and fails the test unless what it accepts is written back the same.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/definition"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/verifier"
 )
 
 // The files in testdata are version 1 of the three formats as the Rust crate writes them, for

@@ -10,17 +10,17 @@ import (
 	"sync"
 	"testing"
 
-	"rpp-node/prover/codec"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/mask"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/verifier"
-	"rpp-node/prover/verifier/verifiertest"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/verifier"
+	"rpp-node/prover/system/verifier/verifiertest"
 )
 
 // From this seed on, hiding circuits have either format, and 32 seeds in a row have every length of salt.

@@ -7,7 +7,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/verifier"
 )
 
 // A definition fixes a periodic column with nodes at the end of the table's list: the column's node twice, and then a constant

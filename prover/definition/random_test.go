@@ -5,15 +5,15 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/poseidon2"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/verifier"
 )
 
 // drawn is a random circuit with a true statement.

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"math"
 
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/internal/formats"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/poseidon2"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/fri"
 )
 
 // maxConstants bounds one list of round constants.

@@ -10,7 +10,7 @@ import (
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/poseidon2"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/verifier"
 )
 
 // EncodeStatement returns the file of a statement.

@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/required"
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 	"rpp-node/prover/system"
 )
 

@@ -3,8 +3,8 @@
 package definition
 
 import (
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/system/challenger"
 )
 
 const (

@@ -6,15 +6,15 @@ import (
 	"fmt"
 	"slices"
 
-	"rpp-node/prover/challenger"
-	"rpp-node/prover/codec"
-	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/shard/divided"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/shard/divided"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/codec"
 )
 
 // When an attempt gives no valid proof, the cause may be the witness, the circuit, a GPU, this machine, or a helper

@@ -3,7 +3,7 @@ package engine
 import (
 	"slices"
 
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
 )
 
 // A proof can trade time for memory in several ways, and a cluster's scheduler must pick a way that fits the device.

@@ -3,13 +3,13 @@ package engine
 import (
 	"sync"
 
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/merkle/tree"
-	"rpp-node/prover/ntt"
+	"rpp-node/prover/platform/memory"
 	"rpp-node/prover/system"
 )
 

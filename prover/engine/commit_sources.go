@@ -1,10 +1,10 @@
 package engine
 
 import (
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/ntt"
 )
 
 // Committing to the preprocessed columns means hashing their low-degree extension (LDE), which is several times larger

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"testing"
 
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // keyedDesign returns a random circuit with preprocessed columns of several heights.

@@ -5,13 +5,13 @@ import (
 	"slices"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/capability"
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/engine/capability"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/poseidon2"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/challenger"
 )
 
 // A cluster must know roughly how long a proof will take before it chooses a device for it. This file predicts the CPU

@@ -10,14 +10,14 @@ import (
 	"testing/synctest"
 	"time"
 
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/split"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/split"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 const shortTable = 1

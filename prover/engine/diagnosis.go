@@ -7,7 +7,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/verifier"
 )
 
 // Diagnose checks traces row by row, and returns the first reason why they have no valid proof, or nil. The reason is an

@@ -1,12 +1,12 @@
 package engine
 
 import (
+	"rpp-node/prover/engine/handover"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/engine/stark/footprint"
 	"rpp-node/prover/field"
-	"rpp-node/prover/handover"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/stark/footprint"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/verifier"
 )
 
 // A proof that runs out of memory wastes its work, so Dimensions.Plans predicts the peak of each way to prove before one

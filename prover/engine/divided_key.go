@@ -4,14 +4,14 @@ import (
 	"slices"
 
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/ntt"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/shard/divided"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/merkle/tree"
-	"rpp-node/prover/ntt"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/shard/divided"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 )
 

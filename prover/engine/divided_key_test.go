@@ -8,14 +8,14 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/shard/divided"
+	"rpp-node/prover/engine/split"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/shard/divided"
-	"rpp-node/prover/split"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // divideKey gives each member a divided key of its own.

@@ -6,14 +6,14 @@ import (
 	"sync"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/codec"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/codec"
 )
 
 // EarlyCommitment overlaps two slow things: loading a circuit's constraints, and committing to its traces. The

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 
-	"rpp-node/prover/shard/divided"
+	"rpp-node/prover/engine/shard/divided"
 )
 
 // The ways in which a request can be wrong, besides its witness.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"

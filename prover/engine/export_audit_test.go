@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 )

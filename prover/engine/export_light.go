@@ -2,7 +2,7 @@ package engine
 
 import (
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 )

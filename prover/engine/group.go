@@ -6,10 +6,10 @@ import (
 	"io"
 	"math/bits"
 
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/split"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/split"
-	"rpp-node/prover/stark"
 )
 
 // A proof that is too slow or too large for one process can be split among several, its participants. The extended

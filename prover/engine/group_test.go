@@ -16,16 +16,16 @@ import (
 
 	"github.com/zeebo/blake3"
 
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/split"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/split"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // smallDesign returns a random circuit and scheme whose proof takes milliseconds.

@@ -7,16 +7,16 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
-	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/verifier"
 )
 
 // cubic is a hiding circuit in which every second column is the cube of the column before it. The first

@@ -11,17 +11,17 @@ import (
 	"testing/synctest"
 	"time"
 
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/split"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/split"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // wideCrown gives each of eight shards 32 nodes of the crown, so that a query reads a small part of a subtree.

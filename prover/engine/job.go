@@ -4,15 +4,15 @@ import (
 	"fmt"
 	"io"
 
-	"rpp-node/prover/challenger"
-	"rpp-node/prover/codec"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/engine/split"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/mask"
-	"rpp-node/prover/split"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/verifier"
 )
 
 // Job is one proof to make, of any kind of circuit. It adds to the STARK prover what its callers have in common: fitting

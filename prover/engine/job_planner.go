@@ -5,7 +5,7 @@ import (
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine/admission"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
 )
 
 // planner gives each attempt of a job its plan, and the memory for that plan.

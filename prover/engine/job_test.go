@@ -9,15 +9,15 @@ import (
 	"sync"
 	"testing"
 
-	"rpp-node/prover/challenger"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/split"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/split"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/verifier"
 )
 
 // fakeGPU does its steps on the CPU. If it lies, only the verifier can notice.

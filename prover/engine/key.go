@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 )
 

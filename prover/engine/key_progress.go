@@ -5,7 +5,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"

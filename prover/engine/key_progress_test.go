@@ -5,10 +5,10 @@ import (
 	"sync"
 	"testing"
 
-	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 func TestKeyReportsItsProgressAndKeepsItsCommitment(t *testing.T) {

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"rpp-node/prover/definition"
+	"rpp-node/prover/engine/ntt"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
-	"rpp-node/prover/ntt"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 

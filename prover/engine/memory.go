@@ -4,8 +4,8 @@ package engine
 
 import (
 	"rpp-node/prover/engine/admission"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/platform/memory"
 )
 
 // CheckMemory returns a *MemoryError if work that needs so many bytes exceeds the limit. It compares

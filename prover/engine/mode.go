@@ -6,7 +6,7 @@ import (
 	"cmp"
 	"strings"
 
-	"rpp-node/prover/stark/footprint"
+	"rpp-node/prover/engine/stark/footprint"
 )
 
 // The width:any directive above says that this file does not depend on the width of a field element, so the generator

@@ -3,10 +3,10 @@
 package engine
 
 import (
-	"rpp-node/prover/device"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/split"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/split"
+	"rpp-node/prover/engine/stark"
 )
 
 // Options say how a proof of any kind of circuit is made. No option changes its bytes.

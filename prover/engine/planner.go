@@ -3,9 +3,9 @@ package engine
 import (
 	"slices"
 
-	"rpp-node/prover/capability"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/stark/footprint"
+	"rpp-node/prover/engine/capability"
+	"rpp-node/prover/engine/stark/footprint"
 )
 
 // The fastest way to make a proof stores every low-degree extension (LDE), and may not fit in memory. Two independent

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"rpp-node/prover/engine"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/shapetest/plantest"
+	"rpp-node/prover/usercircuit/shapetest"
+	"rpp-node/prover/usercircuit/shapetest/plantest"
 )
 
 func TestEachPlanNeedsLessThanThePreviousPlan(t *testing.T) {

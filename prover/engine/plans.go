@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
 )
 
 // A proof can trade time for memory in two ways, and neither changes its bytes. The Mode says how the proof is made: on

@@ -13,16 +13,16 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/engine/stark/footprint"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/stark/footprint"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/verifier"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 var update = flag.Bool("update", false, "write the golden files")

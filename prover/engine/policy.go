@@ -5,7 +5,7 @@ package engine
 import (
 	"errors"
 
-	"rpp-node/prover/split"
+	"rpp-node/prover/engine/split"
 )
 
 // The directive at the top says that this file does not depend on the width of a field element, so the provers for

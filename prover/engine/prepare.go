@@ -4,11 +4,11 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/definition"
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/engine/split"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/split"
-	"rpp-node/prover/stark"
 )
 
 // The traces of a split proof take a while to reach the participants. A participant that reads them in place can use that

@@ -3,7 +3,7 @@ package engine
 import (
 	"math"
 
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/system"
 )
 

@@ -3,8 +3,8 @@
 package engine
 
 import (
-	"rpp-node/prover/container"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/system/soundness"
 )
 
 // Cost is the predicted cost of a proof, by which a job is admitted and placed.

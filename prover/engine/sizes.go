@@ -3,7 +3,7 @@
 package engine
 
 import (
-	"rpp-node/prover/stark/footprint"
+	"rpp-node/prover/engine/stark/footprint"
 )
 
 // Memory must be predicted before a proof begins, to choose a device and a way of proving that fit. This file has the

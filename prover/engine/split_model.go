@@ -3,9 +3,9 @@ package engine
 import (
 	"math"
 
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/split"
 	"rpp-node/prover/field"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/split"
 	"rpp-node/prover/system"
 )
 

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/shard"
-	"rpp-node/prover/split"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/split"
 )
 
 // A shard of another block costs its thief an extension and the memory of that block, so a small lead is no reason to steal it.

@@ -3,12 +3,12 @@ package engine
 import (
 	"slices"
 
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/merkle/tree"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 )
 

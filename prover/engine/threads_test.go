@@ -6,18 +6,18 @@ import (
 	"testing"
 
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
-	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/system/verifier"
 )
 
 // TestManyThreads proves a benchmark circuit and a hiding circuit with 64 threads, in every mode of one process, and

@@ -1,9 +1,9 @@
 package engine
 
 import (
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
 )
 
 // Traces is the owner of a job's traces: it knows where they are, and which code frees them.

@@ -5,8 +5,8 @@ import (
 	"io"
 
 	"rpp-node/prover/definition"
+	"rpp-node/prover/engine/handover"
 	"rpp-node/prover/field"
-	"rpp-node/prover/handover"
 	"rpp-node/prover/matrix"
 )
 

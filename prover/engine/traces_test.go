@@ -11,18 +11,18 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/handover"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/handover"
 	"rpp-node/prover/internal/misuse"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // traceCase is a valid job whose first trace is large enough to lie outside the Go heap, where its buffer is counted.

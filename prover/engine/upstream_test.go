@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/merkle/tree"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/verifier"
 )
 
 // Plonky3 0.8.0 made the proofs in testdata/upstream. For the hiding ones, its generators replayed

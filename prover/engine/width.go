@@ -3,9 +3,9 @@
 package engine
 
 import (
+	"rpp-node/prover/engine/ntt"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/ntt"
-	"rpp-node/prover/stark"
 )
 
 // proverOptions returns the options of the prove function.

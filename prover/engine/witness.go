@@ -2,13 +2,13 @@ package engine
 
 import (
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
-	"rpp-node/prover/mask"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/engine/ntt"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/ntt"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/verifier"
 )
 
 // NewWitness returns the witness of a user's circuit. If the circuit is hiding (zero-knowledge) and seed is not nil, the

@@ -3,11 +3,11 @@ package engine
 import (
 	"sync"
 
-	"rpp-node/prover/codec"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/system/codec"
 )
 
 // A job's traces can be too large to keep twice. An attempt (one run of the prover) that must save memory therefore

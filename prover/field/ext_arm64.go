@@ -1,6 +1,6 @@
 package field
 
-import "rpp-node/prover/kernels"
+import "rpp-node/prover/platform/kernels"
 
 // The kernels take a vector of extension elements by the address of its first coefficient.
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 // extLengths go past two vectors of the widest kernel.

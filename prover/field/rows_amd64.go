@@ -1,6 +1,6 @@
 package field
 
-import "rpp-node/prover/kernels"
+import "rpp-node/prover/platform/kernels"
 
 //go:noescape
 func rowSumAVX2(acc *uint64, rows *Elem, stride, width int, weights *int32, count int, m uint64, negh uint32)

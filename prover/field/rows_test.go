@@ -8,8 +8,8 @@ import (
 	"slices"
 	"testing"
 
-	"rpp-node/prover/kernels"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/kernels"
+	"rpp-node/prover/platform/testenv"
 )
 
 // eachSet runs a test with every set of kernels that this processor has.

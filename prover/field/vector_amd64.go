@@ -1,6 +1,6 @@
 package field
 
-import "rpp-node/prover/kernels"
+import "rpp-node/prover/platform/kernels"
 
 //go:noescape
 func addVecAVX2(dst, a, b *Elem, n int, p, mu uint32)

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 // maxVector reaches past the widest kernel (16 lanes) four times, with every remainder.

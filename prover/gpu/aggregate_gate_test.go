@@ -7,11 +7,11 @@ import (
 
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/circuit/circuittest/small"
+	"rpp-node/prover/circuit/family"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // TestAggregateGate proves a lift and its seal on the GPU and on the CPU. They cover the shapes of all nodes.

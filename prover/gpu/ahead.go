@@ -3,7 +3,7 @@ package gpu
 import (
 	"slices"
 
-	"rpp-node/prover/shard"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/system"
 )
 

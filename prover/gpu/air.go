@@ -3,12 +3,12 @@ package gpu
 import (
 	"slices"
 
+	"rpp-node/prover/engine/gpusize"
+	"rpp-node/prover/engine/ntt"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/gpusize"
-	"rpp-node/prover/ntt"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 

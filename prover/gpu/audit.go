@@ -3,10 +3,10 @@ package gpu
 import (
 	"fmt"
 
-	"rpp-node/prover/gpusize"
+	"rpp-node/prover/engine/gpusize"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
 )
 
 // sequence is the state of a generator of pseudo-random words: Knuth's linear congruential one for MMIX.

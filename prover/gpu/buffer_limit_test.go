@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"rpp-node/prover/engine/gpusize"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
-	"rpp-node/prover/gpusize"
-	"rpp-node/prover/shard"
 )
 
 // A worker announces SlotUsableBytes as the memory of its GPU, and the leader sends it every job whose planned footprint fits.

@@ -6,15 +6,15 @@ import (
 	"slices"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/fri"
 )
 
 // Check runs the known-answer test for a base field: it compares every step of small proofs with the CPU's

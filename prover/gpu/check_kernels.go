@@ -4,12 +4,12 @@ import (
 	"fmt"
 
 	"rpp-node/prover/circuit/bench"
+	"rpp-node/prover/engine/ntt"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/ntt"
-	"rpp-node/prover/shard"
 )
 
 // checkBase tests the kernels that the standard exam does not need. They depend only on the base field of x.

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/prover/challenger"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/system/challenger"
 )
 
 // The sizes of the timed work.

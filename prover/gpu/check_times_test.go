@@ -4,13 +4,13 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/capability"
+	"rpp-node/prover/engine/capability"
+	"rpp-node/prover/engine/gpusize"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/gpusize"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
 )
 
 // TestTimesComeFromTheDriver uses one program, because PoCL compiles slowly. The gate of the trial script times them all.

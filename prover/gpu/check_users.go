@@ -4,13 +4,13 @@ import (
 	"fmt"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/lookup"
-	"rpp-node/prover/mask"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/poseidon2"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
 )
 

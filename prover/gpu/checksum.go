@@ -7,14 +7,14 @@ import (
 	"slices"
 	"sync"
 
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/linesum"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/ntt"
 )
 
 // checksum is a digest of a matrix whose height is a power of two. The cells are read row by row, divided into lines, and

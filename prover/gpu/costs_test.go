@@ -9,16 +9,16 @@ import (
 	"time"
 
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/engine/gpusize"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/feed"
-	"rpp-node/prover/gpusize"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/fri"
 )
 
 // benchmarkSystem returns a benchmark of one table as a user's circuit, at blow-up 2.

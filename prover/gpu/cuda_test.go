@@ -10,7 +10,7 @@ import (
 
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // standInModel is the name of the GPU that the CUDA stand-in shows. See cmd/tools/standin.

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"sync/atomic"
 
+	"rpp-node/prover/engine/gpusize"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/gpusize"
 )
 
 // Device is an open GPU.

@@ -1,9 +1,9 @@
 package gpu
 
 import (
+	"rpp-node/prover/engine/shard/sampling"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/shard/sampling"
 	"rpp-node/prover/system"
 )
 

@@ -7,14 +7,14 @@ import (
 	"testing"
 
 	"rpp-node/prover/circuit/circuittest/small"
+	"rpp-node/prover/circuit/family"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/split"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/split"
 )
 
 // faulty is a driver that gives its launches to a function first.

@@ -17,19 +17,19 @@ import (
 
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/circuittest/small"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/feed"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/span"
-	"rpp-node/prover/spec"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/span"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // The limits for a warm proof of state/block-512, and the machine that is simulated.

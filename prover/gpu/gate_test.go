@@ -8,18 +8,18 @@ import (
 
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/circuittest/small"
-	"rpp-node/prover/codec"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/circuit/family"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
-	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/soundness"
 )
 
 // sample is a witness with its keys.

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/capability"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/shard"
+	"rpp-node/prover/engine/capability"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/verifier"
 )
 
 // golden is a circuit of prover/definition/testdata, with its proof.

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"rpp-node/prover/challenger"
-	"rpp-node/prover/shard"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/challenger"
 )
 
 // Solve is challenger.Puzzle.Solve on the device, for a system's transcript.

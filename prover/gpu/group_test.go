@@ -11,10 +11,10 @@ import (
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/split"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/split"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // team is a group in which the participant at one place has the GPU.

@@ -3,12 +3,12 @@ package gpu
 import (
 	"cmp"
 
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/poseidon2"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/challenger"
 )
 
 // hasher is the program for one use of a hash function: leaves, nodes or grinding.

@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"slices"
 
+	"rpp-node/prover/engine/gpusize"
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/engine/ntt"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/gpusize"
-	"rpp-node/prover/mask"
-	"rpp-node/prover/ntt"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 

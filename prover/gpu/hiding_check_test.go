@@ -7,17 +7,17 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/gpusize"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
-	"rpp-node/prover/gpusize"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/verifier"
 )
 
 // hostRun is a run that can only compute checksums on the host.

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"testing"
 
+	"rpp-node/prover/engine/gpusize"
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
-	"rpp-node/prover/gpusize"
-	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 

@@ -7,14 +7,14 @@ import (
 	"slices"
 	"testing"
 
-	"rpp-node/prover/challenger"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/fri"
 )
 
 // open opens the GPU that RPP_TEST_GPU names. Compiling for OpenCL takes a minute, so that it is not sought.

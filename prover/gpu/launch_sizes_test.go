@@ -5,11 +5,11 @@ import (
 	"slices"
 	"testing"
 
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/feed"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 

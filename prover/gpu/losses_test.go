@@ -12,12 +12,12 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/shard"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
 )
 
 // loss is what happens to one transfer or launch.

@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
+	"rpp-node/prover/engine/gpusize"
 	"rpp-node/prover/gpu/internal/driver"
-	"rpp-node/prover/gpusize"
 )
 
 // pool keeps buffers for the next job, because allocating and freeing make the host wait for the GPU.

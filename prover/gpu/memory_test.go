@@ -4,19 +4,19 @@ import (
 	"testing"
 
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
+	"rpp-node/prover/engine/gpusize"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
-	"rpp-node/prover/gpusize"
-	"rpp-node/prover/key/derive"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/spec"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/soundness"
 )
 
 // The trace goes up once, nothing of its size comes back, and the memory is what was predicted.

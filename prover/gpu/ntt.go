@@ -3,10 +3,10 @@ package gpu
 import (
 	"slices"
 
+	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/ntt"
 )
 
 // sectorBits is the base-2 logarithm of the words in a sector, the smallest unit in which a GPU reads memory.

@@ -6,7 +6,7 @@ import (
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // Each height has its own passes and windows. At full size, the test goes up to the first height with three passes.

@@ -1,11 +1,11 @@
 package gpu
 
 import (
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/shard/sampling"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/shard/sampling"
 	"rpp-node/prover/system"
 )
 

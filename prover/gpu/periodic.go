@@ -1,9 +1,9 @@
 package gpu
 
 import (
+	"rpp-node/prover/engine/ntt"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/internal/flat"
-	"rpp-node/prover/ntt"
-	"rpp-node/prover/shard"
 )
 
 // periodicRows are the periodic columns of a table. With N rows and a longest period P, the columns are

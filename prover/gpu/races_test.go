@@ -10,7 +10,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // withoutBarrier has one mutant for each barrier in the kernels.

@@ -1,13 +1,13 @@
 package gpu
 
 import (
+	"rpp-node/prover/engine/gpusize"
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/gpusize"
-	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/ntt"
 	"rpp-node/prover/system"
 )
 

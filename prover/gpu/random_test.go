@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 

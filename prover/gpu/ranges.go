@@ -4,8 +4,8 @@ import (
 	"math/bits"
 	"slices"
 
-	"rpp-node/prover/gpusize"
-	"rpp-node/prover/shard"
+	"rpp-node/prover/engine/gpusize"
+	"rpp-node/prover/engine/shard"
 )
 
 // The kernels of a stream run one after another, so each launch must fill the GPU by itself. One shard of 32 rarely

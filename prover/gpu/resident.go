@@ -3,9 +3,9 @@ package gpu
 import (
 	"weak"
 
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 

@@ -3,11 +3,11 @@ package gpu
 import (
 	"math/bits"
 
+	"rpp-node/prover/engine/gpusize"
+	"rpp-node/prover/engine/ntt"
+	"rpp-node/prover/engine/shard/divided"
 	"rpp-node/prover/gpu/internal/driver"
-	"rpp-node/prover/gpusize"
 	"rpp-node/prover/merkle/tree"
-	"rpp-node/prover/ntt"
-	"rpp-node/prover/shard/divided"
 	"rpp-node/prover/system"
 )
 

@@ -6,12 +6,12 @@ import (
 	"maps"
 	"slices"
 
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/gpusize"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
-	"rpp-node/prover/gpusize"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 

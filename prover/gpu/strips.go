@@ -3,12 +3,12 @@ package gpu
 import (
 	"math/bits"
 
+	"rpp-node/prover/engine/gpusize"
+	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/gpusize"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/ntt"
 )
 
 // The host stores a matrix by rows. The GPU stores it by columns, with the rows in committed (bit-reversed) order. This

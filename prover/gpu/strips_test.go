@@ -4,12 +4,12 @@ import (
 	"slices"
 	"testing"
 
+	"rpp-node/prover/engine/ntt"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/feed"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/ntt"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 

@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"rpp-node/prover/circuit/bench"
+	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/ntt"
 )
 
 // permutationInputs is the width of the Poseidon2 permutation whose tables the GPU computes.

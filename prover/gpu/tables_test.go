@@ -3,9 +3,9 @@ package gpu
 import (
 	"testing"
 
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
 )
 
 // The shapes are those of the families' two tables and of the benchmark, and a table of one row.

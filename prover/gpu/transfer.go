@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/internal/parallel"

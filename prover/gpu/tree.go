@@ -3,9 +3,9 @@ package gpu
 import (
 	"slices"
 
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
 )
 
 type treeKey struct {

@@ -3,10 +3,10 @@ package gpu
 import (
 	"fmt"
 
-	"rpp-node/prover/capability"
+	"rpp-node/prover/engine/capability"
+	"rpp-node/prover/engine/gpusize"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
-	"rpp-node/prover/gpusize"
-	"rpp-node/prover/shard"
 )
 
 // A user's circuit is untrusted, so nothing that it asks for may count as a failure of the GPU. A device

@@ -1,12 +1,12 @@
 package gpu
 
 import (
+	"rpp-node/prover/engine/ntt"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/ntt"
-	"rpp-node/prover/shard"
 )
 
 // view is a matrix within a buffer.

@@ -4,10 +4,10 @@ import (
 	"math"
 	"slices"
 
-	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/system/verifier"
+	"rpp-node/prover/system/weakness"
 )
 
 // Analyse gives the bits that proofs of a system attain at the given heights. A system with a weakness that contradicts

@@ -6,11 +6,11 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/soundness"
 )
 
 // customSample has the constraints of sampleCircuit over any field, with 2^12 rows of preprocessed values.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/system/soundness"
 )
 
 // The sample's counts, by hand from docs/internals/protocol.md's description of a batch.

@@ -11,7 +11,7 @@ import (
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/system"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/weakness"
 )
 
 // blindingPieceWords is about the number of words that the search for a blinding message reads at a time.

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"sync"
 
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/soundness"
 )
 
 // maxCommitments bounds the commitments that are remembered: a release has fewer keys.

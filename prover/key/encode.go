@@ -8,10 +8,10 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/internal/wire"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/soundness"
 )
 
 // The encoding (docs/formats/verifying-key.md): little-endian, every list and text with

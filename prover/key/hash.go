@@ -7,8 +7,8 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/poseidon2"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/verifier"
+	"rpp-node/prover/system/weakness"
 )
 
 // weakHash finds a Poseidon2 with fewer rounds than Plonky3's default, or with round constants that are clearly not random.

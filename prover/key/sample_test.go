@@ -4,12 +4,12 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/soundness"
 )
 
 // sampleHeights are those of the tables of sampleCircuit.

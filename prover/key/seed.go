@@ -9,8 +9,8 @@ import (
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/soundness"
 )
 
 // seed gives the eight elements that a proof's transcript starts from: they bind what

@@ -11,12 +11,12 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/soundness"
 )
 
 // ProofVersion is the version of everything about proofs that a key does not say

@@ -10,8 +10,8 @@ import (
 	"rpp-node/prover/definition"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/verifier"
+	"rpp-node/prover/system/weakness"
 )
 
 // finders is the list of weaknesses. Each function gets a statement whose parts may be missing.

@@ -11,11 +11,11 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/soundness"
 )
 
 var flawParams = fri.Params{LogBlowup: 3, MaxLogArity: 1, NumQueries: 120}

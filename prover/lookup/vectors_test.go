@@ -8,13 +8,13 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/codec"
+	"rpp-node/prover/definition/interop"
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/tape"
 	"rpp-node/prover/internal/vectors"
-	"rpp-node/prover/interop"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv/tape"
+	"rpp-node/prover/system/codec"
 )
 
 // vectorJSON is what upstream said about one circuit: what it derived from it, and what

@@ -4,7 +4,7 @@ import (
 	"unsafe"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 )
 
 // Matrix is row-major: element (r, c) is Values[r·Width + c].

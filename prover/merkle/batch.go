@@ -4,7 +4,7 @@ import (
 	"unsafe"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/keccak"
+	"rpp-node/prover/internal/hash/keccak"
 	"rpp-node/prover/poseidon2"
 )
 

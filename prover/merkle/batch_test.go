@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 	"rpp-node/prover/poseidon2"
 )
 

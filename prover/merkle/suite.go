@@ -3,9 +3,9 @@ package merkle
 import (
 	"encoding/binary"
 
-	"rpp-node/prover/bytehash"
 	"rpp-node/prover/field"
-	"rpp-node/prover/keccak"
+	"rpp-node/prover/internal/hash/bytehash"
+	"rpp-node/prover/internal/hash/keccak"
 	"rpp-node/prover/poseidon2"
 )
 

@@ -6,12 +6,12 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/codec"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/p3"
+	"rpp-node/prover/system/codec"
 )
 
 func decodeProof(c *p3.Circuit, st p3.Statement, made []byte) *codec.Proof {

@@ -3,8 +3,8 @@ package p3
 import (
 	"time"
 
-	"rpp-node/prover/memory"
-	"rpp-node/prover/memory/machine"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/platform/memory/machine"
 	"rpp-node/prover/poseidon2"
 )
 

@@ -4,7 +4,7 @@ import (
 	"syscall"
 	"testing"
 
-	"rpp-node/prover/memory/machine"
+	"rpp-node/prover/platform/memory/machine"
 )
 
 // The limits apply to the whole process, so this test must not be parallel.

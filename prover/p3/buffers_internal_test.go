@@ -8,7 +8,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 )
 
 // replaceMachine gives the keeper so much available memory, and returns a function that lets its oldest timer expire.

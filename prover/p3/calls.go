@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/internal/authoring"
-	"rpp-node/prover/lint"
+	"rpp-node/prover/usercircuit/lint"
 )
 
 // These are the mistakes that only the calls of a builder show.

@@ -15,9 +15,9 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/authoring"
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 	"rpp-node/prover/system"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/weakness"
 )
 
 // ErrClosed is the error of every method of a circuit after Close.

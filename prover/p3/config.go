@@ -7,11 +7,11 @@ import (
 	"log/slog"
 	"runtime"
 
-	"rpp-node/prover/device"
-	"rpp-node/prover/fri"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/soundness"
 )
 
 // Config chooses the protocol. With its zero value, every proof has at least 100 proven bits. The prover and the

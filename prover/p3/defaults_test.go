@@ -7,14 +7,14 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/challenger"
-	"rpp-node/prover/codec"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
-	"rpp-node/prover/lint"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/p3"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/usercircuit/lint"
 )
 
 var defaultsLogger = slog.New(slog.DiscardHandler)

@@ -9,12 +9,12 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/decode"
 	"rpp-node/prover/field"
-	"rpp-node/prover/lint"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/p3"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/lint"
 )
 
 const claimRows = 16
@@ -214,7 +214,7 @@ func TestEachMistakeIsReportedAndProvesAFalseClaim(t *testing.T) {
 			if err != nil || circuit.Verify(st, made) != nil {
 				t.Errorf("the false claim: %v", err)
 			}
-			exported := must(decode.File(must(circuit.Export(st)).Definition))
+			exported := must(usercircuit.File(must(circuit.Export(st)).Definition))
 			if report := exported.Findings(custom.Knowledge{}); hasCode(report.Findings, c.code) != c.inFiles {
 				t.Errorf("the exported definition: %v", report)
 			}

@@ -15,21 +15,21 @@ import (
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/gadget/path"
 	"rpp-node/prover/circuit/gadget/xmss"
-	"rpp-node/prover/container"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
-	"rpp-node/prover/lint"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/p3"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/proof"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/spec"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/lint"
 )
 
 var update = flag.Bool("update", false, "write the golden file anew")
@@ -104,7 +104,7 @@ func TestGadgetsGiveTheirCallerNoFinding(t *testing.T) {
 func TestBlindedDefinitionHasNoFinding(t *testing.T) {
 	for _, blind := range []bool{true, false} {
 		c := must(p3.Compile(p3.Config{Hiding: true, BlindBuses: blind, AcceptWeaknesses: []string{"revealed-bus"}, Logger: quiet.Logger}, permutationTables(koala)...))
-		exported := must(decode.File(must(c.Export(p3.Statement{LogHeights: []int{8, 8}})).Definition))
+		exported := must(usercircuit.File(must(c.Export(p3.Statement{LogHeights: []int{8, 8}})).Definition))
 		if findings := exported.Findings(custom.Knowledge{}).Findings; blind && len(findings) > 0 || !blind && !hasCode(findings, lint.RevealedBus) {
 			t.Errorf("with BlindBuses %v: %v", blind, findings)
 		}
@@ -182,7 +182,7 @@ func TestOnlyFilesNeedAStatementForACompleteCheck(t *testing.T) {
 		t.Error(findings)
 	}
 	files := must(c.Export(p3.Statement{LogHeights: []int{4}, Periodic: air.Periodic{{{0}}}}))
-	exported := must(decode.File(testenv.Golden(t, "testdata/marked.circuit", files.Definition, *update)))
+	exported := must(usercircuit.File(testenv.Golden(t, "testdata/marked.circuit", files.Definition, *update)))
 	if report := exported.Findings(custom.Knowledge{Author: lint.Author{WantsAll: true}}); !hasCode(report.Findings, lint.NotChecked) {
 		t.Error(report)
 	}
@@ -219,7 +219,7 @@ func TestProverCannotBindAnUnmarkedPeriodicColumn(t *testing.T) {
 		t.Errorf("a proof file that names the unmarked definition: %v", err)
 	}
 	findings := func(circuit []byte) lint.Report {
-		return must(decode.File(circuit)).Findings(custom.Knowledge{Author: lint.Author{WantsAll: true}})
+		return must(usercircuit.File(circuit)).Findings(custom.Knowledge{Author: lint.Author{WantsAll: true}})
 	}
 	if got, want := findings(files.Definition), findings(unmarked); !reflect.DeepEqual(got, want) {
 		t.Errorf("the mark changes the findings from %v to %v", want, got)

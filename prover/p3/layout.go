@@ -6,12 +6,12 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/lookup"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/weakness"
 )
 
 // layout is a circuit with its lookup columns, quotient chunks and queries decided. A circuit can have several layouts, because

@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"rpp-node/prover/engine"
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 )
 
 // ErrMemory is wrapped by the error of a call that needs more memory than Config.MemoryLimit or the operating system

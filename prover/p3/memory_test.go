@@ -11,12 +11,12 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/p3"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/shapetest/plantest"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/usercircuit/shapetest"
+	"rpp-node/prover/usercircuit/shapetest/plantest"
 )
 
 // fixedTable returns a table whose key has memory outside the Go heap, and its only valid trace.

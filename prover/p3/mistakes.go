@@ -9,8 +9,8 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/internal/authoring"
-	"rpp-node/prover/lint"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit/lint"
 )
 
 // Finding is a use of a builder that gives a valid circuit, but probably not the circuit that its author meant.

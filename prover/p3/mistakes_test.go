@@ -13,7 +13,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/p3"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/weakness"
 )
 
 // draft is a correct circuit of two tables that begin alike. The tests add lines to the table b.

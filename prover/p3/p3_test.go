@@ -15,16 +15,16 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/key"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/p3"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/proof"
-	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/soundness"
 )
 
 func must[T any](v T, err error) T {

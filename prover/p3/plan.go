@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/ntt"
+	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/system"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/engine"
-	"rpp-node/prover/shapetest/plantest"
+	"rpp-node/prover/usercircuit/shapetest/plantest"
 )
 
 // plansOf returns the plans that Prove tries for a case, and whether the limit allows any of them.

@@ -8,11 +8,11 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/key"
-	"rpp-node/prover/mask"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/shard"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // BusError names a bus that is not balanced, and the table and the row of an unbalanced message.

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"rpp-node/prover/air"
+	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/key"
-	"rpp-node/prover/ntt"
 	"rpp-node/prover/system"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/weakness"
 )
 
 // checkSecurity refuses the usual system if Prove would refuse all its statements for a weakness or for too few bits.

@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/verifier"
 )
 
 // Statement is the public part of a proof. Each of its lists has one entry for each table.

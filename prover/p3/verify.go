@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"rpp-node/prover/definition"
-	"rpp-node/prover/registered"
 	"rpp-node/prover/system"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // ErrRejected is wrapped by the error of Verify if the proof does not show the statement.

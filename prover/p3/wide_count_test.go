@@ -6,8 +6,8 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
-	"rpp-node/prover/lint"
 	"rpp-node/prover/p3"
+	"rpp-node/prover/usercircuit/lint"
 )
 
 // nibbleFindings compiles a table that looks nibbles up, and the table of the nibbles.

@@ -5,7 +5,7 @@ package poseidon2
 import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/scratch"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 	"rpp-node/prover/poseidon2/internal/plan"
 )
 

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/poseidon2/internal/plan"
-	"rpp-node/prover/testenv"
 )
 
 // useKernel selects a kernel of AVX-512 until the test ends.

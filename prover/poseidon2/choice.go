@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 var clock atomic.Pointer[func() time.Time]

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 func TestChoiceMeasuresOnceAndLate(t *testing.T) {

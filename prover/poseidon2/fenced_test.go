@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/guard"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 // checkLanes compares PermuteLanes and PermuteOne with Permute.

@@ -6,7 +6,7 @@ import (
 	"runtime"
 	"testing"
 
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 // withoutIFMA runs work as on a processor that lacks IFMA, if the IFMA kernels are active.

@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/vectors"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 // eachKernel calls work with each set of kernels active. AVX-512 runs with both kinds of arithmetic, and a

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/system/soundness"
 )
 
 // VerifyAggregate verifies an aggregate file with the default settings. See [Verifier.VerifyAggregate].

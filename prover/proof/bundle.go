@@ -3,8 +3,8 @@ package proof
 import (
 	"fmt"
 
-	"rpp-node/prover/bundle"
-	"rpp-node/prover/container"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/definition/container"
 )
 
 // Bundle describes a verified bundle, which is a chain of proofs. Children holds the proofs in order.

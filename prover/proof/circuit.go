@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"runtime"
 
-	"rpp-node/prover/decode"
-	"rpp-node/prover/device"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 const defaultMemoryLimit = 4 << 30
@@ -55,7 +55,7 @@ func (v *Verifier) verifyCircuit(file, definitionFile, statementFile []byte) (_ 
 		ProofName: "the file", DefinitionName: "the definition", StatementName: "the given statement",
 		Device: device.NewCPU(runtime.GOMAXPROCS(0)), MemoryLimit: cmp.Or(v.MemoryLimit, defaultMemoryLimit),
 	}
-	s, err := decode.File(definitionFile)
+	s, err := usercircuit.File(definitionFile)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", o.DefinitionName, err)
 	}
@@ -64,7 +64,7 @@ func (v *Verifier) verifyCircuit(file, definitionFile, statementFile []byte) (_ 
 		return nil, fmt.Errorf("AcceptWeaknesses: %w", err)
 	}
 	s.Accept(accepted)
-	st, err := decode.Statement(statementFile, s)
+	st, err := usercircuit.Statement(statementFile, s)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", o.StatementName, err)
 	}

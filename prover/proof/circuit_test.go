@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/spec"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/definition/spec"
+	"rpp-node/prover/system/verifier"
 )
 
 func must[T any](v T, err error) T {
@@ -79,7 +79,7 @@ func TestVerifyCircuit(t *testing.T) {
 
 func TestVerifyGoldilocksCircuit(t *testing.T) {
 	read := func(ending string) []byte {
-		return must(os.ReadFile("../decode/testdata/07-batch-goldilocks2-poseidon2w8-plain." + ending))
+		return must(os.ReadFile("../usercircuit/testdata/07-batch-goldilocks2-poseidon2w8-plain." + ending))
 	}
 	bare, v := read("proof"), Verifier{Floor: -1, AcceptWeaknesses: unbound}
 	p := must(v.VerifyCircuit(bare, read("circuit"), read("statement")))

@@ -1,9 +1,9 @@
 package proof
 
 import (
-	"rpp-node/prover/custom"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/verifier"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // CircuitStatement is the whole statement of a proof of a user's own circuit. Its lists have one

@@ -4,13 +4,13 @@ import (
 	"errors"
 	"fmt"
 
-	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/container"
-	"rpp-node/prover/family"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/container"
 	"rpp-node/prover/field"
-	"rpp-node/prover/key/derive"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/system/soundness"
 )
 
 // ErrRejected is wrapped by every verification error. A rejected file must not be trusted.

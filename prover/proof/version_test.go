@@ -6,13 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/container"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/definition/container"
 )
 
 func TestMinVersion(t *testing.T) {
-	file, err := os.ReadFile("../family/testdata/transaction-1.proof")
+	file, err := os.ReadFile("../circuit/family/testdata/transaction-1.proof")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,9 +5,9 @@ import (
 	"sync"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
 	"rpp-node/prover/lookup"
+	"rpp-node/prover/system/codec"
 )
 
 // ClaimOf is what a proof says of its tables at ζ, and the challenges up to there. Both

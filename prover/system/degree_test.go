@@ -6,9 +6,9 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/fri"
 )
 
 // TestDegreesDoNotWrap squares a column until the degree would come round to zero or

@@ -1,9 +1,9 @@
 package system
 
 import (
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/system/challenger"
 )
 
 // The start of the transcript in format 0.7, which observes the shapes as field elements.

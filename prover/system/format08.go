@@ -1,10 +1,10 @@
 package system
 
 import (
-	"rpp-node/prover/challenger"
-	"rpp-node/prover/challenger/separator"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/challenger/separator"
 )
 
 // The start of the transcript in format 0.8, which puts the shapes into a domain separator.

@@ -4,13 +4,13 @@ import (
 	"fmt"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/challenger"
-	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/internal/formats"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/poseidon2"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/fri"
 )
 
 // Protocol is what a user's configuration decides besides the field, the hash suite and the FRI

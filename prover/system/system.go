@@ -5,14 +5,14 @@ import (
 	"slices"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/internal/formats"
 	"rpp-node/prover/internal/required"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/weakness"
 )
 
 // SeedElements is the number of base elements observed first, if any are.

@@ -1,11 +1,11 @@
 package system
 
 import (
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/formats"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/system/challenger"
 )
 
 // The messages of the transcript up to ζ, in order (docs/formats/circuit.md). Both sides make

@@ -8,12 +8,12 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/fri"
 )
 
 func TestHashesOfTheOtherWidthAreRefused(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 )
 
 // A simulation of the cluster needs to know how long a split proof takes when devices are slow, fail or join late, without
-// computing the proof. This file models the loop in which prover/split distributes the work. The devices are the members:
+// computing the proof. This file models the loop in which prover/engine/split distributes the work. The devices are the members:
 // members[0] is the coordinator, and the others are its helpers. The simulation that calls Advance is the host.
 //
 // A proof is a sequence of steps (proofSteps), and its rows are cut into shards. Each step is a barrier: the next one

@@ -1,4 +1,4 @@
-// Package splitmodel models the time that a group of devices needs for one proof. It follows the steps of prover/split:
+// Package splitmodel models the time that a group of devices needs for one proof. It follows the steps of prover/engine/split:
 // which member owns which shard, what a late joiner must repeat, and how a stalled member delays the others.
 //
 // A member is a participant of the group: the coordinator or a helper. A shard is a range of the proof's rows, and the

@@ -6,7 +6,7 @@ import (
 )
 
 // The cluster's simulator and the capacity planner need to know when a group of devices would finish a proof, without
-// proving anything. Proof therefore imitates the coordinator of prover/split, with a duration in place of each
+// proving anything. Proof therefore imitates the coordinator of prover/engine/split, with a duration in place of each
 // computation. The simulation that uses it is called the host, and supplies the clock.
 //
 // A proof is a fixed sequence of steps (proofSteps), and a step ends when every shard (a range of rows) has a result.

@@ -7,7 +7,7 @@ import (
 )
 
 // How long a split proof takes depends on which member of the group computes which shards (ranges of the proof's rows).
-// This file models how the real coordinator in prover/split decides that. Proof.Advance reaches it on three occasions:
+// This file models how the real coordinator in prover/engine/split decides that. Proof.Advance reaches it on three occasions:
 //
 //	the proof begins or resumes           assignInitialShards
 //	a shard has no owner                  assignOwnerless, for example after a member has left

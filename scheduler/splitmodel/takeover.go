@@ -8,7 +8,7 @@ import (
 // When the coordinator of a proof is lost, a helper takes over. The members (the new coordinator, members[0], and its
 // helpers) may still hold results, so each shard should stay with the member that has computed it. But a helper reports
 // its results only after it has finished its last task for the old coordinator. This file models how long the new
-// coordinator waits for those reports, as in prover/split/takeover.go. Advance calls it before it assigns the shards.
+// coordinator waits for those reports, as in prover/engine/split/takeover.go. Advance calls it before it assigns the shards.
 //
 //	reports so far          what the coordinator does
 //	none with results       it assigns the shards and begins the first step, without waiting for reports

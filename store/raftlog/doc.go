@@ -1,5 +1,5 @@
 // Package raftlog stores the durable state of hashicorp/raft in a store.DB: the log, the term and
-// vote, and the snapshots. Package cluster/raft opens one Log for each node, and passes it to
+// vote, and the snapshots. Package cluster/internal/replication/raft opens one Log for each node, and passes it to
 // raft.NewRaft as the LogStore, the StableStore and the SnapshotStore.
 //
 // Invariants:

@@ -16,8 +16,8 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/stretch"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/internal/base/stretch"
+	"rpp-node/cluster/network/transport"
 )
 
 // The workers that share a proof exchange pieces over links. A link is a TLS connection of its own, so that a piece's

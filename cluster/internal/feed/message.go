@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 )
 
 // Fence names a lease.

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 )
 
 const (

@@ -20,7 +20,7 @@ import (
 	"go.uber.org/goleak"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

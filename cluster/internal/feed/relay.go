@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/share"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/internal/base/share"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 )
 
 const (

@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 	"rpp-node/cluster/test/poll"
-	"rpp-node/cluster/transport"
 )
 
 // member is an identity of the test's cluster.

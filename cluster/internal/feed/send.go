@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/mapped"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/internal/transfer/mapped"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 )
 
 // Target is the lease that waits for a job's traces.

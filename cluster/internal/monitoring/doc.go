@@ -5,7 +5,7 @@
 // The recording rules in records.go assign each of Prometheus's targets to a cluster. Every alert is
 // evaluated for each cluster, and every panel shows the cluster that its reader has chosen.
 //
-// Every metric that an alert or a panel uses is exported by cluster/metrics, and every runbook
+// Every metric that an alert or a panel uses is exported by cluster/monitor/metrics, and every runbook
 // section that an alert links to exists. The package starts no goroutines.
 package monitoring
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"rpp-node/cluster/metrics"
-	"rpp-node/prover/testenv"
+	"rpp-node/cluster/monitor/metrics"
+	"rpp-node/prover/platform/testenv"
 )
 
 const root = "../../../"

@@ -20,7 +20,7 @@ import (
 	"github.com/prometheus/common/model"
 	"go.yaml.in/yaml/v4"
 
-	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/monitor/metrics"
 )
 
 // A recording has one scrape of each target in each of these minutes.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/monitor/metrics"
 )
 
 // cluster has two scraped voters, a third voter that nobody scrapes, and workers.

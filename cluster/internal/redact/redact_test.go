@@ -9,8 +9,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/health"
 	"rpp-node/cluster/internal/redact"
+	"rpp-node/cluster/monitor/health"
 	"rpp-node/scheduler"
 )
 

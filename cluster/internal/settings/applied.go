@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // The origins of a value in a listing.

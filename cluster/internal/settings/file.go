@@ -4,9 +4,9 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/state/fsm"
 )
 
 const maxFileBytes = 64 << 10

@@ -3,7 +3,7 @@ package settings
 import (
 	"math"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // lowestFloor is the stored key of the lowest security floor that the cluster has had. It is not a setting.

@@ -7,9 +7,9 @@ import (
 	"maps"
 	"slices"
 
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Unsettled lists the keys whose values a state has not taken from the voters' files yet. It is empty for a cluster

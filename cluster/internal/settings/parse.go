@@ -10,7 +10,7 @@ import (
 
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // Settable returns the setting of a key that an operator has typed, if a command can override it.

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/identity"
-	"rpp-node/prover/testenv"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/prover/platform/testenv"
 )
 
 var update = flag.Bool("update", false, "write the golden files")

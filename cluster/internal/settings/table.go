@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Keys that code outside the table refers to.

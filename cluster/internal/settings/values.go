@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Values holds values of cluster settings by their keys. A key is absent if its value is unknown. Keys of later

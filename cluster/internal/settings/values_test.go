@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 func apply(t *testing.T, s *fsm.State, c fsm.Command) {

@@ -10,7 +10,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/timeline"
+	"rpp-node/cluster/internal/recording/timeline"
 	"rpp-node/cluster/worker/device"
 )
 

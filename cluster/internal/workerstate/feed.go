@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // The cluster does not store the witness of an attached job. Instead, the submitting program (the caller) sends it to

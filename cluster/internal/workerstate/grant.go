@@ -6,9 +6,9 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/state/jobspec"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
 )
 

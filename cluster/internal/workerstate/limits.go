@@ -3,7 +3,7 @@ package workerstate
 import (
 	"time"
 
-	"rpp-node/prover/split"
+	"rpp-node/prover/engine/split"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 )
 
 // partPhase is the stage of a part's life.

@@ -2,7 +2,7 @@ package workerstate
 
 import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/prover/engine"
 )
 

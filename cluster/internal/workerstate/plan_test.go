@@ -6,8 +6,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/spec"
 )
 
 // A device loads a key again whenever its kind changes. A family's key is preloaded without a kind, and serves all modes.

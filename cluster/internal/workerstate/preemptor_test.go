@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 )
 
 // bench is a worker with one device of 100 bytes, and a clock that the test moves.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/prover/capability"
+	"rpp-node/prover/engine/capability"
 	"rpp-node/scheduler"
 )
 

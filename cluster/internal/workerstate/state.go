@@ -10,8 +10,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/spec"
 )
 
 // Config describes the worker that a State belongs to.

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/internal/timeline"
+	"rpp-node/cluster/internal/recording/timeline"
 )
 
 // A timeline lists the timed steps of a part (a device's work on one job): fetching, waiting, and the steps that the

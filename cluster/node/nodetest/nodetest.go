@@ -1,6 +1,6 @@
 package nodetest
 
-import "rpp-node/cluster/internal/stretch"
+import "rpp-node/cluster/internal/base/stretch"
 
 // StretchTimeouts multiplies the timeouts with which the nodes of this process wait for each other: those of elections,
 // leases, gossip's failure detection, the wait for the first worker, and short calls. A busy machine then causes no

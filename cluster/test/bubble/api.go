@@ -5,9 +5,9 @@ import (
 	"errors"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/leader"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/internal/leader"
+	"rpp-node/cluster/internal/replication/raft"
+	"rpp-node/cluster/state/fsm"
 )
 
 // This file stands in for the handlers of JobService, which need real circuits.

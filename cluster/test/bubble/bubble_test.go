@@ -13,9 +13,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/quantile"
-	"rpp-node/prover/testenv"
+	"rpp-node/cluster/monitor/quantile"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/platform/testenv"
 )
 
 var (

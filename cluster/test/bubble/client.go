@@ -7,8 +7,8 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/internal/replication/raft"
+	"rpp-node/cluster/state/fsm"
 )
 
 const (

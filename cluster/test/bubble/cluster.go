@@ -12,9 +12,9 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/leader"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/internal/leader"
+	"rpp-node/cluster/internal/replication/raft"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/raftlog"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/worker"
 	workerdevice "rpp-node/cluster/worker/device"
 )

@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/internal/replication/raft"
 )
 
 // Faults counts what was injected.

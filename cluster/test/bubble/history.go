@@ -7,7 +7,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // op is what clients do.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/zeebo/blake3"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 const clusterID = "bubble"

@@ -7,10 +7,10 @@ import (
 
 	"github.com/zeebo/blake3"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
-	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
 )
 

@@ -8,9 +8,9 @@ import (
 
 	"github.com/zeebo/blake3"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/commit"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/internal/replication/commit"
+	"rpp-node/cluster/internal/replication/raft"
+	"rpp-node/cluster/state/fsm"
 )
 
 // link names a history of the log: the digest of the link before it, an index and a

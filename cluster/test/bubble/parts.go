@@ -8,12 +8,12 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/fsm"
-	pki "rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/commit"
-	"rpp-node/cluster/internal/replica"
-	"rpp-node/cluster/leader"
-	"rpp-node/cluster/release"
+	"rpp-node/cluster/internal/leader"
+	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/replication/commit"
+	"rpp-node/cluster/internal/replication/replica"
+	pki "rpp-node/cluster/network/identity"
+	"rpp-node/cluster/state/fsm"
 )
 
 // parts are the parts of a real node that a voter of the bubble runs. Only commit is set in a

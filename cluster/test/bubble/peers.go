@@ -10,8 +10,8 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
-	"rpp-node/cluster/fsm"
-	pki "rpp-node/cluster/identity"
+	pki "rpp-node/cluster/network/identity"
+	"rpp-node/cluster/state/fsm"
 )
 
 // The bubble's network loses a call without retransmitting it, so a call gives up much sooner than

@@ -13,11 +13,11 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/leader"
-	"rpp-node/cluster/release"
+	"rpp-node/cluster/internal/leader"
+	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/test/fakenet"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/store/raftlog"
 )
 

@@ -3,7 +3,7 @@ package bubble
 import (
 	"context"
 
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/internal/replication/raft"
 )
 
 // Log is the log of commands, as far as a node uses it to commit them.

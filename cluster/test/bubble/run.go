@@ -3,7 +3,7 @@ package bubble
 import (
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Report sums up a run.

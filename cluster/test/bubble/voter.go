@@ -9,11 +9,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/internal/commit"
-	"rpp-node/cluster/leader"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/internal/leader"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/internal/replication/commit"
+	"rpp-node/cluster/internal/replication/raft"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 	"rpp-node/store"
 )

@@ -9,7 +9,7 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // Case is a definition with the statement of one job.

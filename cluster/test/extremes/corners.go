@@ -5,10 +5,10 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // plain is a scheme whose proofs are small, so that no job is refused early.

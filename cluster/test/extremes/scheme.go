@@ -4,10 +4,10 @@ import (
 	"encoding/binary"
 	"math/bits"
 
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/registered"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 const (

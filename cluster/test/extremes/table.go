@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // The forms of a table's graph.

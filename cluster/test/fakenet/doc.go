@@ -1,4 +1,4 @@
-// Package fakenet provides in-memory networks for tests of code that uses cluster/raft or cluster/gossip. They
+// Package fakenet provides in-memory networks for tests of code that uses cluster/internal/replication/raft or cluster/internal/membership/gossip. They
 // simulate delay, loss, partitions, one-way link failures and crashes, and work inside a testing/synctest bubble.
 //
 // A lost Raft message causes no immediate error: the sender waits for its timeout, as it would for a host that is down.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/cluster/internal/share"
+	"rpp-node/cluster/internal/base/share"
 )
 
 var rowPattern = regexp.MustCompile(`(?m)^\| ([^|]+) \| ([0-9]+) \| ([0-9]+) \|`)

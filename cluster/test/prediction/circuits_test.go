@@ -12,9 +12,9 @@ import (
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/shapetest"
 	"rpp-node/prover/system"
+	"rpp-node/prover/usercircuit/registered"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 const (

@@ -16,12 +16,12 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/internal/timeline"
+	"rpp-node/cluster/internal/recording/timeline"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/platform/testenv/paired"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // secondCells of work take one core about a second.

@@ -8,7 +8,7 @@ import (
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shapetest"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // TestWorkMatchesRecordedTimes compares the count of work with CPU times that were recorded on one AVX2 core. One kind of

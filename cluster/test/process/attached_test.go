@@ -21,8 +21,8 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // What the gate of attached traces requires.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // containment has the times of one drill.

@@ -25,15 +25,15 @@ import (
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/verifier"
 )
 
 const (

@@ -19,9 +19,9 @@ type patch struct{ file, from, to string }
 // faults make a release in which the check of proofs has gone, and whose devices make proofs
 // that are none.
 var faults = []patch{
-	{"prover/family/judge.go", "return rejected(j.Verify(f.Publics, f.Proof))", "return nil"},
+	{"prover/circuit/family/judge.go", "return rejected(j.Verify(f.Publics, f.Proof))", "return nil"},
 	{"cluster/worker/device/prover.go", "return proof{made.File.Encode(),", "made.File.Proof[len(made.File.Proof)/2] ^= 1\n\treturn proof{made.File.Encode(),"},
-	{"prover/family/judge.go", "j, err := sys.settle(", "_, err = sys.settle("},
+	{"prover/circuit/family/judge.go", "j, err := sys.settle(", "_, err = sys.settle("},
 }
 
 // equalRates gives all workers the same calibrated rate for a user's circuit. On a busy machine, the measured rates of

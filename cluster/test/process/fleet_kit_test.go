@@ -20,18 +20,18 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/backup"
-	"rpp-node/cluster/bootstrap"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/local"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
+	"rpp-node/cluster/node/backup"
+	"rpp-node/cluster/node/bootstrap"
+	"rpp-node/cluster/node/local"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/test/nodelog"
 	"rpp-node/cluster/test/poll"
-	"rpp-node/cluster/transport"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // fleet is a cluster of processes on the loopback interface, whose workers come and go.

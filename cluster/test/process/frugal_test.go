@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // TestFrugalFamilyGate has workers with little memory prove a block and seal an aggregate. Neither fits in normal mode,

@@ -17,11 +17,11 @@ import (
 	"golang.org/x/sys/unix"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/backup"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/node/backup"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/test/poll"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 const (

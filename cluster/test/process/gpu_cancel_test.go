@@ -11,13 +11,13 @@ import (
 	"testing"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/config"
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // submitDesign submits a job of a tenant, and returns a function that waits for the proof file.

@@ -17,11 +17,11 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/client/caller"
+	"rpp-node/cluster/monitor/health"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // failing makes a release whose GPU fails, pauses or is killed halfway through a proof when the test says so. Its Keccak

@@ -16,16 +16,16 @@ import (
 
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/circuittest/small"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/derive"
+	families "rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	families "rpp-node/prover/family"
-	"rpp-node/prover/key/derive"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/split"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/spec"
-	"rpp-node/prover/split"
+	"rpp-node/prover/system/soundness"
 )
 
 // These tests run groups in this process, so that they can inject faults between participants at any frame, many times a second.

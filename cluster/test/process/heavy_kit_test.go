@@ -21,8 +21,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/test/poll"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // heavyFleet is a cluster of processes with one-thread workers, and a user who has one job at a time.

@@ -17,10 +17,10 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/test/servers"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/platform/testenv/paired"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 func TestParticipant(t *testing.T) { servers.Participate(t) }

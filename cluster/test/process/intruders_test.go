@@ -19,12 +19,12 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
+	"rpp-node/cluster/node/bootstrap"
 )
 
 // intruders has strangers knock: without a certificate, with one of another cluster of the

@@ -14,10 +14,10 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/test/poll"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/platform/testenv/paired"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 func (h *heavyFleet) drain(worker string, on bool) {

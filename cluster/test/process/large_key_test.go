@@ -13,8 +13,8 @@ import (
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/goldilocks/definition"
 	"rpp-node/prover/goldilocks/engine"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // TestLargeKeyGate has a Rust program prove shape H twice on four workers, none of which could prove it alone in normal

@@ -16,7 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"rpp-node/cluster/test/process/netlab"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // machine is where an operator types: a host with folders of its own at /var/lib and /root.

@@ -13,14 +13,14 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/decode"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // memoryCase is a job whose workers are compared with 'prove --frugal'.
@@ -108,7 +108,7 @@ func (c memoryCase) measure(t *testing.T, bin string) (m memoryFigures) {
 
 // reservation is the memory that the job needs on each of the case's devices, which have one thread.
 func (c memoryCase) reservation(t *testing.T, circuit, statement []byte) int64 {
-	opened, err := decode.File(circuit)
+	opened, err := usercircuit.File(circuit)
 	if err == nil && opened.LacksCommitment() {
 		err = opened.CommitValues(new(custom.CPU), 0)
 	}

@@ -14,8 +14,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/transport"
-	"rpp-node/prover/container"
+	"rpp-node/cluster/network/transport"
+	"rpp-node/prover/definition/container"
 )
 
 const tampered = "rpp_runtime_proof_generation_tamper_rejected_total"

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/network/transport"
 )
 
 func unixMillis(t time.Time) float64 { return float64(t.UnixMilli()) }

@@ -20,8 +20,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/health"
-	"rpp-node/prover/testenv"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/prover/platform/testenv"
 )
 
 func (w *watched) nodeStatus(p *instance) (s health.NodeStatus) {

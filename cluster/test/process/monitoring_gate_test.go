@@ -16,8 +16,8 @@ import (
 	promclient "github.com/prometheus/client_golang/prometheus"
 
 	"rpp-node/cluster/internal/monitoring"
-	"rpp-node/cluster/metrics"
-	"rpp-node/prover/testenv"
+	"rpp-node/cluster/monitor/metrics"
+	"rpp-node/prover/platform/testenv"
 )
 
 // pace has alerts that wait for minutes come within seconds.

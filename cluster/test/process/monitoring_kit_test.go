@@ -17,10 +17,10 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 	"rpp-node/prover/circuit"
 )
 
@@ -66,8 +66,8 @@ var ailments = []patch{
 	{"cluster/node/internal/members/join.go", "import (", "import (\n\"os\"\n\"time\""},
 	{"cluster/node/internal/members/join.go", "chain, err := issuer.Issue(req.Csr, grant)",
 		"if " + switchIsOn("short-certificates") + " {\ngrant.Lifetime = 3 * time.Hour\n}\nchain, err := issuer.Issue(req.Csr, grant)"},
-	{"cluster/fsm/retentionoutlook.go", `import "time"`, "import (\n\"os\"\n\"time\"\n)"},
-	{"cluster/fsm/retentionoutlook.go", "if o.Finished <= o.Limit/10 {",
+	{"cluster/state/fsm/retentionoutlook.go", `import "time"`, "import (\n\"os\"\n\"time\"\n)"},
+	{"cluster/state/fsm/retentionoutlook.go", "if o.Finished <= o.Limit/10 {",
 		"if " + switchIsOn("many-finished-jobs") + " {\no.Limit = o.Finished\n}\nif o.Finished <= o.Limit/10 {"},
 	{"cluster/node/internal/storage/disks.go", "import (", "import (\n\"os\""},
 	{"cluster/node/internal/storage/disks.go", `st.Disks.Add("data", st.Data)`, `st.Disks.Add("data", hanging{st.Data, st.Self.Name == "ailing"})`},
@@ -91,7 +91,7 @@ var hurried = []patch{
 	// A fast machine would finish every proof with stored traces too early for a join.
 	{"scheduler/group.go", "joinableTimeMin = 4 * time.Second", "joinableTimeMin = time.Second"},
 	// A voter that has rejected proofs is degraded for this period, which keeps the pace of the alerts.
-	{"cluster/health/limits.go", "= 10 * time.Minute", fmt.Sprintf("= 10 * time.Minute / %d", int(pace))},
+	{"cluster/monitor/health/limits.go", "= 10 * time.Minute", fmt.Sprintf("= 10 * time.Minute / %d", int(pace))},
 }
 
 // watched is a cluster of processes that Prometheus scrapes.

@@ -20,7 +20,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/internal/monitoring"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // findPrometheus skips a test if Prometheus is not installed.

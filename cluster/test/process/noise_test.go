@@ -12,14 +12,14 @@ import (
 	"golang.org/x/sys/unix"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/verifier"
 )
 
 // noiseCircuit is a cheap circuit whose trace does not compress: the second column is the square of the first, and

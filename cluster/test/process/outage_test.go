@@ -18,7 +18,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // TestOutageGate stops all voters during a long proof, and then has a consensus job pause that proof. The test makes

@@ -19,7 +19,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/monitor/health"
 	"rpp-node/cluster/test/process/netlab"
 )
 

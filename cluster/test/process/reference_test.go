@@ -7,14 +7,14 @@ import (
 	"fmt"
 	"sync"
 
-	"rpp-node/cluster/keys"
-	"rpp-node/prover/device"
+	"rpp-node/cluster/state/keys"
+	"rpp-node/prover/circuit/derive"
+	families "rpp-node/prover/circuit/family"
 	"rpp-node/prover/engine"
-	families "rpp-node/prover/family"
-	"rpp-node/prover/key/derive"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/system/soundness"
 )
 
 // reference says what a job's proof must be, from nothing but the library.

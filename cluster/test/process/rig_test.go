@@ -21,15 +21,15 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/bootstrap"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/bootstrap"
 	"rpp-node/cluster/test/nodelog"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/test/process/netlab"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 const (

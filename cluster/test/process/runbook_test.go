@@ -17,7 +17,7 @@ import (
 
 	"rpp-node/cluster/test/nodelog"
 	"rpp-node/cluster/test/process/netlab"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // TestRunbookGate does what docs/runbook.md says, from top to bottom, on a cluster that was

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // callerRun is what one process of the program shape-h has cost, together with its engine.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"rpp-node/cluster/test/process/netlab"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 var noWeather netlab.Conditions

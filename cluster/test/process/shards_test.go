@@ -18,10 +18,10 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/soundness"
 )
 
 // shardTally counts what the gate has done. Kills are those of real processes.
@@ -39,7 +39,7 @@ const stopsEnv = "RPP_PROCESSTEST_STOPS"
 // stopping makes a release whose coordinators wait at a stage while the test says so, and of which a helper
 // makes a false row when it is told to. Nobody is late or slow in it, so that what is made twice can be counted.
 var stopping = []patch{
-	{"cluster/worker/device/participant.go", "import (", "import (\n\"os\"\n\"strconv\"\n\"rpp-node/prover/matrix\"\n\"rpp-node/prover/stark\""},
+	{"cluster/worker/device/participant.go", "import (", "import (\n\"os\"\n\"strconv\"\n\"rpp-node/prover/matrix\"\n\"rpp-node/prover/engine/stark\""},
 	{"cluster/worker/device/participant.go", "_, priorWork := s.state.Progress()", `_, priorWork := s.state.Progress()
 	notes := os.Getenv("` + stopsEnv + `")+"/"
 	g.Clock.After = func(d time.Duration) <-chan time.Time { return time.After(100 * d) }

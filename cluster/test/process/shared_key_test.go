@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/split"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/engine/split"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // shardsOf returns the shards for which a job's timeline has a step with this name.

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // throttle leaves a node and its devices a tenth of a processor; free takes that back.

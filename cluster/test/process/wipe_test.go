@@ -11,7 +11,7 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 )
 
 // rejoin has a node that has lost everything, or is not to be believed, join afresh.

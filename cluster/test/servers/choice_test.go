@@ -6,7 +6,7 @@ import (
 	"math/bits"
 	"time"
 
-	"rpp-node/cluster/jobplan"
+	"rpp-node/cluster/state/jobplan"
 	"rpp-node/scheduler"
 )
 

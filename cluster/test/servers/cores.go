@@ -7,8 +7,8 @@ import (
 	"syscall"
 	"time"
 
-	"rpp-node/prover/span"
-	"rpp-node/prover/span/threadclock"
+	"rpp-node/prover/platform/span"
+	"rpp-node/prover/platform/span/threadclock"
 )
 
 // cores is a device.Recorder that runs loops on one thread, and counts the time that several cores would save.

@@ -15,9 +15,9 @@ import (
 	"syscall"
 	"testing"
 
-	"rpp-node/prover/custom"
-	"rpp-node/prover/decode"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // Job is a job of a user's circuit.
@@ -38,7 +38,7 @@ func must(t *testing.T, err error) {
 
 // NewJob prepares the job of three input files.
 func NewJob(t *testing.T, circuit, statement, traces []byte) *Job {
-	c, err := decode.File(circuit)
+	c, err := usercircuit.File(circuit)
 	must(t, err)
 	if c.LacksCommitment() {
 		must(t, c.CommitValues(new(custom.CPU), 0))

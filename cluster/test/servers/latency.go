@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/worker/relaycost"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/scheduler"
 )
 

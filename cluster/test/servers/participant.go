@@ -15,16 +15,16 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/custom"
-	"rpp-node/prover/decode"
-	"rpp-node/prover/device"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/spec"
-	"rpp-node/prover/split"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/split"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 const orderEnv = "RPP_SERVERSTEST_ORDER"
@@ -77,7 +77,7 @@ func Participate(t *testing.T) {
 
 func (p *participant) load() {
 	var err error
-	p.key, err = decode.JobKey(p.mapFile("body"), engine.KeyValues{Bytes: p.mapFile("values")}, 0, device.NewCPU(1), func(int64) error { return nil }, nil)
+	p.key, err = usercircuit.JobKey(p.mapFile("body"), engine.KeyValues{Bytes: p.mapFile("values")}, 0, device.NewCPU(1), func(int64) error { return nil }, nil)
 	must(p.t, err)
 	p.spec, err = spec.Decode(p.mapFile("spec"))
 	must(p.t, err)

@@ -10,12 +10,12 @@ import (
 	"rpp-node/prover/circuit/bench"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shapetest"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/verifier"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 func TestParticipant(t *testing.T) { Participate(t) }

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 const (

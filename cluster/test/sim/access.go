@@ -6,7 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
 

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/leaderstate"
-	proofspec "rpp-node/prover/spec"
+	"rpp-node/cluster/internal/leader/leaderstate"
+	"rpp-node/cluster/state/fsm"
+	proofspec "rpp-node/prover/definition/spec"
 )
 
 // aggregateSet is the set of the voters, and of every worker that is not outdated.

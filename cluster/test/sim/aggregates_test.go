@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"testing"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/prover/testenv"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/platform/testenv"
 )
 
 // TestAggregateSeeds is TestSeeds with tenants who aggregate their jobs and keep histories.

@@ -7,9 +7,9 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/workerstate"
-	proofspec "rpp-node/prover/spec"
+	"rpp-node/cluster/state/fsm"
+	proofspec "rpp-node/prover/definition/spec"
 )
 
 // A model of attached jobs: callers that attend their jobs and feed workers, and the workers' side of a feed.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/internal/leader/leaderstate"
 	"rpp-node/scheduler"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // aggregatesSeen is what the oracle knows of aggregations. It follows from commands and events, not from

@@ -3,7 +3,7 @@ package sim
 import (
 	"slices"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // stuck counts accepted jobs that have not ended in time, and probes that have not been

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
 

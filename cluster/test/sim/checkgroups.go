@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
 

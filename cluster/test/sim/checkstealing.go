@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 	"rpp-node/scheduler/splitmodel"
 )

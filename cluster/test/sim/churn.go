@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // poolToken is the token that new workers join with, where the log's version has pools.

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
+	proofspec "rpp-node/prover/definition/spec"
 	"rpp-node/prover/field"
-	proofspec "rpp-node/prover/spec"
 )
 
 // circuit is a tenant's own circuit. Circuits of the same number have the same blobs.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/prover/testenv"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/platform/testenv"
 )
 
 // TestCircuitSeeds is TestSeeds with tenants who register circuits.

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/leaderstate"
-	"rpp-node/cluster/release"
-	"rpp-node/prover/registered"
+	"rpp-node/cluster/internal/leader/leaderstate"
+	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // request is a client's wish: a submit that is tried until it is answered, or given up.

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/prover/testenv"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/platform/testenv"
 )
 
 var dayFlag = flag.Duration("sim.day", 24*time.Hour, "the length of the day in TestStealingDay")

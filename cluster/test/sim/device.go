@@ -10,12 +10,12 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/worker/device"
+	proofspec "rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
-	proofspec "rpp-node/prover/spec"
 	"rpp-node/scheduler"
 )
 

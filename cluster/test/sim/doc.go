@@ -2,9 +2,9 @@
 // same seed always gives exactly the same run. It is the lowest of the three layers of cluster
 // tests (cluster/test/README.md).
 //
-// All decisions are made by the product's own code: the leader (cluster/internal/leaderstate and
+// All decisions are made by the product's own code: the leader (cluster/internal/leader/leaderstate and
 // scheduler), the workers (cluster/internal/workerstate), the messages between them, submissions
-// and receipts (cluster/release), and the replicated state (cluster/fsm). The rest is a model:
+// and receipts (cluster/internal/leader/release), and the replicated state (cluster/state/fsm). The rest is a model:
 //
 //   - a log that is replicated in the manner of Raft;
 //   - a network that delays, drops and duplicates messages, and has partitions;

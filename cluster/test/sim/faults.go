@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // injectable are the faults that are injected from time to time. All of them are over when

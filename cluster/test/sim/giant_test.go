@@ -4,19 +4,19 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/jobplan"
-	"rpp-node/prover/decode"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobplan"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/registered"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // giantJob is what a voter computes for the largest benchmark.
 func giantJob(t *testing.T) registered.Job {
 	circuit, statement := shapetest.Giant(t)
-	c, err := decode.File(circuit)
+	c, err := usercircuit.File(circuit)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // The workload of Seams.Groups: jobs with a shape, many of which fit no single device, beside whole jobs of all lengths.

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/leaderstate"
-	"rpp-node/prover/testenv"
+	"rpp-node/cluster/internal/leader/leaderstate"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/scheduler"
 )
 

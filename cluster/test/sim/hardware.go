@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/internal/workerstate"
-	"rpp-node/cluster/jobplan"
+	"rpp-node/cluster/state/jobplan"
 	"rpp-node/prover/engine"
 	"rpp-node/scheduler"
 	"rpp-node/scheduler/splitmodel"

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/state/fsm"
 )
 
 // repair ends all faults and makes a core whole: all voters but some weak ones, and one or

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // entry is one of the log; without data it is the one that begins a term.
@@ -101,7 +101,7 @@ func (l *raftLog) restored(voters []fsm.NodeID) (*fsm.State, error) {
 	return fsm.ReadSnapshot(bytes.NewReader(l.snapshot))
 }
 
-// Times of the log's protocol, as cluster/raft has them.
+// Times of the log's protocol, as cluster/internal/replication/raft has them.
 const (
 	electionTimeout = 300 * time.Millisecond
 	leaderTick      = 200 * time.Millisecond

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Each test compares a long proof of several hours with a control, and names no mechanism.

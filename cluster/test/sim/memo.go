@@ -1,7 +1,7 @@
 package sim
 
 import (
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // mix is a workload of jobs from 10 ms to an hour, on workers of three sizes. Its greedy tenants always have a queue.

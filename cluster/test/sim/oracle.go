@@ -9,9 +9,9 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/internal/leader/leaderstate"
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
 

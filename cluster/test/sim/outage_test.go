@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // A proof of three minutes is started exactly once, whatever happens to the voters while it runs.

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/leaderstate"
-	"rpp-node/cluster/release"
-	"rpp-node/prover/testenv"
+	"rpp-node/cluster/internal/leader/leaderstate"
+	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/scheduler"
 )
 

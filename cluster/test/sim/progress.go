@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
 

@@ -3,7 +3,7 @@ package sim
 import (
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
 

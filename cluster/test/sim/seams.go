@@ -1,9 +1,9 @@
 package sim
 
 import (
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/leaderstate"
-	"rpp-node/cluster/release"
+	"rpp-node/cluster/internal/leader/leaderstate"
+	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
 

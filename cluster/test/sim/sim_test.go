@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // batchTime returns the time that four equal workers need for 200 jobs of a second. One worker's jobs take slowdown

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/internal/leader/leaderstate"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
 

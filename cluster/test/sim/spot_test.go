@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/prover/testenv"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/platform/testenv"
 )
 
 // spot has eight workers and one proof of shape H that takes 20 hours on one of them. A lost worker gives two minutes of

@@ -3,7 +3,7 @@ package sim
 import (
 	"testing"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/scheduler"
 )
 

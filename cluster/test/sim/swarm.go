@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
 

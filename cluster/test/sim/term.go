@@ -6,8 +6,8 @@ import (
 
 	"github.com/zeebo/blake3"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/internal/leader/leaderstate"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/release"
+	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/state/fsm"
 )
 
 // clusterName is what receipts are signed for.

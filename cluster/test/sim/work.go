@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/system/soundness"
 	"rpp-node/scheduler"
 	"rpp-node/scheduler/splitmodel"
 )

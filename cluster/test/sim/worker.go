@@ -8,8 +8,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/state/fsm"
 )
 
 // build is the program that every node runs, unless a worker is drawn to run another.

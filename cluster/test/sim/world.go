@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // The worker answers the claim of the first task only after the second task has made its own claim.

@@ -13,11 +13,11 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shapetest"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // endlessTask returns a task whose proofs of work take minutes.

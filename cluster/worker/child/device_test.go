@@ -16,15 +16,15 @@ import (
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/circuit/family"
 	"rpp-node/prover/circuit/pruning"
-	cpudevice "rpp-node/prover/device"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
-	"rpp-node/prover/key/derive"
+	cpudevice "rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/soundness"
 )
 
 // job is a task and the file that a single process makes of it.

@@ -7,8 +7,8 @@ import (
 	"syscall"
 
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/process/rusage"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/cluster/worker/rusage"
 )
 
 // exitInfo describes how a device's process has ended.

@@ -2,7 +2,7 @@ package child
 
 import (
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 )

@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"rpp-node/cluster/process/rusage"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/cluster/worker/rusage"
 )
 
 // A device proves in a child process of the worker. That process inherits the priority and the resource limits (ulimit)

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // inShell runs a body in a new test process, which a shell starts after the given words.

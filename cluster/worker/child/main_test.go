@@ -11,9 +11,9 @@ import (
 
 	"go.uber.org/goleak"
 
-	"rpp-node/cluster/crash"
+	"rpp-node/cluster/process/crash"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 )
 
 // The test binary is its own device process. These variables make it one; the second names

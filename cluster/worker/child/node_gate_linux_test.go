@@ -9,15 +9,15 @@ import (
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/circuit"
-	proverdevice "rpp-node/prover/device"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
-	"rpp-node/prover/key/derive"
+	proverdevice "rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/spec"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/soundness"
 )
 
 func must[T any](v T, err error) T {

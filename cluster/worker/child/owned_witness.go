@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/handover"
+	"rpp-node/prover/engine/handover"
 )
 
 // The worker runs each device's prover in a child process, and passes it a large witness as a shared memory file. So

@@ -4,10 +4,10 @@ import (
 	"errors"
 	"sync"
 
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // A device proves in a child process, to which the worker sends tasks through a pipe. If a task were sent only after the

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/worker"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // during has something happen while the device works on a task.

@@ -12,9 +12,9 @@ import (
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/usercircuit/registered"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // A device with exactly the memory of a plan makes the plan's key and the proof within that memory, and all plans give the

@@ -11,12 +11,12 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/decode"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shapetest"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 func withPlentyOfMemory(o *Options) { o.Env = append(o.Env, limitVariable+"=4294967296") }
@@ -24,7 +24,7 @@ func withPlentyOfMemory(o *Options) { o.Env = append(o.Env, limitVariable+"=4294
 // attachedTask returns the whole task of a circuit's files.
 func attachedTask(t *testing.T, files func(testing.TB) (circuit, statement, traces []byte)) *worker.Task {
 	circuit, statement, traces := files(t)
-	c, err := decode.File(circuit)
+	c, err := usercircuit.File(circuit)
 	if err == nil && c.LacksCommitment() {
 		err = c.CommitValues(new(custom.CPU), 0)
 	}

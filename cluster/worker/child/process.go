@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"rpp-node/cluster/internal/profiling"
+	"rpp-node/cluster/process/rusage"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/cluster/worker/rusage"
 )
 
 // process is one child process of a Device, with the worker's ends of its pipes and sockets. Requests go to its

@@ -11,12 +11,12 @@ import (
 
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/definition/container"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/shapetest"
 	"rpp-node/prover/system"
+	"rpp-node/prover/usercircuit/registered"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // circuitTask returns a task of a registered circuit with preprocessed columns, and Plonky3's proof of it.

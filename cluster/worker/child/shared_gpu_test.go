@@ -10,12 +10,12 @@ import (
 
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/challenger"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/shard"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/system/challenger"
 )
 
 // gpuArgument gives the test's device process a plantedGPU.

@@ -16,7 +16,7 @@ import (
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shapetest"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // scriptedLink delivers its pieces once, and ends as soon as the device has sent something.

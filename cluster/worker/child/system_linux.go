@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"rpp-node/cluster/worker/rusage"
+	"rpp-node/cluster/process/rusage"
 )
 
 // EnforcesMemory says whether the system keeps a device's process within Options.MemoryBytes.

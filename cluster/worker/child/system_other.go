@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"rpp-node/cluster/worker/rusage"
+	"rpp-node/cluster/process/rusage"
 )
 
 // This file replaces the Linux-specific control of a device's child process on other systems, or if the build tag

@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/shapetest"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // A download that fails or is cancelled blames neither the circuit nor the process. Only a missing key needs a download.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 func TestWatchdogCountsIdleTimeAndCPUTime(t *testing.T) {

@@ -8,11 +8,11 @@ import (
 
 	"github.com/zeebo/blake3"
 
-	"rpp-node/cluster/internal/wire"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/internal/base/wire"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/prover/aggregate"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/spec"
 )
 
 // An aggregate combines many proofs into one, through a tree of recursive proofs. Each node of the tree runs a program

@@ -7,17 +7,17 @@ import (
 	"strings"
 	"time"
 
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
-	"rpp-node/prover/key/derive"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/spec"
-	"rpp-node/prover/stark"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/soundness"
 )
 
 // Calibration measures the speed of a device by timing the proof of a sample witness of a built-in circuit family. Work

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"runtime/debug"
 
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 )
 
 // Cancel stops all requests that were sent before it. Each of them still gets its answer, and Cancelled follows those

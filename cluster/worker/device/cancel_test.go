@@ -9,12 +9,12 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/engine/mask"
 	"rpp-node/prover/field"
-	"rpp-node/prover/mask"
-	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/shapetest"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/usercircuit/registered"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // hidingTask returns a hiding job with lookups, whose buffers are too large for the Go heap.

@@ -6,12 +6,12 @@ import (
 	"math"
 	"time"
 
-	"rpp-node/cluster/internal/wire"
+	"rpp-node/cluster/internal/base/wire"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/container"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // decodeMessage parses the payload of a frame between a worker and its device's process (docs/formats/device.md). It

@@ -19,9 +19,9 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/handover"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/engine/handover"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the golden frames")

@@ -3,12 +3,12 @@ package device
 import (
 	"time"
 
-	"rpp-node/prover/challenger"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/challenger"
 )
 
 // A device's process can hand the steps of its proofs, such as commitments, to a GPU. The prover calls the GPU's Take at

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"rpp-node/prover/handover"
+	"rpp-node/prover/engine/handover"
 )
 
 // A large witness arrives in a memory file that the worker and the device, its child process, share. The prover copies

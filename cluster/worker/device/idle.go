@@ -3,8 +3,8 @@ package device
 import (
 	"time"
 
-	"rpp-node/prover/memory"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
+	"rpp-node/prover/platform/memory"
 )
 
 // A prover's buffers are large and slow to allocate, so a device keeps them for its next task. But they hold witness

@@ -8,13 +8,13 @@ import (
 	"testing/synctest"
 	"time"
 
-	"rpp-node/prover/custom"
-	"rpp-node/prover/device"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // idleGPU counts what is done to its buffers.

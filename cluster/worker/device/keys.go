@@ -9,14 +9,14 @@ import (
 
 	"github.com/zeebo/blake3"
 
-	"rpp-node/prover/custom"
-	"rpp-node/prover/decode"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
 	"rpp-node/prover/key"
-	"rpp-node/prover/key/derive"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // A proving key is expensive to build, so the device process caches keys between tasks, in server.keys, from least to
@@ -159,7 +159,7 @@ func (s *server) buildCircuitKey(l *LoadCircuit, values engine.KeyValues) (custo
 	}
 	s.recordKeyProgress(0, 0)
 	defer s.keyProgress.Store(nil)
-	return decode.JobKey(l.Body, values, l.KeyKind, s.circuitCPU(), s.reserveKeyMemory, s.recordKeyProgress)
+	return usercircuit.JobKey(l.Body, values, l.KeyKind, s.circuitCPU(), s.reserveKeyMemory, s.recordKeyProgress)
 }
 
 // recordKeyProgress records the progress of building a key, which the next heartbeat reports in millionths. done is the

@@ -4,7 +4,7 @@ import (
 	"io"
 	"testing"
 
-	"rpp-node/prover/custom"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // growing is a key that caches rows in its proofs.

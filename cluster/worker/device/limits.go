@@ -4,11 +4,11 @@ import (
 	"math"
 
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // These are the limits of the key cache, and of the fields in the protocol between a worker and its device's process.

@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/prover/split"
+	"rpp-node/prover/engine/split"
 )
 
 // A device's process handles one request of its worker at a time, and a proof can keep it busy for minutes. Two things

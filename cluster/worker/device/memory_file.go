@@ -7,8 +7,8 @@ import (
 	"os"
 	"syscall"
 
-	"rpp-node/prover/handover"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/engine/handover"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // A device is a child process of the worker, and gets its requests as frames on a pipe. Sending a large witness that way

@@ -4,7 +4,7 @@ import (
 	"syscall"
 	"time"
 
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
 )
 
 // meter measures the wall time, the CPU time, the peak memory and the stages of one task.

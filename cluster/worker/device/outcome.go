@@ -9,9 +9,9 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/air"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/engine/shard"
 )
 
 // Outcome is the way in which an attempt at a proof has failed. The numbers are those of rpp.internal.v1.Outcome.

@@ -10,11 +10,11 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/spec"
-	"rpp-node/prover/split"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/split"
+	"rpp-node/prover/platform/memory"
 )
 
 // This file runs a group task: the device's work as the coordinator or as a helper of a proof that is split among

@@ -5,9 +5,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // An idle device can begin a group task while the worker is still receiving the witness (see engine.Job.Prepare). The

@@ -3,12 +3,12 @@ package device
 import (
 	"io"
 
-	"rpp-node/prover/custom"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // prover proves tasks with one loaded key. Its implementations are familyKeys for a built-in circuit family, circuitKey

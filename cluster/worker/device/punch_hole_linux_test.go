@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // refuseHoles makes fallocate fail on the test's own thread, which ends with the test.

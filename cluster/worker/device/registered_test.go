@@ -12,12 +12,12 @@ import (
 	"testing"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/prover/container"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"rpp-node/prover/split"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/split"
+	"rpp-node/prover/engine/stark"
 )
 
 // reportDelay is how long a report is delayed, so that it also covers later changes. Each report wakes the worker,

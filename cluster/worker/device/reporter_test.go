@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
 )
 
 func TestLongStageIsReportedEvenAfterAShortStage(t *testing.T) {

@@ -13,13 +13,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"rpp-node/cluster/jobspec"
-	"rpp-node/prover/device"
+	"rpp-node/cluster/state/jobspec"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/spec"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 )
 
 // Options configure a device's process.

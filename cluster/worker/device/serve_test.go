@@ -11,16 +11,16 @@ import (
 	"go.uber.org/goleak"
 
 	"rpp-node/cluster/fault"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/circuit/family"
 	"rpp-node/prover/circuit/pruning"
-	"rpp-node/prover/device"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
-	"rpp-node/prover/key/derive"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/spec"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/soundness"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/prover/split"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/split"
+	"rpp-node/prover/engine/stark"
 )
 
 // stepLog collects what a running task does, so that users can watch the job's timeline grow. The task's reporter adds

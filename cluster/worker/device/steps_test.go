@@ -10,8 +10,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/prover/split"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/split"
+	"rpp-node/prover/engine/stark"
 )
 
 func TestEachStepIsReportedOnceWithItsOwnTimes(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"os"
 	"strconv"
 
-	"rpp-node/cluster/worker/rusage"
+	"rpp-node/cluster/process/rusage"
 )
 
 // resetPeak resets the kernel's record of this process's peak resident memory to the current size.

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"syscall"
 
-	"rpp-node/cluster/worker/rusage"
+	"rpp-node/cluster/process/rusage"
 )
 
 // This file measures a task's peak memory for meter.go where the Linux version (system_linux.go) is not built.

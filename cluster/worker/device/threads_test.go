@@ -3,10 +3,10 @@ package device
 import (
 	"testing"
 
-	"rpp-node/prover/device"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // optionsProbe is a key that only records how it is asked to prove.

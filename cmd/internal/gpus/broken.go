@@ -1,11 +1,11 @@
 package gpus
 
 import (
-	"rpp-node/prover/challenger"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/challenger"
 )
 
 // broken is a GPU that could not be opened, or has not given the known answers. Each task meets that error: the

@@ -14,7 +14,7 @@ import (
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 const insideVariable = "RPP_TEST_KEEP_GPU_BUSY"

@@ -6,11 +6,11 @@ import (
 	"os"
 	"time"
 
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/monitor/health"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
-	"rpp-node/prover/shard"
 )
 
 // Open opens a GPU, unless the environment forbids that. hostAvailable may be nil (see gpu.Device). From then on, a

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // leavingProgram stands in for rpp-node. Two of its commands start a process that ignores SIGTERM. The first command then

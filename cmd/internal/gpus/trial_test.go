@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"rpp-node/prover/gpu"
-	"rpp-node/prover/gpuremedy"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/gpuremedy"
+	"rpp-node/prover/platform/testenv"
 )
 
 const repository = "../../../"

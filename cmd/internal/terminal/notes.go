@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // noteMax bounds a note, which may repeat what was typed.

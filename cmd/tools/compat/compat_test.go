@@ -74,7 +74,7 @@ func TestChangesOfListedNamesAreNoticed(t *testing.T) {
 
 func TestShownNamesMustBeListed(t *testing.T) {
 	listed := parseNames("# A comment.\n\nprover/p3.Compile func()\nprover/chain/tree.New func()\n")
-	declared := names{"prover/p3.Compile": "func()", "prover/p3.Config.Floor": "field int", "prover/merkle/tree.New": "func(int)", "prover/ntt.Extend": "func()"}
+	declared := names{"prover/p3.Compile": "func()", "prover/p3.Config.Floor": "field int", "prover/merkle/tree.New": "func(int)", "prover/engine/ntt.Extend": "func()"}
 	found, err := unlisted(fstest.MapFS{
 		"README.md":             {Data: []byte("Call `p3.Compile`, `tree.New` and `circuit.Prove`.")},
 		"docs/use/go.md":        {Data: []byte("Set `p3.Config.Floor`.")},

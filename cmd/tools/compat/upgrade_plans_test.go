@@ -14,9 +14,9 @@ import (
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/usercircuit/registered"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // Jobs that one program has accepted are proved after the voters have changed to the other program. Their circuit has a key

@@ -16,7 +16,7 @@ import (
 	"testing"
 
 	"rpp-node/cluster/test/poll"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // A cluster is upgraded node by node while it splits proofs, and goes back to the release in the reverse order. Each

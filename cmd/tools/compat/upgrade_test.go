@@ -16,10 +16,10 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/test/poll"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/proof"
-	"rpp-node/prover/testenv"
 )
 
 // releasedLogVersion is the version of the log with which the last release founds a cluster.
@@ -49,7 +49,7 @@ func lastRelease(t *testing.T) string {
 func TestEveryReleaseIsRecorded(t *testing.T) {
 	files := []string{"cmd/rpp-node/testdata/compat/" + lastRelease(t) + ".txt"}
 	for _, release := range releases(t) {
-		files = append(files, "cluster/local/testdata/"+release+".tar.zst")
+		files = append(files, "cluster/node/local/testdata/"+release+".tar.zst")
 	}
 	for _, file := range files {
 		if _, err := os.Stat(filepath.Join("..", "..", "..", file)); err != nil {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 func TestFieldOfLinuxIsReported(t *testing.T) {

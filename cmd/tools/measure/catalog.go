@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // A measurement is one workload that yields samples of some figures.
@@ -16,7 +16,7 @@ type measurement struct {
 	Name  string // selects the measurement on the command line
 	About string // a phrase for the list of measurements
 
-	// Package and Test name a Go test that uses prover/testenv/paired, such as "./cluster/local" and
+	// Package and Test name a Go test that uses prover/platform/testenv/paired, such as "./cluster/node/local" and
 	// "TestMeasureSharing". The test runs in its package's folder, with GATE=1 and the variables of Env.
 	Package, Test string
 	Env           []string

@@ -69,7 +69,7 @@ func TestCatalogHasEveryMeasuringTest(t *testing.T) {
 			return err
 		}
 		text := read(t, path.Join(repository, name))
-		if !strings.Contains(text, `"rpp-node/prover/testenv/paired"`) {
+		if !strings.Contains(text, `"rpp-node/prover/platform/testenv/paired"`) {
 			return nil
 		}
 		for _, match := range declaration.FindAllStringSubmatch(text, -1) {

@@ -9,7 +9,7 @@ import (
 var testMeasurements = slices.Concat(proverMeasurements, clusterMeasurements, splitMeasurements, faultMeasurements)
 
 const (
-	localTests      = "./cluster/local"
+	localTests      = "./cluster/node/local"
 	processTests    = "./cluster/test/process"
 	predictionTests = "./cluster/test/prediction"
 	serversTests    = "./cluster/test/servers"
@@ -195,7 +195,7 @@ var clusterMeasurements = []measurement{
 	},
 	{
 		Name: "console", About: "the console's costs in Chromium",
-		Package: "./cluster/console", Test: "TestMeasureConsole", Needs: []string{needLinux, "chromium", "npm"},
+		Package: "./cluster/monitor/console", Test: "TestMeasureConsole", Needs: []string{needLinux, "chromium", "npm"},
 		Figures: []figure{
 			{Name: "paint", About: "time to the first paint ÷ a plain table"},
 			{Name: "update", About: "CPU time of the slowest view's update ÷ rebuilding that table"},

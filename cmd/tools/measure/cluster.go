@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 // A cluster is some nodes of one program on the loopback interface. It uses only the commands and metrics that every

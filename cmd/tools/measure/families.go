@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strconv"
 
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // These are the runbook's limits on the 95th percentiles of a consensus proof, in seconds.

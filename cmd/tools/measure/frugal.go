@@ -1,6 +1,6 @@
 package main
 
-import "rpp-node/prover/testenv/paired"
+import "rpp-node/prover/platform/testenv/paired"
 
 func frugalMeasurement() measurement {
 	column := func(heading string) cell { return cellOf("frugal", "Poseidon2 AIR, 2^16 rows", heading) }

@@ -10,7 +10,7 @@ import (
 	"os"
 	"strings"
 
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // errCannotRun marks a measurement for which this machine lacks something.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // This file proves the same circuits through every interface, and divides each time by that of Plonky3.

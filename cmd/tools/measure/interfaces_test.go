@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 func TestEachInterfaceIsDividedByTheSameCallOfPlonky3(t *testing.T) {

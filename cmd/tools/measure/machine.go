@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 var cpuModel = regexp.MustCompile(`(?m)^(?:model name|CPU part)\s*:\s*(.+)$`)

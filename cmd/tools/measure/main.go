@@ -23,7 +23,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 const (

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // A checkout is a git repository with a small page of benchmarks.

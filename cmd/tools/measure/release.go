@@ -11,8 +11,8 @@ import (
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // Many short pairs narrow an interval sooner than a few long pairs, so most proofs take about 0.2 s. These numbers find a

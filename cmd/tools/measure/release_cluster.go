@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // A clusterJob is a kind of job. Its proof is small, so that the cluster's own work is a large part of its time.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // The traces of a hop have 256 MiB, so that the fixed costs of a job are a small part of a worker's CPU time.

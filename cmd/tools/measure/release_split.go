@@ -3,7 +3,7 @@ package main
 import (
 	"slices"
 
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // splitRatiosMax has, by shape, the aim for the latency of a later proof on 16 workers, as a share of that of release 0.8.0.

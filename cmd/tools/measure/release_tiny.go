@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	goclient "rpp-node/cluster/client"
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // A batch is long enough that the idle time and the scrapes around it are a small part of its CPU time.

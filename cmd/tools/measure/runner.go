@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // logFolder has the output of each measurement's commands.

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // A rustRun is one call of scripts/compare_rust.sh, which times the crate and Plonky3 for one shape.

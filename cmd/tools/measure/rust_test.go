@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // speedOutput has the layout of the speed program's table. Its times are made up.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // defaultPairs is even, so that each side runs first equally often.

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // A noisyMachine makes up times. Its speed drifts, each run varies by a tenth, and every twentieth run stalls.

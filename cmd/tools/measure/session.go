@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // commandLimit ends a command that hangs. It is far above the time of any command on a slow machine.

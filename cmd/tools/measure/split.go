@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // The measurements split-* time a real cluster of up to 16 workers on a few cores. Every worker is slowed down by the same

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sync"
 
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // controlLogRows is the height of the control's shape A. The whole proof then takes about as long as one device's part of a split.

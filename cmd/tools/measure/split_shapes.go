@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/shapetest"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // A splitShape is a circuit with its inputs. All its measurements share its files.

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"rpp-node/prover/testenv/paired"
+	"rpp-node/prover/platform/testenv/paired"
 )
 
 // startRatioMax is the aim for the start of the engine, as a share of the time of release 0.8.0.

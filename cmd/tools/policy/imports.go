@@ -24,32 +24,38 @@ func (t *tree) checkLayers() (found []violation) {
 	return found
 }
 
-// checkProverLayers holds the imports between the folders of prover against proverLayers.
-func (t *tree) checkProverLayers() (found []violation) {
-	var order []string
-	for _, layer := range proverLayers {
-		order = append(order, strings.Fields(layer.folders)...)
-	}
-	rank := func(dir string) int {
-		return slices.IndexFunc(order, func(folder string) bool { return within(dir, "prover/"+folder) })
-	}
+// checkFolderOrders holds the imports within prover and within cluster against folderOrders.
+func (t *tree) checkFolderOrders() (found []violation) {
 	for _, s := range t.source {
-		if s.test || top(s.dir) != "prover" {
+		root := top(s.dir)
+		order, ordered := folderOrders[root]
+		if s.test || !ordered {
 			continue
 		}
-		own := rank(s.dir)
+		own := rank(root, s.dir)
 		if own < 0 {
-			found = append(found, violation{s.path, 0, "prover layers", "the folder is in no layer: add it to proverLayers"})
+			found = append(found, violation{s.path, 0, "folder order", "the folder has no place in the order: add it to folderOrders"})
 			continue
 		}
 		for _, imp := range s.imports {
-			if rank(imp.own) > own {
-				found = append(found, violation{s.path, imp.line, "prover layers", fmt.Sprintf(
-					"prover/%s must not import %s, which is above it: move the shared code to a lower layer", order[own], imp.own)})
+			if rank(root, imp.own) > own {
+				found = append(found, violation{s.path, imp.line, "folder order", fmt.Sprintf(
+					"%s/%s must not import %s, which is above it: move the shared code to a lower folder", root, order[own], imp.own)})
 			}
 		}
 	}
 	return found
+}
+
+// rank returns the index of a package's entry in the order of root, or -1 if it has none.
+func rank(root, dir string) int {
+	order, best := folderOrders[root], -1
+	for i, folder := range order {
+		if within(sourceOfCopy(dir), root+"/"+folder) && (best < 0 || len(folder) > len(order[best])) {
+			best = i
+		}
+	}
+	return best
 }
 
 // checkUserRoots reports each built-in package that the proof of a user's circuit would link.
@@ -118,7 +124,7 @@ func (t *tree) checkClient() (found []violation) {
 func (t *tree) checkParts() (found []violation) {
 	files := map[string]int{}
 	for _, s := range t.source {
-		if s.test || !withinAny(s.dir, splitFolders) {
+		if s.test || !slices.ContainsFunc(splitFolders, func(f string) bool { return s.dir == f || within(s.dir, f+"/internal") }) {
 			continue
 		}
 		if files[s.dir]++; files[s.dir] == maxPartFiles+1 {

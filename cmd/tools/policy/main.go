@@ -55,7 +55,7 @@ func (v violation) String() string {
 func (t *tree) check() []violation {
 	found := slices.Concat(
 		t.checkLayers(),
-		t.checkProverLayers(),
+		t.checkFolderOrders(),
 		t.checkUserRoots(),
 		t.checkProofFormats(),
 		t.checkVerifier(),

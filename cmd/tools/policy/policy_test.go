@@ -6,12 +6,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // TestTree holds the project itself to its rules.
@@ -30,28 +29,28 @@ func TestTree(t *testing.T) {
 
 // clean is a small tree that breaks no rule, and comes close to several.
 var clean = map[string]string{
-	"go.mod":                          "module m\n",
-	"README.md":                       "See docs/home/page, https://example.org/home/page,\n[here](docs/page.md#part), [there](docs/) and [far](https://example.org/x).\n",
-	"docs/page.md":                    "Back to [the start](../README.md) or [up](#top).\n",
-	".ci/run":                         "VULNDB=" + outsideFolder + "/db.tgz\n",
-	".gitignore":                      "bin/\n",
-	"prover/field/doc.go":             "// Package field is arithmetic.\npackage field\n",
-	"prover/field/field_test.go":      "package field\n\nimport (\n\t_ \"m/prover/internal/vectors\"\n\t_ \"math/rand/v2\"\n\t_ \"os\"\n)\n",
-	"prover/internal/asm/doc.go":      "// Package asm assembles.\npackage asm\n\nimport _ \"os\"\n",
-	"prover/ntt/internal/gen/main.go": "// Command gen generates.\npackage main\n\nimport _ \"m/prover/internal/asm\"\n\nfunc main() {}\n",
-	"prover/internal/vectors/doc.go":  "// Package vectors reads vectors.\npackage vectors\n\nimport _ \"os\"\n",
-	"prover/ntt/doc.go":               "// Package ntt transforms.\npackage ntt\n\nimport _ \"github.com/consensys/gnark-crypto/field/koalabear\"\n",
-	"prover/fri/doc.go":               "// Package fri folds.\npackage fri\n\nimport _ \"m/prover/field\"\n",
-	"prover/verifier/doc.go":          "// Package verifier verifies.\npackage verifier\n\nimport _ \"m/prover/fri\"\n",
-	"prover/verifier/v_test.go":       "package verifier\n\nimport _ \"m/prover/stark\"\n",
-	"prover/stark/doc.go":             "// Package stark proves.\npackage stark\n\nimport _ \"m/prover/ntt\"\n",
-	"prover/stark/discard.go":         "package stark\n\nfunc prove(headroom int) { m.Seat = headroom }\n",
-	"prover/stark/testdata/x.go":      "package broken by design\n",
-	"prover/split/doc.go":             "// Package split splits.\npackage split\n\nfunc Conducted() {}\n",
-	"scheduler/lease/doc.go":          "// Package lease leases.\npackage lease\n\nimport \"time\"\n\nconst ttl = 10 * time.Second\n",
-	"store/doc.go":                    "// Package store stores.\npackage store\n\nimport _ \"github.com/cockroachdb/pebble/v2\"\n",
-	"cluster/fsm/doc.go":              "// Package fsm applies.\npackage fsm\n\nimport (\n\t_ \"m/prover/verifier\"\n\t_ \"m/scheduler/lease\"\n\t_ \"m/store\"\n\t_ \"os\"\n)\n",
-	"cmd/run/main.go":                 "// Command run runs.\npackage main\n\nimport (\n\t_ \"m/cluster/fsm\"\n\t\"os\"\n)\n\nfunc main() { os.Exit(0) }\n",
+	"go.mod":                                 "module m\n",
+	"README.md":                              "See docs/home/page, https://example.org/home/page,\n[here](docs/page.md#part), [there](docs/) and [far](https://example.org/x).\n",
+	"docs/page.md":                           "Back to [the start](../README.md) or [up](#top).\n",
+	".ci/run":                                "VULNDB=" + outsideFolder + "/db.tgz\n",
+	".gitignore":                             "bin/\n",
+	"prover/field/doc.go":                    "// Package field is arithmetic.\npackage field\n",
+	"prover/field/field_test.go":             "package field\n\nimport (\n\t_ \"m/prover/internal/vectors\"\n\t_ \"math/rand/v2\"\n\t_ \"os\"\n)\n",
+	"prover/internal/asm/doc.go":             "// Package asm assembles.\npackage asm\n\nimport _ \"os\"\n",
+	"prover/engine/ntt/internal/gen/main.go": "// Command gen generates.\npackage main\n\nimport _ \"m/prover/internal/asm\"\n\nfunc main() {}\n",
+	"prover/internal/vectors/doc.go":         "// Package vectors reads vectors.\npackage vectors\n\nimport _ \"os\"\n",
+	"prover/engine/ntt/doc.go":               "// Package ntt transforms.\npackage ntt\n\nimport _ \"github.com/consensys/gnark-crypto/field/koalabear\"\n",
+	"prover/system/fri/doc.go":               "// Package fri folds.\npackage fri\n\nimport _ \"m/prover/field\"\n",
+	"prover/system/verifier/doc.go":          "// Package verifier verifies.\npackage verifier\n\nimport _ \"m/prover/system/fri\"\n",
+	"prover/system/verifier/v_test.go":       "package verifier\n\nimport _ \"m/prover/engine/stark\"\n",
+	"prover/engine/stark/doc.go":             "// Package stark proves.\npackage stark\n\nimport _ \"m/prover/engine/ntt\"\n",
+	"prover/engine/stark/discard.go":         "package stark\n\nfunc prove(headroom int) { m.Seat = headroom }\n",
+	"prover/engine/stark/testdata/x.go":      "package broken by design\n",
+	"prover/engine/split/doc.go":             "// Package split splits.\npackage split\n\nfunc Conducted() {}\n",
+	"scheduler/lease/doc.go":                 "// Package lease leases.\npackage lease\n\nimport \"time\"\n\nconst ttl = 10 * time.Second\n",
+	"store/doc.go":                           "// Package store stores.\npackage store\n\nimport _ \"github.com/cockroachdb/pebble/v2\"\n",
+	"cluster/state/fsm/doc.go":               "// Package fsm applies.\npackage fsm\n\nimport (\n\t_ \"m/prover/system/verifier\"\n\t_ \"m/scheduler/lease\"\n\t_ \"m/store\"\n\t_ \"os\"\n)\n",
+	"cmd/run/main.go":                        "// Command run runs.\npackage main\n\nimport (\n\t_ \"m/cluster/state/fsm\"\n\t\"os\"\n)\n\nfunc main() { os.Exit(0) }\n",
 }
 
 func judge(t *testing.T, changes map[string]string) []violation {
@@ -85,34 +84,38 @@ func TestPlanted(t *testing.T) {
 		text string
 		at   string // where it must be reported, if not at file
 	}{
-		{"prover imports cluster", "layers", "prover/field/x.go", importing("field", "m/cluster/fsm"), ""},
-		{"a low folder of prover imports a high folder", "prover layers", "prover/internal/asm/x.go", importing("asm", "m/prover/field"), ""},
-		{"a folder of prover has no layer", "prover layers", "prover/new/doc.go", "// Package new is new.\npackage new\n", ""},
+		{"prover imports cluster", "layers", "prover/field/x.go", importing("field", "m/cluster/state/fsm"), ""},
+		{"a low folder of prover imports a high folder", "folder order", "prover/internal/asm/x.go", importing("asm", "m/prover/field"), ""},
+		{"a folder of prover has no layer", "folder order", "prover/new/doc.go", "// Package new is new.\npackage new\n", ""},
+		{"a low folder of cluster imports a high folder", "folder order", "cluster/state/fsm/x.go", importing("fsm", "m/cluster/worker"), ""},
+		{"a nested entry has its own place", "folder order", "prover/field/x.go", importing("field", "m/prover/internal/hash/keccak"), ""},
+		{"a copy has the place of its source", "folder order", "prover/goldilocks/field/doc.go", "// Package field is a copy.\n" + importing("field", "m/prover/air"), ""},
+		{"a folder of cluster has no place", "folder order", "cluster/internal/new/doc.go", "// Package new is new.\npackage new\n", ""},
 		{"the library links a family", "families", "prover/p3/doc.go", "// Package p3 proves.\n" + importing("p3", "m/prover/circuit/state"), "prover/p3"},
-		{"a format is compared", "proof formats", "prover/fri/x.go", "package fri\n\nvar b = f >= int(system.Format08)\n", ""},
-		{"a format is compared with a number", "proof formats", "prover/fri/x.go", "package fri\n\nvar b = p.Format == 0\n", ""},
-		{"a format is a case", "proof formats", "prover/fri/x.go", "package fri\n\nfunc g() {\n\tswitch f {\n\tcase Format07:\n\t}\n}\n", ""},
-		{"a format is a key", "proof formats", "prover/fri/x.go", "package fri\n\nvar m = M{Format07: Format08}\n", ""},
-		{"a function has a replaced word", "names", "prover/fri/x.go", "package fri\n\nfunc makeRoomFor() {}\n", ""},
-		{"a field has a replaced word", "names", "prover/fri/x.go", "package fri\n\ntype g struct{ GPUCards int }\n", ""},
-		{"a variable has a replaced word", "names", "prover/fri/x.go", "package fri\n\nfunc g() { crew := m.Crew }\n", ""},
-		{"a file has a replaced word", "names", "prover/fri/first_guest.go", "package fri\n", ""},
-		{"a frozen name is declared in another folder", "names", "prover/fri/x.go", "package fri\n\ntype Seat int\n", ""},
+		{"a format is compared", "proof formats", "prover/system/fri/x.go", "package fri\n\nvar b = f >= int(system.Format08)\n", ""},
+		{"a format is compared with a number", "proof formats", "prover/system/fri/x.go", "package fri\n\nvar b = p.Format == 0\n", ""},
+		{"a format is a case", "proof formats", "prover/system/fri/x.go", "package fri\n\nfunc g() {\n\tswitch f {\n\tcase Format07:\n\t}\n}\n", ""},
+		{"a format is a key", "proof formats", "prover/system/fri/x.go", "package fri\n\nvar m = M{Format07: Format08}\n", ""},
+		{"a function has a replaced word", "names", "prover/system/fri/x.go", "package fri\n\nfunc makeRoomFor() {}\n", ""},
+		{"a field has a replaced word", "names", "prover/system/fri/x.go", "package fri\n\ntype g struct{ GPUCards int }\n", ""},
+		{"a variable has a replaced word", "names", "prover/system/fri/x.go", "package fri\n\nfunc g() { crew := m.Crew }\n", ""},
+		{"a file has a replaced word", "names", "prover/system/fri/first_guest.go", "package fri\n", ""},
+		{"a frozen name is declared in another folder", "names", "prover/system/fri/x.go", "package fri\n\ntype Seat int\n", ""},
 		{"prover imports store", "layers", "prover/field/x.go", importing("field", "m/store"), ""},
 		{"scheduler imports prover", "layers", "scheduler/lease/x.go", importing("lease", "m/prover/field"), ""},
 		{"store imports scheduler", "layers", "store/x.go", importing("store", "m/scheduler/lease"), ""},
-		{"store test imports cluster", "layers", "store/x_test.go", importing("store", "m/cluster/fsm"), ""},
-		{"cluster imports a command", "layers", "cluster/fsm/x.go", importing("fsm", "m/cmd/run"), ""},
-		{"verifier imports the prover", "verifier", "prover/verifier/x.go", importing("verifier", "m/prover/ntt"), "prover/verifier"},
-		{"verifier reaches the prover", "verifier", "prover/fri/x.go", importing("fri", "m/prover/merkle/tree"), "prover/fri"},
+		{"store test imports cluster", "layers", "store/x_test.go", importing("store", "m/cluster/state/fsm"), ""},
+		{"cluster imports a command", "layers", "cluster/state/fsm/x.go", importing("fsm", "m/cmd/run"), ""},
+		{"verifier imports the prover", "verifier", "prover/system/verifier/x.go", importing("verifier", "m/prover/matrix"), "prover/system/verifier"},
+		{"verifier reaches the prover", "verifier", "prover/system/fri/x.go", importing("fri", "m/prover/merkle/tree"), "prover/system/fri"},
 		{"client reaches Pebble", "client", "cluster/client/doc.go", "// Package client calls.\n" + importing("client", "m/store"), "cluster/client"},
 		{"client reaches the scheduler", "client", "cluster/client/doc.go", "// Package client calls.\n" + importing("client", "m/scheduler/lease"), "cluster/client"},
 		{"a part imports the node", "parts", "cluster/node/internal/x/doc.go", "// Package x is a part.\n" + importing("x", "m/cluster/node"), ""},
 		{"gnark-crypto outside prover", "homes", "store/x.go", importing("store", "github.com/consensys/gnark-crypto/ecc"), ""},
-		{"pebble outside store", "homes", "cluster/fsm/x.go", importing("fsm", "github.com/cockroachdb/pebble/v2"), ""},
-		{"raft outside its homes", "homes", "cluster/fsm/x_test.go", importing("fsm", "github.com/hashicorp/raft"), ""},
+		{"pebble outside store", "homes", "cluster/state/fsm/x.go", importing("fsm", "github.com/cockroachdb/pebble/v2"), ""},
+		{"raft outside its homes", "homes", "cluster/state/fsm/x_test.go", importing("fsm", "github.com/hashicorp/raft"), ""},
 		{"raft next to its home", "homes", "store/x.go", importing("store", "github.com/hashicorp/raft"), ""},
-		{"memberlist outside gossip", "homes", "cluster/fsm/x.go", importing("fsm", "github.com/hashicorp/memberlist"), ""},
+		{"memberlist outside gossip", "homes", "cluster/state/fsm/x.go", importing("fsm", "github.com/hashicorp/memberlist"), ""},
 		{"licensecheck outside its command", "homes", "cmd/run/x.go", importing("main", "github.com/google/licensecheck"), ""},
 		{"files in prover", "purity", "prover/field/x.go", importing("field", "os"), ""},
 		{"processes in prover", "purity", "prover/field/x.go", importing("field", "os/exec"), ""},
@@ -125,17 +128,17 @@ func TestPlanted(t *testing.T) {
 		{"clock", "purity", "scheduler/lease/x.go", "package lease\n\nimport \"time\"\n\nvar t0 = time.Now()\n", ""},
 		{"clock by another name", "purity", "scheduler/lease/x.go", "package lease\n\nimport clock \"time\"\n\nvar age = clock.Since\n", ""},
 		{"clock by dot import", "purity", "scheduler/lease/x.go", "package lease\n\nimport . \"time\"\n\nvar t0 = Now()\n", ""},
-		{"os.Exit outside cmd", "exits", "cluster/fsm/x.go", "package fsm\n\nimport \"os\"\n\nfunc f() { os.Exit(1) }\n", ""},
+		{"os.Exit outside cmd", "exits", "cluster/state/fsm/x.go", "package fsm\n\nimport \"os\"\n\nfunc f() { os.Exit(1) }\n", ""},
 		{"log.Fatal outside cmd", "exits", "store/x.go", "package store\n\nimport \"log\"\n\nfunc f() { log.Fatalf(\"\") }\n", ""},
-		{"a new family's negative cases in the product", "test only", "cluster/fsm/x.go", importing("fsm", "m/prover/circuit/new/newtest"), ""},
+		{"a new family's negative cases in the product", "test only", "cluster/state/fsm/x.go", importing("fsm", "m/prover/circuit/new/newtest"), ""},
 		{"vectors in the product", "test only", "prover/field/x.go", importing("field", "m/prover/internal/vectors"), ""},
 		{"a kernel's package imports the assembler", "generators", "prover/field/x.go", importing("field", "m/prover/internal/asm"), ""},
 		{"a test imports the assembler", "generators", "prover/field/x_test.go", importing("field", "m/prover/internal/asm"), ""},
-		{"what a generator shares imports the assembler", "generators", "prover/ntt/internal/plan/doc.go", "// Package plan plans.\npackage plan\n\nimport _ \"m/prover/internal/asm\"\n", ""},
+		{"what a generator shares imports the assembler", "generators", "prover/engine/ntt/internal/plan/doc.go", "// Package plan plans.\npackage plan\n\nimport _ \"m/prover/internal/asm\"\n", ""},
 		{"a file for Linux without the tag", "portable", "store/x_linux.go", "package store\n", ""},
 		{"a constraint for Linux without the tag", "portable", "store/x.go", "//go:build linux\n\npackage store\n", ""},
 		{"a file for other systems without the tag", "portable", "store/x_other.go", "//go:build !linux\n\npackage store\n", ""},
-		{"a test that keeps the caller's cluster", "isolation", "cluster/fsm/x_test.go", importing("fsm", "os/exec"), "cluster/fsm"},
+		{"a test that keeps the caller's cluster", "isolation", "cluster/state/fsm/x_test.go", importing("fsm", "os/exec"), "cluster/state/fsm"},
 		{"folder at the top", "top level", "internal/x/doc.go", "// Package x is astray.\npackage x\n", "internal"},
 		{"file at the top", "top level", "notes.txt", "x\n", ""},
 		{"no doc.go", "package doc", "prover/air/air.go", "package air\n", "prover/air"},
@@ -157,20 +160,6 @@ func TestPlanted(t *testing.T) {
 				t.Errorf("want one violation of %q at %s, found %v", c.rule, at, found)
 			}
 		})
-	}
-}
-
-func TestArchitectureDrawsTheLayersOfProver(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/internals/architecture.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var drawing []string
-	for _, layer := range slices.Backward(proverLayers) {
-		drawing = append(drawing, fmt.Sprintf("│ %-21s │ %-66s │\n", layer.name, layer.folders))
-	}
-	if want := strings.Join(drawing, ""); !strings.Contains(string(page), want) {
-		t.Errorf("the page lacks these lines:\n%s", want)
 	}
 }
 

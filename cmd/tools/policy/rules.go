@@ -13,10 +13,15 @@ type exception struct {
 
 // excepted also applies the exceptions of a package to its generated copy.
 func excepted(list []exception, dir, importPath string) bool {
-	dir = strings.Replace(dir, "prover/goldilocks/", "prover/", 1)
+	dir = sourceOfCopy(dir)
 	return slices.ContainsFunc(list, func(e exception) bool {
 		return e.Dir == dir && e.Import == importPath
 	})
+}
+
+// sourceOfCopy returns the package from which a Goldilocks copy is generated. It returns any other package unchanged.
+func sourceOfCopy(dir string) string {
+	return strings.Replace(dir, "prover/goldilocks/", "prover/", 1)
 }
 
 // layers is the import lattice: what the packages below each top-level folder
@@ -29,24 +34,37 @@ var layers = map[string][]string{
 	"cmd":       {"prover", "scheduler", "store", "cluster"},
 }
 
-// proverLayers lists the folders directly below prover, from the lowest to the highest. Outside tests, a folder
-// may import only the folders before it. docs/internals/architecture.md draws the same layers.
-var proverLayers = []struct{ name, folders string }{
-	{"helpers", "internal kernels memory plaintext span handover weakness soundness"},
-	{"arithmetic and hashes", "field matrix ntt keccak bytehash poseidon2 merkle device mask"},
-	{"protocol", "air lookup challenger codec fri system verifier capability"},
-	{"files", "definition format06 spec container interop"},
-	{"making a proof", "shard stark split engine gpusize gpuremedy"},
-	{"built-in circuits", "testenv chain circuit key bundle family aggregate"},
-	{"users' circuits", "lint registered custom goldilocks decode"},
-	{"entry points", "p3 proof gpu shapetest"},
+// folderOrders lists the folders of prover and of cluster, from the lowest to the highest. Outside tests, a folder may
+// import only the folders before it. A package belongs to the longest entry that contains it, and a Goldilocks copy
+// belongs to the entry of its source.
+var folderOrders = map[string][]string{
+	"prover": {
+		"internal", "platform",
+		"field", "matrix", "internal/hash", "poseidon2", "merkle",
+		"air", "lookup", "system", "internal/tape",
+		"definition", "internal/format06",
+		"engine", "key",
+		"chain", "circuit", "aggregate",
+		"usercircuit", "goldilocks",
+		"gpu", "p3", "proof",
+	},
+	"cluster": {
+		"fault", "internal/base", "process", "network",
+		"api/internal", "api/proto", "internal/transfer", "internal/redact", "internal/profiling", "api",
+		"state", "config", "internal/settings", "internal/feed", "internal/membership",
+		"client",
+		"monitor", "internal/monitoring", "internal/recording",
+		"worker/device", "internal/workerstate", "worker",
+		"internal/leader", "internal/replication",
+		"node", "test",
+	},
 }
 
 // userRoots must not reach any of builtInFolders through any chain of non-test imports, so that a
 // program that proves its own circuit does not link the built-in families.
 var (
-	userRoots      = []string{"prover/engine", "prover/decode", "prover/p3"}
-	builtInFolders = []string{"prover/chain", "prover/circuit", "prover/family"}
+	userRoots      = []string{"prover/engine", "prover/usercircuit", "prover/p3"}
+	builtInFolders = []string{"prover/chain", "prover/circuit"}
 )
 
 // formatTable is the only package that may tell the proof formats apart. formatConstant matches their names.
@@ -56,16 +74,16 @@ var formatConstant = regexp.MustCompile(`^Format[0-9]+$`)
 
 // verifierRoot must not reach any of proverSide through any chain of non-test
 // imports: whoever audits the verifier reads only what it is built from.
-const verifierRoot = "prover/verifier"
+const verifierRoot = "prover/system/verifier"
 
 var proverSide = []string{
 	"prover/circuit",
-	"prover/device",
+	"prover/engine/device",
 	"prover/matrix",
 	"prover/merkle/tree",
-	"prover/ntt",
-	"prover/shard",
-	"prover/stark",
+	"prover/engine/ntt",
+	"prover/engine/shard",
+	"prover/engine/stark",
 }
 
 // verifierExceptions are imports that the walk does not follow, each with the
@@ -85,8 +103,8 @@ var serverLibraries = []string{
 	"scheduler",
 }
 
-// splitFolders hold a wiring package and its parts. No package there has more than maxPartFiles
-// source files, and none imports a package above it.
+// splitFolders hold a wiring package, whose folder internal has its parts. None of these packages has more than
+// maxPartFiles source files, and none imports a package above it.
 var splitFolders = []string{"cluster/node", "cmd/rpp-node"}
 
 const maxPartFiles = 25
@@ -99,14 +117,14 @@ var homes = map[string][]string{
 	"github.com/ebitengine/purego":      {"prover/gpu/internal/driver"},
 	"rpp-node/prover/gpu":               {"prover/gpu", "cmd"}, // whoever imports it needs glibc
 	"github.com/google/licensecheck":    {"cmd/tools/licences"},
-	"github.com/hashicorp/memberlist":   {"cluster/gossip", "cluster/test/fakenet"},
-	"github.com/hashicorp/raft":         {"cluster/raft", "store/raftlog", "cluster/test/fakenet"},
+	"github.com/hashicorp/memberlist":   {"cluster/internal/membership/gossip", "cluster/test/fakenet"},
+	"github.com/hashicorp/raft":         {"cluster/internal/replication/raft", "store/raftlog", "cluster/test/fakenet"},
 }
 
 // pureFolders hold functions of their arguments: same inputs, same bytes, on
 // any machine. Their tests may read files and draw random numbers.
 var pureFolders = []string{
-	"prover", "scheduler", "cluster/internal/leaderstate", "cluster/internal/workerstate", "cluster/load", "cmd/rpp-node/internal/capacity",
+	"prover", "scheduler", "cluster/internal/leader/leaderstate", "cluster/internal/workerstate", "cluster/monitor/load", "cmd/rpp-node/internal/capacity",
 	"cmd/rpp-node/internal/capacitypage", "cmd/rpp-node/internal/callercost",
 }
 
@@ -139,7 +157,7 @@ var clockOwners = []exception{
 // rule forbids, each with its reason.
 var purityExceptions = []exception{
 	{"cluster/internal/workerstate", "log/slog", "writes to the logger that it is handed"},
-	{"cluster/internal/leaderstate", "log/slog", "writes to the logger that it is handed"},
+	{"cluster/internal/leader/leaderstate", "log/slog", "writes to the logger that it is handed"},
 	{"prover/gpu/internal/cuda/internal/gen", "os", "writes PTX at generation time"},
 	{"prover/gpu/internal/cuda/internal/gen", "os/exec", "runs clang at generation time"},
 	{"cmd/rpp-node/internal/capacity", "math/rand/v2", "draws from the seed that it is handed"},
@@ -148,22 +166,22 @@ var purityExceptions = []exception{
 	{"prover/internal/intern", "hash/maphash", "keys a hash table against crafted circuits, as a Go map does; no result depends on the key"},
 	{"prover/internal/guard", "syscall", "protects pages next to the operands of tests; testOnly keeps it out of the product"},
 	{"prover/internal/vectors", "os", "reads the test vectors; testOnly keeps it out of the product"},
-	{"prover/memory", "syscall", "maps large buffers outside the Go heap, on huge pages where they pay; what they hold is the caller's"},
-	{"prover/memory", "os", "reads the address range of the executable, to release its resident pages"},
-	{"prover/memory/machine", "os", "reads the available memory, which decides only what a process keeps or refuses"},
-	{"prover/memory/machine", "syscall", "reads the available memory of macOS"},
-	{"prover/verifier/verifiertest", "math/rand/v2", "chooses mutation positions with the caller's random source; testOnly keeps it out of the product"},
-	{"prover/shapetest", "math/rand/v2", "fills traces from the caller's random source; only tests may import it"},
-	{"prover/shapetest/plantest", "math/rand/v2", "draws shapes from a fixed seed; only tests may import it"},
-	{"prover/testenv", "os", "reads and clears variables, and reads golden files for tests; testOnly keeps it out of the product"},
-	{"prover/span/threadclock", "golang.org/x/sys/unix", "is the clock that commands and tests pass to the recorder of work and span"},
-	{"prover/testenv", "os/exec", "builds the CUDA stand-in and starts programs for tests; testOnly keeps it out of the product"},
-	{"prover/testenv", "syscall", "puts the programs of a test into a process group; testOnly keeps it out of the product"},
-	{"prover/testenv/paired", "os", "appends the samples of a measurement to a file; testOnly keeps it out of the product"},
-	{"prover/ntt", "os", "reads RPP_NTT_TILES, which chooses between two methods that compute the same bytes"},
+	{"prover/platform/memory", "syscall", "maps large buffers outside the Go heap, on huge pages where they pay; what they hold is the caller's"},
+	{"prover/platform/memory", "os", "reads the address range of the executable, to release its resident pages"},
+	{"prover/platform/memory/machine", "os", "reads the available memory, which decides only what a process keeps or refuses"},
+	{"prover/platform/memory/machine", "syscall", "reads the available memory of macOS"},
+	{"prover/system/verifier/verifiertest", "math/rand/v2", "chooses mutation positions with the caller's random source; testOnly keeps it out of the product"},
+	{"prover/usercircuit/shapetest", "math/rand/v2", "fills traces from the caller's random source; only tests may import it"},
+	{"prover/usercircuit/shapetest/plantest", "math/rand/v2", "draws shapes from a fixed seed; only tests may import it"},
+	{"prover/platform/testenv", "os", "reads and clears variables, and reads golden files for tests; testOnly keeps it out of the product"},
+	{"prover/platform/span/threadclock", "golang.org/x/sys/unix", "is the clock that commands and tests pass to the recorder of work and span"},
+	{"prover/platform/testenv", "os/exec", "builds the CUDA stand-in and starts programs for tests; testOnly keeps it out of the product"},
+	{"prover/platform/testenv", "syscall", "puts the programs of a test into a process group; testOnly keeps it out of the product"},
+	{"prover/platform/testenv/paired", "os", "appends the samples of a measurement to a file; testOnly keeps it out of the product"},
+	{"prover/engine/ntt", "os", "reads RPP_NTT_TILES, which chooses between two methods that compute the same bytes"},
 	{"prover/p3", "crypto/rand", "is an entry point, which draws the seed of a hiding proof as the commands do"},
 	{"prover/p3", "log/slog", "is an entry point, which warns of an author's mistakes through the caller's logger or the default logger"},
-	{"prover/kernels", "os", "reads RPP_KERNELS, which chooses among kernels that compute the same bytes"},
+	{"prover/platform/kernels", "os", "reads RPP_KERNELS, which chooses among kernels that compute the same bytes"},
 }
 
 // timeImporters are the packages below prover that may name the types of
@@ -175,25 +193,25 @@ var timeImporters = []exception{
 	{"prover/gpu/internal/cuda", "time", "returns the times between the events of the driver"},
 	{"prover/gpu/internal/driver", "time", "declares the times of the events of a driver"},
 	{"prover/gpu/internal/opencl", "time", "returns the times that the driver has profiled"},
-	{"prover/custom", "time", "passes the caller's clock to package estimate"},
-	{"prover/custom/internal/estimate", "time", "uses the caller's clock to time a trial proof, which is discarded"},
+	{"prover/usercircuit/custom", "time", "passes the caller's clock to package estimate"},
+	{"prover/usercircuit/custom/internal/estimate", "time", "uses the caller's clock to time a trial proof, which is discarded"},
 	{"prover/p3", "time", "is the only package of clockOwners"},
-	{"prover/split", "time", "uses the caller's clock to detect slow participants, which does not change the proof"},
-	{"prover/memory", "time", "uses the caller's clock to measure the cost of a memory page, which does not change the proof"},
+	{"prover/engine/split", "time", "uses the caller's clock to detect slow participants, which does not change the proof"},
+	{"prover/platform/memory", "time", "uses the caller's clock to measure the cost of a memory page, which does not change the proof"},
 	{"prover/poseidon2", "time", "uses the caller's clock to choose between two kernels that compute the same bytes"},
-	{"prover/span", "time", "uses the caller's clock to measure tasks, which does not change the proof"},
-	{"prover/testenv/paired", "time", "records durations that a test has measured; testOnly keeps it out of the product"},
-	{"prover/span/threadclock", "time", "is the clock that commands and tests pass to the recorder of work and span"},
+	{"prover/platform/span", "time", "uses the caller's clock to measure tasks, which does not change the proof"},
+	{"prover/platform/testenv/paired", "time", "records durations that a test has measured; testOnly keeps it out of the product"},
+	{"prover/platform/span/threadclock", "time", "is the clock that commands and tests pass to the recorder of work and span"},
 }
 
 // testOnly packages may be imported by tests and by each other, never by the
 // product.
 var testOnly = []string{
-	"cluster/identity/identitytest", "cluster/test/bubble", "cluster/test/fakenet", "cluster/test/poll", "prover/testenv",
+	"cluster/network/identity/identitytest", "cluster/test/bubble", "cluster/test/fakenet", "cluster/test/poll", "prover/platform/testenv",
 	"cluster/node/nodetest", "cluster/test/extremes", "cluster/test/memorytable", "cmd/tools/measure", "cmd/tools/testreport",
 	"cmd/simnet", // a program that tests, and forges like tests do
-	"prover/gpu/internal/feed", "prover/internal/guard", "prover/internal/vectors", "prover/key/forged", "prover/shapetest", "prover/shapetest/plantest",
-	"prover/verifier/verifiertest",
+	"prover/gpu/internal/feed", "prover/internal/guard", "prover/internal/tape", "prover/internal/vectors", "prover/circuit/forged", "prover/usercircuit/shapetest", "prover/usercircuit/shapetest/plantest",
+	"prover/system/verifier/verifiertest",
 }
 
 // circuitTests matches the test packages of circuit families, such as pruning/pruningtest, and
@@ -203,7 +221,7 @@ var circuitTests = regexp.MustCompile(`^prover/circuit/(.*/)?[^/]*test(/|$)`)
 func isTestOnly(dir string) bool { return withinAny(dir, testOnly) || circuitTests.MatchString(dir) }
 
 // isolator is the package that removes the variables of a real cluster from the environment of tests.
-const isolator = "prover/testenv"
+const isolator = "prover/platform/testenv"
 
 // linuxOnly folders have no code for other systems, so the build tag "portable" has nothing to select there.
 var linuxOnly = []string{"cluster/test/servers", "cluster/test/process"}
@@ -278,6 +296,6 @@ var replacedWords = []struct {
 
 // frozenNames lists, by folder, the names that keep a replaced word. They follow a field of a message.
 var frozenNames = map[string][]string{
-	"prover/engine": {"SeatBytes"},
-	"prover/split":  {"Conducted"},
+	"prover/engine":       {"SeatBytes"},
+	"prover/engine/split": {"Conducted"},
 }

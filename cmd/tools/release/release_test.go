@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 var sample = []file{

@@ -62,7 +62,7 @@ func TestEveryPromiseIsChecked(t *testing.T) {
 }
 
 func TestMissingChecksAreFound(t *testing.T) {
-	for _, check := range []string{"make gate-none", "cluster/local.TestNone", "prover/verifier.FuzzNone", "scripts/none.sh"} {
+	for _, check := range []string{"make gate-none", "cluster/node/local.TestNone", "prover/system/verifier.FuzzNone", "scripts/none.sh"} {
 		if find(check) == nil {
 			t.Errorf("%s does not exist, but it is accepted", check)
 		}

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // builtSite is the folder that 'make site' writes.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // instructions are sequences that compute r from a = 0x80000001, b = 0xffffffff and c = 0x12345678. The expected

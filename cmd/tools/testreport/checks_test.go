@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 const repository = "../../../"

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // scratchClone is a directory that has copies of some scripts of .ci.

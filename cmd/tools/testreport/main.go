@@ -15,7 +15,7 @@ import (
 	"io"
 	"os"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 func main() {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // The hosted workflow runs each step on a machine of its own. Their results count only if they add up to a whole night.

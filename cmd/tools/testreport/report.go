@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // event is one line of 'go test -json'. Test is empty if the event concerns the whole package.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // The events come from a real 'go test' of the package in testdata.

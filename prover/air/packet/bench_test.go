@@ -10,8 +10,8 @@ import (
 	"rpp-node/prover/air/packet"
 	"rpp-node/prover/circuit/bench"
 	"rpp-node/prover/field"
-	"rpp-node/prover/kernels"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/platform/kernels"
 )
 
 // The benchmarks take 2^12 rows of a benchmark circuit and report nanoseconds a row, the

@@ -1,5 +1,5 @@
 // Package packet evaluates a table's expressions on packets (fixed-size batches) of committed rows.
-// Package prover/shard computes the quotient and the lookup columns from the results.
+// Package prover/engine/shard computes the quotient and the lookup columns from the results.
 //
 // Compile turns the expression graph into a program whose registers hold one value for each row of
 // a packet. Common subexpressions are computed once, and values that are equal on all rows are

@@ -4,7 +4,7 @@ import (
 	"unsafe"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 // runNEON runs instructions from code on, up to the first End. sources holds, for each source, the

@@ -4,7 +4,7 @@ package packet
 
 import (
 	"rpp-node/prover/field"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 func lanes(kernels.Set) int { return portableLanes }

@@ -10,7 +10,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/guard"
 	"rpp-node/prover/internal/op"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 // TestEveryInstruction: the random programs of TestMachine make every instruction that the

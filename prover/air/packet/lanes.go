@@ -2,7 +2,7 @@
 
 package packet
 
-import "rpp-node/prover/kernels"
+import "rpp-node/prover/platform/kernels"
 
 // LongPacketBytes is the extra memory of a machine with long packets, which only Goldilocks has.
 const LongPacketBytes = 0

@@ -7,7 +7,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/flat"
 	"rpp-node/prover/internal/op"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 // Program is a compiled table: its constraints are the outputs. It must not be copied.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/circuit/gadget"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 var update = flag.Bool("update", false, "write the golden file anew")

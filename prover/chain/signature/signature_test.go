@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 func message(i int) gadget.Digest {

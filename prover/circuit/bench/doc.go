@@ -11,7 +11,7 @@
 // way in which a value is computed may differ, and the expressions here share subexpressions where
 // they can.
 //
-// Vector kernels generate the traces if the kernel set selected by prover/kernels has them. They
+// Vector kernels generate the traces if the kernel set selected by prover/platform/kernels has them. They
 // compute sixteen or eight Poseidon2 permutations at a time, column by column, and the bits and
 // limbs of Keccak's lanes. The command internal/gen generates the assembly. Every kernel set
 // produces the same trace.

@@ -7,8 +7,8 @@ import (
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/guard"
-	"rpp-node/prover/kernels"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/platform/kernels"
 )
 
 // TestBounds: no kernel touches anything outside of a matrix that begins, or ends, where

@@ -3,7 +3,7 @@ package bench
 import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
-	"rpp-node/prover/keccak"
+	"rpp-node/prover/internal/hash/keccak"
 )
 
 // KeccakF is upstream's KeccakAir (keccak-air/src/air.rs): a permutation is 24 rows, one

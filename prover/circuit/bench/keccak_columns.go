@@ -1,6 +1,6 @@
 package bench
 
-import "rpp-node/prover/keccak"
+import "rpp-node/prover/internal/hash/keccak"
 
 // The columns of KeccakF, in the order of upstream's KeccakCols
 // (keccak-air/src/columns.rs), and their first positions. A lane of 64 bits is four

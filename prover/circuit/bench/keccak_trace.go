@@ -5,8 +5,8 @@ import (
 	"math/bits"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/hash/keccak"
 	"rpp-node/prover/internal/parallel"
-	"rpp-node/prover/keccak"
 	"rpp-node/prover/matrix"
 )
 

@@ -2,7 +2,7 @@ package bench
 
 import (
 	"rpp-node/prover/field"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 //go:generate go run ./internal/gen

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/kernels"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/kernels"
+	"rpp-node/prover/platform/testenv"
 )
 
 var bothFields = []*field.Field{field.KoalaBear, field.BabyBear}

@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
-	"rpp-node/prover/keccak"
+	"rpp-node/prover/internal/hash/keccak"
 	"rpp-node/prover/matrix"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/field"
+	"rpp-node/prover/internal/hash/keccak"
 	"rpp-node/prover/internal/vectors"
-	"rpp-node/prover/keccak"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/poseidon2"
 )

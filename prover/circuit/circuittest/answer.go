@@ -7,9 +7,9 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/gadget/integer"
+	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/ntt"
 )
 
 // Answer makes the tables limbs and range8 anew, from what the others ask. A false question

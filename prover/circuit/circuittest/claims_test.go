@@ -7,9 +7,9 @@ import (
 
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/consensus"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/verifier"
 )
 
 func init() { testenv.UseRecordedNonces() }

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // gateScale is what the sampled work is divided by: SCALE in a gate.

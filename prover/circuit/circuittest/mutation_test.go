@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/circuit/circuittest"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // truths are the shared tables that answer by themselves what is true. Other shared tables

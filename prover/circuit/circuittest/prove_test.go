@@ -4,13 +4,13 @@ import (
 	"testing"
 
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/circuit/family"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
-	"rpp-node/prover/key/derive"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/soundness"
 )
 
 // must returns a function that fails the test if there was an error, and otherwise returns the value.

@@ -13,7 +13,7 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 type variant[W any] interface {

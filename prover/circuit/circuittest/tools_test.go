@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/circuit/circuittest"
 	"rpp-node/prover/circuit/pruning"
 	"rpp-node/prover/field"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // The tools are tried on one family, against air.Check.

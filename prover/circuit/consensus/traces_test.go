@@ -8,7 +8,7 @@ import (
 	"rpp-node/prover/chain/validator"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 func TestHonest(t *testing.T) {

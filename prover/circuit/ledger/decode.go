@@ -5,7 +5,7 @@ import (
 
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/witness"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // DecodeReadOnly reads a witness in either form, for a caller who never changes it. It keeps what

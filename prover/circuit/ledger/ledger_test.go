@@ -15,7 +15,7 @@ import (
 	"rpp-node/prover/circuit/state"
 	"rpp-node/prover/circuit/transaction"
 	"rpp-node/prover/field"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")

@@ -8,7 +8,7 @@ import (
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/pruning/internal/tables"
 	"rpp-node/prover/field"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // mark sets which transactions of all blocks are removed.

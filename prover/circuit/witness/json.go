@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"rpp-node/prover/circuit/gadget"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // JSON reads tokens, where encoding/json's decoding into structs would accept keys in any

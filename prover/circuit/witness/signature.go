@@ -7,7 +7,7 @@ import (
 	"rpp-node/prover/chain/signature"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 const saltBytes = signature.SaltLen * field.WordBytes

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // Variant returns the variant of a family that a witness names. The error says which there

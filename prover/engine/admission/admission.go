@@ -9,8 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"rpp-node/prover/memory"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/platform/memory"
 )
 
 // This file keeps a proving process within its memory limit. Go's own limit is not enough for that, because the large

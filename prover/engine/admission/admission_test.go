@@ -5,7 +5,7 @@ import (
 	"runtime/debug"
 	"testing"
 
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
 )
 
 // What is kept for the next proof never takes a process over its limit, whatever its heap holds.

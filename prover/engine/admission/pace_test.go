@@ -5,7 +5,7 @@ import (
 	"runtime/debug"
 	"testing"
 
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
 )
 
 func gcPercent() int { return int(runtimeBytes("/gc/gogc:percent")) }

@@ -1,8 +1,8 @@
 package admission
 
 import (
-	"rpp-node/prover/memory"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/platform/memory"
 )
 
 // A process that takes part in a split proof (one that several processes compute together) would spend a fifth of its

@@ -4,8 +4,8 @@ import (
 	"runtime/debug"
 	"testing"
 
-	"rpp-node/prover/memory"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/platform/memory"
 )
 
 func TestRecycleFreesBuffersWhenMemoryIsShort(t *testing.T) {

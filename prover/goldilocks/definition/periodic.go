@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/goldilocks/air"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/system"
-	"rpp-node/prover/goldilocks/verifier"
+	"rpp-node/prover/goldilocks/system/verifier"
 )
 
 // A definition fixes a periodic column with nodes at the end of the table's list: the column's node twice, and then a constant

@@ -11,7 +11,7 @@ import (
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/poseidon2"
 	"rpp-node/prover/goldilocks/system"
-	"rpp-node/prover/goldilocks/verifier"
+	"rpp-node/prover/goldilocks/system/verifier"
 	"rpp-node/prover/internal/required"
 )
 

@@ -10,7 +10,7 @@ import (
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/internal/required"
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 )
 
 // ValuesBytes is the size of a system's preprocessed values, including their salts.

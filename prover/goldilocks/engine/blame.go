@@ -8,15 +8,15 @@ import (
 	"fmt"
 	"slices"
 
-	"rpp-node/prover/container"
-	"rpp-node/prover/goldilocks/challenger"
-	"rpp-node/prover/goldilocks/codec"
+	"rpp-node/prover/definition/container"
 	"rpp-node/prover/goldilocks/definition"
+	"rpp-node/prover/goldilocks/engine/shard"
+	"rpp-node/prover/goldilocks/engine/shard/divided"
+	"rpp-node/prover/goldilocks/engine/stark"
 	"rpp-node/prover/goldilocks/matrix"
-	"rpp-node/prover/goldilocks/shard"
-	"rpp-node/prover/goldilocks/shard/divided"
-	"rpp-node/prover/goldilocks/stark"
 	"rpp-node/prover/goldilocks/system"
+	"rpp-node/prover/goldilocks/system/challenger"
+	"rpp-node/prover/goldilocks/system/codec"
 )
 
 // When an attempt gives no valid proof, the cause may be the witness, the circuit, a GPU, this machine, or a helper

@@ -5,7 +5,7 @@ package engine
 import (
 	"slices"
 
-	"rpp-node/prover/goldilocks/stark"
+	"rpp-node/prover/goldilocks/engine/stark"
 )
 
 // A proof can trade time for memory in several ways, and a cluster's scheduler must pick a way that fits the device.

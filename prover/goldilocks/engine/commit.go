@@ -5,14 +5,14 @@ package engine
 import (
 	"sync"
 
-	"rpp-node/prover/goldilocks/device"
+	"rpp-node/prover/goldilocks/engine/device"
+	"rpp-node/prover/goldilocks/engine/ntt"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/merkle"
 	"rpp-node/prover/goldilocks/merkle/tree"
-	"rpp-node/prover/goldilocks/ntt"
 	"rpp-node/prover/goldilocks/system"
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 )
 
 // A cosetWalk computes the Merkle commitment to the preprocessed columns, when a proving key is built or exported.

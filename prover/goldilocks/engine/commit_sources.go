@@ -3,9 +3,9 @@
 package engine
 
 import (
-	"rpp-node/prover/goldilocks/device"
+	"rpp-node/prover/goldilocks/engine/device"
+	"rpp-node/prover/goldilocks/engine/ntt"
 	"rpp-node/prover/goldilocks/matrix"
-	"rpp-node/prover/goldilocks/ntt"
 	"rpp-node/prover/internal/parallel"
 )
 

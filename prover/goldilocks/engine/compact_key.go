@@ -5,14 +5,14 @@ package engine
 import (
 	"slices"
 
-	"rpp-node/prover/goldilocks/device"
+	"rpp-node/prover/goldilocks/engine/device"
+	"rpp-node/prover/goldilocks/engine/ntt"
+	"rpp-node/prover/goldilocks/engine/shard"
+	"rpp-node/prover/goldilocks/engine/stark"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/merkle"
 	"rpp-node/prover/goldilocks/merkle/tree"
-	"rpp-node/prover/goldilocks/ntt"
-	"rpp-node/prover/goldilocks/shard"
-	"rpp-node/prover/goldilocks/stark"
 	"rpp-node/prover/goldilocks/system"
 )
 

@@ -7,13 +7,13 @@ import (
 	"slices"
 
 	"rpp-node/prover/goldilocks/air"
-	"rpp-node/prover/goldilocks/capability"
-	"rpp-node/prover/goldilocks/challenger"
 	"rpp-node/prover/goldilocks/definition"
+	"rpp-node/prover/goldilocks/engine/capability"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/merkle"
 	"rpp-node/prover/goldilocks/poseidon2"
 	"rpp-node/prover/goldilocks/system"
+	"rpp-node/prover/goldilocks/system/challenger"
 )
 
 // A cluster must know roughly how long a proof will take before it chooses a device for it. This file predicts the CPU

@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"rpp-node/prover/goldilocks/engine"
+	"rpp-node/prover/goldilocks/engine/mask"
+	"rpp-node/prover/goldilocks/engine/shard"
+	"rpp-node/prover/goldilocks/engine/stark"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/goldilocks/mask"
-	"rpp-node/prover/goldilocks/shard"
-	"rpp-node/prover/goldilocks/stark"
 )
 
 // unsaltedFold loses the salts of one round of FRI, apart from the first few.

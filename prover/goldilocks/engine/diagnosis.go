@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/goldilocks/air"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/system"
-	"rpp-node/prover/goldilocks/verifier"
+	"rpp-node/prover/goldilocks/system/verifier"
 )
 
 // Diagnose checks traces row by row, and returns the first reason why they have no valid proof, or nil. The reason is an

@@ -3,12 +3,12 @@
 package engine
 
 import (
+	"rpp-node/prover/engine/handover"
+	"rpp-node/prover/goldilocks/engine/stark"
+	"rpp-node/prover/goldilocks/engine/stark/footprint"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/goldilocks/stark"
-	"rpp-node/prover/goldilocks/stark/footprint"
 	"rpp-node/prover/goldilocks/system"
-	"rpp-node/prover/goldilocks/verifier"
-	"rpp-node/prover/handover"
+	"rpp-node/prover/goldilocks/system/verifier"
 )
 
 // A proof that runs out of memory wastes its work, so Dimensions.Plans predicts the peak of each way to prove before one

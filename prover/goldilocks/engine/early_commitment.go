@@ -8,14 +8,14 @@ import (
 	"sync"
 
 	"rpp-node/prover/goldilocks/air"
-	"rpp-node/prover/goldilocks/codec"
 	"rpp-node/prover/goldilocks/definition"
-	"rpp-node/prover/goldilocks/device"
+	"rpp-node/prover/goldilocks/engine/device"
+	"rpp-node/prover/goldilocks/engine/shard"
+	"rpp-node/prover/goldilocks/engine/stark"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
-	"rpp-node/prover/goldilocks/shard"
-	"rpp-node/prover/goldilocks/stark"
 	"rpp-node/prover/goldilocks/system"
+	"rpp-node/prover/goldilocks/system/codec"
 )
 
 // EarlyCommitment overlaps two slow things: loading a circuit's constraints, and committing to its traces. The

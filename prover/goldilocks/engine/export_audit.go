@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"rpp-node/prover/goldilocks/device"
+	"rpp-node/prover/goldilocks/engine/device"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/internal/parallel"

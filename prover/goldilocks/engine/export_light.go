@@ -4,7 +4,7 @@ package engine
 
 import (
 	"rpp-node/prover/goldilocks/definition"
-	"rpp-node/prover/goldilocks/device"
+	"rpp-node/prover/goldilocks/engine/device"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
 )

@@ -8,10 +8,10 @@ import (
 	"io"
 	"math/bits"
 
+	"rpp-node/prover/goldilocks/engine/shard"
+	"rpp-node/prover/goldilocks/engine/split"
+	"rpp-node/prover/goldilocks/engine/stark"
 	"rpp-node/prover/goldilocks/matrix"
-	"rpp-node/prover/goldilocks/shard"
-	"rpp-node/prover/goldilocks/split"
-	"rpp-node/prover/goldilocks/stark"
 )
 
 // A proof that is too slow or too large for one process can be split among several, its participants. The extended

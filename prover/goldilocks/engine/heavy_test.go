@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/goldilocks/engine"
-	"rpp-node/prover/shapetest"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 func TestMemoryOfShapeHDivides(t *testing.T) {

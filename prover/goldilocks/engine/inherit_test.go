@@ -7,15 +7,15 @@ import (
 	"sync"
 	"testing"
 
-	narrow "rpp-node/prover/device"
-	"rpp-node/prover/goldilocks/device"
+	narrow "rpp-node/prover/engine/device"
 	"rpp-node/prover/goldilocks/engine"
-	"rpp-node/prover/goldilocks/mask"
-	"rpp-node/prover/goldilocks/shard"
-	"rpp-node/prover/goldilocks/split"
-	"rpp-node/prover/goldilocks/stark"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/goldilocks/engine/device"
+	"rpp-node/prover/goldilocks/engine/mask"
+	"rpp-node/prover/goldilocks/engine/shard"
+	"rpp-node/prover/goldilocks/engine/split"
+	"rpp-node/prover/goldilocks/engine/stark"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // heavyGroup has four participants with divided keys, which prove a short trace of shape H.

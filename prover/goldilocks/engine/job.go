@@ -6,15 +6,15 @@ import (
 	"fmt"
 	"io"
 
-	"rpp-node/prover/goldilocks/challenger"
-	"rpp-node/prover/goldilocks/codec"
-	"rpp-node/prover/goldilocks/device"
+	"rpp-node/prover/goldilocks/engine/device"
+	"rpp-node/prover/goldilocks/engine/mask"
+	"rpp-node/prover/goldilocks/engine/split"
+	"rpp-node/prover/goldilocks/engine/stark"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/goldilocks/mask"
-	"rpp-node/prover/goldilocks/split"
-	"rpp-node/prover/goldilocks/stark"
 	"rpp-node/prover/goldilocks/system"
-	"rpp-node/prover/goldilocks/verifier"
+	"rpp-node/prover/goldilocks/system/challenger"
+	"rpp-node/prover/goldilocks/system/codec"
+	"rpp-node/prover/goldilocks/system/verifier"
 )
 
 // Job is one proof to make, of any kind of circuit. It adds to the STARK prover what its callers have in common: fitting

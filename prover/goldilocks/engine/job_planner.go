@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/prover/engine/admission"
 	"rpp-node/prover/goldilocks/definition"
-	"rpp-node/prover/goldilocks/stark"
+	"rpp-node/prover/goldilocks/engine/stark"
 )
 
 // planner gives each attempt of a job its plan, and the memory for that plan.

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"rpp-node/prover/goldilocks/definition"
+	"rpp-node/prover/goldilocks/engine/ntt"
+	"rpp-node/prover/goldilocks/engine/shard"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/goldilocks/ntt"
-	"rpp-node/prover/goldilocks/shard"
 	"rpp-node/prover/goldilocks/system"
 )
 

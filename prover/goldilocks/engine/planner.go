@@ -5,9 +5,9 @@ package engine
 import (
 	"slices"
 
-	"rpp-node/prover/goldilocks/capability"
 	"rpp-node/prover/goldilocks/definition"
-	"rpp-node/prover/goldilocks/stark/footprint"
+	"rpp-node/prover/goldilocks/engine/capability"
+	"rpp-node/prover/goldilocks/engine/stark/footprint"
 )
 
 // The fastest way to make a proof stores every low-degree extension (LDE), and may not fit in memory. Two independent

@@ -6,11 +6,11 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/prover/goldilocks/definition"
+	"rpp-node/prover/goldilocks/engine/mask"
+	"rpp-node/prover/goldilocks/engine/split"
+	"rpp-node/prover/goldilocks/engine/stark"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/goldilocks/mask"
 	"rpp-node/prover/goldilocks/matrix"
-	"rpp-node/prover/goldilocks/split"
-	"rpp-node/prover/goldilocks/stark"
 )
 
 // The traces of a split proof take a while to reach the participants. A participant that reads them in place can use that

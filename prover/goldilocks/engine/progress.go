@@ -5,7 +5,7 @@ package engine
 import (
 	"math"
 
-	"rpp-node/prover/goldilocks/stark"
+	"rpp-node/prover/goldilocks/engine/stark"
 	"rpp-node/prover/goldilocks/system"
 )
 

@@ -5,9 +5,9 @@ package engine
 import (
 	"math"
 
+	"rpp-node/prover/goldilocks/engine/shard"
+	"rpp-node/prover/goldilocks/engine/split"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/goldilocks/shard"
-	"rpp-node/prover/goldilocks/split"
 	"rpp-node/prover/goldilocks/system"
 )
 

@@ -3,9 +3,9 @@
 package engine
 
 import (
+	"rpp-node/prover/goldilocks/engine/shard"
+	"rpp-node/prover/goldilocks/engine/stark"
 	"rpp-node/prover/goldilocks/matrix"
-	"rpp-node/prover/goldilocks/shard"
-	"rpp-node/prover/goldilocks/stark"
 )
 
 // Traces is the owner of a job's traces: it knows where they are, and which code frees them.

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"io"
 
+	"rpp-node/prover/engine/handover"
 	"rpp-node/prover/goldilocks/definition"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
-	"rpp-node/prover/handover"
 )
 
 // HandoverTraces supplies a job's traces when the witness, which contains the file of traces, is already in memory.

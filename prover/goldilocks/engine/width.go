@@ -1,10 +1,10 @@
 package engine
 
 import (
-	"rpp-node/prover/goldilocks/device"
+	"rpp-node/prover/goldilocks/engine/device"
+	"rpp-node/prover/goldilocks/engine/ntt"
+	"rpp-node/prover/goldilocks/engine/stark"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/goldilocks/ntt"
-	"rpp-node/prover/goldilocks/stark"
 )
 
 // proverOptions returns the options of the prove function. No GPU runs Goldilocks.

@@ -4,13 +4,13 @@ package engine
 
 import (
 	"rpp-node/prover/goldilocks/definition"
-	"rpp-node/prover/goldilocks/device"
-	"rpp-node/prover/goldilocks/mask"
+	"rpp-node/prover/goldilocks/engine/device"
+	"rpp-node/prover/goldilocks/engine/mask"
+	"rpp-node/prover/goldilocks/engine/ntt"
+	"rpp-node/prover/goldilocks/engine/stark"
 	"rpp-node/prover/goldilocks/matrix"
-	"rpp-node/prover/goldilocks/ntt"
-	"rpp-node/prover/goldilocks/stark"
 	"rpp-node/prover/goldilocks/system"
-	"rpp-node/prover/goldilocks/verifier"
+	"rpp-node/prover/goldilocks/system/verifier"
 )
 
 // NewWitness returns the witness of a user's circuit. If the circuit is hiding (zero-knowledge) and seed is not nil, the

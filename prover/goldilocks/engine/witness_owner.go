@@ -5,11 +5,11 @@ package engine
 import (
 	"sync"
 
-	"rpp-node/prover/goldilocks/codec"
+	"rpp-node/prover/goldilocks/engine/shard"
+	"rpp-node/prover/goldilocks/engine/stark"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
-	"rpp-node/prover/goldilocks/shard"
-	"rpp-node/prover/goldilocks/stark"
+	"rpp-node/prover/goldilocks/system/codec"
 )
 
 // A job's traces can be too large to keep twice. An attempt (one run of the prover) that must save memory therefore

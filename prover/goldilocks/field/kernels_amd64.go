@@ -1,6 +1,6 @@
 package field
 
-import "rpp-node/prover/kernels"
+import "rpp-node/prover/platform/kernels"
 
 //go:generate go run ./internal/gen
 

@@ -1,6 +1,6 @@
 package field
 
-import "rpp-node/prover/kernels"
+import "rpp-node/prover/platform/kernels"
 
 // The kernels compute what kernels_amd64.go describes, but add advances by addStep bytes after each element.
 

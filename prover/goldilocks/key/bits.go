@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"rpp-node/prover/goldilocks/system"
-	"rpp-node/prover/goldilocks/verifier"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/goldilocks/system/verifier"
+	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/system/weakness"
 )
 
 // Analyse gives the bits that proofs of a system attain at the given heights. A system with a weakness that contradicts

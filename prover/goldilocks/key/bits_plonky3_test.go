@@ -15,12 +15,12 @@ import (
 
 	"rpp-node/prover/goldilocks/air"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/goldilocks/fri"
 	"rpp-node/prover/goldilocks/lookup"
 	"rpp-node/prover/goldilocks/merkle"
 	"rpp-node/prover/goldilocks/system"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/goldilocks/system/fri"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/soundness"
 )
 
 var (

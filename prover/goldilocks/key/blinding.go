@@ -13,7 +13,7 @@ import (
 	"rpp-node/prover/goldilocks/lookup"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/system"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/weakness"
 )
 
 // blindingPieceWords is about the number of words that the search for a blinding message reads at a time.

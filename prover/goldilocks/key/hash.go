@@ -9,8 +9,8 @@ import (
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/poseidon2"
 	"rpp-node/prover/goldilocks/system"
-	"rpp-node/prover/goldilocks/verifier"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/goldilocks/system/verifier"
+	"rpp-node/prover/system/weakness"
 )
 
 // weakHash finds a Poseidon2 with fewer rounds than Plonky3's default, or with round constants that are clearly not random.

@@ -12,8 +12,8 @@ import (
 	"rpp-node/prover/goldilocks/definition"
 	"rpp-node/prover/goldilocks/lookup"
 	"rpp-node/prover/goldilocks/system"
-	"rpp-node/prover/goldilocks/verifier"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/goldilocks/system/verifier"
+	"rpp-node/prover/system/weakness"
 )
 
 // finders is the list of weaknesses. Each function gets a statement whose parts may be missing.

@@ -11,11 +11,11 @@ import (
 
 	"rpp-node/prover/goldilocks/air"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/goldilocks/fri"
 	"rpp-node/prover/goldilocks/lookup"
 	"rpp-node/prover/goldilocks/merkle"
 	"rpp-node/prover/goldilocks/system"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/goldilocks/system/fri"
+	"rpp-node/prover/system/soundness"
 )
 
 var flawParams = fri.Params{LogBlowup: 3, MaxLogArity: 1, NumQueries: 120}

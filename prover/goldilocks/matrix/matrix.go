@@ -6,7 +6,7 @@ import (
 	"unsafe"
 
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 )
 
 // Matrix is row-major: element (r, c) is Values[r·Width + c].

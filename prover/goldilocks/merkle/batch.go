@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/poseidon2"
-	"rpp-node/prover/keccak"
+	"rpp-node/prover/internal/hash/keccak"
 )
 
 // HashRows implements Suite.

@@ -10,7 +10,7 @@ import (
 
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/poseidon2"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 // kinds lists the suites that are defined over the fields of this package.

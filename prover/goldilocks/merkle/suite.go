@@ -5,10 +5,10 @@ package merkle
 import (
 	"encoding/binary"
 
-	"rpp-node/prover/bytehash"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/poseidon2"
-	"rpp-node/prover/keccak"
+	"rpp-node/prover/internal/hash/bytehash"
+	"rpp-node/prover/internal/hash/keccak"
 )
 
 // Suite hashes rows and nodes. Implementations are immutable and safe for concurrent use.

@@ -6,7 +6,7 @@ import (
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/poseidon2/internal/plan"
 	"rpp-node/prover/internal/scratch"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 //go:generate go run ./internal/gen

@@ -3,7 +3,7 @@ package poseidon2
 import (
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/poseidon2/internal/plan"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 var kernelSets = map[kernels.Set]map[int]*kernelSet{

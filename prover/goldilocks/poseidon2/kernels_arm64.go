@@ -2,7 +2,7 @@ package poseidon2
 
 import (
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 // kernelSets is empty, because the kernels permute at most two states at a time.

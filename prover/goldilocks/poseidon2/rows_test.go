@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 func everySet(t *testing.T, test func(t *testing.T, rng *rand.Rand)) {

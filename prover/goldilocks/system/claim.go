@@ -7,9 +7,9 @@ import (
 	"sync"
 
 	"rpp-node/prover/goldilocks/air"
-	"rpp-node/prover/goldilocks/codec"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/lookup"
+	"rpp-node/prover/goldilocks/system/codec"
 )
 
 // ClaimOf is what a proof says of its tables at ζ, and the challenges up to there. Both

@@ -3,9 +3,9 @@
 package system
 
 import (
-	"rpp-node/prover/goldilocks/challenger"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/merkle"
+	"rpp-node/prover/goldilocks/system/challenger"
 )
 
 // The start of the transcript in format 0.7, which observes the shapes as field elements.

@@ -3,10 +3,10 @@
 package system
 
 import (
-	"rpp-node/prover/goldilocks/challenger"
-	"rpp-node/prover/goldilocks/challenger/separator"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/merkle"
+	"rpp-node/prover/goldilocks/system/challenger"
+	"rpp-node/prover/goldilocks/system/challenger/separator"
 )
 
 // The start of the transcript in format 0.8, which puts the shapes into a domain separator.

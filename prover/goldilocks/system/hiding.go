@@ -8,7 +8,7 @@ import (
 
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/internal/formats"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/weakness"
 )
 
 // The usual salts have MinSalt to MaxSalt elements, and every release supports them. In a 31-bit field, a

@@ -6,12 +6,12 @@ import (
 	"fmt"
 
 	"rpp-node/prover/goldilocks/air"
-	"rpp-node/prover/goldilocks/challenger"
-	"rpp-node/prover/goldilocks/codec"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/goldilocks/fri"
 	"rpp-node/prover/goldilocks/merkle"
 	"rpp-node/prover/goldilocks/poseidon2"
+	"rpp-node/prover/goldilocks/system/challenger"
+	"rpp-node/prover/goldilocks/system/codec"
+	"rpp-node/prover/goldilocks/system/fri"
 	"rpp-node/prover/internal/formats"
 )
 

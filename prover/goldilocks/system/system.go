@@ -7,14 +7,14 @@ import (
 	"slices"
 
 	"rpp-node/prover/goldilocks/air"
-	"rpp-node/prover/goldilocks/challenger"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/goldilocks/fri"
 	"rpp-node/prover/goldilocks/lookup"
 	"rpp-node/prover/goldilocks/merkle"
+	"rpp-node/prover/goldilocks/system/challenger"
+	"rpp-node/prover/goldilocks/system/fri"
 	"rpp-node/prover/internal/formats"
 	"rpp-node/prover/internal/required"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/weakness"
 )
 
 // SeedElements is the number of base elements observed first, if any are.

@@ -3,10 +3,10 @@
 package system
 
 import (
-	"rpp-node/prover/goldilocks/challenger"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/lookup"
 	"rpp-node/prover/goldilocks/merkle"
+	"rpp-node/prover/goldilocks/system/challenger"
 	"rpp-node/prover/internal/formats"
 )
 

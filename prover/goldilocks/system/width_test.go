@@ -8,12 +8,12 @@ import (
 	"testing"
 
 	"rpp-node/prover/goldilocks/air"
-	"rpp-node/prover/goldilocks/challenger"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/goldilocks/fri"
 	"rpp-node/prover/goldilocks/lookup"
 	"rpp-node/prover/goldilocks/merkle"
 	"rpp-node/prover/goldilocks/system"
+	"rpp-node/prover/goldilocks/system/challenger"
+	"rpp-node/prover/goldilocks/system/fri"
 )
 
 func TestHashesOfTheOtherWidthAreRefused(t *testing.T) {

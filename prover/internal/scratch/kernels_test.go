@@ -5,14 +5,14 @@ import (
 	"slices"
 	"testing"
 
+	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/field"
+	ntt64 "rpp-node/prover/goldilocks/engine/ntt"
 	field64 "rpp-node/prover/goldilocks/field"
-	ntt64 "rpp-node/prover/goldilocks/ntt"
 	poseidon64 "rpp-node/prover/goldilocks/poseidon2"
 	"rpp-node/prover/internal/scratch"
-	"rpp-node/prover/kernels"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/ntt"
+	"rpp-node/prover/platform/kernels"
+	"rpp-node/prover/platform/memory"
 	"rpp-node/prover/poseidon2"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/platform/memory"
 )
 
 // For calls body over disjoint ranges that cover [0, n), perhaps concurrently, and

@@ -6,10 +6,10 @@ import (
 	"sync"
 	"testing"
 
+	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/ntt"
 )
 
 // concurrent runs every index on a goroutine of its own, last first.

@@ -1,6 +1,6 @@
 package access
 
-import "rpp-node/cluster/identity"
+import "rpp-node/cluster/network/identity"
 
 // Identity is the part of pki.Identity that this package uses.
 type Identity interface {

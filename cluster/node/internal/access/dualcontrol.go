@@ -11,11 +11,11 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/certs"
+	"rpp-node/cluster/internal/membership/certs"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Control implements ControlService and the token calls of ClusterService.

@@ -9,9 +9,9 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/audit"
 )
 

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/internal/replication/raft"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/audit"
 )
 

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/commit"
-	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/internal/replication/commit"
+	"rpp-node/cluster/internal/replication/raft"
+	"rpp-node/cluster/node/internal/lifecycle"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/storage"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/audit"
 )
 

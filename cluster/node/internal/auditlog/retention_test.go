@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/node/internal/lifecycle"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/storage"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store"
 	"rpp-node/store/audit"
 )

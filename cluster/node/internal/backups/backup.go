@@ -12,11 +12,11 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/commit"
+	"rpp-node/cluster/internal/replication/commit"
+	"rpp-node/cluster/internal/replication/raft"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/storage"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Service implements the snapshot, backup and restore calls of ClusterService.

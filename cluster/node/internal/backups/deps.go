@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/artifact"
 )
 

@@ -13,11 +13,11 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/backup"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/commit"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/internal/replication/commit"
+	"rpp-node/cluster/internal/replication/raft"
+	"rpp-node/cluster/node/backup"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Restore receives a backup and replaces the replicated state with it. Under dual control, it needs approval.

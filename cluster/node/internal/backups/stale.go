@@ -8,10 +8,10 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/backup"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/backup"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/artifact"
 )
 

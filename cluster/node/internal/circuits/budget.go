@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // leastCharge is what a registration counts, however small the circuit is. It bounds the number of files.

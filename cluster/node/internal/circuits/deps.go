@@ -3,7 +3,7 @@ package circuits
 import (
 	"context"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Bodies is the part of keys.Circuits that this package uses.

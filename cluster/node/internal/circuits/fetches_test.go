@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/state/fsm"
 )
 
 // A proof that counts as fetched may be deleted early, so its tenant must really have it.

@@ -8,11 +8,11 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/jobspec"
-	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/verify"
-	"rpp-node/prover/decode"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobspec"
+	"rpp-node/cluster/state/keys"
+	"rpp-node/prover/usercircuit"
 )
 
 // Register checks a definition, stores it on a quorum of voters, and then commits the registration. It stores the
@@ -103,7 +103,7 @@ func (svc *Service) check(ctx context.Context, req *rppv1.RegisterCircuitRequest
 		return openInPieces(req)
 	}
 	if len(req.Values) == 0 {
-		if req.Body, req.Values, err = decode.Split(req.Body); err != nil {
+		if req.Body, req.Values, err = usercircuit.Split(req.Body); err != nil {
 			return fsm.CircuitBlobs{}, jobspec.CircuitError(err)
 		}
 	}

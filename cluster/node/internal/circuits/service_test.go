@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 func TestPartialCommandIsProposedAgain(t *testing.T) {

@@ -3,7 +3,7 @@ package circuits
 import (
 	"testing"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 func TestOnlyWeakerSettingsNeedApproval(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"rpp-node/cluster/internal/usage"
+	"rpp-node/cluster/internal/recording/usage"
 )
 
 // bootAndCores returns the identifier of the host's current boot, and a bit for each core on

@@ -5,7 +5,7 @@ import (
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Replica is the part of replica.Replica that this package uses.

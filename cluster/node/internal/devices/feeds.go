@@ -4,9 +4,9 @@ import (
 	"context"
 	"net"
 
-	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/feed"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 )
 
 // Feed serves a connection on which a caller sends attached traces. A node without devices closes it.

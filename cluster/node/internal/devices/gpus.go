@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/monitor/health"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/scheduler"

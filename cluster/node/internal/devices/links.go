@@ -6,9 +6,9 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/feed"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 	"rpp-node/cluster/worker"
 )
 

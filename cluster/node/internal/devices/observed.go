@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/monitor/metrics"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/scheduler"

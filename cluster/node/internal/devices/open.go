@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/internal/base/stretch"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/worker"
 	"rpp-node/prover/aggregate"
 )

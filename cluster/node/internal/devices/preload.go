@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/keys"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/scheduler"
 )
 

@@ -7,15 +7,15 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/leaderstate"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/internal/leader/leaderstate"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/verify"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/spec"
 )
 
 // Reference proves a job on the portable kernels when devices disagree about it. Slots has one

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"testing"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/leaderstate"
+	"rpp-node/cluster/internal/leader/leaderstate"
 	"rpp-node/cluster/node/internal/verify"
+	"rpp-node/cluster/state/fsm"
 )
 
 // This reference has neither a replica nor a device, so it would panic if it loaded a job.

@@ -7,13 +7,13 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/keys"
+	"rpp-node/cluster/monitor/health"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/process/rusage"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/keys"
 	"rpp-node/cluster/worker"
-	"rpp-node/cluster/worker/rusage"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // reasonBytesMax limits a reason in a report, so that a report with a reason for every key fits its size limit.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/keys"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/keys"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 )

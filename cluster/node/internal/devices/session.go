@@ -10,7 +10,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/pacing"
+	"rpp-node/cluster/internal/transfer/pacing"
 	"rpp-node/cluster/worker"
 )
 

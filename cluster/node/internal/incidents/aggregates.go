@@ -1,6 +1,6 @@
 package incidents
 
-import "rpp-node/cluster/fsm"
+import "rpp-node/cluster/state/fsm"
 
 // aggregatesInDoubt lists the heads of histories and the results of aggregations that may depend on a proof that an
 // incident covers. A node is released after all proofs below it, so an earlier node cannot depend on such a proof.

@@ -3,8 +3,8 @@ package incidents
 import (
 	"context"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/release"
+	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Receipts is the part of replica.Collector that this package uses.

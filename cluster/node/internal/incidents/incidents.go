@@ -10,12 +10,12 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/commit"
-	"rpp-node/cluster/leader"
+	"rpp-node/cluster/internal/leader"
+	"rpp-node/cluster/internal/replication/commit"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Service implements IncidentService and the quarantine calls of ClusterService.

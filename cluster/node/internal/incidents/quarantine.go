@@ -11,8 +11,8 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/commit"
+	"rpp-node/cluster/internal/replication/commit"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
 

@@ -10,8 +10,8 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/release"
+	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/state/fsm"
 )
 
 // recheckJobs limits how many proofs are rechecked concurrently, because the voters have other work.

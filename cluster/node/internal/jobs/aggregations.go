@@ -8,12 +8,12 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/jobspec"
-	"rpp-node/cluster/keys"
-	"rpp-node/cluster/leader"
+	"rpp-node/cluster/internal/leader"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/telemetry"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobspec"
+	"rpp-node/cluster/state/keys"
 	"rpp-node/prover/aggregate"
 )
 

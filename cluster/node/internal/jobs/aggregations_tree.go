@@ -4,8 +4,8 @@ import (
 	"context"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/keys"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/keys"
 )
 
 // inputKind is the kind of the entries of a tree that are not nodes.

@@ -6,8 +6,8 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobspec"
 )
 
 // Attend records that the caller of an attached job is present, and returns the job.

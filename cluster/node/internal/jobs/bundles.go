@@ -6,10 +6,10 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/jobspec"
-	"rpp-node/prover/bundle"
-	"rpp-node/prover/spec"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobspec"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/definition/spec"
 )
 
 // GetBundle checks that the given jobs form a chain, and returns them with their combined state and the values at

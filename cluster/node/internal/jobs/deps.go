@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/fsm"
-	"rpp-node/prover/custom"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // Circuits is the part of keys.Circuits that this package uses.

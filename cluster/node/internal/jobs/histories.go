@@ -7,9 +7,9 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 )
 
 // ListHistories returns the histories of a tenant, or of all tenants.

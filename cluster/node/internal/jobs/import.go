@@ -6,10 +6,10 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/jobspec"
-	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/verify"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobspec"
+	"rpp-node/cluster/state/keys"
 	"rpp-node/prover/aggregate"
 )
 

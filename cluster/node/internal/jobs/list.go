@@ -11,8 +11,8 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/internal/base/stretch"
+	"rpp-node/cluster/state/fsm"
 )
 
 // workerScanMax is how many jobs one call examines to find the jobs of a worker.

@@ -7,11 +7,11 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/leaderstate"
-	"rpp-node/cluster/jobspec"
-	"rpp-node/cluster/keys"
-	"rpp-node/prover/spec"
+	"rpp-node/cluster/internal/leader/leaderstate"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobspec"
+	"rpp-node/cluster/state/keys"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/scheduler"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Neither the subscriptions of a shared job nor its place in a sorted list show a tenant who else has submitted it.

@@ -8,10 +8,10 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/jobspec"
-	"rpp-node/prover/container"
-	"rpp-node/prover/custom"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobspec"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // publicValues reads the statement of a registered circuit's released job, which only its proof file has.

@@ -6,15 +6,15 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/jobplan"
-	"rpp-node/cluster/jobspec"
-	"rpp-node/cluster/keys"
 	"rpp-node/cluster/node/internal/verify"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/mask"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/spec"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobplan"
+	"rpp-node/cluster/state/jobspec"
+	"rpp-node/cluster/state/keys"
+	"rpp-node/prover/definition/spec"
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // resolveRegistered is resolve for a job of a registered circuit.

@@ -6,7 +6,7 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/internal/wipe"
+	"rpp-node/cluster/internal/transfer/wipe"
 )
 
 // secretRequest wipes a submission when its last reader has finished. That can be after the call has returned,

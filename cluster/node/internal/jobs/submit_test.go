@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"rpp-node/cluster/internal/share"
+	"rpp-node/cluster/internal/base/share"
 	"rpp-node/cluster/test/memorytable"
 )
 

@@ -9,10 +9,10 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/replica"
-	"rpp-node/cluster/leader"
+	"rpp-node/cluster/internal/leader"
+	"rpp-node/cluster/internal/replication/replica"
 	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Tenants implements TenantService.

@@ -12,8 +12,8 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/state/fsm"
 )
 
 // voter is the only voter of a cluster, with its state machine in memory.
@@ -154,7 +154,7 @@ func TestTenantMayUseOnlyItsOwnIntactCircuit(t *testing.T) {
 
 func TestAnotherTenantsAggregationsAndHistoriesDoNotExist(t *testing.T) {
 	v, ctx := newVoter(t), t.Context()
-	snapshot, err := os.Open("../../../fsm/testdata/state.v5.snapshot")
+	snapshot, err := os.Open("../../../state/fsm/testdata/state.v5.snapshot")
 	v.check(err)
 	defer snapshot.Close()
 	v.machine = fsm.NewMachine("cluster-1", v.check)

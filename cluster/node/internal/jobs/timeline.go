@@ -7,9 +7,9 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/stretch"
-	"rpp-node/cluster/internal/timeline"
+	"rpp-node/cluster/internal/base/stretch"
+	"rpp-node/cluster/internal/recording/timeline"
+	"rpp-node/cluster/state/fsm"
 )
 
 // timelineTimeout is how long to wait for another voter's response to a timeline request.

@@ -8,10 +8,10 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/timeline"
+	"rpp-node/cluster/internal/recording/timeline"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/storage"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Timelines stores the timeline of each finished job on the voter that was the leader when the job finished.

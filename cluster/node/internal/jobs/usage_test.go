@@ -7,7 +7,7 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 func TestUsageIsReportedByPeriod(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/timeline"
+	"rpp-node/cluster/internal/recording/timeline"
+	"rpp-node/cluster/state/fsm"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 func TestWorkerCacheIsBoundedAndRetriesUnknownWorkers(t *testing.T) {

@@ -2,7 +2,7 @@ package keyservice
 
 import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Devices is the part of devices.Host that this package uses.

@@ -9,8 +9,8 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/keys"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/keys"
 	"rpp-node/prover/circuit"
 )
 

@@ -8,13 +8,13 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/internal/stretch"
-	"rpp-node/cluster/keys"
+	"rpp-node/cluster/internal/base/stretch"
+	"rpp-node/cluster/internal/membership/gossip"
 	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/keys"
 	"rpp-node/prover/circuit"
 )
 

@@ -8,10 +8,10 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/keys"
+	"rpp-node/cluster/internal/membership/gossip"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/keys"
 )
 
 // requestPreload asks all devices to load the keys of the families, and returns the time of the request. That time

@@ -5,8 +5,8 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/keys"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/keys"
 )
 
 // A key may have been evicted since the last report, so only a report that knows the request can end the wait.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
+	"rpp-node/cluster/internal/membership/gossip"
 	"rpp-node/cluster/node/internal/reporting"
+	"rpp-node/cluster/state/fsm"
 )
 
 // awaitFirstReports waits until the running nodes have reported to a new leader, which would otherwise list their

@@ -6,18 +6,18 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/diskwatch"
-	"rpp-node/cluster/internal/lifecycle"
-	"rpp-node/cluster/internal/stretch"
-	"rpp-node/cluster/internal/succession"
+	"rpp-node/cluster/internal/base/stretch"
+	"rpp-node/cluster/internal/leader/succession"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/internal/replication/diskwatch"
+	"rpp-node/cluster/internal/replication/raft"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/internal/lifecycle"
 	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/view"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/state/fsm"
 )
 
 const (

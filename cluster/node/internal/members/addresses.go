@@ -6,10 +6,10 @@ import (
 	"net/netip"
 	"slices"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/stretch"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/internal/base/stretch"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
+	"rpp-node/cluster/state/fsm"
 )
 
 // reassignAddress removes an address from the members that have it in the replicated state, because node id claims

@@ -4,11 +4,11 @@ import (
 	"context"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/leader/succession"
 	"rpp-node/cluster/internal/settings"
-	"rpp-node/cluster/internal/succession"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Access is the part of access.Control that this package uses.

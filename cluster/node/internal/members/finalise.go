@@ -9,8 +9,8 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Finalise raises the log version to the highest version that all voters support.

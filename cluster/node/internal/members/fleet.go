@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/internal/fleet"
+	"rpp-node/cluster/internal/membership/fleet"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/state/fsm"
 )
 
 // WatchFleet detects workers that are gone, while this node is the leader. It runs until ctx is done.

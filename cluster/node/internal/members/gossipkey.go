@@ -11,15 +11,15 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/commit"
-	"rpp-node/cluster/internal/fleet"
-	"rpp-node/cluster/internal/secrets"
-	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/internal/base/stretch"
+	"rpp-node/cluster/internal/membership/fleet"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/internal/membership/secrets"
+	"rpp-node/cluster/internal/replication/commit"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/peers"
 	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Rotator rotates the gossip key.

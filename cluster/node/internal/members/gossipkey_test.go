@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/cluster/bootstrap"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/internal/secrets"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/internal/membership/secrets"
+	"rpp-node/cluster/node/bootstrap"
 )
 
 // Values that hold a secret never print it, with any formatting verb or log handler.

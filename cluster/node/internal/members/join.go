@@ -6,12 +6,12 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/certs"
-	"rpp-node/cluster/internal/secrets"
+	"rpp-node/cluster/internal/membership/certs"
+	"rpp-node/cluster/internal/membership/secrets"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Admission implements JoinService.

@@ -8,11 +8,11 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/stretch"
-	"rpp-node/cluster/internal/succession"
+	"rpp-node/cluster/internal/base/stretch"
+	"rpp-node/cluster/internal/leader/succession"
+	"rpp-node/cluster/internal/replication/raft"
 	"rpp-node/cluster/node/internal/reporting"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/state/fsm"
 )
 
 // TransferLeadership makes the requested voter the leader, or the best other voter if the request names none.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/node/internal/reporting"
+	"rpp-node/cluster/state/fsm"
 )
 
 // updateOperators records which operator has its key in each voter's data directory.

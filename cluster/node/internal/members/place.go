@@ -8,9 +8,9 @@ import (
 
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/fleet"
+	"rpp-node/cluster/internal/membership/fleet"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/state/fsm"
 )
 
 // placePause is the retry delay for a newcomer that conflicts with a worker that may just have died.

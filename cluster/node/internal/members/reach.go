@@ -9,14 +9,14 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/fleet"
-	"rpp-node/cluster/internal/leaderstate"
-	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/internal/base/stretch"
+	"rpp-node/cluster/internal/leader/leaderstate"
+	"rpp-node/cluster/internal/membership/fleet"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 	"rpp-node/cluster/node/internal/reporting"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/state/fsm"
 )
 
 const (

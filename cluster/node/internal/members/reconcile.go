@@ -4,13 +4,13 @@ import (
 	"context"
 	"time"
 
-	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/config/datadir"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/certs"
+	"rpp-node/cluster/internal/membership/certs"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/fsm"
 )
 
 // UpdateMembers brings the members' records in the replicated state up to date with their reports.

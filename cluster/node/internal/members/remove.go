@@ -9,9 +9,9 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/internal/replication/raft"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Remove removes a member and revokes the tokens that it created. Under dual control, removing a voter needs

@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/fleet"
-	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/internal/membership/fleet"
+	"rpp-node/cluster/monitor/metrics"
+	"rpp-node/cluster/state/fsm"
 )
 
 // shutdownMemory is long enough for Prometheus to see a shutdown, which its recording rules then remember.

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/monitor/metrics"
+	"rpp-node/cluster/state/fsm"
 )
 
 func TestShutdownOutlastsTheMembership(t *testing.T) {

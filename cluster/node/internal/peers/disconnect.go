@@ -3,8 +3,8 @@ package peers
 import (
 	"context"
 
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/trust"
+	"rpp-node/cluster/internal/membership/trust"
+	"rpp-node/cluster/network/identity"
 )
 
 // closeRevoked closes the connections of removed nodes and users, whose certificates were checked only at the

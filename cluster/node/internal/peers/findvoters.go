@@ -6,14 +6,14 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
+	"rpp-node/cluster/node/internal/lifecycle"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/view"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Finder searches for the other nodes.

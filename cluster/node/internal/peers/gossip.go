@@ -3,8 +3,8 @@ package peers
 import (
 	"context"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/state/fsm"
 )
 
 // JoinGossip joins the gossip network, and joins again whenever this node sees no other live node.

@@ -5,13 +5,13 @@ import (
 	"sync"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
+	"rpp-node/cluster/node/internal/lifecycle"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/view"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Pool keeps the API clients of a node. A client from Leader follows the leader. Every other client

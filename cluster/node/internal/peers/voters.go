@@ -7,11 +7,11 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/hosts"
+	"rpp-node/cluster/internal/base/stretch"
+	"rpp-node/cluster/internal/membership/gossip"
 	"rpp-node/cluster/internal/redact"
-	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/network/hosts"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Holders lists the addresses of the nodes to ask for an artifact: the leader, the other voters, and, if

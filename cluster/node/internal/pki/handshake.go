@@ -3,8 +3,8 @@ package pki
 import (
 	"context"
 
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/trust"
+	"rpp-node/cluster/internal/membership/trust"
+	"rpp-node/cluster/network/identity"
 )
 
 // RefreshWith sets the function that brings the node's view of the members up to date. A member

@@ -13,10 +13,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/lifecycle"
-	"rpp-node/cluster/internal/trust"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/internal/membership/trust"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
+	"rpp-node/cluster/node/internal/lifecycle"
 )
 
 func must[T any](v T, err error) T {

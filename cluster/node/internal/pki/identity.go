@@ -11,15 +11,15 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/certs"
-	"rpp-node/cluster/internal/lifecycle"
-	"rpp-node/cluster/internal/trust"
-	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/internal/membership/certs"
+	"rpp-node/cluster/internal/membership/trust"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/monitor/metrics"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/internal/lifecycle"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Identity holds the node's own credentials, and decides which certificates the node accepts.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/view"
 )

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/certs"
+	"rpp-node/cluster/internal/membership/certs"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/fsm"
 )
 
 // KeepIssuer makes this voter use the cluster's issuer, until ctx is done. It also watches the identity directory, where

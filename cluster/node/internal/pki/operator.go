@@ -8,10 +8,10 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/certs"
+	"rpp-node/cluster/internal/membership/certs"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/fsm"
 )
 
 // AdmitOperator issues an operator certificate at a voter's request. The voter could sign the certificate itself,

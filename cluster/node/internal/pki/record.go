@@ -7,9 +7,9 @@ import (
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/trust"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/internal/membership/trust"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 )
 
 // ReadTrust implements the call of PeerService.

@@ -10,15 +10,15 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/hosts"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/certs"
-	"rpp-node/cluster/internal/lifecycle"
+	"rpp-node/cluster/internal/membership/certs"
+	"rpp-node/cluster/internal/replication/raft"
+	"rpp-node/cluster/network/hosts"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/internal/lifecycle"
 	"rpp-node/cluster/node/internal/peers"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/view"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Authority renews the node's certificates, and issues certificates to other nodes and to users.

@@ -7,9 +7,9 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/fsm"
 )
 
 // spread says how many of the voters have stored an issuer.

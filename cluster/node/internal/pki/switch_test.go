@@ -14,12 +14,12 @@ import (
 	"time"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/certs"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/internal/membership/certs"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/fsm"
 )
 
 // hookedDisk calls a function once, before the next write of a file.

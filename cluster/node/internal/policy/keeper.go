@@ -8,12 +8,12 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/commit"
-	"rpp-node/cluster/internal/replica"
+	"rpp-node/cluster/internal/replication/commit"
+	"rpp-node/cluster/internal/replication/replica"
 	"rpp-node/cluster/internal/settings"
 	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Keeper gives the cluster settings on every node. On the leader it also applies them, and implements the call of

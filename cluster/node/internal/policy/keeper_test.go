@@ -15,11 +15,11 @@ import (
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/settings"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
 

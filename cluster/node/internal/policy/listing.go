@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/settings"
+	"rpp-node/cluster/state/fsm"
 )
 
 // listing has the facts from which the settings are described.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/settings"
+	"rpp-node/cluster/state/fsm"
 )
 
 // migrate gives the unsettled keys of an older cluster the safest values of its voters. A safer value applies as soon as

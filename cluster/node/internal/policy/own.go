@@ -7,8 +7,8 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/settings"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/self"
 )
 

@@ -8,9 +8,9 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
 	"rpp-node/cluster/internal/settings"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/state/fsm"
 )
 
 func TestVoterAppliesAStricterOwnLimitAndTheListingSaysSo(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/settings"
+	"rpp-node/cluster/state/fsm"
 )
 
 const (

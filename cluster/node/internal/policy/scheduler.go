@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/internal/base/stretch"
 	"rpp-node/scheduler"
 )
 

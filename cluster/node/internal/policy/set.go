@@ -6,9 +6,9 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/commit"
+	"rpp-node/cluster/internal/replication/commit"
 	"rpp-node/cluster/internal/settings"
+	"rpp-node/cluster/state/fsm"
 )
 
 // SetSetting gives a setting an operator's value, or its default.

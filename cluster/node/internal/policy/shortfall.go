@@ -8,14 +8,14 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/replica"
+	"rpp-node/cluster/internal/replication/replica"
 	"rpp-node/cluster/internal/settings"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/family"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/spec"
+	"rpp-node/prover/system/soundness"
 )
 
 // shortfall says why the cluster cannot keep a value or refuses jobs because of it, or nothing.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Instance identifies one run of a node. It consists of the start time and random bytes.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/node/internal/reporting"
+	"rpp-node/cluster/state/fsm"
 )
 
 func TestTwins(t *testing.T) {

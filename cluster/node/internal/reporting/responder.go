@@ -9,14 +9,14 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/settings"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/auditlog"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Responder is the leader's side: it implements PeerService.Report.

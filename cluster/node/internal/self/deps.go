@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Committer writes commands to the replicated log, and makes reads consistent. commit.Log implements it.

@@ -15,13 +15,13 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/hosts"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/jitter"
-	"rpp-node/cluster/internal/share"
-	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/internal/base/jitter"
+	"rpp-node/cluster/internal/base/share"
+	"rpp-node/cluster/internal/base/stretch"
+	"rpp-node/cluster/network/hosts"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store"
 )
 

@@ -9,11 +9,11 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/self"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Describe returns the encoded description that a worker sends in its reports, for when gossip does not reach the

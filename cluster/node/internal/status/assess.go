@@ -9,12 +9,12 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/internal/leaderstate"
-	"rpp-node/cluster/internal/stretch"
-	"rpp-node/cluster/keys"
+	"rpp-node/cluster/internal/base/stretch"
+	"rpp-node/cluster/internal/leader/leaderstate"
+	"rpp-node/cluster/monitor/health"
 	"rpp-node/cluster/node/internal/reporting"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/keys"
 )
 
 // AssessLoop keeps a voter's assessment of the cluster's health current, so that findings get correct start times

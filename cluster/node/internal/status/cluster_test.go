@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/monitor/health"
 )
 
 // Reasons of an older level are not shown with the new one.

@@ -5,11 +5,11 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/internal/leaderstate"
-	"rpp-node/cluster/internal/replica"
-	"rpp-node/cluster/internal/succession"
-	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/internal/leader/leaderstate"
+	"rpp-node/cluster/internal/leader/succession"
+	"rpp-node/cluster/internal/replication/replica"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/monitor/metrics"
 	"rpp-node/cluster/worker"
 )
 

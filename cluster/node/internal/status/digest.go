@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // stateDigest caches the checksum of the replicated state that status pages show, with its log index. The checksum is

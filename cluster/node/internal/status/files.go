@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/internal/replica"
+	"rpp-node/cluster/internal/replication/replica"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/artifact"
 )
 

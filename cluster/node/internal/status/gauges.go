@@ -7,12 +7,12 @@ import (
 	"syscall"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/commit"
-	"rpp-node/cluster/internal/succession"
-	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/internal/leader/succession"
+	"rpp-node/cluster/internal/replication/commit"
+	"rpp-node/cluster/monitor/metrics"
 	"rpp-node/cluster/node/internal/reporting"
-	"rpp-node/cluster/worker/rusage"
+	"rpp-node/cluster/process/rusage"
+	"rpp-node/cluster/state/fsm"
 )
 
 // refreshHealth sets the health gauges.

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/internal/base/stretch"
 )
 
 // KeepHistory takes samples while this node is the leader, and copies the leader's samples otherwise.

@@ -9,16 +9,16 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/internal/lifecycle"
-	"rpp-node/cluster/internal/usage"
-	"rpp-node/cluster/leader"
+	"rpp-node/cluster/internal/leader"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/internal/recording/usage"
+	"rpp-node/cluster/node/internal/lifecycle"
 	"rpp-node/cluster/node/internal/peers"
 	"rpp-node/cluster/node/internal/reporting"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/storage"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/fsm"
 )
 
 // LoadRecorder stores load records, and implements CapacityService.

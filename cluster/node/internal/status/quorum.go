@@ -10,12 +10,12 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/stretch"
-	"rpp-node/cluster/internal/succession"
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/internal/base/stretch"
+	"rpp-node/cluster/internal/leader/succession"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/network/transport"
 )
 
 // voter is a server with a vote in Raft's configuration. That configuration is read from the log, so it is known

@@ -2,10 +2,10 @@ package status
 
 import (
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/state/fsm"
 )
 
 // releaseFindings reports a node whose release this node refuses. A leader takes no report from such a node, so only

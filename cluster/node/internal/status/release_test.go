@@ -7,9 +7,9 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/state/fsm"
 )
 
 func TestStatusNamesANodeOfAnOldRelease(t *testing.T) {

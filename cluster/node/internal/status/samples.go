@@ -8,7 +8,7 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 )
 
 const (

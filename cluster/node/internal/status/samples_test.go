@@ -7,7 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 )
 
 var start = time.Unix(1e9, 0)

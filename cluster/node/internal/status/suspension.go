@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/state/fsm"
 )
 
 // addSuspension tells a suspended tenant why its jobs are refused. The finding is the first note, because the

@@ -4,11 +4,11 @@ import (
 	"fmt"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/gossip"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/stretch"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/internal/base/stretch"
+	"rpp-node/cluster/internal/membership/gossip"
+	"rpp-node/cluster/internal/replication/raft"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/state/fsm"
 )
 
 // explainMissingVotes says for each voter without a vote what the leader knows to be in the way. A voter that is only

@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"time"
 
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/diskwatch"
-	"rpp-node/cluster/internal/succession"
-	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/internal/leader/succession"
+	"rpp-node/cluster/internal/replication/diskwatch"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/monitor/metrics"
+	"rpp-node/cluster/network/identity"
 )
 
 // workerProbePause is the time between two probes of a worker's disk. No election depends on that disk.

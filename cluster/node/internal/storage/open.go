@@ -8,9 +8,9 @@ import (
 
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/diskwatch"
-	"rpp-node/cluster/internal/lifecycle"
-	"rpp-node/cluster/internal/secrets"
+	"rpp-node/cluster/internal/membership/secrets"
+	"rpp-node/cluster/internal/replication/diskwatch"
+	"rpp-node/cluster/node/internal/lifecycle"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/store"
 	"rpp-node/store/artifact"

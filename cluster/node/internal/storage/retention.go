@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/artifact"
 )
 

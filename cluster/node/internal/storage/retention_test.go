@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store"
 	"rpp-node/store/artifact"
 )

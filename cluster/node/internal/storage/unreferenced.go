@@ -4,7 +4,7 @@ import (
 	"errors"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/artifact"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/artifact"
 )
 

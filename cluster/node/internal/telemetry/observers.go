@@ -5,10 +5,10 @@ import (
 	"log/slog"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/leaderstate"
-	"rpp-node/cluster/internal/tracing"
-	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/internal/leader/leaderstate"
+	"rpp-node/cluster/internal/recording/tracing"
+	"rpp-node/cluster/monitor/metrics"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/scheduler"
 )

@@ -9,11 +9,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/monitor/metrics"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/telemetry"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/prover/circuit/consensus"
 )
 

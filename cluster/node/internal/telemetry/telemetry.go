@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/tracing"
-	"rpp-node/cluster/metrics"
+	"rpp-node/cluster/internal/recording/tracing"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/monitor/metrics"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/internal/self"
-	"rpp-node/prover/device"
-	"rpp-node/prover/kernels"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/platform/kernels"
 )
 
 // Telemetry holds the recorders that all parts of a node share.

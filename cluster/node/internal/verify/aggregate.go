@@ -6,10 +6,10 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/family"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/spec"
 )
 
 // verifyAggregate verifies an aggregate file with its items.

@@ -6,8 +6,8 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/prover/aggregate"
+	"rpp-node/prover/circuit/family"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
 )
 
 func TestJudgeAggregate(t *testing.T) {

@@ -5,14 +5,14 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/jobplan"
-	"rpp-node/cluster/jobspec"
-	"rpp-node/cluster/keys"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobplan"
+	"rpp-node/cluster/state/jobspec"
+	"rpp-node/cluster/state/keys"
 	"rpp-node/cluster/worker"
-	"rpp-node/prover/family"
-	"rpp-node/prover/key/derive"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/spec"
 )
 
 // Catalog knows the circuits of all jobs. It is safe for concurrent use.

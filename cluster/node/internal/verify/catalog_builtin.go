@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/stretch"
+	"rpp-node/cluster/internal/base/stretch"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/worker"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/key"
-	"rpp-node/prover/spec"
 )
 
 // keyTimeout limits the wait for a verifying key from other nodes, which may all be down.

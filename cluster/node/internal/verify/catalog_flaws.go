@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/prover/spec"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/store/keycache/lru"
 )
 

@@ -6,16 +6,16 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/prover/air"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // storedBodies decodes definitions as a voter does, and counts the reads.
@@ -30,7 +30,7 @@ func (s *storedBodies) System(_ context.Context, fingerprint fsm.Digest) (custom
 	if !ok {
 		return nil, errors.New("no voter has the definition")
 	}
-	return decode.Registered(body)
+	return usercircuit.Registered(body)
 }
 
 // recordedJob returns a job for which a leader has recorded 123 bits, and its definition. The circuit has a local
@@ -51,7 +51,7 @@ func recordedJob(t *testing.T, entryWidth int) (*fsm.Job, []byte) {
 	s, err := system.OpenCustom(c, field.KoalaBear5, merkle.Keccak, params, system.DefaultProtocol(merkle.Keccak, params))
 	check(err)
 	body := definition.EncodeBody(s)
-	circuit, err := decode.Registered(body)
+	circuit, err := usercircuit.Registered(body)
 	check(err)
 	statement, err := circuit.ZeroStatement([]int{3})
 	check(err)

@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 )
 
 // aggregateNode is the circuit of a node of an aggregate, or of an import. Its key is part of this software.

@@ -3,10 +3,10 @@ package verify
 import (
 	"context"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/jobplan"
-	"rpp-node/cluster/jobspec"
-	"rpp-node/prover/spec"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobplan"
+	"rpp-node/cluster/state/jobspec"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/scheduler"
 )
 

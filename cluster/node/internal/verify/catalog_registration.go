@@ -3,9 +3,9 @@ package verify
 import (
 	"context"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/worker"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 )
 
 // registration is the circuit of a job that a tenant has registered.

@@ -1,12 +1,12 @@
 package verify
 
 import (
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/circuit/derive"
 	"rpp-node/prover/key"
-	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/system/soundness"
 )
 
 // analyse returns the lowest security that a proof of a variant can have, at any of the variant's heights.

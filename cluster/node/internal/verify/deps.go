@@ -4,8 +4,8 @@ import (
 	"context"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
-	"rpp-node/prover/custom"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // Peers is the part of peers.Pool that this package uses.

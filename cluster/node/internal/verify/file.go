@@ -8,16 +8,16 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/node/internal/view"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/bundle"
-	"rpp-node/prover/container"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/container"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
 	"rpp-node/prover/key"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/system/verifier"
 )
 
 // Verify verifies a proof file, a bundle or an aggregate. This node derives the verifying keys of the circuits that

@@ -6,15 +6,15 @@ import (
 	"fmt"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/tracing"
+	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/recording/tracing"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/cluster/node/internal/view"
-	"rpp-node/cluster/release"
+	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/spec"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/verifier"
 )
 
 // Verifier verifies proofs, at most one per core at a time.

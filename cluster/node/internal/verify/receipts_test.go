@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/internal/share"
-	"rpp-node/cluster/release"
+	"rpp-node/cluster/internal/base/share"
+	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/test/memorytable"
 	"rpp-node/store"
 	"rpp-node/store/artifact"

@@ -3,7 +3,7 @@ package verify
 import (
 	"sync"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // verifiedSet remembers the proofs that this voter has most recently verified itself. A release record says that a

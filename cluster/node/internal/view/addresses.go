@@ -3,9 +3,9 @@ package view
 import (
 	"errors"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/hosts"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/hosts"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/state/fsm"
 )
 
 // ErrNoAddress means that no address is known for a member.

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/state/fsm"
 )
 
 // IDs have idDigitsInTables digits in tables, and idDigitsLeast digits in messages.

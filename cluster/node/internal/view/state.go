@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Told holds the information that the leader has sent to a node without a state machine.

@@ -5,10 +5,10 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/internal/trust"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/internal/membership/trust"
+	"rpp-node/cluster/internal/replication/raft"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/state/fsm"
 )
 
 // trustCopy is this node's copy of the trust record.

@@ -3,10 +3,10 @@ package view
 import (
 	"sync/atomic"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/leader"
+	"rpp-node/cluster/internal/leader"
+	"rpp-node/cluster/internal/replication/raft"
 	"rpp-node/cluster/node/internal/self"
-	"rpp-node/cluster/raft"
+	"rpp-node/cluster/state/fsm"
 )
 
 // View is a node's knowledge of its cluster. All methods may be called concurrently.

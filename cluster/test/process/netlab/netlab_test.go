@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // open makes a lab of three hosts, or skips the test.

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"rpp-node/cluster/bootstrap"
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/bootstrap"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/host"

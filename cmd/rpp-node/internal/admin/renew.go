@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"time"
 
-	"rpp-node/cluster/caller"
-	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/client/caller"
+	"rpp-node/cluster/config/datadir"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"rpp-node/cluster/backup"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/backup"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 )

@@ -9,9 +9,9 @@ import (
 	"os"
 	"time"
 
-	"rpp-node/cluster/bootstrap"
-	"rpp-node/cluster/caller"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/client/caller"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/bootstrap"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/monitor/health"
 	"rpp-node/cmd/rpp-node/internal/output"
 )
 

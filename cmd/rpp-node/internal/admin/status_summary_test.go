@@ -7,7 +7,7 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/monitor/health"
 )
 
 // largeCluster returns the status of 5 voters and 200 workers, of which the first worker is busy.

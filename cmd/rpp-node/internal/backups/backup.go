@@ -6,9 +6,9 @@ import (
 	"io"
 	"os"
 
-	"rpp-node/cluster/backup"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/node/backup"
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"

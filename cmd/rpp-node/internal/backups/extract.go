@@ -12,15 +12,15 @@ import (
 	"strings"
 	"time"
 
-	"rpp-node/cluster/backup"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/node/backup"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 	"rpp-node/store/tempfile"
 )
 

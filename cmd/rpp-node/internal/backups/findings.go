@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"rpp-node/cluster/backup"
+	"rpp-node/cluster/node/backup"
 )
 
 // Findings is the part of a command's result that says what is wrong with a backup.

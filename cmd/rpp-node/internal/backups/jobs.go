@@ -5,7 +5,7 @@ import (
 	"io"
 	"time"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cmd/rpp-node/internal/output"
 )
 

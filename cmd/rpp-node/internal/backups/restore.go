@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 
-	"rpp-node/cluster/backup"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/node/backup"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/host"

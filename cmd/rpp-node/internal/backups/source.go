@@ -5,7 +5,7 @@ import (
 	"io"
 	"os"
 
-	"rpp-node/cluster/backup"
+	"rpp-node/cluster/node/backup"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"

@@ -6,7 +6,7 @@ import (
 	"io"
 	"time"
 
-	"rpp-node/cluster/backup"
+	"rpp-node/cluster/node/backup"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 )

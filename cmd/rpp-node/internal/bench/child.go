@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"rpp-node/cluster/worker/rusage"
+	"rpp-node/cluster/process/rusage"
 	"rpp-node/cmd/rpp-node/internal/host"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/host"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 var sampleCell = benchCell{Circuit: "poseidon2", LogRows: 15, Tree: "keccak", Threads: 2, Field: "koalabear", DFT: upstreamDFTs[0]}

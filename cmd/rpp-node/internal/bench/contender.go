@@ -11,8 +11,8 @@ import (
 	"strconv"
 
 	"rpp-node/cmd/rpp-node/internal/exit"
-	"rpp-node/prover/kernels"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/platform/kernels"
 )
 
 // contender is a program that makes and verifies one proof in a process of its own.

@@ -17,15 +17,15 @@ import (
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/family"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
-	"rpp-node/prover/memory"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/system/soundness"
 )
 
 // benchFamiliesCmd proves and verifies real inputs of the circuit families.

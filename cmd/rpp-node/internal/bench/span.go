@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/prover/device"
-	"rpp-node/prover/span"
-	"rpp-node/prover/span/threadclock"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/platform/span"
+	"rpp-node/prover/platform/span/threadclock"
 )
 
 // modelledCores are the numbers of cores for which a speed-up is predicted. The span is that of the largest.

@@ -8,16 +8,16 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/keycmd"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/family"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/platform/testenv/paired"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv/paired"
 )
 
 // TestMeasureSpan records the figures of 'bench --span' for large proofs.

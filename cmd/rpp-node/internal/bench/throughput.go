@@ -23,10 +23,10 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/device"
-	"rpp-node/prover/family"
-	"rpp-node/prover/key/derive"
-	"rpp-node/prover/shard"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
 )
 
 // throughputSamples is the number of different witnesses that are proved, because the time of grinding depends on chance.

@@ -1,9 +1,9 @@
 package callercost
 
 import (
-	"rpp-node/prover/custom"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // Circuit has the sizes of one job that matter to its caller. Those of the preprocessed columns are 0 if there are none.

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/decode"
 	"rpp-node/prover/goldilocks/definition"
-	"rpp-node/prover/shapetest"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 func must[T any](v T, err error) T {
@@ -22,7 +22,7 @@ func must[T any](v T, err error) T {
 func shapeH(t *testing.T, logRows, columns int) Circuit {
 	system := shapetest.H.WithLogRows(logRows).Body(t)
 	system.Circuit.Tables[0].PrepWidth = columns
-	s := must(decode.Body(definition.EncodeBody(system)))
+	s := must(usercircuit.Body(definition.EncodeBody(system)))
 	st := must(s.ZeroStatement([]int{logRows}))
 	return Of(s, st, must(s.Estimate(st.Encode())))
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 )
 
 // Backtest is the error of the model: a recording simulated with the devices that it had, against

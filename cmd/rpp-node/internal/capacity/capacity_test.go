@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/load"
-	"rpp-node/cluster/quantile"
-	"rpp-node/prover/testenv"
+	"rpp-node/cluster/monitor/load"
+	"rpp-node/cluster/monitor/quantile"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/scheduler"
 )
 

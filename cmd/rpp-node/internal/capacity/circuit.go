@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"rpp-node/cluster/keys"
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
+	"rpp-node/cluster/state/keys"
 	"rpp-node/cmd/rpp-node/internal/callercost"
-	"rpp-node/prover/plaintext"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
+	"rpp-node/prover/platform/plaintext"
 	"rpp-node/scheduler"
 )
 

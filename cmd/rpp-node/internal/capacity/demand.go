@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 	"rpp-node/scheduler"
 )
 

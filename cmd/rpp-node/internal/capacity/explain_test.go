@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // The curves of a plan carry the intervals that decided it, so no point looks better than the plan found it.

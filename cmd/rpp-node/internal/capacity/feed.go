@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"fmt"
 
-	"rpp-node/cluster/load"
-	"rpp-node/cluster/quantile"
+	"rpp-node/cluster/monitor/load"
+	"rpp-node/cluster/monitor/quantile"
 )
 
 // feedShare is the part of a stated link speed that a feed is assumed to reach.

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/load"
-	"rpp-node/prover/shapetest"
+	"rpp-node/cluster/monitor/load"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // fastKind proves much faster than any link delivers the traces, as a GPU does.

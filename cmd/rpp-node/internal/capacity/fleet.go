@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/plaintext"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
+	"rpp-node/prover/platform/plaintext"
 	"rpp-node/scheduler"
 )
 

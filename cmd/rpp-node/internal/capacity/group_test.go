@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/load"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/spec"
+	"rpp-node/cluster/monitor/load"
+	"rpp-node/prover/definition/spec"
+	"rpp-node/prover/usercircuit/shapetest"
 	"rpp-node/scheduler"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 	"rpp-node/scheduler"
 )
 

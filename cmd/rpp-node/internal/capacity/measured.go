@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 )
 
 // enough proofs speak for themselves; fewer borrow from what is like them.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"rpp-node/cmd/rpp-node/internal/capacity/workcost"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 )
 
 // calibrationSuffix completes a variant's name to the key of the proof with which a device is calibrated.

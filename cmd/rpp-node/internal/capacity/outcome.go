@@ -3,8 +3,8 @@ package capacity
 import (
 	"time"
 
-	"rpp-node/cluster/load"
-	"rpp-node/cluster/quantile"
+	"rpp-node/cluster/monitor/load"
+	"rpp-node/cluster/monitor/quantile"
 	"rpp-node/scheduler"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sort"
 
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 	"rpp-node/scheduler"
 )
 

@@ -7,8 +7,8 @@ import (
 	"math"
 	"slices"
 
-	"rpp-node/cluster/load"
-	"rpp-node/cluster/quantile"
+	"rpp-node/cluster/monitor/load"
+	"rpp-node/cluster/monitor/quantile"
 )
 
 // periodsMax is into how many a report cuts its time.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 	"rpp-node/scheduler"
 )
 

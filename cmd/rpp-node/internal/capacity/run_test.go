@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 	"rpp-node/scheduler"
 )
 

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 	"rpp-node/cmd/rpp-node/internal/callercost"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 )
 
 const noDelays = "The delay that voters and the network add to a proof was not recorded, and is assumed to be zero."

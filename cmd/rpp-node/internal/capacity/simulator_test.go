@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/test/sim"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/scheduler"
 )
 

@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 	"rpp-node/cmd/rpp-node/internal/callercost"
 	"rpp-node/scheduler"
 )

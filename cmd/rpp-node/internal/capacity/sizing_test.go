@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/jobplan"
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
+	"rpp-node/cluster/state/jobplan"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/shapetest"
+	"rpp-node/prover/usercircuit/registered"
+	"rpp-node/prover/usercircuit/shapetest"
 	"rpp-node/scheduler"
 )
 

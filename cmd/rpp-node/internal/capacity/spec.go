@@ -11,14 +11,14 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/jobplan"
-	"rpp-node/cluster/jobspec"
-	"rpp-node/cluster/keys"
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
+	"rpp-node/cluster/state/jobplan"
+	"rpp-node/cluster/state/jobspec"
+	"rpp-node/cluster/state/keys"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/plaintext"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/platform/plaintext"
 	"rpp-node/scheduler"
 )
 

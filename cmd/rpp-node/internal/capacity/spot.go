@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/load"
-	"rpp-node/cluster/quantile"
+	"rpp-node/cluster/monitor/load"
+	"rpp-node/cluster/monitor/quantile"
 	"rpp-node/scheduler"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 )
 
 // spotQuestion has the proof of the simulator's gate for spot machines. It takes 20 hours on one worker.

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 )
 
 // waysToRates is the remedy when the times of a device are missing.

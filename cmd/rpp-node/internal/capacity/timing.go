@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/cluster/quantile"
-	"rpp-node/prover/plaintext"
+	"rpp-node/cluster/monitor/quantile"
+	"rpp-node/prover/platform/plaintext"
 	"rpp-node/scheduler"
 )
 

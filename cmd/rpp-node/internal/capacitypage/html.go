@@ -6,7 +6,7 @@ import (
 	"html"
 	"strings"
 
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 //go:embed page.css

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"rpp-node/cluster/config"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // ByteSize is a positive number of bytes in a flag or an environment variable, as config.ParseBytes reads it.

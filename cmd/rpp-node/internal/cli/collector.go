@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/engine/admission"
 )
 
-// ProvingGCPercent keeps the Go heap near what is live. The large buffers of a proof lie outside of it (prover/memory).
+// ProvingGCPercent keeps the Go heap near what is live. The large buffers of a proof lie outside of it (prover/platform/memory).
 const ProvingGCPercent = 20
 
 // DefaultGCPercent sets the target of the garbage collector, unless the user has set GOGC.

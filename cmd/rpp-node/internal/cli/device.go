@@ -12,10 +12,10 @@ import (
 	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/host"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/gpu"
-	"rpp-node/prover/kernels"
-	"rpp-node/prover/shard"
+	"rpp-node/prover/platform/kernels"
 )
 
 // UseDevice selects the CPU kernels with the given name. The name "cpu" selects the kernels that

@@ -8,7 +8,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/gpu"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // Env is the environment that a command runs in: its output streams, log and global flags.

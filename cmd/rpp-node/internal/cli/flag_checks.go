@@ -12,7 +12,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/system/soundness"
 )
 
 // RequireFlags reports missing flags in the same way as the parser. It is for flags that only one

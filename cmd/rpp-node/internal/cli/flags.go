@@ -15,7 +15,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"rpp-node/cluster/config"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // Mappers returns the parsers for flags, arguments and environment variables. Numbers are decimal

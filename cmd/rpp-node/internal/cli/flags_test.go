@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 func TestQuoted(t *testing.T) {

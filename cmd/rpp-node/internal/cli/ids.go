@@ -11,7 +11,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/exit"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // An ID or a digest has IDDigits hexadecimal digits. A user types at least IDDigitsLeast digits of an ID.

@@ -12,7 +12,7 @@ import (
 
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/fileio"
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 )
 
 // ProfileFlags makes a command that embeds it write profiles, with the flags that 'go test' has for them.

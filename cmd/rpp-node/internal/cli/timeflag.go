@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // Time is a flag value for a point in time: a duration before now, a date, or a timestamp as this

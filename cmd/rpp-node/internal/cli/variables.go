@@ -4,8 +4,8 @@ import (
 	"os"
 	"strings"
 
-	"rpp-node/prover/kernels"
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/kernels"
+	"rpp-node/prover/platform/memory"
 )
 
 // LogLevelVariable sets the default of --log-level.

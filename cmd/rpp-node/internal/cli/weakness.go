@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"rpp-node/cmd/rpp-node/internal/exit"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/weakness"
 )
 
 // WeaknessFlags has the flag with which a command accepts weaknesses of a user's own circuit.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync"
 
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 )
 
 func TestAttachedTracesStayWithinTheBudget(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/prover/container"
+	"rpp-node/prover/definition/container"
 )
 
 // Collect waits for a job and returns its bare proof, which the program must verify. It calls see with each state of the

@@ -10,12 +10,12 @@ import (
 	"sync"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/prover/air"
-	"rpp-node/prover/decode"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/usercircuit"
 )
 
 // UnknownTable is the position of a table that an error does not identify.
@@ -38,7 +38,7 @@ func explainEnd(ctx context.Context, to *caller.Caller, job *rppv1.Job) error {
 	var tables []string // without them, the error names no table's position
 	resp, failed := to.Circuits.Get(ctx, &rppv1.GetCircuitRequest{Fingerprint: job.GetSpec().GetKeyFingerprint(), WithBody: true})
 	if failed == nil {
-		if s, failed := decode.Registered(resp.Body); failed == nil {
+		if s, failed := usercircuit.Registered(resp.Body); failed == nil {
 			for _, t := range s.Tables() {
 				tables = append(tables, t.Name)
 			}

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cmd/rpp-node/internal/largecircuit"
-	"rpp-node/prover/decode"
-	"rpp-node/prover/shapetest"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // silentNode is the transport to a cluster that never answers.
@@ -23,11 +23,11 @@ func (silentNode) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func TestSlowRegistrationOutlastsALongerOutage(t *testing.T) {
 	file, statement, traces := shapetest.Recursion{LogRows: 5, Queries: 1}.Files(t)
-	bare, values, err := decode.Parts(file)
+	bare, values, err := usercircuit.Parts(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := decode.Body(bare)
+	s, err := usercircuit.Body(bare)
 	if err != nil {
 		t.Fatal(err)
 	}

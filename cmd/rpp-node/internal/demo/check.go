@@ -14,12 +14,12 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/cmd/rpp-node/internal/validator"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/family"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/system/soundness"
 )
 
 // Verdicts of the demo.

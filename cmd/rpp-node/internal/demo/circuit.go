@@ -10,17 +10,17 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/validator"
-	"rpp-node/prover/container"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/device"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // The user's circuit of the demo.

@@ -7,10 +7,10 @@ import (
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/family"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/system/soundness"
 )
 
 // localResult is what the demo without a cluster says of one family.

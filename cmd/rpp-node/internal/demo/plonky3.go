@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 
 	"rpp-node/cmd/rpp-node/internal/offline"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
 )
 
 // recorded is a copy of one case of prover/engine/testdata/upstream. Released Plonky3 made its proof.

@@ -6,8 +6,8 @@ import (
 	"path"
 	"testing"
 
-	"rpp-node/prover/device"
-	_ "rpp-node/prover/testenv" // removes the variables of a real cluster
+	"rpp-node/prover/engine/device"
+	_ "rpp-node/prover/platform/testenv" // removes the variables of a real cluster
 )
 
 // The conformance program writes the originals with released Plonky3.

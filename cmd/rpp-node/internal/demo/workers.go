@@ -8,7 +8,7 @@ import (
 
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/child"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 )
 
 // circuitRateMax bounds the speed that a device reports for users' circuits, in cells per second. The leader lets workers

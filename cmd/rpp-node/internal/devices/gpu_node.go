@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/monitor/health"
 	"rpp-node/cluster/worker/child"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/cmd/internal/gpus"

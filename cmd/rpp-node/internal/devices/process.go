@@ -14,16 +14,16 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/process/rusage"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/child"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/cluster/worker/rusage"
 	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/host"
-	proverdevice "rpp-node/prover/device"
+	proverdevice "rpp-node/prover/engine/device"
 	"rpp-node/prover/gpu"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 // ProcessCmd is the process of one device. Workers start it.

@@ -21,11 +21,11 @@ import (
 	"strings"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/monitor/health"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/family"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/system/verifier"
 )
 
 func main() {

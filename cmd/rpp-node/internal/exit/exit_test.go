@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/config/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/air"
-	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/system/verifier"
 )
 
 func TestClassify(t *testing.T) {

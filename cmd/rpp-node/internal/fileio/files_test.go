@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // Outputs go into what lies at their path: only a file is replaced.

@@ -13,13 +13,13 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/bundle"
-	"rpp-node/prover/container"
-	"rpp-node/prover/interop"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/definition/interop"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // The names of two formats are here, because the packages of their commands import this package.
@@ -36,7 +36,7 @@ var Kinds = map[string]overwrite.Kind{
 	"aggregate-circuit": overwrite.Beginning(`{"format":"` + interop.CircuitFormat + `","name":"machine",`),
 	"items":             jsonOf(aggregate.ItemsFormat),
 	"instance":          isInstanceWithoutTraces,
-	"backup":            overwrite.Beginning("RPPRAFTB"), // Importing cluster/raft for this constant would bring in the server.
+	"backup":            overwrite.Beginning("RPPRAFTB"), // Importing cluster/internal/replication/raft for this constant would bring in the server.
 	"evidence":          isEvidence,
 	"profile":           isProfile,
 	"recording":         jsonOf(load.Format),

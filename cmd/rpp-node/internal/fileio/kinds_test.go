@@ -16,7 +16,7 @@ func section(b []byte) *io.SectionReader {
 // A bare proof has no magic number, so Plonky3's own proofs show that every layout is recognised.
 func TestBareProofsAreRecognised(t *testing.T) {
 	var files []string
-	for _, pattern := range []string{"testdata/vectors/batch2/*.bin", "definition/testdata/*.proof", "decode/testdata/*.proof"} {
+	for _, pattern := range []string{"testdata/vectors/batch2/*.bin", "definition/testdata/*.proof", "usercircuit/testdata/*.proof"} {
 		found, err := filepath.Glob("../../../../prover/" + pattern)
 		if len(found) == 0 {
 			t.Fatalf("no files match %s: %v", pattern, err)

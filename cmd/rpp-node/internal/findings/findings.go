@@ -10,10 +10,10 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/lint"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/lint"
 )
 
 // Flags are the flags of `circuits inspect` that concern mistakes in a circuit.

@@ -11,7 +11,7 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/system/soundness"
 )
 
 // CompletionCmd prints a script for a shell. The script asks this program what may follow,

@@ -7,7 +7,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	_ "rpp-node/prover/testenv" // removes the variables of a real cluster
+	_ "rpp-node/prover/platform/testenv" // removes the variables of a real cluster
 )
 
 type copyCmd struct {

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/config/datadir"
 )
 
 // storeLock asks the kernel which process holds the lock on a node's store. The lock is released when that process

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"syscall"
 
-	"rpp-node/cluster/worker/rusage"
-	"rpp-node/prover/memory/machine"
+	"rpp-node/cluster/process/rusage"
+	"rpp-node/prover/platform/memory/machine"
 )
 
 // ResourceUsage is the CPU time and the peak resident size of the process so far.

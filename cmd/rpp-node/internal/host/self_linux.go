@@ -5,7 +5,7 @@ package host
 import (
 	"os"
 
-	"rpp-node/prover/memory/machine"
+	"rpp-node/prover/platform/memory/machine"
 )
 
 // MapsSharedTraces says whether memory.GetShared can map a client's traces, which otherwise are copied.

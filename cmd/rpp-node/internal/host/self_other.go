@@ -6,7 +6,7 @@ import (
 	"os"
 	"runtime"
 
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 )
 
 // MapsSharedTraces says whether memory.GetShared can map a client's traces, which otherwise are copied.

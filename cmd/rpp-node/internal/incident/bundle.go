@@ -18,9 +18,9 @@ import (
 	"strings"
 	"time"
 
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cmd/rpp-node/internal/fileio"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // Bounds of a bundle.

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 )
 

@@ -16,8 +16,8 @@ import (
 	"github.com/prometheus/common/model"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/client/caller"
+	"rpp-node/cluster/monitor/health"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 )

@@ -10,7 +10,7 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // logTime finds the time of a line in the text and in the JSON format of a node's log, also behind

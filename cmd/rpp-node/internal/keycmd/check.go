@@ -9,9 +9,9 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/key"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 	"rpp-node/store/keydir"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/keys"
+	"rpp-node/cluster/state/keys"
 	"rpp-node/cmd/rpp-node/internal/output"
 )
 

@@ -7,12 +7,12 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/key"
-	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/system/soundness"
 	"rpp-node/store/keydir"
 )
 

@@ -7,10 +7,10 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/key/derive"
+	"rpp-node/prover/circuit/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/soundness"
 	"rpp-node/store/keydir"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/alecthomas/kong"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
-	"rpp-node/cluster/keys"
+	"rpp-node/cluster/client/caller"
+	"rpp-node/cluster/state/keys"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"

@@ -2,12 +2,12 @@ package keycmd
 
 import (
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/key"
-	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/system/soundness"
 )
 
 // verifyingKey finds a variant's verifying key: in the key directory, or derived.

@@ -18,12 +18,12 @@ import (
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/key"
-	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/plaintext"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // keyManifest is the checksum manifest of circuits and parameters: what an operator

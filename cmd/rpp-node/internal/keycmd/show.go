@@ -6,9 +6,9 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/prover/circuit/derive"
 	"rpp-node/prover/key"
-	"rpp-node/prover/key/derive"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/system/soundness"
 	"rpp-node/store/keydir"
 )
 

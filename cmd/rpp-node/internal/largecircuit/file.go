@@ -9,14 +9,14 @@ import (
 	"github.com/zeebo/blake3"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remembered"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // Map maps a definition file whose values a cluster takes in pieces, until the process ends. It returns nil for
@@ -33,7 +33,7 @@ func MapForCluster(name string) ([]byte, error) {
 	if err != nil || len(file) > api.DefinitionBytesMax {
 		return file, err
 	}
-	if _, values, err := decode.Parts(file); err != nil || len(values) < mappedValuesBytesMin {
+	if _, values, err := usercircuit.Parts(file); err != nil || len(values) < mappedValuesBytesMin {
 		return nil, nil // The decoder explains what is wrong.
 	}
 	return file, nil

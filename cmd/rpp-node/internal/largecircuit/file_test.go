@@ -4,22 +4,22 @@ import (
 	"bytes"
 	"testing"
 
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cmd/rpp-node/internal/remembered"
-	"rpp-node/prover/decode"
-	"rpp-node/prover/shapetest"
-	_ "rpp-node/prover/testenv"
+	_ "rpp-node/prover/platform/testenv"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 func TestCommitmentIsComputedOnceForEachDefinition(t *testing.T) {
 	t.Setenv(remembered.Variable, t.TempDir()+"/new")
 	file, _, _ := shapetest.Recursion{LogRows: 5, Queries: 1}.Files(t)
-	bare, values, err := decode.Parts(file)
+	bare, values, err := usercircuit.Parts(file)
 	if err != nil {
 		t.Fatal(err)
 	}
 	commit := func() (body []byte, computed bool) {
-		s, err := decode.Body(bare)
+		s, err := usercircuit.Body(bare)
 		if err == nil {
 			body, err = Commit(s, values)
 		}
@@ -42,7 +42,7 @@ func TestCommitmentOfADecodedDefinitionIsComputedOnce(t *testing.T) {
 	t.Setenv(remembered.Variable, t.TempDir())
 	file, _, _ := shapetest.Recursion{LogRows: 10, Queries: 1}.Files(t)
 	open := func() (fingerprint [32]byte, computed bool) {
-		s, err := decode.File(file)
+		s, err := usercircuit.File(file)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -10,9 +10,9 @@ import (
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/admission"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/stark/footprint"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/engine/stark/footprint"
+	"rpp-node/prover/platform/memory"
 )
 
 // ChoosePlan returns the first plan that fits --memory-limit and this machine. If memory has ruled a faster plan out, it

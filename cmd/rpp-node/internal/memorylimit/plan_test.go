@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/engine/admission"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
 )
 
 func TestMachineIsTheLimitOnlyIfItIsShort(t *testing.T) {

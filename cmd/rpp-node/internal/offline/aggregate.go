@@ -13,8 +13,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/bundle"
-	"rpp-node/prover/interop"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/definition/interop"
 )
 
 // AggregateCmd aggregates files.

@@ -17,8 +17,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/bundle"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // allItemsBytesMax bounds the items files of one command together. It is enough for about a million leaves.

@@ -8,13 +8,13 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/memorylimit"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/bundle"
-	"rpp-node/prover/container"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/definition/container"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
 )
 
 // aggregateJob is one aggregate to make.

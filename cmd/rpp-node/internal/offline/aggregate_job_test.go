@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/bundle"
-	"rpp-node/prover/container"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/definition/container"
 )
 
 func TestChildrenOfABundleAreNamedAndStayLinked(t *testing.T) {

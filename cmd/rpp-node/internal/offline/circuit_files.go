@@ -11,18 +11,18 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/largecircuit"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/plaintext"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/platform/plaintext"
+	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // describeProtocol names the kind of proof that a user's circuit has.
@@ -47,7 +47,7 @@ func (f CircuitFiles) list() []string { return []string{f.Circuit, f.Statement, 
 
 // readDefinition reads a definition file.
 func readDefinition(name string) (custom.Circuit, error) {
-	return fileio.ReadSized(name, fileio.Format{Limit: definition.MaxBytes, Announced: decode.Size}, decode.Read)
+	return fileio.ReadSized(name, fileio.Format{Limit: definition.MaxBytes, Announced: usercircuit.Size}, usercircuit.Read)
 }
 
 // readAccepting reads a definition file, and accepts the weaknesses that the flags name.
@@ -81,8 +81,8 @@ func ReadBody(name string) (s custom.Circuit, largeValues []byte, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	if body, values, err := decode.Parts(large); err == nil {
-		s, err = decode.Body(body)
+	if body, values, err := usercircuit.Parts(large); err == nil {
+		s, err = usercircuit.Body(body)
 		return s, values, err
 	}
 	s, err = readDefinition(name) // It also explains what is wrong with a large file.

@@ -15,10 +15,10 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/air"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/definition/interop"
 	"rpp-node/prover/field"
-	"rpp-node/prover/interop"
 	"rpp-node/prover/key"
-	"rpp-node/prover/key/derive"
 	"rpp-node/prover/system"
 )
 

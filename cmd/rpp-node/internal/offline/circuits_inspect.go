@@ -13,12 +13,12 @@ import (
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/largecircuit"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/lint"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/lint"
 )
 
 // circuitsInspectCmd describes a user's own circuit.

@@ -6,13 +6,13 @@ import (
 	"math"
 	"time"
 
-	"rpp-node/cluster/jobplan"
+	"rpp-node/cluster/state/jobplan"
 	"rpp-node/cmd/rpp-node/internal/callercost"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/prover/custom"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/plaintext"
-	"rpp-node/prover/registered"
+	"rpp-node/prover/platform/plaintext"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/registered"
 	"rpp-node/scheduler"
 )
 

@@ -4,14 +4,14 @@ import (
 	"strings"
 	"testing"
 
-	"rpp-node/prover/decode"
 	"rpp-node/prover/goldilocks/definition"
-	"rpp-node/prover/shapetest"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 func TestInspectionSaysWhatAClusterNeeds(t *testing.T) {
 	inspect := func(h shapetest.Recursion) (inspectedCluster, *inspectedSplit) {
-		s, err := decode.Body(definition.EncodeBody(h.Body(t)))
+		s, err := usercircuit.Body(definition.EncodeBody(h.Body(t)))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -10,8 +10,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/findings"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/prover/custom"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // Print shows the outline of s to a person.

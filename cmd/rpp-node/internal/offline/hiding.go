@@ -7,9 +7,9 @@ import (
 	"math/bits"
 	"slices"
 
-	"rpp-node/prover/custom"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // hidingResult is how a circuit hides its witness. The results of prove, verify and inspect omit

@@ -12,9 +12,9 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/keycmd"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/device"
-	"rpp-node/prover/family"
-	"rpp-node/prover/split"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/split"
 )
 
 // maxParticipants bounds the processes of one proof. Each expands the whole witness.

@@ -8,10 +8,10 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/circuit/family"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/family"
-	"rpp-node/prover/plaintext"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/platform/plaintext"
+	"rpp-node/prover/system/soundness"
 )
 
 // SecurityFloor is the security floor in force: the flag's, else the default one, which falls

@@ -10,7 +10,7 @@ import (
 
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
 )
 
 // Stages measures the stages of one proof. A terminal shows the current stage on one line that is rewritten.

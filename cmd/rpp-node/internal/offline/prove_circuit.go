@@ -7,7 +7,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"rpp-node/cluster/crash"
+	"rpp-node/cluster/process/crash"
 	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -15,15 +15,15 @@ import (
 	"rpp-node/cmd/rpp-node/internal/memorylimit"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/secrecy"
-	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // stageRead is the stage that reads the traces and makes the key.

@@ -9,20 +9,20 @@ import (
 	"testing"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/shapetest/plantest"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/shapetest"
+	"rpp-node/prover/usercircuit/shapetest/plantest"
 )
 
 func TestProveAndInspectGetTheCommonPlan(t *testing.T) {
 	for _, c := range plantest.Cases(t) {
-		s, err := decode.Body(definition.EncodeBody(c.Sys))
+		s, err := usercircuit.Body(definition.EncodeBody(c.Sys))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -54,7 +54,7 @@ func TestEveryPlanGivesTheSameProofWithAnyShards(t *testing.T) {
 	for _, kind := range []engine.KeyKind{engine.KeyOrdinary, engine.KeyCompact, engine.KeyDivided} {
 		for _, frugal := range []bool{false, true} {
 			for _, logShards := range []int{0, 2, 5} {
-				s, err := decode.File(definitionFile)
+				s, err := usercircuit.File(definitionFile)
 				if err != nil {
 					t.Fatal(err)
 				}

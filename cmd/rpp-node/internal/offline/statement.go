@@ -6,12 +6,12 @@ import (
 	"io"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/plaintext"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/platform/plaintext"
+	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // PrintStatement prints public values by name, one on each line.

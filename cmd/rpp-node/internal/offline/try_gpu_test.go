@@ -7,15 +7,15 @@ import (
 	"testing"
 
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/engine/gpusize"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
-	"rpp-node/prover/gpusize"
 	"rpp-node/prover/key"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/system/soundness"
 )
 
 // The sizes that scripts/try_gpu.sh chooses must fit the GPU by the prover's own prediction.

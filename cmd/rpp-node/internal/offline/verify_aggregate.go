@@ -10,7 +10,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/container"
+	"rpp-node/prover/definition/container"
 )
 
 // verifyAggregate verifies an aggregate, and its items if there are any.

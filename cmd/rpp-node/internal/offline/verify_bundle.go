@@ -8,9 +8,9 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/prover/bundle"
-	"rpp-node/prover/container"
-	"rpp-node/prover/key/derive"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/definition/container"
 )
 
 // bundleResult is what verify prints of a bundle.

@@ -11,13 +11,13 @@ import (
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/prover/codec"
-	"rpp-node/prover/container"
-	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/definition/container"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // circuitVerifyResult is what 'verify --circuit' prints.

@@ -13,14 +13,14 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/container"
-	"rpp-node/prover/device"
+	"rpp-node/prover/circuit/derive"
+	"rpp-node/prover/circuit/forged"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/field"
-	"rpp-node/prover/key/derive"
-	"rpp-node/prover/key/forged"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/soundness"
 )
 
 // Whoever sends a proof may send the key that fits it: 'verify --vk' refuses every key that

@@ -11,8 +11,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/circuit/bundle"
 )
 
 // WitnessCmd makes and checks witnesses.

@@ -3,7 +3,7 @@ package output
 import (
 	"slices"
 
-	"rpp-node/cluster/quantile"
+	"rpp-node/cluster/monitor/quantile"
 )
 
 // Quantiles are of a few runs; p95 is the smallest value that 95 % of them do not exceed.

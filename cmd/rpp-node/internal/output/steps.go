@@ -9,7 +9,7 @@ import (
 
 // stepNames has the names of stages and steps that texts replace. The stages of a whole proof and the steps of a split
 // have different names in JSON, but texts use one name for the same work.
-// The console has the same table, and cluster/console/testdata/wording.json tests both.
+// The console has the same table, and cluster/monitor/console/testdata/wording.json tests both.
 var stepNames = map[string]string{
 	"commit-key":      "key",
 	"trace":           "commit-trace",

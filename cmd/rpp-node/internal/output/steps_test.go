@@ -15,7 +15,7 @@ func TestShardsAndStepsAreWrittenAsInTheConsole(t *testing.T) {
 		}
 		Steps map[string]string
 	}
-	b, err := os.ReadFile("../../../../cluster/console/testdata/wording.json")
+	b, err := os.ReadFile("../../../../cluster/monitor/console/testdata/wording.json")
 	if err == nil {
 		err = json.Unmarshal(b, &vectors)
 	}

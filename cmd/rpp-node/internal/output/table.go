@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"rpp-node/cmd/internal/terminal"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // Table prints rows in columns, as wide as they are, or so that they fit the terminal.

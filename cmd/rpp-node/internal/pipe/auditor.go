@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io"
 
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
 )
 
 // clientAuditor is the client of a light set-up, as a engine.Auditor.

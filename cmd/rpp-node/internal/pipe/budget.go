@@ -9,10 +9,10 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/ballast"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/ntt"
+	"rpp-node/cluster/process/ballast"
+	"rpp-node/prover/engine/ntt"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // tick is the pause after which the ledger decides again without an event.

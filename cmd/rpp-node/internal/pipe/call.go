@@ -15,16 +15,16 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"rpp-node/cluster/crash"
+	"rpp-node/cluster/process/crash"
 	"rpp-node/cmd/rpp-node/internal/host"
-	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // call is one request. It belongs to one goroutine.

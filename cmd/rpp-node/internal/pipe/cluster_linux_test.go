@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"testing"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // startCluster runs a voter and a worker that accept any circuit, and returns the directory of a validator's identity.

@@ -12,9 +12,9 @@ import (
 	"github.com/alecthomas/kong"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/caller"
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/client/caller"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/clusterjobs"

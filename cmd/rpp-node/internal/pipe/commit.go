@@ -11,8 +11,8 @@ import (
 
 	"github.com/zeebo/blake3"
 
-	"rpp-node/prover/custom"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // maxPieceBytes bounds the data in one frame of a commitment.

@@ -10,11 +10,11 @@ import (
 
 	"rpp-node/prover/definition"
 	proverengine "rpp-node/prover/engine"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
 )
 
 func (a *answer) addPiece(frame []byte) {

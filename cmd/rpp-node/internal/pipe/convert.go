@@ -1,18 +1,18 @@
 package pipe
 
 import (
-	"rpp-node/prover/decode"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit"
 )
 
 // convert returns the request's proof in the encoding of Plonky3 0.6. It needs no key and no traces.
 func convert(q *request) ([]byte, error) {
-	s, err := decode.Body(q.body)
+	s, err := usercircuit.Body(q.body)
 	if err != nil {
 		return nil, err
 	}
 	s.Accept(weakness.Masks) // The proof exists already.
-	st, err := decode.Statement(q.statement, s)
+	st, err := usercircuit.Statement(q.statement, s)
 	if err != nil {
 		return nil, err
 	}

@@ -11,13 +11,13 @@ import (
 	"testing"
 
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/p3"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // p3Variable tells the process that TestEntryPointsMemoryGate has started to be a program that uses package p3.

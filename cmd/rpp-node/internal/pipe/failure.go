@@ -8,16 +8,16 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/clusterjobs"
 	"rpp-node/prover/air"
-	"rpp-node/prover/challenger"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/fri"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/lookup"
-	"rpp-node/prover/plaintext"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/platform/plaintext"
 	"rpp-node/prover/system"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/weakness"
 )
 
 // class tells the client which of its typed errors a failure is.

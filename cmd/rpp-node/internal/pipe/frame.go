@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/weakness"
 )
 
 // frameType says what a frame on a call socket holds.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/prover/definition"
 )
 

@@ -9,10 +9,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"rpp-node/cluster/crash"
+	"rpp-node/cluster/process/crash"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/gpu"
-	"rpp-node/prover/shard"
 )
 
 // GPUDevice is an open GPU, such as a *gpu.Device.

@@ -11,11 +11,11 @@ import (
 	"testing/synctest"
 	"time"
 
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/shard"
 )
 
 // fakeGPU does its steps on the CPU. Like a real GPU, it takes one job at a time.

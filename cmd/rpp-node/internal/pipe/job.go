@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"io"
 
-	"rpp-node/cluster/caller"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/decode"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/stark"
+	"rpp-node/cluster/client/caller"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // The stages of a cluster's job, besides its states.
@@ -36,7 +36,7 @@ func (c *call) submit(q *request) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	st, err := decode.Statement(q.statement, circuit.Circuit())
+	st, err := usercircuit.Statement(q.statement, circuit.Circuit())
 	if err != nil {
 		return nil, registered.ForCluster(err)
 	}

@@ -8,8 +8,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/prover/plaintext"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // askCluster serves a request for the cluster that has neither a circuit nor traces.

@@ -9,10 +9,10 @@ import (
 	"github.com/zeebo/blake3"
 	"golang.org/x/sys/unix"
 
-	"rpp-node/prover/custom"
-	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // cachedKey is what the engine keeps of a definition: a custom.Key, or a *caller.Circuit for a cluster.
@@ -62,7 +62,7 @@ func (c *call) acquireWith(q *request, plan func(custom.Circuit) (demand, error)
 // supply is acquire for a call that has to supply the key. The values stay in the socket until their memory is
 // reserved. Once they have arrived, the key is finished even if the client cancels, because other calls may wait for it.
 func (c *call) supply(q *request, grants <-chan grant, plan func(custom.Circuit) (demand, error), build keyReader) (g grant, err error) {
-	s, err := decode.Body(q.body)
+	s, err := usercircuit.Body(q.body)
 	if err != nil {
 		return g, err
 	}

@@ -11,8 +11,8 @@ import (
 
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
 )
 
 // startSerial starts an engine that has so little memory that it runs one call at a time.

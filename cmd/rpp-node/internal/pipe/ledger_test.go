@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/custom"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 const mib = 1 << 20

@@ -6,12 +6,12 @@ import (
 	"runtime/debug"
 
 	"rpp-node/cmd/rpp-node/internal/host"
-	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/admission"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // The engine runs beside its caller, so it holds on to little memory. A proof that maps more than

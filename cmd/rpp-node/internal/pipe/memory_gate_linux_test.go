@@ -16,10 +16,10 @@ import (
 	"golang.org/x/sys/unix"
 
 	"rpp-node/cluster/test/poll"
-	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
 )
 
 // TestEngineMemoryGate makes sixteen parallel calls to an engine process whose memory fits about two of them,

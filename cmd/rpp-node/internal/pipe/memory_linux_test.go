@@ -14,9 +14,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
 )
 
 // inOwnProcess runs the test again in a new process, because all engines of a process share their buffers.

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"rpp-node/prover/engine"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
 )
 
 func TestDeferredTracesAreCopiedAfterAdmission(t *testing.T) {

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"io"
 
-	"rpp-node/prover/custom"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/ntt"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 const digestBytes = 32

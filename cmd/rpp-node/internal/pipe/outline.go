@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"runtime"
 
-	"rpp-node/prover/decode"
-	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/usercircuit"
 )
 
 // A client that has filled the shared memory, but is still exporting its constraints, sends an outline before its request.
@@ -80,11 +80,11 @@ func (c *call) followOutline(h header) error {
 	if err != nil || c.GPU != nil || c.LimitBytes != 0 {
 		return err
 	}
-	s, err := decode.Body(o.body)
+	s, err := usercircuit.Body(o.body)
 	if err != nil || s.Scheme().Hides() {
 		return nil
 	}
-	st, err := decode.Statement(o.statement, s)
+	st, err := usercircuit.Statement(o.statement, s)
 	if err != nil {
 		return nil
 	}

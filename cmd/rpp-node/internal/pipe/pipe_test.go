@@ -16,20 +16,20 @@ import (
 	"golang.org/x/sys/unix"
 
 	"rpp-node/prover/air"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/verifier"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/verifier"
+	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 func must[T any](v T, err error) T {
@@ -98,7 +98,7 @@ type job struct {
 	audit func(question frameType, contents []byte) []byte
 }
 
-func (j *job) circuit() custom.Circuit { return must(decode.Body(definition.EncodeBody(j.sys))) }
+func (j *job) circuit() custom.Circuit { return must(usercircuit.Body(definition.EncodeBody(j.sys))) }
 
 func newJob(logRows, width int, constant uint64) *job {
 	return newJobWith(logRows, width, constant, 1, system.Hiding{})

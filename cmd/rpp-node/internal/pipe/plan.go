@@ -7,14 +7,14 @@ import (
 	"slices"
 	"strings"
 
-	"rpp-node/cluster/jobspec"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/decode"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/memory"
-	"rpp-node/prover/stark"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // compactBytes is the least saving for which the engine prefers a compact key, which makes each proof slower.
@@ -77,21 +77,21 @@ func (c *call) reserve(q *request, want engine.Mode) (r reservation, err error) 
 	r.key, r.ProvingPlan = g.key.(custom.Key), plans[g.mode]
 	r.Notice = noticeOf(r.ProvingPlan, want)
 	// The plan's statement is not kept, because its circuit may have been evicted while the call waited.
-	r.statement, err = decode.Statement(q.statement, r.key.Circuit())
+	r.statement, err = usercircuit.Statement(q.statement, r.key.Circuit())
 	return r, err
 }
 
 // checkCircuit refuses a circuit and heights for which no traces would get a proof from this engine or its cluster.
 // It needs neither the preprocessed values nor their commitment.
 func (c *call) checkCircuit(q *request) error {
-	s, err := decode.Body(q.body)
+	s, err := usercircuit.Body(q.body)
 	if err != nil {
 		return err
 	}
 	if c.Cluster == nil {
 		s.Accept(weakness.Masks) // The statement's weaknesses are refused below, by their names.
 	}
-	st, err := decode.Statement(q.statement, s)
+	st, err := usercircuit.Statement(q.statement, s)
 	if err != nil {
 		return err
 	}
@@ -107,7 +107,7 @@ func (c *call) checkCircuit(q *request) error {
 // plan returns the plans among which the ledger chooses when it admits the call, and their demand. They all have the
 // call's kind of key. If another kind is better, the error is errLeanKey.
 func (c *call) plan(q *request, s custom.Circuit, want engine.Mode) (plans engine.ProvingPlans, d demand, err error) {
-	st, err := decode.Statement(q.statement, s)
+	st, err := usercircuit.Statement(q.statement, s)
 	if err != nil {
 		return nil, d, err
 	}

@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"rpp-node/prover/definition"
-	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/shapetest/plantest"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/usercircuit/shapetest/plantest"
 )
 
 // admittedPlan returns the plan with which an idle engine admits the proof of a case, and the kinds of key that it considers.

@@ -7,9 +7,9 @@ import (
 	"unicode/utf8"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/cmd/rpp-node/internal/clusterjobs"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // classifyRemote returns the class, the message and the remedy of an error that concerns the cluster.

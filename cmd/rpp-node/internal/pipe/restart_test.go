@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"rpp-node/prover/shard"
+	"rpp-node/prover/engine/shard"
 )
 
 var errSticky = errors.New("CUDA error 700")

@@ -13,10 +13,10 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"rpp-node/cluster/ballast"
+	"rpp-node/cluster/process/ballast"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/clusterjobs"
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 )
 
 // The engine speaks its own version of the protocol, and that of the previous release.

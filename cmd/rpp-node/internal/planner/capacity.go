@@ -11,14 +11,14 @@ import (
 	"github.com/alecthomas/kong"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 	"rpp-node/cmd/rpp-node/internal/capacity"
 	"rpp-node/cmd/rpp-node/internal/capacitypage"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 type Cmd struct {

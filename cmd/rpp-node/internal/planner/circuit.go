@@ -10,18 +10,18 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"rpp-node/cluster/jobplan"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/state/jobplan"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/cmd/rpp-node/internal/callercost"
 	"rpp-node/cmd/rpp-node/internal/capacity"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/offline"
-	"rpp-node/prover/custom"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/plaintext"
-	"rpp-node/prover/registered"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/platform/plaintext"
+	"rpp-node/prover/usercircuit/custom"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // circuitFlags describe the jobs of a user's own circuit.

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 	"rpp-node/cmd/rpp-node/internal/capacity"
-	"rpp-node/prover/shapetest"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 func TestFleetForAGiantProof(t *testing.T) {

@@ -10,11 +10,11 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/client/caller"
+	"rpp-node/cluster/monitor/load"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 )
 
 // circuitLabel names a user's circuit with the height of its tallest table.

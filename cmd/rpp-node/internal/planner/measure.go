@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 	workerdevice "rpp-node/cluster/worker/device"
 	"rpp-node/cluster/worker/relaycost"
 	"rpp-node/cmd/internal/gpus"
@@ -22,9 +22,9 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/device"
-	"rpp-node/prover/plaintext"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // A user's circuit is proved up to repeatsMax times, but no proof starts after repeatsSpan.

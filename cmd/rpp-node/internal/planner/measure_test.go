@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"rpp-node/cluster/load"
+	"rpp-node/cluster/monitor/load"
 	"rpp-node/cmd/rpp-node/internal/capacity"
 )
 

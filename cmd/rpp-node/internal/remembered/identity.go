@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cmd/rpp-node/internal/cli"
 )
 

@@ -6,7 +6,7 @@ import (
 	"io"
 	"slices"
 
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/monitor/health"
 	"rpp-node/cmd/rpp-node/internal/output"
 )
 

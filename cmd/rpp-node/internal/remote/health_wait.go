@@ -6,7 +6,7 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/monitor/health"
 )
 
 // healthPause is the time between two attempts of a command that waits for health.

@@ -9,7 +9,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"rpp-node/cmd/rpp-node/internal/remembered"
-	_ "rpp-node/prover/testenv" // removes the variables of a real cluster
+	_ "rpp-node/prover/platform/testenv" // removes the variables of a real cluster
 )
 
 // In 'rpp-node dev & rpp-node status', the command may look for the development cluster before dev has taken its lock.

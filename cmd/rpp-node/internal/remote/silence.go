@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/network/transport"
 )
 
 // silenceWarningDelay is how long a new connection may stay silent before the command says so.

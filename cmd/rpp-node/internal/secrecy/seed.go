@@ -12,8 +12,8 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
-	"rpp-node/prover/mask"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // Seed is the secret from which the masks of a hiding proof are derived.

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	_ "rpp-node/prover/testenv" // removes the variables of a real cluster
+	_ "rpp-node/prover/platform/testenv" // removes the variables of a real cluster
 )
 
 func TestQuitPrintsNoStackTrace(t *testing.T) {

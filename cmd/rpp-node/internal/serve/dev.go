@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/config/datadir"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/local"
+	"rpp-node/cluster/node/local"
+	"rpp-node/cluster/process/rusage"
 	"rpp-node/cluster/worker"
-	"rpp-node/cluster/worker/rusage"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -25,7 +25,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/cmd/rpp-node/internal/webconsole"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 	"rpp-node/store/tempfile"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/health"
+	"rpp-node/cluster/monitor/health"
 )
 
 func TestDevWaitsForHealthWithinALimit(t *testing.T) {

@@ -13,10 +13,10 @@ import (
 	"strings"
 	"time"
 
-	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/bootstrap"
 	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/cli"
 )

@@ -8,19 +8,19 @@ import (
 	"time"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/config/datadir"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/hosts"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/hosts"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/bootstrap"
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // joinTimeout is how long the request for a certificate may make no progress.

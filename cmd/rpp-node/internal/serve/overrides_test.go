@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/cluster/bootstrap"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/bootstrap"
 )
 
 func TestFlagsOutliveAForeignConfigurationFile(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/hosts"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/network/hosts"
+	"rpp-node/cluster/network/identity"
 )
 
 // checkReach finds gossip that is confined to this machine although the API is offered to others.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"rpp-node/cluster/datadir"
+	"rpp-node/cluster/config/datadir"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remembered"

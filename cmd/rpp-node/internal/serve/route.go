@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/hosts"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/network/hosts"
+	"rpp-node/cluster/network/identity"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/network/identity"
 )
 
 // The machine has lost the address 192.0.2.9, and its voter is on loopback. 'make gate-systemd' has real routes.

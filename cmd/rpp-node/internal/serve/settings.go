@@ -7,11 +7,11 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/cluster/bootstrap"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/bootstrap"
+	"rpp-node/cluster/state/fsm"
 )
 
 // omittedKeys lists the keys that the configuration file lacks, which are all keys if there is no file.

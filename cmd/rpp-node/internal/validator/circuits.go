@@ -13,7 +13,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -21,9 +21,9 @@ import (
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/prover/decode"
-	"rpp-node/prover/plaintext"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/platform/plaintext"
+	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit"
 )
 
 // RegistrationCmds are the commands of 'rpp-node circuits' that manage a tenant's registered circuits.
@@ -293,7 +293,7 @@ func (c *circuitsShowCmd) Run(e *cli.Env) error {
 		if err != nil {
 			return err
 		}
-		s, err := decode.Body(resp.Body)
+		s, err := usercircuit.Body(resp.Body)
 		if err != nil {
 			return fault.New(fault.CodeCorrupt, "the cluster sent an invalid definition: %w", err)
 		}

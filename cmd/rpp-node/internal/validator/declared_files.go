@@ -9,12 +9,12 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/offline"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // DeclareFiles lets an unsealed aggregate replace the aggregate that it extends.

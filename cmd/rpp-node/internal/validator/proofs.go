@@ -10,7 +10,7 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -21,8 +21,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/container"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/definition/spec"
 )
 
 // proofsCmd is 'rpp-node validator proofs'. The commands that submit and manage jobs are at the top level.

@@ -9,15 +9,15 @@ import (
 	"sync"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/circuit/bundle"
 )
 
 // runBundle is submit for a chain of witnesses.

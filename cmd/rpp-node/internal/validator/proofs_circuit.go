@@ -10,17 +10,17 @@ import (
 	"github.com/alecthomas/kong"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/secrecy"
-	"rpp-node/prover/plaintext"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/spec"
-	"rpp-node/prover/weakness"
+	"rpp-node/prover/definition/spec"
+	"rpp-node/prover/platform/plaintext"
+	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/system/weakness"
 )
 
 // runCircuit is submit for a user's own circuit.

@@ -12,14 +12,14 @@ import (
 	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 )
 
 type proofsListCmd struct {

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 )
 
 func TestOnlyReasonsForWaitingAreShownByDefault(t *testing.T) {

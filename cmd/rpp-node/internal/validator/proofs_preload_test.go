@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/keys"
+	"rpp-node/cluster/state/keys"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/keycmd"
 )

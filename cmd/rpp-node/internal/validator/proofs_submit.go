@@ -11,7 +11,7 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/fault"
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -19,8 +19,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/prover/bundle"
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // ProofsSubmitCmd is 'rpp-node submit'.

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/jobplan"
+	"rpp-node/cluster/state/jobplan"
 	"rpp-node/cmd/rpp-node/internal/output"
 )
 

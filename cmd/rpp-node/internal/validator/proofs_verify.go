@@ -9,9 +9,9 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/jobspec"
+	"rpp-node/cluster/state/jobspec"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
@@ -19,12 +19,12 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/container"
-	"rpp-node/prover/family"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/circuit/bundle"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/container"
+	"rpp-node/prover/definition/spec"
+	"rpp-node/prover/system/soundness"
 )
 
 // proofsVerifyCmd has a node verify a proof file, a bundle or an aggregate.

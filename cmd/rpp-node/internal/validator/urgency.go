@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/api"
-	"rpp-node/cluster/caller"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 )

@@ -8,8 +8,8 @@ import (
 	"io"
 	"net/http"
 
-	"rpp-node/cluster/health"
-	"rpp-node/cluster/hosts"
+	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/network/hosts"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"

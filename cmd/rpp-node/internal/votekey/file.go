@@ -12,7 +12,7 @@ import (
 
 	"github.com/zeebo/blake3"
 
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/prover/chain/signature"
 	"rpp-node/prover/chain/validator"
 	"rpp-node/prover/chain/vrf"

@@ -9,7 +9,7 @@ import (
 	"math"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/state/fsm"
 )
 
 // Registry is the cluster's record of one validator's keys.

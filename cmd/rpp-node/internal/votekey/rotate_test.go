@@ -14,11 +14,11 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/state/fsm"
 	"rpp-node/prover/chain/signature"
 	"rpp-node/prover/chain/validator"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // smallFolder makes keys that have the leaves of one slot only.

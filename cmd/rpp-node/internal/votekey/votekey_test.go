@@ -11,10 +11,10 @@ import (
 	"sync"
 	"testing"
 
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/prover/chain/signature"
 	"rpp-node/prover/chain/validator"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 var update = flag.Bool("update", false, "write the golden file anew")

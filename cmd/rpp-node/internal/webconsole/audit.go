@@ -13,7 +13,7 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cmd/rpp-node/internal/admin"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/store/audit"

@@ -8,8 +8,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/offline"
-	"rpp-node/prover/custom"
-	"rpp-node/prover/decode"
+	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // outline downloads the definition of a registered circuit, and describes it.
@@ -19,7 +19,7 @@ func (v *viewer) outline(ctx context.Context, req *rppv1.GetCircuitRequest) (*co
 	if err != nil {
 		return nil, err
 	}
-	s, err := decode.Registered(resp.Body)
+	s, err := usercircuit.Registered(resp.Body)
 	if err != nil {
 		return nil, fault.New(fault.CodeCorrupt, "the cluster sent an invalid definition: %w", err)
 	}

@@ -12,7 +12,7 @@ import (
 	"runtime"
 	"time"
 
-	"rpp-node/cluster/crash"
+	"rpp-node/cluster/process/crash"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"

@@ -8,13 +8,13 @@ import (
 
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/caller"
-	"rpp-node/cluster/console"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/identity"
+	"rpp-node/cluster/monitor/console"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cmd/rpp-node/internal/incident"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/prover/family"
+	"rpp-node/prover/circuit/family"
 )
 
 // viewer is the person for whom a console calls.

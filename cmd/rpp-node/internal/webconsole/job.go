@@ -6,10 +6,10 @@ import (
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/jobplan"
+	"rpp-node/cluster/state/jobplan"
 	"rpp-node/cmd/rpp-node/internal/validator"
 	"rpp-node/prover/circuit"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 )
 
 // submit takes the family from the witness file if the request names none. The cluster then says

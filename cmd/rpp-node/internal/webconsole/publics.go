@@ -8,8 +8,8 @@ import (
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/field"
-	"rpp-node/prover/spec"
 )
 
 // formatPublics says in a sentence what a spec states, and then gives its public values by their names,

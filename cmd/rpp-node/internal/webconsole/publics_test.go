@@ -9,8 +9,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/circuittest/small"
+	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/field"
-	"rpp-node/prover/spec"
 )
 
 // Every family has its words, and no other reads its witness: a dropped file is known by that.

@@ -13,9 +13,9 @@ import (
 
 	"rpp-node/cluster/client"
 	"rpp-node/cluster/config"
-	"rpp-node/cluster/datadir"
-	"rpp-node/cluster/identity"
-	"rpp-node/cluster/local"
+	"rpp-node/cluster/config/datadir"
+	"rpp-node/cluster/network/identity"
+	"rpp-node/cluster/node/local"
 	"rpp-node/cluster/worker"
 	"rpp-node/store/tempfile"
 )

@@ -5,7 +5,7 @@ import (
 	"net"
 	"sync"
 
-	"rpp-node/cluster/transport"
+	"rpp-node/cluster/network/transport"
 )
 
 // network carries what the nodes say to each other, and can cut one off: nothing that is sent

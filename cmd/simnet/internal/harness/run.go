@@ -22,9 +22,9 @@ import (
 	"rpp-node/cmd/simnet/internal/scenario"
 	"rpp-node/cmd/simnet/internal/summary"
 	"rpp-node/prover/circuit/consensus"
-	"rpp-node/prover/device"
-	"rpp-node/prover/family"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/definition/spec"
+	"rpp-node/prover/engine/device"
 )
 
 // Run is one run of a scenario.

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"rpp-node/cluster/worker/rusage"
+	"rpp-node/cluster/process/rusage"
 	"rpp-node/cmd/simnet/internal/summary"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 	"unicode"
 
-	"rpp-node/prover/plaintext"
+	"rpp-node/prover/platform/plaintext"
 )
 
 // Scenario is a scenario file.

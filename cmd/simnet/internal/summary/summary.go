@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"rpp-node/cluster/quantile"
+	"rpp-node/cluster/monitor/quantile"
 )
 
 // The kinds of summaries.

@@ -11,18 +11,18 @@ import (
 
 	"rpp-node/prover/aggregate/internal/machine"
 	"rpp-node/prover/aggregate/internal/program"
-	"rpp-node/prover/challenger"
-	"rpp-node/prover/codec"
-	"rpp-node/prover/device"
+	"rpp-node/prover/definition/interop"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/vectors"
-	"rpp-node/prover/interop"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/verifier"
-	"rpp-node/prover/verifier/verifiertest"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/verifier"
+	"rpp-node/prover/system/verifier/verifiertest"
 )
 
 func must[T any](v T, err error) T {

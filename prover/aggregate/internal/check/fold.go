@@ -6,10 +6,10 @@ import (
 
 	"rpp-node/prover/aggregate/internal/machine"
 	"rpp-node/prover/aggregate/internal/program"
-	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/verifier"
 )
 
 // fold folds the reduced openings of each query down to the final polynomial. The names are those

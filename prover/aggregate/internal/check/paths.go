@@ -7,9 +7,9 @@ import (
 
 	"rpp-node/prover/aggregate/internal/machine"
 	"rpp-node/prover/aggregate/internal/program"
-	"rpp-node/prover/codec"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/fri"
 )
 
 // queries records the work of all queries of one proof.

@@ -6,11 +6,11 @@ import (
 
 	"rpp-node/prover/aggregate/internal/machine"
 	"rpp-node/prover/aggregate/internal/program"
-	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
-	"rpp-node/prover/fri"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/verifier"
 )
 
 type matrix = fri.MatOf[field.E]

@@ -7,11 +7,11 @@ import (
 
 	"rpp-node/prover/aggregate/internal/machine"
 	"rpp-node/prover/aggregate/internal/program"
-	"rpp-node/prover/codec"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/verifier"
 )
 
 var base = machine.Field

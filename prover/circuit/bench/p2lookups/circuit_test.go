@@ -10,9 +10,9 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/field"
-	"rpp-node/prover/kernels"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/platform/kernels"
 )
 
 var f = gadget.Field

@@ -5,18 +5,18 @@ import (
 	"fmt"
 	"testing"
 
-	"rpp-node/prover/codec"
-	"rpp-node/prover/device"
+	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/shard"
-	"rpp-node/prover/soundness"
-	"rpp-node/prover/stark"
+	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
-	"rpp-node/prover/testenv"
-	"rpp-node/prover/verifier"
+	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/system/verifier"
 )
 
 // prove makes a proof of the traces under a profile, and verifies it from its bytes.

@@ -10,7 +10,7 @@ import (
 	"rpp-node/prover/circuit/ledger/internal/tables"
 	"rpp-node/prover/circuit/state"
 	"rpp-node/prover/circuit/transaction"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 var families = []*ledger.Family{transaction.Family, state.Family}

@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/internal/op"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 // encoding is a program with byte offsets, for packets of one size.

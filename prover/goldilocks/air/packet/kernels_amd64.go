@@ -4,7 +4,7 @@ import (
 	"unsafe"
 
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 //go:generate go run ./internal/gen

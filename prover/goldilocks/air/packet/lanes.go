@@ -2,7 +2,7 @@ package packet
 
 import (
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 const (

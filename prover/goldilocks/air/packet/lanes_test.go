@@ -6,7 +6,7 @@ import (
 
 	"rpp-node/prover/goldilocks/air"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 // TestPacketLengths has programs with enough registers for each length, and runs full and partial packets.

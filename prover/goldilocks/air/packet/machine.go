@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/prover/goldilocks/air"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 // Machine runs a Program over packets of rows. It belongs to one goroutine. The kernel set

@@ -8,7 +8,7 @@ import (
 
 	"rpp-node/prover/goldilocks/air"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 // forEverySet runs body with every set of kernels that this processor has.

@@ -10,7 +10,7 @@ import (
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/merkle"
-	"rpp-node/prover/memory"
+	"rpp-node/prover/platform/memory"
 )
 
 // For calls body over disjoint ranges that cover [0, n), perhaps concurrently, and

@@ -6,7 +6,7 @@ import (
 	"unsafe"
 
 	"rpp-node/prover/gpu/internal/driver"
-	"rpp-node/prover/gpuremedy"
+	"rpp-node/prover/platform/gpuremedy"
 )
 
 type (

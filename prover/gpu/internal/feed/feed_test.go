@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/span"
+	"rpp-node/prover/platform/span"
 )
 
 const ms = time.Millisecond

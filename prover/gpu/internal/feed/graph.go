@@ -3,7 +3,7 @@ package feed
 import (
 	"time"
 
-	"rpp-node/prover/span"
+	"rpp-node/prover/platform/span"
 )
 
 // Proof is what the host and the GPU do for one proof.

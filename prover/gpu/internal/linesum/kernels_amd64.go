@@ -1,6 +1,6 @@
 package linesum
 
-import "rpp-node/prover/kernels"
+import "rpp-node/prover/platform/kernels"
 
 //go:generate go run ./internal/gen
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"rpp-node/prover/kernels"
+	"rpp-node/prover/platform/kernels"
 )
 
 func randomWords(n int) []uint32 {

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/keccak"
+	"rpp-node/prover/internal/hash/keccak"
 	"rpp-node/prover/poseidon2"
 )
 

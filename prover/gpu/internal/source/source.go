@@ -8,8 +8,8 @@ import (
 
 	"github.com/zeebo/blake3"
 
+	"rpp-node/prover/engine/gpusize"
 	"rpp-node/prover/field"
-	"rpp-node/prover/gpusize"
 	"rpp-node/prover/internal/flat"
 )
 

@@ -1,6 +1,6 @@
 //! Computes the proven security of a circuit, in bits.
 //!
-//! The package `prover/soundness` of rpp-node explains the terms and cites their sources. The result is
+//! The package `prover/system/soundness` of rpp-node explains the terms and cites their sources. The result is
 //! the same, except that each constraint counts with the greatest degree that its quotient chunks can hold.
 
 use super::flaw::Flaw;

@@ -1,3 +1,3 @@
 // Package consolev1 contains the generated messages that the console's web page exchanges with
-// its HTTP endpoints (cluster/console). The package starts no goroutines.
+// its HTTP endpoints (cluster/monitor/console). The package starts no goroutines.
 package consolev1

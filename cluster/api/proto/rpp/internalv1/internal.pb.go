@@ -3820,7 +3820,7 @@ type DeviceOffer struct {
 	// The device's process cannot be killed, so the device accepts no work. It is still listed, because names
 	// are checked by position.
 	Stuck bool `protobuf:"varint,7,opt,name=stuck,proto3" json:"stuck,omitempty"`
-	// The features of users' circuits that the device's own hardware runs, as bits of prover/capability.
+	// The features of users' circuits that the device's own hardware runs, as bits of prover/engine/capability.
 	Supports uint64 `protobuf:"varint,8,opt,name=supports,proto3" json:"supports,omitempty"`
 	// The UUID of the device's GPU, if its driver reports one. The devices of one worker that have the same GPU kind,
 	// such as cuda:0, are slots of one GPU.

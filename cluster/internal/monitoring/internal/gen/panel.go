@@ -12,7 +12,7 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 
 	"rpp-node/cluster/internal/monitoring"
-	"rpp-node/prover/spec"
+	"rpp-node/prover/definition/spec"
 )
 
 // steps colours a panel's values: red below its least value, and from its limit on.

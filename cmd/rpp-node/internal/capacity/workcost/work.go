@@ -5,10 +5,10 @@ import (
 	"sync"
 
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/circuit/derive"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/soundness"
+	"rpp-node/prover/system/soundness"
 )
 
 // Work is the computed cost of a proof, in the unit of engine.Cells.

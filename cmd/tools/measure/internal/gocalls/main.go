@@ -14,9 +14,9 @@ import (
 	"os"
 	"time"
 
-	"rpp-node/prover/fri"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/p3"
+	"rpp-node/prover/system/fri"
 )
 
 func main() {

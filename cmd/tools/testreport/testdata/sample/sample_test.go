@@ -4,7 +4,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 func TestPasses(t *testing.T) { t.Log("output of the passed test") }

@@ -12,7 +12,7 @@ import (
 	"rpp-node/prover/circuit/consensus/internal/tables"
 	"rpp-node/prover/circuit/gadget"
 	"rpp-node/prover/circuit/witness"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // The free cells of vote are exactly those that Free lists, and P2 has none. The packages of the

@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/circuit/ledger/internal/tables"
 	"rpp-node/prover/circuit/state"
 	"rpp-node/prover/circuit/transaction"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // The free cells of access are exactly those that Free lists, and P2 and Range8 have none. The packages of the

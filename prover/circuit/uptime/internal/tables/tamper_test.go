@@ -11,7 +11,7 @@ import (
 	"rpp-node/prover/circuit/uptime/internal/scene"
 	"rpp-node/prover/circuit/uptime/internal/tables"
 	"rpp-node/prover/circuit/witness"
-	"rpp-node/prover/testenv"
+	"rpp-node/prover/platform/testenv"
 )
 
 // The free cells of beat are exactly those that Free lists, and P2 and Range8 have none. The packages of the

@@ -1,6 +1,6 @@
 //! Shape H: a hiding table over Goldilocks, with the dimensions and the scheme of a public recursion circuit.
 //!
-//! `prover/shapetest/recursion.go` has the same circuit.
+//! `prover/usercircuit/shapetest/recursion.go` has the same circuit.
 
 use rand::SeedableRng;
 use rand::rngs::StdRng;

@@ -1,4 +1,4 @@
-//! Decides whether shared memory gets huge pages, by the rule of the engine in `prover/memory/pages_linux.go`.
+//! Decides whether shared memory gets huge pages, by the rule of the engine in `prover/platform/memory/pages_linux.go`.
 
 use std::fs;
 use std::path::Path;

@@ -1,0 +1,159 @@
+package raft_test
+
+import (
+	"errors"
+	"io"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	hraft "github.com/hashicorp/raft"
+
+	"rpp-node/cluster/internal/replication/raft"
+)
+
+// mute loses the answers to entries that follow a snapshot.
+type mute struct {
+	hraft.Transport
+	hraft.WithPreVote
+	lose atomic.Int64 // how many more
+}
+
+func (m *mute) InstallSnapshot(id hraft.ServerID, to hraft.ServerAddress, req *hraft.InstallSnapshotRequest, resp *hraft.InstallSnapshotResponse, data io.Reader) error {
+	m.lose.Store(1)
+	return m.Transport.InstallSnapshot(id, to, req, resp, data)
+}
+
+func (m *mute) AppendEntries(id hraft.ServerID, to hraft.ServerAddress, req *hraft.AppendEntriesRequest, resp *hraft.AppendEntriesResponse) error {
+	err := m.Transport.AppendEntries(id, to, req, resp)
+	if err == nil && len(req.Entries) > 0 && m.lose.Add(-1) == 0 {
+		return errors.New("the answer is lost")
+	}
+	return err
+}
+
+// A follower that has a snapshot and entries behind it, of which the leader has not heard,
+// goes on from there.
+func TestEntriesAfterSnapshot(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		c := newCluster(t, 3, func(c *raft.Config) {
+			c.TrailingLogs = 1
+			c.Transport = &mute{Transport: c.Transport, WithPreVote: c.Transport.(hraft.WithPreVote)}
+		})
+		defer c.close()
+		l := c.leader()
+		late, other := c.others(l)[0], c.others(l)[1]
+		c.net.Isolate(address(late.id))
+		for i := range 20 {
+			c.apply(l, numbered("before", i))
+		}
+		c.snapshot(l)
+		for i := range 5 {
+			c.apply(l, numbered("after", i))
+		}
+		c.net.Heal()
+		time.Sleep(time.Second)
+		c.net.Isolate(address(other.id))
+		time.Sleep(time.Second)
+		c.apply(c.leader(l, late), "with a majority of two")
+		c.net.Heal()
+		if got := c.agree(); len(got) != 26 {
+			t.Errorf("%d entries", len(got))
+		}
+	})
+}
+
+// deaf loses a follower's answers to entries.
+type deaf struct {
+	hraft.Transport
+	hraft.WithPreVote
+	to *atomic.Value // the follower's id
+}
+
+func (d deaf) AppendEntries(id hraft.ServerID, to hraft.ServerAddress, req *hraft.AppendEntriesRequest, resp *hraft.AppendEntriesResponse) error {
+	err := d.Transport.AppendEntries(id, to, req, resp)
+	if len(req.Entries) > 0 && d.to.Load() == string(id) {
+		return errors.New("the answer is lost")
+	}
+	return err
+}
+
+// A follower that has compacted entries of which the leader has not heard that it has them is not
+// taken back to the leader's older snapshot.
+func TestFollowerAheadOfTheLeadersSnapshot(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		var to atomic.Value
+		c := newCluster(t, 3, func(c *raft.Config) {
+			c.TrailingLogs = 10
+			c.Transport = deaf{c.Transport, c.Transport.(hraft.WithPreVote), &to}
+		})
+		defer c.close()
+		l := c.leader()
+		ahead := c.others(l)[0]
+		apply := func(what string, n int) {
+			for i := range n {
+				c.apply(l, numbered(what, i))
+			}
+			c.agree()
+		}
+		apply("heard", 20)
+		to.Store(ahead.id)
+		c.snapshot(l)
+		apply("unheard", 30)
+		c.snapshot(ahead)
+		to.Store("")
+		time.Sleep(30 * time.Second)
+		apply("after", 1)
+		if got := c.agree(); len(got) != 51 {
+			t.Errorf("%d entries", len(got))
+		}
+	})
+}
+
+// replacing is a store of snapshots of which only the newest can be read.
+type replacing struct{ hraft.SnapshotStore }
+
+type replaceable struct {
+	io.ReadCloser
+	id   string
+	from replacing
+}
+
+func (r replacing) Open(id string) (*hraft.SnapshotMeta, io.ReadCloser, error) {
+	meta, rc, err := r.SnapshotStore.Open(id)
+	return meta, replaceable{rc, id, r}, err
+}
+
+func (r replaceable) Read(p []byte) (int, error) {
+	if list, err := r.from.List(); err != nil || list[0].ID != r.id {
+		return 0, errors.New("it has been replaced by a newer one")
+	}
+	return r.ReadCloser.Read(p)
+}
+
+// A leader whose follower is away for long goes on making snapshots, and sends it the last.
+func TestSnapshotsWhileAway(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		c := newCluster(t, 3, func(c *raft.Config) {
+			c.TrailingLogs, c.Snapshots = 1, replacing{c.Snapshots}
+		})
+		defer c.close()
+		l := c.leader()
+		away := c.others(l)[0]
+		c.net.Isolate(address(away.id))
+		for i := range 60 {
+			c.apply(l, numbered("e", i))
+			c.apply(l, numbered("f", i))
+			c.snapshot(l)
+			time.Sleep(time.Second)
+		}
+		c.net.Heal()
+		time.Sleep(2 * time.Second)
+		if got := c.agree(); len(got) != 120 {
+			t.Errorf("%d entries", len(got))
+		}
+		if err := l.node.Fault(); err != nil {
+			t.Error(err)
+		}
+	})
+}

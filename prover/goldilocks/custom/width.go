@@ -1,8 +1,0 @@
-package custom
-
-import (
-	"rpp-node/prover/goldilocks/device"
-)
-
-// ownCPU returns the device on which this instance works.
-func ownCPU(cpu *CPU) *device.CPU { return device.NewCPU(cpu.Workers()) }

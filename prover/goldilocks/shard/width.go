@@ -1,6 +1,0 @@
-package shard
-
-import "rpp-node/prover/goldilocks/ntt"
-
-// prunedWorkerBytes is the scratch memory of one worker of ntt.ExtendRows.
-func prunedWorkerBytes(width, log int) int { return ntt.RowsScratchBytes(width, log, 1) }
