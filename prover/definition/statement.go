@@ -13,6 +13,9 @@ import (
 	"rpp-node/prover/system/verifier"
 )
 
+// Statement is what a proof claims. The package that declares it is not public, so a program names it through this package.
+type Statement = verifier.Statement
+
 // EncodeStatement returns the file of a statement.
 func EncodeStatement(st *verifier.Statement) []byte {
 	w := newWriter(statementMagic, version)

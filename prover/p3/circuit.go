@@ -53,7 +53,7 @@ type compiled struct {
 //
 // Some mistakes give a valid circuit that does not mean what its author wrote. Compile returns each [Finding] of the
 // severity "error", with its source line, in an error that wraps [air.ErrCircuit]. It logs the warnings, or refuses them too
-// with Config.Strict. It refuses a weakness with a [*weakness.Error], and parameters that reach the floor at no height with a
+// with Config.Strict. It refuses a weakness with a [*WeaknessError], and parameters that reach the floor at no height with a
 // [*soundness.BelowFloorError].
 func Compile(config Config, tables ...*air.Builder) (*Circuit, error) {
 	if err := config.check(); err != nil {

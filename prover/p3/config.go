@@ -45,7 +45,7 @@ type Config struct {
 	// DenyWarnings is another name for Strict.
 	DenyWarnings bool
 	// AcceptWeaknesses has the names of the weaknesses that Compile, Prove and Verify accept, such as "revealed-bus". They refuse
-	// every other weakness with a [*weakness.Error]. docs/reference/circuit-checks.md lists the names.
+	// every other weakness with a [*WeaknessError]. docs/reference/circuit-checks.md lists the names.
 	AcceptWeaknesses []string
 }
 

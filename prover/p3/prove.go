@@ -23,7 +23,7 @@ type BusError = engine.BusError
 // For invalid traces, the error wraps [air.ErrWitness], and its text has the source line. Within it, errors.As finds an
 // [*air.ConstraintError], which names the failing table, row and constraint, or a [*BusError]. No error contains the value
 // of a cell. A proof that would be below the floor is refused with a [*soundness.BelowFloorError], a weakness of the statement
-// or the traces with a [*weakness.Error], and a proof that does not fit with [ErrMemory]. When the context ends, Prove finishes
+// or the traces with a [*WeaknessError], and a proof that does not fit with [ErrMemory]. When the context ends, Prove finishes
 // its current step and returns the context's error.
 func (c *Circuit) Prove(ctx context.Context, st Statement, traces ...matrix.Matrix) ([]byte, error) {
 	if ctx == nil {

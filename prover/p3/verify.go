@@ -15,7 +15,7 @@ var ErrRejected = errors.New("p3: the proof is rejected")
 // Verify returns nil if the proof shows the statement. The proof may come from Prove or from Plonky3, or be the proof file
 // of a cluster. If the proof is malformed, invalid, or made for another circuit or statement, the error wraps [ErrRejected].
 // Other errors do not depend on the proof. If the statement has fewer proven bits than the floor, the error is a
-// [*soundness.BelowFloorError]. If its heights give the circuit a weakness, the error is a [*weakness.Error].
+// [*soundness.BelowFloorError]. If its heights give the circuit a weakness, the error is a [*WeaknessError].
 func (c *Circuit) Verify(st Statement, proof []byte) error {
 	circuit, done, err := c.open()
 	if err != nil {

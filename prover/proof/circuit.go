@@ -37,7 +37,7 @@ func VerifyCircuit(file, definitionFile, statementFile []byte) (*CircuitProof, e
 // error wraps [ErrRejected].
 //
 // Take neither the definition nor the statement from the prover, or from the proof file. A weakness that can
-// prove a false statement is refused with a [*weakness.Error], unless AcceptWeaknesses has its name.
+// prove a false statement is refused with a [*WeaknessError], unless AcceptWeaknesses has its name.
 //
 // If the definition contains preprocessed values, every call computes their commitment. A negative Floor
 // accepts any number of bits, like --security-floor 0.

@@ -15,6 +15,10 @@ import (
 	"rpp-node/prover/system/weakness"
 )
 
+// FRIParams are the parameters of the low-degree test. The package that declares them is not public, so a program
+// names them through this package.
+type FRIParams = fri.Params
+
 // SeedElements is the number of base elements observed first, if any are.
 const SeedElements = 8
 

@@ -170,3 +170,27 @@ func TestReadmeIsGroupedLikeTheIndex(t *testing.T) {
 		}
 	}
 }
+
+// A newcomer finds the place of a change in these pages, so a new folder needs its row.
+func TestReadmesDescribeEveryFolder(t *testing.T) {
+	for root := range folderOrders {
+		page := readPage(t, root+"/README.md")
+		folders, err := fs.Glob(os.DirFS(repository), root+"/*")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if root == "cluster" {
+			internal, _ := fs.Glob(os.DirFS(repository), "cluster/internal/*")
+			folders = append(folders, internal...)
+		}
+		for _, folder := range folders {
+			name := strings.TrimPrefix(folder, root+"/")
+			if strings.Contains(name, ".") || name == "testdata" || folder == "cluster/internal" {
+				continue
+			}
+			if !regexp.MustCompile(`(?m)^\| (\*\*)?` + "`" + name + "`").MatchString(page) {
+				t.Errorf("%s/README.md has no row for %s", root, name)
+			}
+		}
+	}
+}
