@@ -9,16 +9,18 @@ import (
 	"rpp-node/cluster/monitor/load"
 )
 
-// Backtest is the error of the model: a recording simulated with the devices that it had, against
-// what happened.
+// Backtest shows how far the model can be trusted. It simulates a recording on the devices that the recording had, and
+// compares the result with what really happened.
 type Backtest struct {
 	Observed         Served  `json:"observed"`
 	SimulatedP95     float64 `json:"simulated_p95_ms"`
 	SimulatedRefused float64 `json:"simulated_refused"`
-	Error            float64 `json:"p95_error"` // as a share of the observed one; below 0 the model is too kind
+	// Error is the simulated p95 minus the observed p95, as a share of the latter. Below 0, the model is optimistic.
+	Error float64 `json:"p95_error"`
 }
 
-// backtest is nil if the recording has too little to go by.
+// backtest returns nil if the recording has too few released jobs for a comparison, or lacks a usable time for one of
+// its devices.
 func backtest(ctx context.Context, r *load.Recording, m *measured, c Chance) *Backtest {
 	r, _ = withoutHopeless(r, func(job jobKind) bool {
 		return !slices.ContainsFunc(m.devices, func(d recorded) bool {
@@ -61,7 +63,8 @@ func backtest(ctx context.Context, r *load.Recording, m *measured, c Chance) *Ba
 	return b
 }
 
-// stay is a time in which a device, by its identity, took work; until is 0 if it did to the end.
+// stay is a period in which one device accepted work. It names the device by its identity, and until is 0 if the device
+// was still present at the end of the recording.
 type stay struct {
 	device      string
 	from, until time.Duration

@@ -18,14 +18,16 @@ import (
 
 // Circuit describes the jobs of a user's own circuit.
 type Circuit struct {
-	Label       string `json:"-"`   // as in load.Job
-	Key         string `json:"key"` // registered/field/hash
+	// Label is the circuit's name for a reader, as in load.Job.
+	Label string `json:"-"`
+	// Key has the form registered/FIELD/HASH, so different circuits can have the same key.
+	Key         string `json:"key"`
 	LogHeights  []int  `json:"log_heights"`
 	Cells       uint64 `json:"cells"`
 	MemoryBytes uint64 `json:"memory_bytes"`
 	// FrugalBytes is the least memory in which one device makes the proof.
 	FrugalBytes uint64 `json:"frugal_memory_bytes"`
-	// Plans are those that a leader has for the jobs.
+	// Plans lists the ways to prove a job, as a leader would give them to its scheduler.
 	Plans scheduler.Plans `json:"-"`
 	Hides bool            `json:"-"`
 	// SplitProfile is zero if the jobs are never split.
@@ -43,7 +45,8 @@ type Circuit struct {
 	// Caller is nil unless the costs of the program that submits the jobs are wanted.
 	Caller *callercost.Circuit `json:"-"`
 
-	feedBits float64 // per second, from a caller to a worker
+	// feedBits is the speed at which a caller's traces reach a worker, in bits per second.
+	feedBits float64
 }
 
 // AddTo adds jobs to a load at random moments, at a rate such as "40/m". Without a load, it returns a new load that
@@ -65,7 +68,7 @@ func (c *Circuit) AddTo(r *load.Recording, rate string, span time.Duration, seed
 	return &sum, sum.Settle()
 }
 
-// Job is one job of the circuit, as a recording has it.
+// Job returns one job of the circuit, in the form in which a recording stores jobs.
 func (c *Circuit) Job() *load.Job {
 	j := &load.Job{Key: c.Key, Class: keys.ClassOf(spec.Registered).String(), Cells: c.Cells, MemoryBytes: c.MemoryBytes, Split: load.Split{Profile: c.SplitProfile}}
 	if c.Attached {
@@ -81,7 +84,7 @@ func (c *Circuit) complete(j *scheduler.Job) {
 	j.Plans, j.Hides = c.Plans, c.Hides
 }
 
-// completeAll completes the circuit's jobs in a load.
+// completeAll calls complete for the circuit's jobs in a load, which it recognises by their key and their size.
 func (c *Circuit) completeAll(d *demand) {
 	for _, a := range d.arrivals {
 		if j := &a.job; j.RateKey == c.Key && j.Cells == c.Cells && j.MemoryBytes == c.MemoryBytes {
@@ -137,7 +140,8 @@ func (c *Circuit) omission() string {
 	return "The voters store the traces before a job is accepted, so the latency excludes the upload."
 }
 
-// labels has the known names of users' circuits. Circuits with equal work share a shape.
+// labels holds the known names of users' circuits. Circuits with the same key and cell count have the same job kind, so
+// a job kind can have several names.
 type labels map[jobKind][]string
 
 // labelsOf collects the names in recordings, which may be nil.
@@ -157,7 +161,8 @@ func labelsOf(recordings ...*load.Recording) labels {
 	return l
 }
 
-// knownLabels prefers the name under which the question has its own circuit.
+// knownLabels collects the names in the question's recordings. The question's own circuit keeps the name that the user
+// gave it, even if a recording has other names for the same job kind.
 func (q *Question) knownLabels() labels {
 	l := labelsOf(q.Load, q.Rates)
 	if c := q.Circuit; c != nil {

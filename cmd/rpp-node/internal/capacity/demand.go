@@ -12,12 +12,14 @@ import (
 	"rpp-node/scheduler"
 )
 
-// demand is a load as runs take it.
+// demand is a load that has been converted into the scheduler's jobs. All runs share it, so no run may change it.
+//
+// The number of a job kind is its index in jobKinds. The times of a model have the same order.
 type demand struct {
 	span     time.Duration
 	jobKinds []jobKind
 	arrivals []arrival
-	// attachedBytes has the size of the attached traces for each shape, or 0 if the jobs of the shape have none.
+	// attachedBytes holds the size of the largest attached traces of each job kind, or 0 if its jobs have none.
 	attachedBytes []uint64
 }
 
@@ -27,7 +29,7 @@ type arrival struct {
 }
 
 type request struct {
-	job     scheduler.Job // without name and time
+	job     scheduler.Job // Each run fills in the ID and the time of acceptance.
 	more    bool
 	jobKind int
 }
@@ -37,7 +39,7 @@ func demandOf(r *load.Recording) (*demand, error) {
 		return nil, refuse("the load contains no jobs: choose a longer period")
 	}
 	d, numbers := &demand{span: r.Span()}, map[jobKind]int{}
-	var ofFamily []load.RecordedSplitProfile // by number
+	var ofFamily []load.RecordedSplitProfile // It has one entry for each job kind.
 	for _, j := range r.Jobs {
 		s := jobKindOf(&j)
 		if _, known := numbers[s]; !known {
@@ -57,8 +59,9 @@ func demandOf(r *load.Recording) (*demand, error) {
 	return d, nil
 }
 
-// withoutHopeless leaves out the jobs of each shape that the cluster has never released, if hasTime finds no usable time
-// for that shape or the load has too many shapes. Any tenant can have an absurd job refused, which must not end a simulation.
+// withoutHopeless removes the jobs of each job kind that the cluster has never released, if hasTime finds no usable
+// time for it or the load has too many job kinds. Any tenant can submit an absurd job, and the refusal of that job must
+// not make the recording impossible to simulate.
 func withoutHopeless(r *load.Recording, hasTime func(jobKind) bool) (rest *load.Recording, omitted int) {
 	keep := map[jobKind]bool{}
 	for _, j := range r.Jobs {
@@ -93,11 +96,13 @@ func schedulerJob(j *load.Job) scheduler.Job {
 	return job
 }
 
-// blocksMax keeps blocks long: the busy hour of a day stays in one piece.
+// blocksMax limits the number of blocks in a resampled load. The blocks of a day are then an hour long, so they
+// preserve the bursts of a busy hour.
 const blocksMax = 24
 
-// resampled is how the load might have come as well: blocks of it, each from anywhere in it, with
-// its end joined to its beginning.
+// resampled returns another sequence of arrivals that the same callers could have produced. It is a circular block
+// bootstrap: each block is copied from a random position of the load, whose end wraps around to its beginning. Copying
+// blocks instead of single jobs keeps the bursts that cause queues.
 func (d *demand) resampled(random *rand.Rand) []arrival {
 	n := len(d.arrivals)
 	blocks := time.Duration(min(math.Ceil(math.Sqrt(float64(n))), blocksMax))

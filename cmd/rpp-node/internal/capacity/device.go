@@ -11,45 +11,47 @@ import (
 	"rpp-node/scheduler/splitmodel"
 )
 
-// device is a worker with one device, which does its parts in the order of their grants. A part whose traces are
-// still on their way lets the others pass.
+// device models a worker that has one device. It runs its parts in the order of their grants, except that it skips a
+// part whose traces have not arrived yet.
 type device struct {
 	deviceLifetime
 	run       *run
 	id        scheduler.DeviceID
 	worker    scheduler.WorkerID
 	running   *part
-	paused    *part // while the running part pre-empts it
-	former    *part // the last helper that was revoked, whose results a takeover can use
+	paused    *part // This part waits while the running part pre-empts it.
+	former    *part // This is the last revoked helper, whose results a takeover can use.
 	queue     []*part
-	reporting []*part       // done, and their reports on the way
-	mail      time.Duration // when the last message to it arrives: none overtakes another
+	reporting []*part       // These parts have ended, but the leader has not received their reports.
+	mail      time.Duration // The last message arrives at this time, and no later message overtakes it.
 
-	downloadsEnd time.Duration // when the last download of stored traces ends
+	downloadsEnd time.Duration // The last download of stored traces ends at this time.
 
-	stepEnds  time.Duration // when the former part has ended its last request
-	reclaimAt time.Time     // when it will be taken away; zero without a notice
-	losses    uint64        // how often it has been taken away
-	absent    bool          // until its replacement is ready
+	stepEnds  time.Duration // The former part ends its last request at this time.
+	reclaimAt time.Time     // A notice has announced the device's loss for this time, unless it is zero.
+	losses    uint64        // It counts the device's losses, so that post can drop older messages.
+	absent    bool          // The device has been lost, and its replacement has not joined yet.
 }
 
+// part is the work of one device for one job: a whole proof, or one participant's work in a split.
 type part struct {
 	scheduler.Grant
 	job    *job
 	device *device
-	whole  time.Duration // for the whole proof on its device
-	fed    bool          // the device has the witness
-	// ran is its time on the device before since, which is when it last began or continued.
+	whole  time.Duration // The device would need this time to make the proof alone.
+	fed    bool          // The device has received the witness.
+	// The part last began or continued at the time since, and had run for the time ran before that.
 	ran, since time.Duration
 
-	group  *group // nil for a proof that nobody can join
+	group  *group // It is nil if no other device can join the proof.
 	member splitmodel.Member
 	host   scheduler.Host
 }
 
 func (p *part) helps() bool { return len(p.Participants) > 0 && p.Participants[0].Fence != p.Fence }
 
-// way is what the grant takes, and the report.
+// way returns the time that one message between the leader and the worker takes. The job's transit time covers both the
+// grant and the report.
 func (p *part) way() time.Duration { return min(p.job.transit.Duration(), longTimeout/4) / 2 }
 
 func (r *run) hire(s deviceLifetime) *device {
@@ -125,7 +127,7 @@ func (d *device) receive(p *part) {
 	}
 }
 
-// await keeps the lease of a part whose feed is long.
+// await sends heartbeats while a part waits for its traces, so that a long feed does not let the lease expire.
 func (d *device) await(p *part) {
 	d.run.after(longTimeout/4, func() {
 		if !p.fed && slices.Contains(d.queue, p) {
@@ -140,7 +142,8 @@ func (d *device) occupied() bool {
 	return d.absent || d.running != nil || len(d.queue)+len(d.reporting) > 0
 }
 
-// revoking is what a Revoke and its answer take. Were it nothing, a part that goes to and fro would stop the clock.
+// revoking is the time that a Revoke and its answer take. It must not be zero, because the virtual clock would then
+// stand still while the scheduler moves a part back and forth.
 const revoking = time.Millisecond
 
 func (d *device) revoked(a scheduler.Revoke) {
@@ -157,7 +160,8 @@ func (d *device) revoked(a scheduler.Revoke) {
 	})
 }
 
-// keep keeps the results of a helper for a takeover. If its coordinator is gone, it first ends its request.
+// keep saves the results of a helper for a takeover. If the helper's coordinator is gone, the helper first finishes its
+// current request, which delays the takeover.
 func (d *device) keep(p *part) {
 	d.former = p
 	if d.run.groups[p.Participants[0].Fence] == nil && p.Answers() {
@@ -259,7 +263,8 @@ func (d *device) report(f scheduler.Fence, o scheduler.Outcome) {
 	})
 }
 
-// pulse beats while a part runs: after a second, and then ever more rarely, since nothing new is said.
+// pulse sends heartbeats while a part runs. The first follows after a second, and the interval then grows with the
+// part's running time, because further heartbeats tell the scheduler nothing new.
 func (d *device) pulse(p *part) {
 	d.run.after(min(max(time.Second, p.Clock()), longTimeout/4), func() {
 		if p.Running() {

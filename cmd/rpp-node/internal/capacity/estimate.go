@@ -13,16 +13,17 @@ type Basis string
 
 // The bases, in the order in which they are preferred. Every basis except Measured counts as assumed.
 const (
-	Entered      Basis = "entered"      // a time or a factor in the file of kinds
-	Measured     Basis = "measured"     // whole proofs of the job on this kind
-	FromSplits   Basis = "splits"       // such proofs, including split proofs that the scheduler's model converts
-	Calibrated   Basis = "calibrated"   // one sample of the job on this kind
-	OtherDevice  Basis = "other_device" // proofs of the job on another device
-	Interpolated Basis = "interpolated" // a smaller and a larger job of the family
-	Extrapolated Basis = "extrapolated" // other jobs
+	Entered      Basis = "entered"      // The file of kinds states a time or a factor.
+	Measured     Basis = "measured"     // This kind has made whole proofs of the job.
+	FromSplits   Basis = "splits"       // The scheduler's model has converted split proofs to whole proofs.
+	Calibrated   Basis = "calibrated"   // The calibration of this kind has proved the job once.
+	OtherDevice  Basis = "other_device" // Another device has proved the job.
+	Interpolated Basis = "interpolated" // This kind has a time for a smaller and a larger job of the family.
+	Extrapolated Basis = "extrapolated" // Only the times of other jobs are known.
 )
 
-// timing is the best time that is known for a job on the device. It may use the proofs of the other devices.
+// timing returns the most reliable time that is known for a job on the device, and reports whether there is one. It
+// tries the bases in their order, so it may use the proofs of the other devices.
 func (d recorded) timing(s jobKind, others []recorded) (timing, bool) {
 	if t, ok := d.proved(s); ok {
 		return t, true
@@ -45,7 +46,7 @@ func (d recorded) timing(s jobKind, others []recorded) (timing, bool) {
 	return t, known
 }
 
-// proved is the time of the device's own proofs of the job.
+// proved returns the timing of the device's own proofs of the job, and reports whether it has made any.
 func (d recorded) proved(s jobKind) (timing, bool) {
 	same := d.matching(s)
 	took := d.proofs[same].best()
@@ -63,8 +64,8 @@ func (d recorded) proved(s jobKind) (timing, bool) {
 	return t, true
 }
 
-// estimated is a time for which there are no proofs. It varies only by the randomness of grinding, whose time is
-// exponentially distributed.
+// estimated returns the timing of a job for which there are no proofs. Its only known variation is that of grinding,
+// whose time is exponentially distributed.
 func estimated(s jobKind, seconds float64, basis Basis, source string) timing {
 	const quantiles = 100
 	w := workOf(s)
@@ -78,7 +79,7 @@ func estimated(s jobKind, seconds float64, basis Basis, source string) timing {
 	return t
 }
 
-// calibrated is the time of the calibration that proved the job itself.
+// calibrated returns the time of a calibration that has proved the job itself, unless that time is too noisy.
 func calibrated(s jobKind, own []observation) (timing, bool) {
 	for _, o := range own {
 		if o.calibration && o.noise <= preciseNoise && o.cells == s.cells && o.withoutVersion() == s.withoutVersion() {
@@ -127,8 +128,8 @@ func fitted(s jobKind, own []observation) (timing, bool) {
 	return t, true
 }
 
-// borrowed is the time of the job on the other devices that compare best with d, converted to the speed of d.
-// guess is what the observations of d alone give, or zero.
+// borrowed takes the time of the job from the kind whose comparison with d has the least error, and converts it to the
+// speed of d. guess is the estimate from the observations of d alone, or zero if there is none.
 func (d recorded) borrowed(s jobKind, own []observation, guess timing, others []recorded) (best timing, found bool) {
 	kinds := map[string]recorded{}
 	for _, other := range others {
@@ -155,8 +156,11 @@ func (d recorded) borrowed(s jobKind, own []observation, guess timing, others []
 
 // comparison is the speed of a device relative to another device.
 type comparison struct {
-	slowdown     float64 // the device's time over that of the other device
-	noise, error float64 // of the slowdown: where it was observed, and for the job in question
+	// slowdown is the device's time divided by the other device's time.
+	slowdown float64
+	// noise is the relative error of the slowdown for the job on which it was observed, and error is its relative error
+	// for the job that is being estimated.
+	noise, error float64
 	source       string
 }
 

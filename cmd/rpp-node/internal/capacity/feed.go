@@ -18,7 +18,7 @@ const largeTraceBytes = 16 << 20
 // ended, so the link limits a fast device, such as a GPU, long before its own speed does.
 type feed struct {
 	bytes uint64
-	bits  float64 // per second
+	bits  float64 // This is the speed, in bits per second.
 }
 
 func (f feed) seconds() float64 { return 8 * float64(f.bytes) / f.bits }
@@ -53,7 +53,7 @@ func (m *measured) callerBits(statedLink float64) float64 {
 	return min(cmp.Or(feedShare*statedLink, m.feedBits, connectionBitsMax), connectionBitsMax)
 }
 
-// addFeed adds the time of a feed to the device's time for the shape with this number.
+// addFeed adds the time of a feed to the device's time for the job kind with this number.
 func (m *model) addFeed(number int, job jobKind, f feed) error {
 	if f.bytes == 0 {
 		return nil
@@ -68,7 +68,7 @@ func (m *model) addFeed(number int, job jobKind, f feed) error {
 	return nil
 }
 
-// feedOf returns the feed of the jobs of the shape with this number.
+// feedOf returns the feed that a job of the job kind with this number needs.
 func (s *study) feedOf(number int, job jobKind) feed {
 	c, callerBits := s.Circuit, s.measured.callerBits(s.Link)
 	switch {
@@ -110,8 +110,8 @@ func (s *study) feedNotes(jobKinds []jobKind) (notes []string) {
 	return notes
 }
 
-// BusyLink returns the bits per second at which the traces must arrive to keep a device busy that needs so many seconds
-// for one proof, and reports whether one connection can reach that speed.
+// BusyLink returns the bits per second at which traces must arrive to keep a device busy, if one proof takes
+// proofSeconds. It also reports whether one connection can reach that speed.
 func (c *Circuit) BusyLink(proofSeconds float64) (bits float64, reachable bool) {
 	bits = c.traceBits() / proofSeconds
 	return bits, bits <= connectionBitsMax

@@ -18,7 +18,8 @@ import (
 	"rpp-node/scheduler"
 )
 
-// Fleet is a file of kinds: what there is, or what can be had at which price.
+// Fleet is the content of a file of kinds. For a simulation it describes the devices that exist, and for a plan the
+// devices that are available and their prices.
 type Fleet struct {
 	Kinds  []Kind `toml:"kind"`
 	Limits struct {
@@ -29,23 +30,26 @@ type Fleet struct {
 	} `toml:"limits"`
 }
 
-// Kind is devices that are alike.
+// Kind describes devices that have the same speed, memory and price.
 type Kind struct {
 	Name       string          `toml:"name"`
 	Count      int             `toml:"count"`
 	Min        int             `toml:"min"`
 	Max        *int            `toml:"max"`
-	Price      float64         `toml:"price"` // of one, for an hour
+	Price      float64         `toml:"price"` // The price is for one device and one hour.
 	Memory     DeviceMemory    `toml:"memory"`
-	Threads    *int            `toml:"threads"` // for the memory of a participant
-	Splits     *bool           `toml:"splits"`  // whether it takes part in them
+	Threads    *int            `toml:"threads"` // The threads affect the memory of a participant.
+	Splits     *bool           `toml:"splits"`  // It says whether the devices take part in splits.
 	ReadyAfter config.Duration `toml:"ready_after"`
-	// LossRate is the share of its devices that are taken away in an hour. A replacement is ready after ReplaceAfter.
+	// LossRate is the share of the devices that are taken away in an hour. A replacement is ready after ReplaceAfter.
 	LossRate     *float64         `toml:"losses_per_hour"`
 	ReplaceAfter *config.Duration `toml:"replace_after"`
-	Like         string           `toml:"like"`   // whose times it has; without it Name's
-	Factor       *float64         `toml:"factor"` // so many times as fast
-	Time         map[string]Typed `toml:"time"`   // by family
+	// Like names the recorded kind, worker or device whose times this kind uses. The default is Name.
+	Like string `toml:"like"`
+	// Factor says how many times faster this kind is than the recorded devices.
+	Factor *float64 `toml:"factor"`
+	// Time holds manually entered times by family, which replace the recorded times.
+	Time map[string]Typed `toml:"time"`
 }
 
 // DeviceMemory is the size of a device's memory.
@@ -63,19 +67,19 @@ func (m *DeviceMemory) UnmarshalTOML(value []byte) error {
 	return nil
 }
 
-// Typed is a time that somebody has written down: Fixed + cells / Rate.
+// Typed is a manually entered time. A proof takes Fixed + cells / Rate.
 type Typed struct {
 	Fixed config.Duration `toml:"fixed"`
 	Rate  float64         `toml:"cells_per_second"`
 }
 
-// most is how many a plan may choose.
+// most returns the largest number of devices of this kind that a plan may choose.
 func (k *Kind) most() int {
 	const unlessTold = 64
 	return given(k.Max, max(k.Min, unlessTold))
 }
 
-// cost is that of so many devices for an hour, to a millionth.
+// cost returns the price of count devices for one hour. It rounds the price to a millionth, as study.cost does.
 func (k *Kind) cost(count int) float64 { return math.Round(k.Price*1e6) * float64(count) / 1e6 }
 
 func given[T any](p *T, otherwise T) T {
@@ -87,7 +91,7 @@ func given[T any](p *T, otherwise T) T {
 
 func folded(name string) string { return strings.ToLower(strings.TrimSpace(name)) }
 
-// ReadFleet reads a file. Its errors are a *config.Error.
+// ReadFleet decodes and validates a file of kinds. Every error that it returns is a *config.Error.
 func ReadFleet(b []byte) (*Fleet, error) {
 	f := &Fleet{}
 	if err := config.Decode(b, f, "docs/reference/planner.md describes the keys"); err != nil {
@@ -120,7 +124,8 @@ func ReadFleet(b []byte) (*Fleet, error) {
 	return f, nil
 }
 
-// check also folds the names of families.
+// check validates the kind. It also converts the families in Time to lower case, because they are looked up by the
+// family in a job's key.
 func (k *Kind) check(at string) error {
 	bounds := []bound{
 		{"length of name in bytes", float64(len(k.Name)), 1, 128},
@@ -165,7 +170,7 @@ func firstWrong(at string, bounds ...bound) error {
 	return nil
 }
 
-// over lays the file's limits over those that were recorded.
+// over returns the recorded limits l, with each limit that the file states replaced by the file's value.
 func (f *Fleet) over(l load.Limits) load.Limits {
 	l.QueueJobs, l.TenantJobs = given(f.Limits.QueueJobs, l.QueueJobs), given(f.Limits.TenantJobs, l.TenantJobs)
 	if l.SplitMax = given(f.Limits.SplitMax, l.SplitMax); f.Limits.QueueWait != nil {
@@ -174,12 +179,14 @@ func (f *Fleet) over(l load.Limits) load.Limits {
 	return l
 }
 
-// hypothetical says whether a kind only borrows the times of a recorded device, and so is another machine.
+// hypothetical reports whether the kind changes the times that it borrows from a recorded device. It then describes
+// another machine, so its price does not apply to the recorded device.
 func (k *Kind) hypothetical() bool {
 	return k.Like != "" && (given(k.Factor, 1) != 1 || len(k.Time) > 0)
 }
 
-// price is that of the kind which names a device most closely.
+// price returns the hourly price of a recorded device, or 0 if no kind names it. If several kinds name the device, the
+// most specific name wins.
 func (f *Fleet) price(d load.Device) (price float64) {
 	closest := 0
 	for _, k := range f.Kinds {

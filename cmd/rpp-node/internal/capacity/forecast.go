@@ -9,7 +9,9 @@ import (
 	"strings"
 )
 
-// Figure is the median of runs with the arrivals as they came. Its Interval covers random arrivals and proof times.
+// Figure is one predicted quantity. Value is its median over runs that keep the load's own arrivals. The embedded
+// Interval comes from runs in which both the arrivals and the proving times are random. Arrivals and Service show how
+// much each of these two causes contributes alone.
 type Figure struct {
 	Value float64 `json:"value"`
 	Interval
@@ -17,7 +19,7 @@ type Figure struct {
 	Service  Interval `json:"service"`
 }
 
-// Devices are counts by kind.
+// Devices maps the name of each kind to its number of devices.
 type Devices map[string]int
 
 func (d Devices) String() string {
@@ -30,10 +32,10 @@ func (d Devices) String() string {
 	return cmp.Or(strings.Join(words, " + "), "no device")
 }
 
-// Forecast is what one fleet makes of the load.
+// Forecast predicts how one fleet handles the load. Assumed is set if it depends on a time that was not measured.
 type Forecast struct {
 	Devices       Devices `json:"devices"`
-	Assumed       bool    `json:"assumed"` // a time of one of them is
+	Assumed       bool    `json:"assumed"`
 	CostPerHour   float64 `json:"cost_per_hour"`
 	CostPerProof  float64 `json:"cost_per_proof"`
 	All           Class   `json:"all"`
@@ -43,7 +45,7 @@ type Forecast struct {
 	ProofsPerHour Figure  `json:"proofs_per_hour"`
 }
 
-// Class is Served, before it has happened. Its times are 0 if no job is released.
+// Class predicts for one class of jobs what Served reports afterwards. Its times are 0 if no job is released.
 type Class struct {
 	Class   string `json:"class"`
 	Jobs    int    `json:"jobs"`
@@ -70,7 +72,8 @@ func (s *study) assumed(counts []int) bool {
 	return false
 }
 
-// figure has the median and the interval, without the interval's split by source of error.
+// figure returns the median and the interval of a gauge. It leaves Arrivals and Service empty, which saves the runs
+// that only they need.
 func (s *study) figure(counts []int, g gauge) Figure {
 	v, both := g.median(s.runs(counts, ofService, s.Seeds)), interval(g.read(s.runs(counts, ofBoth, s.Seeds)))
 	return Figure{Value: v, Interval: Interval{min(both.Low, v), max(both.High, v)}}
@@ -80,7 +83,9 @@ func (s *study) forecast(counts []int) *Forecast {
 	service, arrivals := s.runs(counts, ofService, s.Seeds), s.runs(counts, ofArrivals, s.Seeds)
 	figure := func(g gauge, most float64) Figure {
 		f, a := s.figure(counts, g), interval(g.read(arrivals))
-		shift := f.Value - g.median(arrivals) // runs at mean times are faster: only their spread counts
+		// Runs at mean proving times are faster than real runs. Only their spread counts, so it is centred on the
+		// value.
+		shift := f.Value - g.median(arrivals)
 		f.Arrivals, f.Service = Interval{max(a.Low+shift, 0), min(a.High+shift, most)}, interval(g.read(service))
 		return f
 	}

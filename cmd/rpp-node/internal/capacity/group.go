@@ -20,8 +20,8 @@ const (
 type group struct {
 	run     *run
 	proof   *splitmodel.Proof
-	parts   []*part       // all that were granted, beginning with the coordinator
-	due     time.Duration // of the next advance, if one is planned
+	parts   []*part       // These are all granted parts, beginning with the coordinator.
+	due     time.Duration // The next advance happens at this time, if planned is set.
 	planned bool
 }
 
@@ -67,7 +67,7 @@ func (r *run) addToGroup(p *part) {
 	r.review()
 }
 
-// bandwidth is the bytes a second between two workers.
+// bandwidth returns the speed of one connection between two workers, in bytes per second.
 func (r *run) bandwidth() float64 { return connectionBytes(cmp.Or(r.linkRate, r.limits.SplitBytes)) }
 
 func (p *part) takesOver() bool { return p.Resumes && !p.Joins }
@@ -75,7 +75,7 @@ func (p *part) takesOver() bool { return p.Resumes && !p.Joins }
 // awaitsJoin reports whether the part joins a running proof, and still lacks the witness.
 func (p *part) awaitsJoin() bool { return p.Joins && !p.fed }
 
-// witnessSeconds is the time until a member of a group has the witness, given the time of the caller's feed.
+// witnessSeconds returns the time until a member of a group has the witness, given the time of the caller's feed.
 func (p *part) witnessSeconds(feed float64) float64 {
 	j, r := &p.job.job, p.device.run
 	switch {
@@ -122,7 +122,7 @@ func (*group) Observe(splitmodel.Event, *splitmodel.Member) {}
 
 func (g *group) advance() {
 	first := g.parts[0]
-	if first.helps() { // It has come too late.
+	if first.helps() { // The coordinator ended before this helper was granted.
 		first.device.report(first.Fence, scheduler.Orphaned)
 		return
 	}

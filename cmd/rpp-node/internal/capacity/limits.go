@@ -10,14 +10,15 @@ import (
 )
 
 const (
-	kindsMax    = 8    // of a file
-	devicesMax  = 1024 // of a fleet: each is a worker, of which a scheduler takes no more
-	jobKindsMax = 512  // of the jobs of a load
-	// proofMax bounds a proof on one device. A tenant's full queue of such proofs still fits a time.Duration.
+	kindsMax    = 8    // A fleet has at most this many kinds.
+	devicesMax  = 1024 // Each device of a fleet is a worker, and a scheduler accepts no more workers.
+	jobKindsMax = 512  // A load has at most this many job kinds.
+	// proofMax bounds the time of a proof on one device, so that the time of a tenant's full queue still fits a
+	// time.Duration.
 	proofMax = 14 * 24 * time.Hour
-	// seedsMin runs are the fewest whose extremes enclose 80 %.
+	// seedsMin is the smallest number of runs whose extremes form an 80 % interval (see edge).
 	seedsMin, seedsMax = 9, 1000
-	// workMax bounds jobs times seeds.
+	// workMax bounds the product of jobs and seeds, and so the time that the simulation of one fleet takes.
 	workMax = 5_000_000
 	// rivalsMax bounds the fleets that a plan compares with its choice.
 	rivalsMax = 5000
@@ -31,7 +32,7 @@ const (
 	cloudConnectionBits = 5e9
 )
 
-// connectionBytes is the bytes a second of one connection on a link with so many bytes a second.
+// connectionBytes returns the speed that one connection reaches on a link. Both speeds are in bytes per second.
 func connectionBytes(link float64) float64 { return min(link, connectionBitsMax/8) }
 
 // recordedLimits returns the last limits of the first recording that comes from a cluster. A recording may be nil. Without

@@ -12,10 +12,11 @@ import (
 	"rpp-node/cluster/monitor/load"
 )
 
-// enough proofs speak for themselves; fewer borrow from what is like them.
+// enough is the smallest sample that is trusted on its own. A smaller sample of whole proofs is supplemented, with
+// split proofs or with the proofs of similar devices.
 const enough = 10
 
-// jobKind is what a proof's time depends on.
+// jobKind holds everything about a job on which its proving time depends. Jobs of one job kind share a timing.
 type jobKind struct {
 	key   string
 	cells uint64
@@ -23,13 +24,14 @@ type jobKind struct {
 
 func jobKindOf(j *load.Job) jobKind { return jobKind{j.Key, j.Cells} }
 
-// parts are family, variant, profile and hash.
+// parts splits the key into the family, the variant, the profile and the hash. Missing parts are empty.
 func (s jobKind) parts() (p [4]string) {
 	copy(p[:], strings.SplitN(s.key, "/", len(p)))
 	return p
 }
 
-// splitVersion separates a variant from the suffix that keys have from circuit version 2 on. Without one the version is 0.
+// splitVersion separates a variant's name from the suffix "-vN", which keys have from circuit version 2 on. The version
+// is 0 if there is no suffix.
 func splitVersion(variant string) (name string, version int) {
 	if i := strings.LastIndex(variant, "-v"); i >= 0 {
 		if n, err := strconv.Atoi(variant[i+len("-v"):]); err == nil && n > 0 {
@@ -39,7 +41,7 @@ func splitVersion(variant string) (name string, version int) {
 	return variant, 0
 }
 
-// matching is the shape whose proofs give the time of s. That is s itself if it was recorded. Otherwise a key
+// matching returns the job kind whose proofs give the time of s. That is s itself if it was recorded. Otherwise a key
 // without a version suffix matches the latest recorded version of its variant.
 func (d recorded) matching(s jobKind) jobKind {
 	if len(d.proofs[s].best()) > 0 {
@@ -55,7 +57,8 @@ func (d recorded) matching(s jobKind) jobKind {
 	return best
 }
 
-// calibratedName names the rate of the variant of s, by the same rule. It is empty if there is none.
+// calibratedName returns the name of the calibrated rate for the variant of s, or "" if there is none. It chooses among
+// versions as matching does.
 func (d recorded) calibratedName(s jobKind) (best string) {
 	p := s.parts()
 	own, latest := p[0]+"/"+p[1], 0
@@ -70,17 +73,19 @@ func (d recorded) calibratedName(s jobKind) (best string) {
 	return best
 }
 
-// withoutVersion is the parts of the key, without the variant's version suffix.
+// withoutVersion returns the parts of the key, without the variant's version suffix.
 func (s jobKind) withoutVersion() [4]string {
 	p := s.parts()
 	p[1], _ = splitVersion(p[1])
 	return p
 }
 
-// proofs are the seconds that proofs took, or would have taken whole.
+// proofs holds the proving times of one job kind, in seconds. The time of a split proof has been converted to the time
+// that one device would have needed.
 type proofs struct{ whole, split []float64 }
 
-// best leaves out what rests on the scheduler's model of a split, if it can.
+// best returns the most reliable times. The converted times depend on the scheduler's model of a split, so they are
+// included only if there are too few whole proofs.
 func (p proofs) best() []float64 {
 	if len(p.whole) >= enough {
 		return p.whole
@@ -88,29 +93,31 @@ func (p proofs) best() []float64 {
 	return slices.Concat(p.whole, p.split)
 }
 
-// delays are what a job spends around its proof.
+// delays holds the times that a job spends outside its proof: in the commit of its submission, in the messages to and
+// from its worker, and in its release.
 type delays struct{ commit, transit, release load.MS }
 
-// measured is what a recording says about speed.
+// measured holds everything that a recording shows about the speed of the devices and of the cluster around them.
 type measured struct {
-	devices []recorded // by name and kind
+	devices []recorded // They are sorted by identity.
 	kinds   map[string]recorded
 	delays  []delays
 	// downloadBytes is the mean size of the stored traces whose download the delays include.
 	downloadBytes uint64
 	// feedBits is the median speed of the recorded feeds in bits a second, or 0 if no feed was large enough to show it.
 	feedBits float64
-	last     load.Fleet       // that had devices
-	untimed  map[jobKind]bool // the jobs with a proof whose duration says nothing about a whole proof
+	last     load.Fleet       // This is the last recorded fleet that had any devices.
+	untimed  map[jobKind]bool // These job kinds have a proof from which no whole time follows.
 }
 
-// recorded is a device while it was of one kind.
+// recorded holds the measurements of one device, or of a pool of devices (see plus). A device whose kind has changed
+// during the recording has a separate value for each kind.
 type recorded struct {
 	load.Device
 	proofs map[jobKind]proofs
-	// cellTimes are the seconds for one cell by the name of a calibrated rate, from each device of a pool.
+	// cellTimes maps the name of each calibrated rate to the seconds for one cell, with one value for each device.
 	cellTimes  map[string][]float64
-	relayTimes []float64 // from each device of a pool that has one; see scheduler.Host.RelayTime
+	relayTimes []float64 // Each device that has a scheduler.Host.RelayTime contributes one value.
 	floored    bool      // A rate was recorded as schedulerFloor.
 }
 
@@ -130,23 +137,26 @@ func newRecorded(d load.Device) recorded {
 	return r
 }
 
-// KindOf names devices that should be alike, whichever GPU of their machine they are.
+// KindOf returns the name of a device's kind, which consists of its kernels and its threads. It omits the number of a
+// GPU, so that all GPUs of a machine have one kind.
 func KindOf(d load.Device) string {
 	kernels, _, _ := strings.Cut(d.Kernels, ":")
 	return fmt.Sprintf("%s-%dt", kernels, d.Threads)
 }
 
-// closeness says whether a name is the device's own (3), its worker's (2), its kind's (1), or none.
+// closeness rates how specifically a name identifies a device. It returns 3 for the device's own name, 2 for its
+// worker's name, 1 for its kind, and 0 for any other name.
 func closeness(name string, d load.Device) int {
 	worker, _, _ := strings.Cut(d.Name, "/")
 	return 1 + slices.Index([]string{folded(KindOf(d)), folded(worker), folded(d.Name)}, folded(name))
 }
 
-// identity tells a device from itself with other kernels or threads.
+// identity returns the key under which a device's measurements are kept. It includes the kind, because a device that
+// restarts with other kernels or threads has another speed.
 func identity(d load.Device) string { return d.Name + " " + KindOf(d) }
 
-// eachAttempt goes through the attempts of the devices that a fleet names, each with its device as it
-// was when the job ended.
+// eachAttempt calls do for each attempt whose device appears in a recorded fleet. It passes the device as it was when
+// the job ended.
 func eachAttempt(r *load.Recording, do func(*load.Job, load.Attempt, load.Device)) {
 	type change struct {
 		atMS int64
@@ -206,7 +216,8 @@ func measure(r *load.Recording) *measured {
 
 // measureDelays records the delays of the released jobs. It needs feedBits.
 func (m *measured) measureDelays(r *load.Recording) {
-	var transit load.MS // a job that queued on its device has that of the one before
+	// A job that queued on its device has no transit time of its own, so it takes that of the previous job.
+	var transit load.MS
 	var storedBytes float64
 	for _, j := range r.Jobs {
 		for _, a := range j.Attempts {
@@ -224,7 +235,8 @@ func (m *measured) measureDelays(r *load.Recording) {
 	m.downloadBytes = uint64(storedBytes / float64(max(len(m.delays), 1)))
 }
 
-// plus pools devices, beginning with the zero one. A pool has the least memory of them.
+// plus adds a device to a pool, and returns the pool. It changes the maps of d, so a pool must begin as the zero value,
+// not as a recorded device. A pool has the memory of its smallest device.
 func (d recorded) plus(other recorded) recorded {
 	if d.proofs == nil {
 		d = recorded{Device: other.Device, proofs: map[jobKind]proofs{}, cellTimes: map[string][]float64{}}
@@ -241,7 +253,7 @@ func (d recorded) plus(other recorded) recorded {
 	return d
 }
 
-// named pools the devices of a kind, of a worker, or one.
+// named returns the pool of all devices that match a name, which may be that of a kind, a worker or one device.
 func (m *measured) named(name string) (pool recorded, found bool) {
 	for _, d := range m.devices {
 		if closeness(name, d.Device) > 0 {
@@ -256,7 +268,7 @@ func (m *measured) kindNames() string {
 	return cmp.Or(strings.Join(slices.Sorted(maps.Keys(m.kinds)), ", "), "none")
 }
 
-// fleet is the last one that was recorded.
+// fleet returns the kinds and counts of the last recorded fleet.
 func (m *measured) fleet() *Fleet {
 	f, counts := &Fleet{}, map[string]int{}
 	for _, d := range m.last.Devices {

@@ -19,11 +19,11 @@ const schedulerFloor = 1e6
 
 // The rough relative errors of observations. They only decide which observation an estimate uses.
 const (
-	timerNoise           = 0.1  // of any measurement
-	preciseNoise         = 0.35 // the most for a point of a line
-	speedNoise           = 0.4  // of a device's general speed, which its fastest sample gives
-	chanceNoiseThreshold = 0.5  // above it, chance can explain a clear difference between two devices
-	vagueNoise           = 2    // of a rate whose variant is not known
+	timerNoise           = 0.1  // Every measurement has this error.
+	preciseNoise         = 0.35 // A noisier observation cannot be a point of a fitted line.
+	speedNoise           = 0.4  // This is the error of a device's general speed, from its fastest sample.
+	chanceNoiseThreshold = 0.5  // Above it, chance can explain a clear difference between two devices.
+	vagueNoise           = 2    // This is the error of a rate whose variant is not known.
 )
 
 // observation is the mean time that a device took for some work.
@@ -34,10 +34,11 @@ type observation struct {
 	noise   float64
 	source  string
 
-	calibration bool // It is not from recorded proofs.
+	calibration bool // The time comes from a calibration, not from recorded proofs.
 }
 
-// errorFor rates how well the observation predicts a job. Less is better.
+// errorFor estimates the relative error of predicting a job from the observation. The error grows with the difference
+// between the two in size, in fixed costs and in their keys.
 func (o observation) errorFor(s jobKind) float64 {
 	w, p, q := workOf(s), s.parts(), o.parts()
 	sum := o.noise + 0.15*math.Abs(math.Log(w.Total()/o.work.Total())) + 0.3*math.Abs(w.FixedShare()-o.work.FixedShare())
@@ -49,7 +50,7 @@ func (o observation) errorFor(s jobKind) float64 {
 	return sum
 }
 
-// observations are all proofs and calibrations of the device, for an estimate of the target.
+// observations returns all proofs and calibrations of the device from which the time of the target can be estimated.
 func (d recorded) observations(target jobKind) (list []observation) {
 	for _, s := range slices.SortedFunc(maps.Keys(d.proofs), compareJobKinds) {
 		list = append(list, d.observedProofs(s))
@@ -63,17 +64,19 @@ func (d recorded) observations(target jobKind) (list []observation) {
 	return list
 }
 
-// observedProofs describes the proofs of a shape. The standard deviation of the time of grinding equals its mean.
+// observedProofs summarises the device's proofs of one job kind. The standard deviation of the time of grinding equals
+// its mean, so the noise grows with the share of grinding and shrinks with the number of proofs.
 func (d recorded) observedProofs(s jobKind) observation {
 	took, w := d.proofs[s].best(), workOf(s)
 	noise := timerNoise + w.GrindingShare()/math.Sqrt(float64(len(took)))
 	return observation{jobKind: s, work: w, seconds: mean(took), noise: noise, source: "proofs of " + s.describe()}
 }
 
-// cellTime is the calibrated time of one cell in seconds, or 0.
+// cellTime returns the calibrated time of one cell in seconds, or 0 if the device has no rate with that name.
 func (d recorded) cellTime(name string) float64 { return mean(d.cellTimes[name]) }
 
-// calibration interprets one of the device's rates.
+// calibration converts one of the device's rates into an observation, and reports whether it is usable. The name of a
+// rate can be that of a family, of a variant or of a whole key.
 func (d recorded) calibration(name string, target jobKind) (observation, bool) {
 	o := observation{noise: timerNoise, source: "calibration of " + name}
 	v, known := workcost.Variants()[name]

@@ -8,7 +8,7 @@ import (
 	"rpp-node/scheduler"
 )
 
-// all stands behind the classes, for all of them together.
+// all is the index that follows the last class. It stands for the jobs of all classes together.
 const all = int(scheduler.Transaction) + 1
 
 func className(c int) string {
@@ -18,12 +18,12 @@ func className(c int) string {
 	return scheduler.Class(c).String()
 }
 
-// tally counts what happens, in a run or in a recording.
+// tally accumulates the events of a run or of a recording, so that both are summarised in the same way.
 type tally struct {
 	classes       [all]counts
-	busy, present float64 // seconds of devices
-	lost          int     // devices that were taken away
-	waiting, most int     // jobs that no device has begun
+	busy, present float64 // These are sums over all devices, in seconds.
+	lost          int     // It counts the devices that were taken away.
+	waiting, most int     // They count the jobs that no device has begun, now and at the peak.
 }
 
 type counts struct {
@@ -36,12 +36,12 @@ func (t *tally) wait(more int) {
 	t.most = max(t.most, t.waiting)
 }
 
-// Served is how the jobs of a class have fared. Times are from acceptance to release.
+// Served reports what happened to the jobs of a class. Its times run from a job's acceptance to its release.
 type Served struct {
 	Class    string  `json:"class"`
 	Jobs     int     `json:"jobs"`
 	Released int     `json:"released"`
-	Refused  float64 `json:"refused"` // the share, when they were first asked for
+	Refused  float64 `json:"refused"` // This share of the jobs was refused when first submitted.
 	P50      float64 `json:"p50_ms"`
 	P95      float64 `json:"p95_ms"`
 	P99      float64 `json:"p99_ms"`
@@ -70,7 +70,8 @@ func (t *tally) outcome(span time.Duration) (o outcome) {
 	return o
 }
 
-// observed is what the jobs of a recording have met.
+// observed returns the outcome that the jobs of a recording really had. A job that was accepted only after a retry
+// counts as refused, because simulated callers do not retry.
 func observed(r *load.Recording) outcome {
 	var t tally
 	for _, j := range r.Jobs {
@@ -86,7 +87,8 @@ func observed(r *load.Recording) outcome {
 	return t.outcome(r.Span())
 }
 
-// gauge reads one figure of an outcome; false if it has none.
+// gauge reads one figure of an outcome. It returns false if the outcome lacks the figure, for example a latency if no
+// job was released.
 type gauge func(*outcome) (float64, bool)
 
 func latency(class int, of func(Served) float64) gauge {

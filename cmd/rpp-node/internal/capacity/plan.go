@@ -10,21 +10,21 @@ import (
 	"rpp-node/scheduler"
 )
 
-// Target is what a fleet must keep, at the upper end of its intervals.
+// Target holds the limits that a fleet must meet. They are compared with the upper ends of the fleet's intervals.
 type Target struct {
-	Class   string  `json:"class"` // whose p95, or "all"
+	Class   string  `json:"class"` // P95 applies to the jobs of this class, which may be "all".
 	P95     float64 `json:"p95_ms"`
-	Refused float64 `json:"refused"` // the share of all jobs
+	Refused float64 `json:"refused"` // This share applies to all jobs, whatever Class is.
 }
 
-// FleetPlan is the cheapest fleet that meets a target. If none does, Wanted is nil and the simulation
-// is that of the largest.
+// FleetPlan describes the cheapest fleet that meets a target. If no fleet does, Wanted is nil, and Simulation describes
+// the largest permitted fleet.
 type FleetPlan struct {
 	Target Target  `json:"target"`
 	Wanted Devices `json:"wanted"`
 	*Simulation
-	Cheaper *Forecast `json:"next_cheaper"` // nil if there is none
-	Misses  []Miss    `json:"misses"`       // of that one, or of the largest
+	Cheaper *Forecast `json:"next_cheaper"` // It is nil if no permitted fleet costs less.
+	Misses  []Miss    `json:"misses"`       // They belong to Cheaper, or to the largest fleet if Wanted is nil.
 	Tried   []Trial   `json:"tried"`
 }
 
@@ -34,7 +34,8 @@ type Miss struct {
 	High float64 `json:"high"`
 }
 
-// search takes it that a further device never does harm.
+// search finds the cheapest fleet that meets a target. It assumes that adding a device never makes a fleet worse. It
+// can therefore bisect the count of a kind, and need not simulate a fleet that is contained in a fleet that fails.
 type search struct {
 	*study
 	Target
@@ -42,7 +43,8 @@ type search struct {
 	least, most []int
 }
 
-// Choose makes a plan.
+// Choose returns the cheapest fleet that meets the target. It starts with any fleet that meets the target, and replaces
+// it with a cheaper rival until no rival meets the target.
 func Choose(ctx context.Context, q Question, t Target) (*FleetPlan, error) {
 	s, err := newSearch(ctx, q, t)
 	if err != nil {
@@ -101,7 +103,8 @@ func newSearch(ctx context.Context, q Question, t Target) (*search, error) {
 	return s, nil
 }
 
-// meets is whether a forecast would have no misses. Most fleets fail after a few runs.
+// meets reports whether the forecast of a fleet has no misses. Most fleets fail after a few runs, so it adds runs
+// gradually, and stops as soon as so many exceed the target that the interval must exceed it too.
 func (s *search) meets(counts []int) bool {
 	if total(counts) == 0 || s.ctx.Err() != nil {
 		return false
@@ -140,7 +143,7 @@ func (s *search) missed(p95, refused Figure) []Miss {
 	return list
 }
 
-// judged is the simulation of a fleet, with a verdict on every point of its curves.
+// judged returns the simulation of a fleet, with a verdict for every point of its curves.
 func (s *search) judged(counts []int) *Simulation {
 	out := s.simulation(counts, s.class)
 	for kind, c := range out.Curves {
@@ -153,7 +156,8 @@ func (s *search) judged(counts []int) *Simulation {
 	return out
 }
 
-// first is a fleet to beat: the cheapest of those that add one kind only, else a part of the largest.
+// first returns the fleet with which the search starts, or nil if even the largest fleet misses the target. It prefers
+// the cheapest fleet that adds devices of only one kind to the minimum, and otherwise shrinks the largest fleet.
 func (s *search) first() (best []int) {
 	for kind := range s.least {
 		for more, fleet := 0, s.least; more == 0 || fleet[kind] < s.most[kind]; more = max(2*more, 1) {
@@ -172,7 +176,7 @@ func (s *search) first() (best []int) {
 	return best
 }
 
-// shrink takes from a fleet that meets the target what it can spare.
+// shrink removes as many devices as possible from a fleet that meets the target, one kind after another.
 func (s *search) shrink(fleet []int) []int {
 	for kind, least := range s.least {
 		fleet = with(fleet, kind, least+sort.Search(fleet[kind]-least, func(n int) bool { return s.meets(with(fleet, kind, least+n)) }))
@@ -180,8 +184,8 @@ func (s *search) shrink(fleet []int) []int {
 	return fleet
 }
 
-// rivals are the fleets below a cost to which no device can be added, the dearest first: if none of
-// them meets the target, no cheaper one does.
+// rivals returns the fleets that are cheaper than cost and cannot gain a device without reaching it, the most expensive
+// first. Every other cheaper fleet is contained in one of them, so if no rival meets the target, no cheaper fleet does.
 func (s *search) rivals(cost float64) (list [][]int, err error) {
 	grows := func(fleet []int, kind int) bool {
 		return fleet[kind] < s.most[kind] && s.cost(with(fleet, kind, fleet[kind]+1)) < cost

@@ -11,10 +11,10 @@ import (
 	"rpp-node/cluster/monitor/quantile"
 )
 
-// periodsMax is into how many a report cuts its time.
+// periodsMax is the largest number of periods into which a report divides its time.
 const periodsMax = 24
 
-// Report is what a fleet has done.
+// Report summarises the work that a fleet has done during a recording.
 type Report struct {
 	FromMS        int64     `json:"from_ms"`
 	ToMS          int64     `json:"to_ms"`
@@ -24,33 +24,34 @@ type Report struct {
 	Devices       []*Device `json:"devices"`
 	Times         []Time    `json:"times"`
 	Periods       []Period  `json:"periods"`
-	Model         *Backtest `json:"model"` // nil with too few proofs
+	Model         *Backtest `json:"model"` // It is nil if the recording has too few proofs.
 	Notes         []string  `json:"notes"`
 }
 
-// Device is what one has done.
+// Device summarises the work of one device.
 type Device struct {
 	Name         string  `json:"name"`
 	Kind         string  `json:"kind"`
 	SharesCores  bool    `json:"shares_cores"`
-	Hours        float64 `json:"hours"` // in which it took work
+	Hours        float64 `json:"hours"` // The device accepted work for this time.
 	Busy         float64 `json:"busy"`
 	Proofs       int     `json:"proofs"`
 	Failures     int     `json:"failures"`
-	Cost         float64 `json:"cost"` // 0 without a price
+	Cost         float64 `json:"cost"` // It is 0 if the device has no price.
 	CostPerProof float64 `json:"cost_per_proof"`
-	// Of its proofs' times over the mean of its kind, less 1: the mean, and the median size.
+	// Bias and Error compare each of the device's proving times with the mean of its kind. Bias is the mean of the
+	// relative deviations, and Error is the median of their absolute values.
 	Bias  float64 `json:"time_bias"`
 	Error float64 `json:"time_error"`
 }
 
-// Period is a part of a report's time.
+// Period summarises the jobs of one part of a report's time.
 type Period struct {
 	FromMS int64 `json:"from_ms"`
 	Served
 }
 
-// Review makes a report. prices may be nil.
+// Review returns the report for a recording. If prices is nil, all costs are 0.
 func Review(ctx context.Context, r *load.Recording, prices *Fleet, c Chance) (*Report, error) {
 	if err := c.check(0); err != nil {
 		return nil, err

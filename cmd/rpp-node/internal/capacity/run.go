@@ -20,18 +20,20 @@ type setup struct {
 	delays    []delays
 	limits    load.Limits
 	lifetimes []deviceLifetime
-	// linkRate is the bytes a second that workers report for their links, or 0 if the scheduler has to assume it.
+	// linkRate is the speed that workers report for their links in bytes per second, or 0 if the scheduler has to
+	// assume it.
 	linkRate float64
 }
 
-// deviceLifetime is a device for a time; until is 0 if it stays.
+// deviceLifetime says when a device joins a run, and when it leaves. until is 0 if the device stays to the end.
 type deviceLifetime struct {
 	*model
 	from, until time.Duration
 	spot
 }
 
-// randomness says what a run leaves to chance. The rest is as recorded, or at its mean.
+// randomness says which inputs a run draws at random. Otherwise the arrivals are those of the load, and every proof
+// takes its mean time.
 type randomness struct{ arrivals, service bool }
 
 var (
@@ -40,42 +42,45 @@ var (
 	ofBoth     = randomness{true, true}
 )
 
-// longTimeout replaces the scheduler's time-outs: no worker falls silent here, and so idle ones need not
-// beat every second.
+// longTimeout replaces the scheduler's timeouts. No simulated worker falls silent, so the long timeouts change no
+// decision, and they spare the run a heartbeat from every idle worker in every second.
 const longTimeout = time.Hour
 
-// run stands where the leader does.
+// run is one simulation of a fleet. It plays the leader: it passes events to a real scheduler, and applies the
+// scheduler's actions to the modelled devices. Only one goroutine uses a run.
 type run struct {
 	*setup
 	clock
 	scheduler  *scheduler.Scheduler
 	randomness randomness
 	random     *rand.Rand
-	off        float64 // by how many standard errors the measured means are wrong
+	off        float64 // The measured means are wrong by this many standard errors.
 	devices    []*device
 	named      map[scheduler.DeviceID]*device
 	jobs       map[scheduler.JobID]*job
-	groups     map[scheduler.Fence]*group // by the fence of the coordinator
-	reviewed   time.Duration              // the last tick that review has planned
-	open       int                        // jobs that have not ended, those to come included
-	woken      int                        // counts the WakeAts: only the last holds
-	heard      time.Duration              // when all workers last beat
-	changes    time.Duration              // until when a device may still join, or a grant may be on its way
+	groups     map[scheduler.Fence]*group // The key is the fence of the coordinator.
+	reviewed   time.Duration              // The last tick that review has planned happens at this time.
+	open       int                        // It counts the jobs that have not ended, including future arrivals.
+	woken      int                        // It counts the WakeAt actions, because each cancels the earlier ones.
+	heard      time.Duration              // All workers last sent a heartbeat at this time.
+	changes    time.Duration              // Until this time, a device may still join or a grant may still arrive.
 	tally      tally
 }
 
 type job struct {
 	arrival
 	delays
-	quantile float64 // the same on every device, as that of grinding is
+	// quantile places the job in the distribution of proving times. It is the same on every device, because a job needs
+	// the same amount of grinding everywhere.
+	quantile float64
 	begun    bool
 }
 
-// play makes one run. Under one seed a job draws the same random numbers on every fleet, so that fleets differ by
-// what they are.
+// play executes one run. With the same seed and number, a job draws the same random numbers on every fleet, so the
+// differences between fleets come from their devices and not from chance.
 func (s *setup) play(ctx context.Context, l randomness, seed, number uint64) outcome {
 	c := s.limits.Config()
-	// It is a cluster that has been running: its term is not new, and its devices are known.
+	// The simulated cluster has been running for a while, so its term is not new and its devices are known.
 	c.HoldOff, c.JoinGrace, c.TrustClaims = 0, 0, true
 	c.RebalanceGain = c.Lease
 	c.Lease, c.SilentAfter, c.DeliveryGrace, c.TimeLimitMin, c.TimeLimitMax = longTimeout, longTimeout, longTimeout, 2*proofMax, 2*proofMax
@@ -99,7 +104,8 @@ func (s *setup) play(ctx context.Context, l randomness, seed, number uint64) out
 	for _, st := range s.lifetimes {
 		r.tally.present += max(cmp.Or(st.until, end)-st.from, 0).Seconds()
 	}
-	for _, j := range r.jobs { // Its devices have left, or are always lost too soon.
+	// A job remains if its devices have left, or are always lost before they finish. It counts as refused.
+	for _, j := range r.jobs {
 		r.tally.classes[j.job.Class].refused++
 	}
 	return r.tally.outcome(end)
@@ -199,7 +205,7 @@ func (r *run) step(e scheduler.Event) {
 	}
 }
 
-// rollCall keeps idle workers from counting as silent.
+// rollCall makes every worker send a heartbeat before longTimeout passes, so that idle workers do not count as silent.
 func (r *run) rollCall() {
 	if r.now-r.heard > longTimeout/2 {
 		r.heard = r.now
@@ -209,7 +215,8 @@ func (r *run) rollCall() {
 	}
 }
 
-// clock is virtual: it jumps to what happens next.
+// clock is a virtual clock, which jumps from one event to the next. Events with the same time run in the order in which
+// they were added, which makes a run deterministic.
 type clock struct {
 	now    time.Duration
 	count  int
@@ -238,7 +245,7 @@ func (e *events) Pop() any {
 	return last
 }
 
-// epoch is any time but the zero one, which means never to a scheduler.
+// epoch is the time at which every run begins. It must not be the zero time, which a scheduler reads as "never".
 var epoch = time.Unix(1e9, 0)
 
 func (c *clock) time() time.Time { return epoch.Add(c.now) }
@@ -250,7 +257,7 @@ func (c *clock) at(t time.Duration, do func()) {
 
 func (c *clock) after(d time.Duration, do func()) { c.at(c.now+d, do) }
 
-// advance does the next thing, if there is one.
+// advance runs the next event, and reports whether there was one.
 func (c *clock) advance() bool {
 	if len(c.events) == 0 {
 		return false

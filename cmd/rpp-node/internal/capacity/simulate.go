@@ -14,28 +14,29 @@ import (
 
 const noDelays = "The delay that voters and the network add to a proof was not recorded, and is assumed to be zero."
 
-// Simulation is a forecast with what it rests on.
+// Simulation holds the forecast for one fleet, together with the times and assumptions on which it depends.
 type Simulation struct {
-	Seconds float64   `json:"seconds"` // of the load
+	Seconds float64   `json:"seconds"` // This is the duration of the load.
 	Seeds   int       `json:"seeds"`
 	Fleet   *Forecast `json:"fleet"`
 	Curves  []Curve   `json:"curves"`
 	Times   []Time    `json:"times"`
-	Model   *Backtest `json:"model"` // nil without a past
+	Model   *Backtest `json:"model"` // It is nil if no recording permits a backtest.
 	Notes   []string  `json:"notes"`
 	// Assumptions are the notes that a short answer may leave out.
 	Assumptions []string `json:"-"`
 	Circuit     *Circuit `json:"circuit,omitempty"`
-	Losses      *Losses  `json:"losses,omitempty"` // nil if the fleet's devices stay
-	// Caller adds the program that submits a job of Circuit to the p95 of the job's class, for each set-up.
+	Losses      *Losses  `json:"losses,omitempty"` // It is nil if the fleet loses no devices.
+	// Caller predicts, for each set-up, the costs of a program that submits a job of Circuit. It takes the p95 of the
+	// job's class as the cluster's latency.
 	Caller []callercost.Figures `json:"caller,omitempty"`
 }
 
-// Time is what one kind takes for one proof.
+// Time is the time that one kind needs for one job, including the feed, and says where that time comes from.
 type Time struct {
 	Kind    string  `json:"kind"`
 	Key     string  `json:"key"`
-	Label   string  `json:"label"` // for a reader
+	Label   string  `json:"label"` // Label names the job for a reader.
 	Cells   uint64  `json:"cells"`
 	Mean    float64 `json:"mean_ms"`
 	P95     float64 `json:"p95_ms"`
@@ -53,7 +54,7 @@ func (t timing) shown(kind string, s jobKind, names labels) Time {
 	}
 }
 
-// Simulate says what the fleet makes of the load.
+// Simulate predicts how the question's fleet handles its load.
 func Simulate(ctx context.Context, q Question) (*Simulation, error) {
 	s, err := newStudy(ctx, q)
 	if err != nil {
@@ -66,7 +67,8 @@ func Simulate(ctx context.Context, q Question) (*Simulation, error) {
 	return s.simulation(counts, all), ctx.Err()
 }
 
-// simulation has the curves of a class.
+// simulation returns the forecast for a fleet, with one curve for each kind. The curves show the p95 of the given
+// class.
 func (s *study) simulation(counts []int, class int) *Simulation {
 	out := &Simulation{Seconds: s.demand.span.Seconds(), Seeds: s.Seeds, Fleet: s.forecast(counts), Notes: gaps(s.Load), Circuit: s.Circuit}
 	out.Losses = s.losses(counts)
@@ -145,7 +147,7 @@ func (s *study) linkNotes() (notes []string) {
 	return notes
 }
 
-// gaps says what a recording lacks.
+// gaps returns notes about the jobs that are missing from a recording.
 func gaps(r *load.Recording) []string {
 	notes, shed := []string{}, 0
 	if len(r.Missing) > 0 {
@@ -160,7 +162,7 @@ func gaps(r *load.Recording) []string {
 	return notes
 }
 
-// keysListed is how many keys a note names.
+// keysListed is the largest number of keys that one note lists.
 const keysListed = 4
 
 // The ways to measure a job whose time is extrapolated.

@@ -15,7 +15,7 @@ import (
 type Sizing struct {
 	Target     float64      `json:"target_ms"`
 	Wanted     Devices      `json:"wanted"`
-	Computed   bool         `json:"computed"` // always true: the figures come from a model
+	Computed   bool         `json:"computed"` // It is always true, because the figures come from a model.
 	WorkerLink float64      `json:"worker_link_bits_per_second"`
 	Kinds      []KindSizing `json:"kinds"`
 	Times      []Time       `json:"times"`
@@ -28,9 +28,10 @@ type Sizing struct {
 }
 
 // KindSizing is the answer for a cluster whose workers each have one device of a kind.
+// Assumed is set if the time of the whole proof on one such device was not measured.
 type KindSizing struct {
 	Kind    string `json:"kind"`
-	Assumed bool   `json:"assumed"` // the time of the whole proof is
+	Assumed bool   `json:"assumed"`
 	// Least is the least number of workers that meets the target. If it is 0, Obstacle says why.
 	Least       int        `json:"least_workers"`
 	CostPerHour float64    `json:"cost_per_hour"`
@@ -39,11 +40,11 @@ type KindSizing struct {
 	// Needed is the least number of workers that have the memory for the job. If it is 0, Lack says why.
 	Needed int    `json:"needed_workers"`
 	Lack   string `json:"lack,omitempty"`
-	// Losses is nil if the kind's workers stay.
+	// Losses is nil if the kind's workers are never taken away.
 	Losses *KindLosses `json:"losses,omitempty"`
 }
 
-// OneProof is what an idle cluster of so many workers does with the job.
+// OneProof predicts how an idle cluster with a given number of workers proves the job.
 type OneProof struct {
 	Workers int `json:"workers"`
 	// Used is the number of workers that the scheduler chooses, or 0 if the job does not fit.
@@ -57,9 +58,10 @@ type OneProof struct {
 	Latency float64 `json:"latency_ms"`
 	Network float64 `json:"network_ms"`
 	Meets   bool    `json:"meets"`
-	// Losses is nil if the workers stay, or if the job does not fit. Otherwise its P95 decides Meets.
+	// Losses is nil if no worker can be taken away, or if the job does not fit. Otherwise its P95 decides Meets.
 	Losses *ProofLosses `json:"losses,omitempty"`
-	// Caller adds the program that asks for the proof to Latency, for each set-up. It is empty if the job does not fit.
+	// Caller adds the costs of the program that asks for the proof to Latency, for each set-up. It is empty if the job
+	// does not fit.
 	Caller []callercost.Figures `json:"caller,omitempty"`
 }
 
@@ -68,35 +70,37 @@ type Obstacle string
 
 // The obstacles, in the order in which they are looked for. A job that no group holds has Memory in any case.
 const (
-	KindMax      Obstacle = "max"           // more workers than the kind's max would meet the target
-	LostWorkers  Obstacle = "losses"        // workers that stay would meet the target
-	NoSplits     Obstacle = "no_splits"     // the kind takes no part in splits
-	StaysWhole   Obstacle = "stays_whole"   // the job has no shape, or too few cells
-	SplitMax     Obstacle = "split_max"     // a group above the cluster's limit would meet the target
-	Memory       Obstacle = "memory"        // no group holds the job
-	Network      Obstacle = "network"       // faster links would meet the target
-	RepeatedWork Obstacle = "repeated_work" // further workers would mostly repeat the work of others
-	LargestGroup Obstacle = "largest_group" // only a group of more than scheduler.ParticipantsMax might meet the target
+	KindMax      Obstacle = "max"           // More workers than the kind's max would meet the target.
+	LostWorkers  Obstacle = "losses"        // Workers that are never taken away would meet the target.
+	NoSplits     Obstacle = "no_splits"     // The kind takes no part in splits.
+	StaysWhole   Obstacle = "stays_whole"   // The job has no split profile, or too few cells for a split.
+	SplitMax     Obstacle = "split_max"     // A group above the cluster's limit would meet the target.
+	Memory       Obstacle = "memory"        // No group has enough memory for the job.
+	Network      Obstacle = "network"       // Faster links would meet the target.
+	RepeatedWork Obstacle = "repeated_work" // Further workers would mostly repeat the work of others.
+	LargestGroup Obstacle = "largest_group" // Only a group above scheduler.ParticipantsMax might meet the target.
 )
 
-// idleCluster has workers of one kind, and one job.
+// idleCluster is a cluster whose workers are all of one kind, and which has only one job. The job never queues, so its
+// latency can be computed without a simulation.
 type idleCluster struct {
 	model  *model
 	time   timing
 	job    scheduler.Job
 	limits load.Limits
-	delay  float64 // in ms, as are the target and the result
+	delay  float64 // The delay, the target and all results are in milliseconds.
 	target float64
 }
 
-// Size answers for one proof of q.Circuit, without a load. Of several kinds that meet the target it chooses the cheapest,
-// and then the one with the fewest workers.
+// Size computes how many idle workers make one proof of q.Circuit within the target. It ignores the load. If several
+// kinds meet the target, it chooses the cheapest, and among those the kind that needs the fewest workers.
 func Size(q Question, targetMS float64) (*Sizing, error) {
 	s := &study{Question: q}
 	return s.size(targetMS, func(int, *OneProof, float64) {})
 }
 
-// size lets revise change each computed answer before the answers are compared.
+// size implements Size. It passes each computed answer to revise before it compares the answers, so that SizeWithLosses
+// can add its delays.
 func (s *study) size(targetMS float64, revise func(kind int, p *OneProof, targetMS float64)) (*Sizing, error) {
 	q := &s.Question
 	s.measured = measure(q.Rates)
@@ -157,7 +161,7 @@ func (s *study) sizingWarnings(job jobKind) []string {
 	return notes
 }
 
-// meanDelay is the time in ms that a job spends around its proof.
+// meanDelay returns the mean time that a job spends outside its proof, in milliseconds.
 func (m *measured) meanDelay() float64 {
 	var sum load.MS
 	for _, d := range m.delays {
@@ -189,15 +193,15 @@ func (c idleCluster) points() (list []OneProof) {
 	return list
 }
 
-// leastOf is the least number of workers that meets the target, or 0.
+// leastOf returns the least number of workers that meets the target, or 0 if no number does.
 func leastOf(points []OneProof) int {
 	return 1 + slices.IndexFunc(points, func(p OneProof) bool { return p.Meets })
 }
 
-// wholeMS is the 95th percentile of the time of the whole proof.
+// wholeMS returns the 95th percentile of the time that one device needs for the whole proof.
 func (c idleCluster) wholeMS() float64 { return 1000 * c.time.draw(0.95, 0) }
 
-// config is the scheduler's configuration for a cluster of this kind.
+// config returns the scheduler's configuration for a cluster whose devices all have this model.
 func (m *model) config(limits load.Limits) scheduler.Config {
 	config := limits.Config()
 	if !m.splits {
@@ -206,7 +210,7 @@ func (m *model) config(limits load.Limits) scheduler.Config {
 	return config
 }
 
-// need is what a cluster of this kind would say that the job needs.
+// need asks the scheduler how many devices of this model the job needs, so that the planner and a real cluster agree.
 func (m *model) need(limits load.Limits, job scheduler.Job) scheduler.Need {
 	n := scheduler.NeedOn(m.config(limits), job, m.offer("", nil))
 	if !m.splits && n.Obstacles == scheduler.SplitMax {
@@ -231,9 +235,10 @@ func (c idleCluster) with(workers int) OneProof {
 	return p
 }
 
-// obstacle lifts one restriction after another, until the target is met.
+// obstacle finds the reason why no number of workers meets the target. It lifts one restriction after another, and
+// blames the restriction whose removal lets the cluster meet the target.
 func (c idleCluster) obstacle(need scheduler.Need) Obstacle {
-	const instantLink = 1e15 // bytes a second
+	const instantLink = 1e15 // At this many bytes per second, a transfer takes no time.
 	h := c.job.SplitProfile
 	switch {
 	case need.Obstacles == scheduler.TooLittleMemory:

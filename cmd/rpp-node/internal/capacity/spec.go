@@ -22,11 +22,11 @@ import (
 	"rpp-node/scheduler"
 )
 
-// costs remembers its analysis of each built-in circuit.
+// costs is shared by all questions, because it caches its analysis of each built-in circuit.
 var costs jobplan.BuiltInPlanner
 
-// Generate makes the load of a text such as "state=40/m, pruning/block-16=1/3s": so many jobs of each,
-// at random moments.
+// Generate returns a synthetic load for a text such as "state=40/m, pruning/block-16=1/3s". Each entry gives the rate
+// of one key, whose jobs arrive at random moments.
 func Generate(text string, span time.Duration, seed uint64) (*load.Recording, error) {
 	r, err := emptyLoad(span)
 	if err != nil {
@@ -78,7 +78,8 @@ func rateOf(text string) (perSecond float64, err error) {
 	return n / every.Seconds(), nil
 }
 
-// jobOf is what a leader would make of a submission. A key may end after any part.
+// jobOf returns the job that a leader would create for a submission with this key. The key may end after any of its
+// parts, and the missing parts get their defaults.
 func jobOf(key string) (load.Job, error) {
 	p := jobKind{key: key}.parts()
 	f, err := circuit.ByName(p[0])
@@ -128,7 +129,7 @@ func familySplitProfile(s jobKind) load.RecordedSplitProfile {
 	return SplitProfileOf(split)
 }
 
-// SplitProfileOf is the shape that a leader would give to the scheduler.
+// SplitProfileOf returns the split profile that a leader would give to the scheduler, in the form of a recording.
 func SplitProfileOf(split engine.Split) load.RecordedSplitProfile {
 	return load.SplitProfileOf(jobplan.SchedulerSplitProfile(jobplan.SplitProfileOf(split)))
 }

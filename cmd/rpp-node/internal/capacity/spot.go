@@ -12,7 +12,8 @@ import (
 	"rpp-node/scheduler"
 )
 
-// A model of spot machines. Each is taken away at a random moment after a notice, and an empty replacement joins later.
+// This file models spot machines. Each machine is taken away at a random moment after a notice, and a replacement
+// without any of its work joins later.
 
 const (
 	// reclaimNotice is the notice that EC2 gives.
@@ -51,7 +52,8 @@ func (s *study) checkLosses() error {
 	return nil
 }
 
-// horizon ends a run in which a proof is lost again and again.
+// horizon returns the time at which a run is cut off. Without it, a proof that is lost again and again would keep the
+// run going for ever.
 func (r *run) horizon() time.Duration {
 	if r.tally.lost == 0 {
 		return 1<<63 - 1
@@ -101,7 +103,7 @@ func (d *device) vanish() {
 	d.run.step(scheduler.WorkerLost{Worker: d.worker, Dead: true})
 }
 
-// Losses is what a fleet's lost devices cost its load.
+// Losses shows how the loss of devices changes a fleet's latency and cost.
 type Losses struct {
 	Kinds []KindLosses `json:"kinds"`
 	// Lost is the mean number of devices that are lost in a run.
@@ -164,7 +166,8 @@ type ProofLosses struct {
 	P95 float64 `json:"p95_ms"`
 	// Failed is the share of the runs that end without a proof.
 	Failed float64 `json:"failed"`
-	// Cost is the price of all workers for the mean latency of the other runs, and CostWithout for the latency without losses.
+	// Cost is the price of all workers for the mean latency of the runs that end with a proof. CostWithout is their
+	// price for the latency without losses.
 	Cost        float64 `json:"cost_per_proof"`
 	CostWithout float64 `json:"cost_per_proof_without_losses"`
 }

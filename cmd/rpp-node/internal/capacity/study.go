@@ -33,7 +33,8 @@ func (c Chance) check(jobs int) error {
 	return nil
 }
 
-// extend adds runs until there are so many.
+// extend adds runs until there are count of them, and executes the new runs in parallel. A run's randomness depends
+// only on the seed and on its index, so the result does not depend on the number of cores.
 func (c Chance) extend(ctx context.Context, runs []outcome, count int, s *setup, l randomness) []outcome {
 	var playing sync.WaitGroup
 	more, cores := make([]outcome, max(count-len(runs), 0)), make(chan struct{}, runtime.GOMAXPROCS(0))
@@ -48,11 +49,13 @@ func (c Chance) extend(ctx context.Context, runs []outcome, count int, s *setup,
 	return append(runs, more...)
 }
 
-// Question is what is asked about.
+// Question holds the inputs of a simulation, a plan or a sizing.
 type Question struct {
-	Load  *load.Recording
-	Rates *load.Recording // where times were measured, and the model is tested; it may be Load
-	Fleet *Fleet          // nil for the last one of Rates
+	Load *load.Recording
+	// Rates supplies the proving times and the delays, and the backtest uses it too. It may be the same as Load.
+	Rates *load.Recording
+	// If Fleet is nil, the last fleet of Rates is used.
+	Fleet *Fleet
 	// Circuit is nil unless the load has the jobs of a user's circuit from Circuit.AddTo, or the question is for Size.
 	Circuit *Circuit
 	// Link is the speed of one connection from a caller to a worker in bits a second, or 0 if it is not stated.
@@ -62,21 +65,23 @@ type Question struct {
 	// LossRate is the share of the devices that are taken away in an hour, for the kinds that state no rate.
 	LossRate float64
 	Chance
-	Trying func(fleet string) // is told of each
+	// Trying is called before a fleet is simulated, so that the caller can show progress. It must not be nil.
+	Trying func(fleet string)
 }
 
-// study tries fleets of the same kinds, each given by its counts. Once ctx has ended its figures mean nothing.
+// study simulates fleets for one question. All fleets have the same kinds, so a fleet is a list of counts in the order
+// of Fleet.Kinds. Once ctx has ended, runs stop early, and the study's figures must be discarded.
 type study struct {
 	Question
 	ctx      context.Context
 	demand   *demand
-	omitted  int // jobs of the question's load that demand lacks
+	omitted  int // It counts the jobs that withoutHopeless has removed from the load.
 	measured *measured
 	labels   labels
-	models   []*model // by kind
+	models   []*model // There is one model for each kind.
 	played   map[string][]outcome
-	fleets   [][]int // those that have runs with both kinds of randomness, by which a plan decides
-	ceilings []int   // by kind, where its curve ends; nil for no limit
+	fleets   [][]int // These fleets have runs with ofBoth, by which a plan decides.
+	ceilings []int   // Each kind's curve ends at its ceiling, unless the list is nil.
 }
 
 func newStudy(ctx context.Context, q Question) (s *study, err error) {
@@ -98,7 +103,7 @@ func newStudy(ctx context.Context, q Question) (s *study, err error) {
 	return s, s.checkLosses()
 }
 
-// hasTime reports whether every kind of the fleet has a usable time for a shape.
+// hasTime reports whether every kind of the fleet has a usable time for a job kind.
 func (s *study) hasTime(job jobKind) bool {
 	return !slices.ContainsFunc(cmp.Or(s.Fleet, s.measured.fleet()).Kinds, func(k Kind) bool {
 		_, err := s.measured.model(&k, []jobKind{job})
@@ -106,7 +111,7 @@ func (s *study) hasTime(job jobKind) bool {
 	})
 }
 
-// settleKinds finds the fleet's kinds, and the times and labels of the shapes.
+// settleKinds chooses the fleet's kinds, and builds a model of each kind with the times of all job kinds.
 func (s *study) settleKinds(jobKinds []jobKind) error {
 	s.labels = s.knownLabels()
 	if s.Fleet == nil {
@@ -136,14 +141,14 @@ func (s *study) settleKinds(jobKinds []jobKind) error {
 	return nil
 }
 
-// limits is statedLimits, with the speed that one connection can reach.
+// limits returns statedLimits, with the speed between workers reduced to what one connection can reach.
 func (s *study) limits() load.Limits {
 	l := s.statedLimits()
 	l.SplitBytes = connectionBytes(l.SplitBytes)
 	return l
 }
 
-// statedLimits are the scheduler's, as recorded unless the question changes them.
+// statedLimits returns the scheduler's recorded limits, with the changes that the question makes.
 func (s *study) statedLimits() load.Limits {
 	l := s.Fleet.over(recordedLimits(s.Load, s.Rates))
 	l.SplitBytes = cmp.Or(s.WorkerLink/8, l.SplitBytes)
@@ -157,14 +162,15 @@ func (s *study) counts(of func(*Kind) int) (counts []int) {
 	return counts
 }
 
-// with is the fleet with another count of one kind.
+// with returns a copy of a fleet in which one kind has another count.
 func with(counts []int, kind, count int) []int {
 	counts = slices.Clone(counts)
 	counts[kind] = count
 	return counts
 }
 
-// cost is that of an hour, to a millionth: fleets that cost the same must compare so.
+// cost returns the price of a fleet for one hour. It adds whole millionths, so that rounding errors cannot make one of
+// two equally expensive fleets look cheaper.
 func (s *study) cost(counts []int) (sum float64) {
 	for i, k := range s.Fleet.Kinds {
 		sum += math.Round(k.Price*1e6) * float64(counts[i])
@@ -174,7 +180,7 @@ func (s *study) cost(counts []int) (sum float64) {
 
 func runKey(counts []int, l randomness) string { return fmt.Sprint(counts, l) }
 
-// runs are the first so many of a fleet. None is played twice.
+// runs returns the first count runs of a fleet. It caches them, because a search asks about the same fleet many times.
 func (s *study) runs(counts []int, l randomness, count int) []outcome {
 	key := runKey(counts, l)
 	if len(s.played[key]) < count {
@@ -187,7 +193,7 @@ func (s *study) runs(counts []int, l randomness, count int) []outcome {
 	return s.played[key][:count]
 }
 
-// setup is a fleet with a load.
+// setup returns the inputs of a run in which a fleet handles the load d.
 func (s *study) setup(d *demand, counts []int) *setup {
 	set := &setup{demand: d, delays: s.measured.delays, limits: s.limits(), linkRate: connectionBytes(s.WorkerLink / 8)}
 	for i, k := range s.Fleet.Kinds {

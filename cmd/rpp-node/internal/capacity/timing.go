@@ -12,24 +12,26 @@ import (
 	"rpp-node/scheduler"
 )
 
-// timing is what a device takes for one shape of job.
+// timing is the distribution of the time that one device needs for one job kind. Its times are in seconds.
 type timing struct {
-	mean    float64   // seconds
-	scatter []float64 // of single proofs, as multiples of their mean, ascending; none if it is not known
-	doubt   float64   // standard error of the mean, as a share of it
-	fixed   float64   // seconds of the mean that do not grow with the trace; 0 if the time is not divided
-	proofs  int       // from which the time comes
+	mean float64 // The mean excludes the feed.
+	// scatter holds the times of single proofs as multiples of the mean, in ascending order. It is empty if the
+	// variation is not known.
+	scatter []float64
+	doubt   float64 // This is the standard error of the mean, as a share of the mean.
+	fixed   float64 // This part of the mean does not grow with the trace. It is 0 if it is not known.
+	proofs  int     // The time comes from this many proofs.
 	basis   Basis
 	source  string
-	feed    float64 // seconds for which the device waits for the traces before each proof
+	feed    float64 // The device waits this long for the traces before each proof.
 }
 
 func (t *timing) assumed() bool { return t.basis != Measured }
 
-// total is the mean time of the feed and the proof.
+// total returns the mean time of the feed and the proof together.
 func (t *timing) total() float64 { return t.feed + t.mean }
 
-// timed is the timing of proofs.
+// timed returns the timing that a sample of measured proofs gives.
 func timed(took []float64) timing {
 	t, squares := timing{mean: mean(took), proofs: len(took), basis: Measured, source: fmt.Sprintf("proofs: %d", len(took))}, 0.0
 	for _, s := range slices.Sorted(slices.Values(took)) {
@@ -52,18 +54,21 @@ func compareJobKinds(a, b jobKind) int {
 	return cmp.Or(cmp.Compare(a.key, b.key), cmp.Compare(a.cells, b.cells))
 }
 
-// model is a device as runs have it.
+// model describes the devices of one kind to the runs, which share it and only read it.
 type model struct {
 	memory      uint64
 	kernels     string
 	threads     int
 	splits      bool
 	sharesCores bool
-	relayTime   float64  // as in scheduler.Host; a kind's factor does not change it, because a faster prover relays no faster
-	times       []timing // by shape
+	// relayTime is scheduler.Host.RelayTime. A kind's factor does not change it, because a faster prover relays no
+	// faster.
+	relayTime float64
+	times     []timing // There is one timing for each job kind.
 }
 
-// host is the CPU of the device's worker, which needs so many seconds for so many cells.
+// host describes the CPU of the device's worker, given that the device proves the cells in the stated seconds. The time
+// of a GPU says nothing about its CPU, so it is then left out.
 func (m *model) host(cells uint64, seconds float64) scheduler.Host {
 	host := scheduler.Host{Threads: m.threads, RelayTime: m.relayTime}
 	if !scheduler.IsGPU(m.kernels) {
@@ -72,7 +77,7 @@ func (m *model) host(cells uint64, seconds float64) scheduler.Host {
 	return host
 }
 
-// offer is the device as its worker announces it.
+// offer returns the device as its worker would announce it to the scheduler.
 func (m *model) offer(id scheduler.DeviceID, jobKinds []jobKind) scheduler.Device {
 	d := scheduler.Device{ID: id, Kind: m.kernels, Threads: max(m.threads, 1), MemoryBytes: m.memory, Pauses: !scheduler.IsGPU(m.kernels), Rates: map[string]float64{}}
 	for i, s := range jobKinds {
@@ -81,8 +86,8 @@ func (m *model) offer(id scheduler.DeviceID, jobKinds []jobKind) scheduler.Devic
 	return d
 }
 
-// feedTo is the time in seconds until all of so many devices have the traces of a job. They pass attached traces on while
-// they receive them, so the slower of the caller's link and their own links decides.
+// feedTo returns the seconds until all devices of a group have the traces of a job. The devices relay attached traces
+// while they receive them, so the slower of the caller's link and their own links decides.
 func (t *timing) feedTo(devices int, j *scheduler.Job, bandwidth float64) float64 {
 	if devices > 1 {
 		return max(t.feed, float64(j.AttachedBytes)/bandwidth)
@@ -90,7 +95,8 @@ func (t *timing) feedTo(devices int, j *scheduler.Job, bandwidth float64) float6
 	return t.feed
 }
 
-// model settles the times of a kind.
+// model builds the model of a kind from the recorded devices that it names. A kind that names no recorded device must
+// have manually entered times.
 func (m *measured) model(k *Kind, jobKinds []jobKind) (*model, error) {
 	name := cmp.Or(k.Like, k.Name)
 	like, found := m.named(name)
