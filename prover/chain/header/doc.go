@@ -6,10 +6,6 @@
 // The uptime family uses this package, because its heartbeats sign anchors. A program that
 // maintains the accumulator uses it to compute the root that uptime proofs name.
 //
-// This package imports prover/circuit/gadget for the native digest type and hash functions, which
-// are defined next to the tables that prove them. The chain and the circuits therefore hash in the
-// same way. Those functions are public API, so they stay in that package.
-//
 // An Accumulator is not safe for concurrent use. The other types are plain values. The package
 // starts no goroutines.
 package header

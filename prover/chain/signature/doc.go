@@ -4,13 +4,9 @@
 // prover/circuit/gadget/xmss verifies these signatures in a circuit, and the parameters were chosen
 // for their cost in that circuit.
 //
-// This package imports prover/circuit/gadget for the native digest type and hash functions, which
-// are defined next to the tables that prove them. The chain and the circuits therefore hash in the
-// same way. Those functions are public API, so they stay in that package.
-//
 // # The scheme
 //
-// A public key is the root of a Merkle tree with 2^16 leaves, whose inner nodes are gadget.Node. A
+// A public key is the root of a Merkle tree with 2^16 leaves, whose inner nodes are native.Node. A
 // leaf must never sign more than one message. A leaf has 60 hash chains of 3 steps, and its digest
 // is the Hash of the ends of these chains. With w(x) = perm(x)[0..8] + x[0..8]:
 //
@@ -42,7 +38,7 @@
 //   - A preimage of a chain value takes 2^247 hashes, divided by the number of values under attack.
 //     This is enough for any realistic number of keys, without the per-key public parameter that
 //     the paper needs for shorter values.
-//   - Tree nodes have no feed-forward. The argument at gadget.Node applies: the depth of the tree
+//   - Tree nodes have no feed-forward. The argument in package gadget applies: the depth of the tree
 //     is fixed, and its leaf is a Hash that the verifier computes.
 //
 // Signing two messages with one leaf lowers the cost of a forgery to 2^49. The example Strength

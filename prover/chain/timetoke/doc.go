@@ -10,10 +10,6 @@
 // The uptime family uses this package, and its proofs apply Credit. A program that maintains the
 // tree uses it to compute the roots that those proofs name.
 //
-// This package imports prover/circuit/gadget for the native digest type and hash functions, which
-// are defined next to the tables that prove them. The chain and the circuits therefore hash in the
-// same way. Those functions are public API, so they stay in that package.
-//
 // A Ledger is not safe for concurrent use. Records are plain values. The package starts no
 // goroutines.
 package timetoke

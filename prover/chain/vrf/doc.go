@@ -14,9 +14,5 @@
 // Validators use this package, and so does the consensus family, which checks VRF outputs in a
 // circuit.
 //
-// This package imports prover/circuit/gadget for the native digest type and hash functions, which
-// are defined next to the tables that prove them. The chain and the circuits therefore hash in the
-// same way. Those functions are public API, so they stay in that package.
-//
 // Keys are immutable, and the package starts no goroutines.
 package vrf

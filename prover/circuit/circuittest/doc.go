@@ -7,9 +7,9 @@
 //   - Inspect reports every fault in a set of traces, whereas air.Check stops at the first fault.
 //   - Loose changes every cell and reports the cells that no constraint binds.
 //   - Mutants lists the constraints and lookups that could be removed from a circuit, and Kills
-//     says which removals a case would notice. LiePermutations builds the cases that notice a
-//     missing constraint of a permutation: one column is wrong, and all digests that depend on it
-//     are recomputed.
+//     says which removals a case would notice. A Forger builds the case that notices a removal: it
+//     changes a cell that the missing constraint binds, and follows the change until everything
+//     else is satisfied.
 //
 // Only tests import this package. Its own tests cover every family of the registry, but its code
 // knows no family. Values belong to one goroutine, and the package starts no goroutines.

@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/usercircuit/registered"
 )
 
-// Definitions reads the definitions of this instance. Package decode reads those of both.
+// Definitions reads the definitions of this instance. Package usercircuit reads those of both.
 var Definitions Reader = reader{}
 
 type reader struct{}

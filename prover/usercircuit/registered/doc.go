@@ -11,7 +11,7 @@
 //
 // A definition, a statement and traces are untrusted. The limits bound the memory and the time that
 // they can take from a voter or a device. No error contains the value of a trace's cell.
-// docs/formats/witness-registered.md describes the witness blob and lists the limits.
+// docs/formats/witness-registered.md describes the witness blob, and docs/reference/limits.md lists the limits.
 //
 // The package uses no clock and no files. No goroutine outlives a call.
 package registered

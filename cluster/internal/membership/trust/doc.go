@@ -4,5 +4,5 @@
 // from the replicated state, and workers get it from the leader. Every node stores its record, so a restart does not
 // make the node forget a member or a removal. Record.Decide is a pure function.
 //
-// docs/operate/security.md describes the rules, and docs/formats/member.md describes the file.
+// docs/reference/certificates.md describes the rules, and docs/formats/member.md describes the file.
 package trust

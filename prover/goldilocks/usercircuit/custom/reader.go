@@ -11,7 +11,7 @@ import (
 	"rpp-node/prover/goldilocks/usercircuit/registered"
 )
 
-// Definitions reads the definitions of this instance. Package decode reads those of both.
+// Definitions reads the definitions of this instance. Package usercircuit reads those of both.
 var Definitions Reader = reader{}
 
 type reader struct{}
