@@ -109,8 +109,8 @@ type Config struct {
 	// NoGrowth keeps devices from joining running proofs. The simulator measures the gain of joins against it.
 	NoGrowth bool
 
-	// RebalanceGain is the time that a split proof must save by taking helper devices from another proof. It is also
-	// the least time between two such moves for one proof. Zero means Lease.
+	// RebalanceGain is the time that a split proof must save by taking helper devices from another proof.
+	// Zero means Lease.
 	RebalanceGain time.Duration
 
 	// An attempt may go without progress for TimeLimitFactor times its predicted time, but for at least TimeLimitMin.

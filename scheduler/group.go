@@ -16,7 +16,7 @@ import (
 //     Until the first one does, this group of one is treated as a whole (unsplit) proof.
 //
 // A group is open if all its workers support joins. While it runs, idle devices can then be added (grow.go), and helpers
-// can be recalled for other jobs (recall.go). If a helper is lost, the others redo its shards (handleHelperLost). If the
+// can be recalled for other jobs (helper_recall.go). If a helper is lost, the others redo its shards (handleHelperLost). If the
 // coordinator is lost, a helper may take over and reuse the results so far (takeover.go).
 //
 // An oversized job fits no single device, so it cannot start until enough devices are free at once. Its group is
@@ -57,6 +57,7 @@ type groups struct {
 	pendingJobs []*job
 	// growthCheckAt is when the idle devices are next offered to the open groups.
 	growthCheckAt time.Time
+	recruiter     recruiter
 }
 
 // jobGroupState is the part of a job's state that the groups policy owns.
@@ -83,8 +84,9 @@ type jobGroupState struct {
 	// formed before retryAt.
 	connectionFailures int
 	retryAt            time.Time
-	// recruitedAt is when the job last began to wait for the devices of a new group.
-	recruitedAt time.Time
+	// recruitingUntil is when the job stops waiting for the helpers with which it should begin. It is zero before the job
+	// has claimed them (recruit.go).
+	recruitingUntil time.Time
 	// longestStep is the longest time that a coordinator's step is known to have taken. A coordinator that takes over
 	// inherits it.
 	longestStep time.Duration
@@ -145,6 +147,8 @@ type role struct {
 	dismissed    bool   // for a helper: its coordinator has reported, so it has one lease period to report too
 	unreachable  bool   // for a coordinator: a helper has lost the connection to it
 	stall        stallTracker
+	// recalledWith is set for a recalled helper. It has the devices of all helpers that were recalled for the same claim.
+	recalledWith []*device
 }
 
 // isInOpenGroup reports whether the lease belongs to a group that can grow. Only the group of a tie-break run cannot,
@@ -307,7 +311,7 @@ func (p *groups) handleHelperLost(l *lease) {
 	p.extendStepAfterHelperLoss(coordinator, l)
 	// The prediction is adjusted for the time that the others need to redo the helper's work.
 	warmUpLeft := max(l.warmAt.Sub(p.s.now), 0)
-	p.updatePredictedEnd(coordinator, warmUpLeft, p.costOfLosing(l).catchUp)
+	p.updatePredictedEnd(coordinator, warmUpLeft, p.costOfLosing(l).CatchUp)
 	if participant.Left {
 		p.sendRegroup(coordinator)
 	}

@@ -72,7 +72,6 @@ func (p *groups) placeOversized(j *job) bool {
 		// Free devices would not help yet: the tenant is at its limit on devices, or on feeds (tenantFeedsMax).
 		p.releaseHolds(j)
 		p.addPending(j, len(devices))
-		p.recallOwnHelpers(j, len(devices))
 		j.decision = waitingForGroup(WaitGroupLimit, j, devices)
 	case !slices.ContainsFunc(devices, hasLeases):
 		p.grantOversized(j, devices)
@@ -80,7 +79,7 @@ func (p *groups) placeOversized(j *job) bool {
 	case p.formingJob == nil || p.formingJob == j:
 		p.holdDevices(j, devices)
 		p.addPending(j, len(devices))
-		p.vacateHeldDevices(devices)
+		p.cancelLateBackfills(devices)
 		j.decision = waitingForGroup(WaitGroup, j, devices)
 	default:
 		j.decision = p.explainBehindForming()
@@ -238,46 +237,43 @@ func (p *groups) optionalHelper(d *device) *lease {
 	return nil
 }
 
-// vacateHeldDevices lets a forming group start sooner, by taking back the leases on its devices. It does so only if it
-// can take them all, because the group would otherwise still have to wait. Two kinds of lease can be taken:
-//
-//   - An optional helper's lease.
-//   - A backfill (a lease granted during the hold) whose feed is late: its witness has not arrived within feedTime.
-func (p *groups) vacateHeldDevices(devices []*device) {
-	overdue := func(l *lease) bool {
-		return l.isBackfill && l.isUnfed() && p.s.now.Sub(l.grantedAt) > l.job.feedTime()
-	}
-	mustFinish := func(l *lease) bool { return !l.isCancelled() && !overdue(l) }
-	for _, d := range devices {
-		if p.optionalHelper(d) == nil && slices.ContainsFunc(d.queue, mustFinish) {
-			return
-		}
-	}
-	for _, d := range devices {
-		if l := p.optionalHelper(d); l != nil {
-			p.recallHelper(l, "a job that fits no single device needs a group")
-		} else if l := d.unfedLease(); l != nil && overdue(l) {
-			const reason = "the traces have not arrived in time, and the device is held for a group"
-			p.s.cancelLease(l, reason)
-			p.s.requeueIfNeeded(l.job, reason)
+// beginGathering tries to place the queued jobs that fit no single device, so that one of them starts to hold devices.
+// placeQueuedJobs has not tried them if no device was available, but a group can also take the devices of helpers.
+func (p *groups) beginGathering(helpers []*lease) {
+	isOptional := func(h *lease) bool { return p.optionalHelper(h.device) != nil }
+	for _, j := range p.waitingJobs() {
+		mayStartForming := p.formingJob == nil && j.groupState.devicesNeeded == 0 && p.needsGroup(j)
+		if mayStartForming && slices.ContainsFunc(helpers, isOptional) {
+			p.s.placeJob(j)
 		}
 	}
 }
 
-// recallOwnHelpers recalls optional helpers of the job's tenant until the tenant's limit allows the given number of
-// further devices. It recalls no helper if all of them together would not be enough.
-func (p *groups) recallOwnHelpers(j *job, needed int) {
-	hasOwnOptionalHelper := func(d *device) bool {
-		l := p.optionalHelper(d)
-		return l != nil && l.job.tenant == j.tenant
-	}
-	optional := slices.DeleteFunc(slices.Clone(p.s.devices), func(d *device) bool { return !hasOwnOptionalHelper(d) })
-	if j.tenant.remainingDevices()+len(optional) < needed {
+// canVacate reports whether all leases on the held devices can be taken back, so that the forming group starts sooner.
+// To take only some of them would be useless. Two kinds of lease can be taken: an optional helper's (gatherClaim), and a
+// late backfill.
+func (p *groups) canVacate(held []*device) bool {
+	mustFinish := func(l *lease) bool { return !l.isCancelled() && !p.isLateBackfill(l) }
+	return !slices.ContainsFunc(held, func(d *device) bool {
+		return p.optionalHelper(d) == nil && slices.ContainsFunc(d.queue, mustFinish)
+	})
+}
+
+// isLateBackfill reports whether the lease was granted during a hold, and its witness has not arrived within feedTime.
+func (p *groups) isLateBackfill(l *lease) bool {
+	return l.isBackfill && l.isUnfed() && p.s.now.Sub(l.grantedAt) > l.job.feedTime()
+}
+
+// cancelLateBackfills cancels the late backfills on the held devices, if the group can then start.
+func (p *groups) cancelLateBackfills(held []*device) {
+	if !p.canVacate(held) {
 		return
 	}
-	for _, d := range optional {
-		if j.tenant.remainingDevices() < needed && hasOwnOptionalHelper(d) {
-			p.recallHelper(helperOn(d), "another job of the tenant needs a group")
+	for _, d := range held {
+		if l := d.unfedLease(); l != nil && p.isLateBackfill(l) {
+			const reason = "the traces have not arrived in time, and the device is held for a group"
+			p.s.cancelLease(l, reason)
+			p.s.requeueIfNeeded(l.job, reason)
 		}
 	}
 }

@@ -38,8 +38,8 @@ type group struct {
 	// updatePredictedEnd has rescaled the prediction. If the coordinator itself is adopted, it is set to 1.
 	predictedFraction float64
 
-	// No device joins before mayGrowAt. Both rebalance and backOffGrowth set it, the latter when a helper ends without
-	// being asked to. helperDropouts counts these back-offs.
+	// No device joins before mayGrowAt. backOffGrowth sets it when a helper ends without being asked to, and
+	// helperDropouts counts these back-offs.
 	helperDropouts int
 	mayGrowAt      time.Time
 	// A helper must catch up before it is useful, so one that is soon recalled (taken away for another job) costs more
@@ -47,9 +47,6 @@ type group struct {
 	// free for joinerIdleMin before it joins, unless the group lacks memory. joinerIdleMin is the lower of wastedTime
 	// before and after the latest recalled helper, because one recall says little about the next (recordWastedTime).
 	wastedTime, joinerIdleMin time.Duration
-	// rebalancingUntil is the time until which the group waits for the helpers that were recalled from other groups for
-	// it.
-	rebalancingUntil time.Time
 
 	// If the attempt fails, these fields help to decide whether the job is to blame, and when it is tried again.
 	helperWasLost      bool // a helper was lost

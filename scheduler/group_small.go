@@ -13,12 +13,8 @@ import (
 // For example, a job needs 40 GiB. The only device that has so much is busy for another 60 s, and would then need 40 s.
 // With a SplitGain of 0.3, a group of 16 GiB devices gets the job if it needs at most 70 of those 100 s.
 //
-// There are two entry points:
-//
-//   - placeOnSmallDevices starts such a group on idle devices. placeJob calls it if no single device can take the job.
-//   - recallSmallDevices handles the case that small devices are helping with other proofs. It recalls helpers that
-//     those proofs can do without, so that a later placeOnSmallDevices finds their devices idle. displaceForGroups
-//     calls it.
+// placeJob calls placeOnSmallDevices if no single device can take the job. If the small devices are helping with other
+// proofs, the job claims them (smallDevicesClaim), so that a later call finds them idle.
 
 // placeOnSmallDevices grants the job to a group of smaller, idle devices if that is faster than waiting, and reports
 // whether it did so.
@@ -27,8 +23,8 @@ func (p *groups) placeOnSmallDevices(j *job) bool {
 		return false
 	}
 	candidates := p.s.filter(j, forParticipant).allowedDevices(p.s.devices)
-	g := p.planOnSmallDevices(j, candidates, j.tenant.remainingDevices())
-	if g == nil {
+	g := p.planOnSmallDevices(j, candidates)
+	if g == nil || p.s.deferForEarlierWorker(j, g.devices[0]) { // A disconnected worker may still be proving the job.
 		return false
 	}
 	othersWait := p.otherJobsWait(j)
@@ -36,7 +32,7 @@ func (p *groups) placeOnSmallDevices(j *job) bool {
 		withIdleDevices := p.appendIdleHelpers(j, g.devices)
 		g = p.bestEnlargement(j, withIdleDevices, g)
 	}
-	if !p.beatsWaiting(j, g.predictRunTime(j)) {
+	if p.gainOverLargeDevice(j, g.predictRunTime(j)) < 0 {
 		return false
 	}
 	p.s.fairness.recordGrant(j)
@@ -44,25 +40,6 @@ func (p *groups) placeOnSmallDevices(j *job) bool {
 	p.startGroup(j, g, fmt.Sprintf("%s, split over %d devices, because every device with the %d MiB is busy: predicted %s; %s",
 		jobKind(j.RateKey, j.Class), len(g.devices), j.bytesOn(g.devices[0])>>20, roundDuration(p.latencyWithKey(j, g)), p.describePrediction(j, g)))
 	p.s.dequeue(j)
-	return true
-}
-
-// recallSmallDevices recalls those of the given helpers whose devices placeOnSmallDevices needs for the job. It reports
-// whether it found enough devices for a group that beats waiting. If it did not, it recalls no helper.
-func (p *groups) recallSmallDevices(j *job, helpers []*lease) bool {
-	if !p.mayUseSmallDevices(j) || p.isOversized(j) || !p.lacksOnlyDevices(j) {
-		return false
-	}
-	g := p.planOnSmallDevices(j, p.emptyOrRecallableDevices(j, helpers), j.tenant.remainingDevices())
-	// recruitWait allows for the time that the recalled helpers need to leave.
-	if g == nil || !p.beatsWaiting(j, g.predictRunTime(j)+recruitWait) {
-		return false
-	}
-	for _, d := range g.devices {
-		if h := helperOn(d); h != nil {
-			p.recallHelper(h, "another job needs a group, because every device that holds it is busy")
-		}
-	}
 	return true
 }
 
@@ -74,68 +51,30 @@ func (p *groups) mayUseSmallDevices(j *job) bool {
 	return p.isSplittable(j) && hasNoDevice && attemptIsDue
 }
 
-// planOnSmallDevices plans a group of at most sizeMax devices. It skips the candidates that could prove the job alone
-// or that the job avoids after a failure, and takes others until they have enough memory together. It returns nil if
-// no such group can start now.
-//
-// It modifies candidates. If a disconnected worker may still be proving the job, the job may have to wait for that
-// worker to return. The result is then nil, and j.decision has the reason.
-func (p *groups) planOnSmallDevices(j *job, candidates []*device, sizeMax int) *groupPlan {
+// planOnSmallDevices plans a group within the limit of the job's tenant. It skips the candidates that could prove
+// the job alone or that the job avoids after a failure, and takes others until they have enough memory together. It
+// returns nil if there is no such group. It modifies candidates.
+func (p *groups) planOnSmallDevices(j *job, candidates []*device) *groupPlan {
 	candidates = slices.DeleteFunc(candidates, func(d *device) bool { return d.fits(j) || j.blame.avoids(d) })
 	spreadOverWorkers(nil, candidates)
-	devices := p.firstGroupThatFits(&j.Job, candidates, min(p.sizeLimit(&j.Job), sizeMax))
+	devices := p.firstGroupThatFits(&j.Job, candidates, min(p.sizeLimit(&j.Job), j.tenant.remainingDevices()))
 	// Move the coordinator to devices[0].
 	p.chooseCoordinator(j, devices)
 	if devices == nil || !p.allReachCoordinator(devices) {
 		return nil
 	}
-	mustWait := p.s.deferForEarlierWorker(j, devices[0])
-	if mustWait {
-		return nil
-	}
 	return p.planGroup(j, devices)
 }
 
-// beatsWaiting reports whether a group with the given predicted run time would finish the job earlier than any single
-// device, by at least the fraction SplitGain.
-func (p *groups) beatsWaiting(j *job, groupTime time.Duration) bool {
+// gainOverLargeDevice returns the time that a group with the given predicted run time saves beyond the required fraction
+// SplitGain, compared with the single device that would finish the job first. It is negative if the job should wait.
+func (p *groups) gainOverLargeDevice(j *job, groupTime time.Duration) time.Duration {
+	timeAlone := durationMax
 	capable := p.s.filter(j, forCapacity)
 	for _, d := range p.s.devices {
-		if !capable.allows(d) || !p.s.isResponsive(d) {
-			continue
-		}
-		timeAlone := p.s.predictFinish(d, j).Sub(p.s.now) // includes the wait for the device
-		if float64(groupTime) > (1-SplitGain)*float64(timeAlone) {
-			return false
+		if capable.allows(d) && p.s.isResponsive(d) {
+			timeAlone = min(timeAlone, p.s.predictFinish(d, j).Sub(p.s.now)) // includes the wait for the device
 		}
 	}
-	return true
-}
-
-// emptyOrRecallableDevices returns the empty devices that the job may use, followed by the devices that are too small
-// for it and whose helpers can be recalled.
-func (p *groups) emptyOrRecallableDevices(j *job, helpers []*lease) []*device {
-	feasible := p.s.filter(j, forJoin)
-	candidates := slices.DeleteFunc(feasible.allowedDevices(p.s.devices), func(d *device) bool { return d.leaseCount() > 0 })
-	// A group's memory is counted in blocks, which are equal ranges of the proof's extended rows. spareBlocks has the
-	// surplus of each group that may lose helpers. For example, a group that can hold 10 blocks and needs 8 can give up
-	// one helper that holds 2 blocks, but not a second.
-	spareBlocks := map[*group]int{}
-	for _, h := range helpers {
-		d, coordinator := h.device, h.job.coordinator(h.group)
-		// The device must be too small for j alone, and its present group must be able to finish without it.
-		recallable := coordinator != nil && !d.fits(j) && p.optionalHelper(d) == h
-		if !recallable || !feasible.allows(d) {
-			continue
-		}
-		if _, known := spareBlocks[h.group]; !known {
-			spareBlocks[h.group] = coordinator.spareBlocks()
-		}
-		lostBlocks := d.maxBlocks(h.job)
-		if lostBlocks <= spareBlocks[h.group] && p.isWorthInterrupting(h, j) {
-			spareBlocks[h.group] -= lostBlocks
-			candidates = append(candidates, d)
-		}
-	}
-	return candidates
+	return clampDuration((1-SplitGain)*float64(timeAlone)) - groupTime
 }

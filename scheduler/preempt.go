@@ -25,7 +25,7 @@ import (
 // Two kinds of part have rules of their own:
 //
 //   - A helper assists the coordinator of a proof that is split over a group of devices. It can be paused for a job of
-//     any class (recall.go, mayPauseHelperFor). Its preemptor may thus be long and not urgent, and a consensus job may
+//     any class (helper_pause.go, mayPauseHelperFor). Its preemptor may thus be long and not urgent, and a consensus job may
 //     kill that preemptor in turn (preemptor.go).
 //   - The witness of an attached job is not stored in the cluster. Its client, the caller, sends ("feeds") the witness
 //     straight to the worker, and must send it again after a kill.
@@ -151,7 +151,7 @@ func (p *preemption) mayPauseHelperFor(helper *lease, j *job) bool {
 	}
 	// A job that gets the device through a pause must prove alone, because no helper can join a preemptor. After a
 	// recall it could get helpers of its own, which matters if it is long.
-	forgoesHelpers := d.predictRunTime(j) > recruitTimeMin && p.s.groups.isJoinable(j, d) && p.s.groups.shouldDisplace(j, helper)
+	forgoesHelpers := d.predictRunTime(j) > recruitTimeMin && p.s.groups.isJoinable(j, d) && p.s.groups.couldRecallFor(j, helper)
 	if j.Class == Consensus && !j.isAttached() { // The same budget applies as for a long part.
 		return !forgoesHelpers && p.mayPause(helper)
 	}
@@ -254,7 +254,7 @@ func (p *preemption) findOptions(j *job) preemptionOptions {
 
 // considerHelper adds to options what a helper's device offers to the job.
 func (p *preemption) considerHelper(options *preemptionOptions, j *job, helper *lease) {
-	options.helperYields = options.helperYields || p.mayPauseHelperFor(helper, j) || p.s.groups.shouldDisplace(j, helper)
+	options.helperYields = options.helperYields || p.mayPauseHelperFor(helper, j) || p.s.groups.couldRecallFor(j, helper)
 	if !p.yieldsAfterPreemptor(helper, j) {
 		return
 	}
