@@ -1,6 +1,10 @@
 package scheduler
 
-import "time"
+import (
+	"time"
+
+	"rpp-node/scheduler/costmodel"
+)
 
 // Action is an instruction from the scheduler to the Raft leader. The scheduler does no I/O: the leader passes each event
 // to Step, and executes the actions that Step returns, for example by sending a message to a worker or by proposing a
@@ -55,8 +59,8 @@ type Grant struct {
 	// Open is true if the group is open. Joins is true if this grant adds a device to it; the existing participants then
 	// get a Regroup instead of a Grant.
 	Open, Joins bool
-	Plan        PlanName // how the device is to prove the part; see plans.go
-	PeakBytes   uint64   // the predicted memory of the part on its device
+	Plan        costmodel.PlanName // how the device is to prove the part
+	PeakBytes   uint64             // the predicted memory of the part on its device
 }
 
 // Regroup sends the current list of participants to a participant of an open group. Participants keep their ranks.

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // An overloaded cluster should refuse a job at once, rather than accept it and prove it far too late or not at all. The
@@ -26,12 +28,12 @@ type AdmissionRequest struct {
 	Class       Class
 	Cells       uint64
 	MemoryBytes uint64
-	Plans       Plans
+	Plans       costmodel.Plans
 	// WitnessBytes is Job.AttachedBytes or Job.InputBytes.
 	WitnessBytes uint64
 	Level        uint32
 	Needs        uint64
-	SplitProfile SplitProfile
+	SplitProfile costmodel.SplitProfile
 	DevicesMax   int
 	MoreComing   bool // further jobs are about to arrive, so this job should not be split over idle devices
 	// RefuseWithoutDevice refuses the job while there is no device, even within Config.JoinGrace of the election. It

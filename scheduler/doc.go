@@ -30,8 +30,8 @@
 //
 // feasible.go has every rule about which device a job may use. Each decision filters the devices by the rules for its
 // purpose, and only ranks the devices that remain. lease_state.go has the states of a lease, and wait_reason.go the
-// reasons why a job waits. plans.go has the ways to prove a job, among which plans_whole.go, plans_group.go and
-// plans_gpu.go choose for a device.
+// reasons why a job waits. Package costmodel has the ways to prove a job, among which plans_whole.go,
+// plans_group.go and plans_gpu.go choose for a device.
 //
 // # Policies
 //
@@ -39,7 +39,7 @@
 // other decision belongs to a policy:
 //
 //   - groups splits proofs, holds devices for them, and lets idle devices join them. helper_cost.go estimates what a
-//     helper is worth.
+//     helper is worth, and package internal/recall decides which helpers leave for other work.
 //   - checks has some proofs made twice and compares them, and decides whether a witness is invalid.
 //   - blame counts failures against jobs and devices.
 //   - suspicion bars the workers of a split zero-knowledge proof that failed a check from retrying that job. One of

@@ -3,6 +3,8 @@ package scheduler
 import (
 	"strings"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // This file defines the inputs of Step: the events, and the descriptions of jobs and devices that they carry. It uses
@@ -31,10 +33,10 @@ type Job struct {
 	// MemoryBytes and SplitProfile come from the Raft log. MemoryBytes is the memory of the whole proof with any number
 	// of threads. SplitProfile describes how the proof can be divided among devices.
 	MemoryBytes  uint64
-	SplitProfile SplitProfile
+	SplitProfile costmodel.SplitProfile
 	// Plans lists the ways to prove the job. RecordedPlans supplies what the list lacks, so it may be nil. PlansPending
 	// is true if the list will follow in the event PlansKnown.
-	Plans        Plans
+	Plans        costmodel.Plans
 	PlansPending bool
 	Key          Key // describes the circuit's proving key
 	// DevicesMax is the most devices that the tenant allows to share the proof, or 0 for no limit.
@@ -66,7 +68,7 @@ type Job struct {
 	// Revived counts how often the job was started again after it had ended.
 	Revived uint32
 
-	effectivePlans Plans // Plans, completed by normalize
+	effectivePlans costmodel.Plans // Plans, completed by normalize
 }
 
 // jobKind returns a description of a job for messages. That is "user circuit" for a tenant's own circuit, and otherwise
@@ -115,9 +117,9 @@ type Resident struct {
 	Finished bool
 	// IsHelper and IsCoordinator give the part's role in a split proof.
 	IsHelper, IsCoordinator bool
-	Division                Division // how the split proof is cut into ranges of rows
-	Frugal                  bool     // see Grant.Frugal
-	Plan                    PlanName // as in the part's Grant
+	Division                Division           // how the split proof is cut into ranges of rows
+	Frugal                  bool               // see Grant.Frugal
+	Plan                    costmodel.PlanName // as in the part's Grant
 	// Participants lists the part's group as far as the worker knows it, and Rank is the part's index in that list.
 	Participants []Participant
 	Rank         int
@@ -223,7 +225,7 @@ type WorkerJoined struct {
 	// KeepsWitness is true if its devices cannot free a witness while they copy it.
 	KeepsWitness bool
 	// Plans has the plans that a grant may name, besides those that the worker would choose by itself.
-	Plans KnownPlans
+	Plans costmodel.KnownPlans
 
 	Build    string
 	Level    uint32 // the software level of its release, which must support a job's Level (levelSupports)

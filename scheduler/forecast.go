@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // The capacity planner asks questions such as "how long would this job take on four such machines?". A separate formula
@@ -70,7 +72,7 @@ func idleCluster(c Config, level uint32, offer Device, relayTime float64, worker
 	for i := range workers {
 		id := WorkerID(fmt.Sprintf("%04d", i))
 		offer.ID = DeviceID(id + "/0")
-		s.Step(s.now, WorkerJoined{Worker: id, Build: c.Build, Level: level, Plans: AllPlans, Devices: []Device{offer}, RelayTime: relayTime})
+		s.Step(s.now, WorkerJoined{Worker: id, Build: c.Build, Level: level, Plans: costmodel.AllPlans, Devices: []Device{offer}, RelayTime: relayTime})
 		s.groups.recordLinkRate(s.workers[id], c.SplitBandwidth)
 	}
 	return s
@@ -93,7 +95,7 @@ func (s *Scheduler) forecastOf(grant Grant) Forecast {
 	// same shares into smaller shards, and each further shard adds some serial work. For example, if the plan has the
 	// shares [2 2] and the grant has [8 8], the busiest device has 6 further shards.
 	mostShards := slices.Max(cut.Shares)
-	grantedCut := cut.refined(grant.Division.LogShards)
+	grantedCut := cut.Refined(grant.Division.LogShards)
 	furtherShards := slices.Max(grantedCut.Shares) - mostShards
 
 	wireSeconds := s.groups.downloadSeconds(j, helpers) + s.groups.quotientSeconds(j, devices)
@@ -145,29 +147,4 @@ func (s *Scheduler) forecastFrugalJoins(l *lease, alone Forecast) Forecast {
 		Devices: len(growth.devices), Shards: 1 << growth.cut.LogShards, MostShards: slices.Max(growth.cut.Shares),
 		MemoryBytes: l.peakBytes, Computing: alone.Computing * (1 - savedFraction), Frugal: true,
 	}
-}
-
-// Valid reports whether the scheduler can split a job with this profile.
-func (h SplitProfile) Valid() bool { return h.validOrZero().Blocks > 0 }
-
-// EvenCut returns the Cut for the given number of equal devices, each of which has the memory for all blocks. The
-// profile must be valid, and the number must be from 1 to ParticipantsMax.
-func (h SplitProfile) EvenCut(devices int) Cut {
-	c, _ := h.Cut(slices.Repeat([]Member{{MaxBlocks: h.Blocks, Slowness: 1}}, devices))
-	return c
-}
-
-// ParticipantBytesOf returns the most memory that a participant of the cut needs with the given number of threads. A
-// participant holds every block that its shards touch. For example, with 4 shards per block, shards 3 to 5 need 2
-// blocks.
-func (h SplitProfile) ParticipantBytesOf(c Cut, threads int) uint64 {
-	shardsPerBlock := (1 << c.LogShards) / h.Blocks
-	firstShard, mostBlocks := 0, 0
-	for _, share := range c.Shares {
-		lastShard := firstShard + share - 1
-		firstBlock, lastBlock := firstShard/shardsPerBlock, lastShard/shardsPerBlock
-		mostBlocks = max(mostBlocks, lastBlock-firstBlock+1)
-		firstShard += share
-	}
-	return h.Bytes(mostBlocks, threads)
 }

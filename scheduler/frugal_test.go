@@ -4,14 +4,16 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // frugalPlans has a plan in normal mode, a plan in frugal mode, and the plan of a frugal coordinator.
-func frugalPlans(normal, frugal, coordinator uint64) Plans {
-	return Plans{
+func frugalPlans(normal, frugal, coordinator uint64) costmodel.Plans {
+	return costmodel.Plans{
 		{HostBytes: []uint64{normal}},
 		{HostBytes: []uint64{frugal}, Slowdown: 1.3},
-		{HostBytes: []uint64{coordinator}, Use: AsFrugalCoordinator},
+		{HostBytes: []uint64{coordinator}, Use: costmodel.AsFrugalCoordinator},
 	}
 }
 

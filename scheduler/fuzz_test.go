@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // FuzzStep reads events out of bytes, of few jobs, workers and fences, so that they often
@@ -98,12 +100,12 @@ func (b *bytesOf) duration() time.Duration {
 }
 
 // splitProfile is mostly valid, and then a device of a usual size has memory for some of its blocks.
-func (b *bytesOf) splitProfile() SplitProfile {
+func (b *bytesOf) splitProfile() costmodel.SplitProfile {
 	if b.next()%4 == 0 {
-		return SplitProfile{Blocks: int(b.next() % 40), BaseBytes: b.number(), BlockBytes: b.number(), ThreadBytes: b.number(), Repeated: float64(b.next()) / 200}
+		return costmodel.SplitProfile{Blocks: int(b.next() % 40), BaseBytes: b.number(), BlockBytes: b.number(), ThreadBytes: b.number(), Repeated: float64(b.next()) / 200}
 	}
 	blocks := 2 << (b.next() % 5)
-	return SplitProfile{Blocks: blocks, BaseBytes: uint64(b.next() % 16), BlockBytes: uint64(b.next()) / uint64(blocks), Extension: 0.5}
+	return costmodel.SplitProfile{Blocks: blocks, BaseBytes: uint64(b.next() % 16), BlockBytes: uint64(b.next()) / uint64(blocks), Extension: 0.5}
 }
 
 // aim mostly points an event about a lease at a lease that exists.

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // joinGPU adds the worker g, which has one GPU with these slots.
@@ -18,8 +20,8 @@ func (l *live) joinGPU(slots ...GPUMemory) {
 	l.step(hello)
 }
 
-func gpuPlan(gpuBytes, hostBytes uint64) Plans {
-	return Plans{{Use: OnGPU, GPUBytes: gpuBytes, HostBytes: []uint64{hostBytes}}}
+func gpuPlan(gpuBytes, hostBytes uint64) costmodel.Plans {
+	return costmodel.Plans{{Use: costmodel.OnGPU, GPUBytes: gpuBytes, HostBytes: []uint64{hostBytes}}}
 }
 
 // wideJob has the memory of the Poseidon2 AIR with 2^20 rows.
@@ -85,7 +87,7 @@ func TestJobBeyondASlotsShareGetsTheWholeGPU(t *testing.T) {
 }
 
 func TestJobThatFitsAGPUIsNotTimedAsFrugal(t *testing.T) {
-	predicted := func(onCPU Plans) time.Duration {
+	predicted := func(onCPU costmodel.Plans) time.Duration {
 		l := newLive(t, 0)
 		l.joinGPU(GPUMemory{23 << 30, 64 << 30})
 		e := wideJob()

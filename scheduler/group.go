@@ -3,6 +3,8 @@ package scheduler
 import (
 	"slices"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // A proof may be too slow or too large for one device, so the scheduler can split it over a group of devices. The device
@@ -16,8 +18,8 @@ import (
 //     Until the first one does, this group of one is treated as a whole (unsplit) proof.
 //
 // A group is open if all its workers support joins. While it runs, idle devices can then be added (grow.go), and helpers
-// can be recalled for other jobs (helper_recall.go). If a helper is lost, the others redo its shards (handleHelperLost). If the
-// coordinator is lost, a helper may take over and reuse the results so far (takeover.go).
+// can be recalled for other jobs (helper_recall.go). If a helper is lost, the others redo its shards
+// (handleHelperLost). If the coordinator is lost, a helper may take over and reuse the results so far (takeover.go).
 //
 // An oversized job fits no single device, so it cannot start until enough devices are free at once. Its group is
 // forming while the scheduler holds (reserves) those devices and lets their work drain (group_form.go).
@@ -195,10 +197,10 @@ func (p *groups) createSoloLease(j *job, d *device) *lease {
 	if !p.isJoinable(j, d) {
 		return p.s.createLease(j, d, role{})
 	}
-	const allShards = 1 << logShardsMax
-	solo := &group{division: Division{logShardsMax, d.usesGPU()}, open: true, confirmed: true}
+	const allShards = 1 << costmodel.LogShardsMax
+	solo := &group{division: Division{costmodel.LogShardsMax, d.usesGPU()}, open: true, confirmed: true}
 	// Cutting the proof into shards adds serial work, even while the device is alone.
-	solo.timeFraction = 1 + j.SerialOn(d.threads).total(allShards, 1)
+	solo.timeFraction = 1 + j.SerialOn(d.threads).Total(allShards, 1)
 	if d.maxBlocks(j) < j.SplitProfile.Blocks { // The device cannot store all blocks, so it uses frugal mode.
 		plan, _ := j.frugalPlan(d)
 		solo.frugal = true
@@ -235,9 +237,9 @@ func (p *groups) startGroup(j *job, plan *groupPlan, reason string) {
 
 // initialCut returns the division into shards with which a new group begins. A group with a long proof gets the
 // smallest shards, so that devices that join later can take some over.
-func (g *groupPlan) initialCut(j *job) Cut {
+func (g *groupPlan) initialCut(j *job) costmodel.Cut {
 	if g.devices[0].predictRunTime(j) >= joinableTimeMin {
-		return g.cut.refined(logShardsMax)
+		return g.cut.Refined(costmodel.LogShardsMax)
 	}
 	return g.cut
 }

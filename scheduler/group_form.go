@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // A job is oversized if no single device has the memory for it. Its proof consists of blocks (ranges of rows), and can
@@ -129,7 +131,7 @@ func (p *groups) chooseCoordinator(j *job, group []*device) {
 		group[0], group[i] = group[i], group[0]
 	}
 	// A group starts with memory for all blocks. If it loses a helper, each remaining device may take up to
-	// overloadFactor (2) times the blocks that it can store, by recomputing the excess as needed. A device is
+	// OverloadFactor (2) times the blocks that it can store, by recomputing the excess as needed. A device is
 	// indispensable if even that cannot replace it. With 8 blocks, and devices A and B that store 6 and 2, A is
 	// indispensable, because B can take only 4.
 	//
@@ -137,7 +139,7 @@ func (p *groups) chooseCoordinator(j *job, group []*device) {
 	groupBlocks := totalMaxBlocks(j, group)
 	for i, d := range group {
 		othersBlocks := groupBlocks - d.maxBlocks(j)
-		indispensable := overloadFactor*othersBlocks < j.SplitProfile.Blocks
+		indispensable := costmodel.OverloadFactor*othersBlocks < j.SplitProfile.Blocks
 		if indispensable && !p.hasRecentlyFailed(j, d) {
 			group[0], group[i] = d, group[0]
 		}

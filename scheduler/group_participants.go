@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // group is the leader's record of one attempt to prove a job on several devices: who takes part, how long they are
@@ -188,7 +190,7 @@ func devicesOf(leases []*lease) []*device {
 // it assumes as many blocks as the device can hold.
 func participantBytes(j *job, d *device, leaseRole role, shards int) uint64 {
 	plan := j.planOf(d, leaseRole)
-	if plan.Use == AsFrugalCoordinator { // It holds the rows of one block.
+	if plan.Use == costmodel.AsFrugalCoordinator { // It holds the rows of one block.
 		return min(j.memberSplitProfile(plan, d).BaseBytes, d.memoryBytes)
 	}
 	// For a GPU that has reported its memory, the plan (the way to prove the job) that fits it gives the answer.

@@ -5,10 +5,12 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 func cuttable(id byte, c Class, cells uint64) JobAccepted {
-	return JobAccepted{Job: Job{ID: JobID{id}, Spec: JobID{id}, Class: c, Cells: cells, MemoryBytes: 1 << 30, SplitProfile: AssumedSplitProfile(4, 3<<29, cells), Accepted: start}}
+	return JobAccepted{Job: Job{ID: JobID{id}, Spec: JobID{id}, Class: c, Cells: cells, MemoryBytes: 1 << 30, SplitProfile: costmodel.AssumedSplitProfile(4, 3<<29, cells), Accepted: start}}
 }
 
 func reportOf(g Grant, o Outcome) Report {

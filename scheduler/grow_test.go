@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 func TestNewWorkersJoinAProofThatBeganAlone(t *testing.T) {
@@ -77,8 +79,8 @@ func TestProofIsJoinableWithoutCapacityForAnOverload(t *testing.T) {
 	for shortage, want := range map[uint64]int{0: 2, 1: 1} {
 		l, job := newLive(t, 1), lengthy(1, "t")
 		job.Job.SplitProfile.BlockBytes = 150 << 20
-		job.Job.Plans = RecordedPlans(job.Job.MemoryBytes, job.Job.SplitProfile)
-		job.Job.Plans.first(AsMember).AllBlocksBytes = memory + shortage - job.Job.SplitProfile.BaseBytes
+		job.Job.Plans = costmodel.RecordedPlans(job.Job.MemoryBytes, job.Job.SplitProfile)
+		job.Job.Plans.First(costmodel.AsMember).AllBlocksBytes = memory + shortage - job.Job.SplitProfile.BaseBytes
 		l.step(job)
 		l.pass(2 * time.Second)
 		l.join("b", memory)

@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"slices"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // checkAll recounts everything that a scheduler keeps twice and panics with the first
@@ -198,7 +200,7 @@ func checkGroups(s *Scheduler, actions []Action) {
 		j, shards := s.jobs[g.Job], 0
 		members, load := 0, 1
 		if g.Resumes {
-			load = overloadFactor
+			load = costmodel.OverloadFactor
 		}
 		for _, at := range g.Participants {
 			d := s.deviceByID[at.Device]

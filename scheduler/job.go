@@ -178,7 +178,7 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 	spec := e.Job
 	spec.Class = min(spec.Class, classCount-1)
 	spec.Cells = min(max(spec.Cells, 1), cellsMax)
-	spec.SplitProfile = spec.SplitProfile.validOrZero()
+	spec.SplitProfile = spec.SplitProfile.ValidOrZero()
 	if old := s.jobs[spec.ID]; old != nil {
 		if spec.Revived <= old.Revived {
 			return // The event is a replay: Revived counts the job's revivals.

@@ -1,6 +1,10 @@
 package scheduler
 
-import "slices"
+import (
+	"slices"
+
+	"rpp-node/scheduler/costmodel"
+)
 
 // The first proof of a user's circuit on a device takes longer than later proofs. The device must download the circuit's
 // preprocessed values and compute the proving key from them, which it then caches. This file keeps the scheduler's guess
@@ -33,14 +37,20 @@ type cachedKey struct {
 }
 
 // keyOf returns the key that the job needs under the named plan.
-func (j *Job) keyOf(n PlanName) cachedKey { return cachedKey{circuit: j.Key.Circuit, kind: n.Key} }
+func (j *Job) keyOf(n costmodel.PlanName) cachedKey {
+	return cachedKey{circuit: j.Key.Circuit, kind: n.Key}
+}
 
 // hasKey reports whether the device has exactly the key that the plan needs. Another kind of key for the same circuit
 // saves none of the computing.
-func (d *device) hasKey(j *job, p *DevicePlan) bool { return slices.Contains(d.keys, j.keyOf(p.Name)) }
+func (d *device) hasKey(j *job, p *costmodel.DevicePlan) bool {
+	return slices.Contains(d.keys, j.keyOf(p.Name))
+}
 
 // lacksKey reports whether the job needs a key that the device must first compute.
-func (d *device) lacksKey(j *job, p *DevicePlan) bool { return j.Key.Bytes > 0 && !d.hasKey(j, p) }
+func (d *device) lacksKey(j *job, p *costmodel.DevicePlan) bool {
+	return j.Key.Bytes > 0 && !d.hasKey(j, p)
+}
 
 // lacksValues reports whether the device's worker must download the preprocessed values.
 func (d *device) lacksValues(j *job) bool {
@@ -52,7 +62,7 @@ func (j *Job) isKeyOfCircuit(k cachedKey) bool { return k.circuit == j.Key.Circu
 
 // recordKey records that the device has the plan's key, because it has finished work on the job under that plan. The
 // key replaces any other key for the circuit, and evicts the oldest key if the cache is full.
-func (d *device) recordKey(j *job, plan PlanName) {
+func (d *device) recordKey(j *job, plan costmodel.PlanName) {
 	if j.Key.Bytes == 0 {
 		return
 	}
@@ -72,7 +82,7 @@ func (j *Job) keyCells() uint64 {
 // keyTimeFraction returns the time that the device needs to compute the plan's whole key, as a fraction of its time for
 // a proof with a cached key. It returns 0 if the device does not lack the key. Job.Cells includes the key, so if 50 of
 // 150 cells are for the key, the result is 50/100.
-func (d *device) keyTimeFraction(j *job, p *DevicePlan) float64 {
+func (d *device) keyTimeFraction(j *job, p *costmodel.DevicePlan) float64 {
 	if !d.lacksKey(j, p) || p.KeyCells >= j.Cells {
 		return 0
 	}

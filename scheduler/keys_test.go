@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // keyed takes 100 s on one device, of which its key takes 20 s.
@@ -12,7 +14,7 @@ func keyed(id, circuit byte) JobAccepted {
 	e := heavy(id, "t")
 	e.Job.MemoryBytes = 1 << 30
 	e.Job.Key = Key{Circuit: [32]byte{circuit}, Bytes: 1 << 20}
-	e.Job.Plans = RecordedPlans(e.Job.MemoryBytes, e.Job.SplitProfile)
+	e.Job.Plans = costmodel.RecordedPlans(e.Job.MemoryBytes, e.Job.SplitProfile)
 	for i := range e.Job.Plans {
 		e.Job.Plans[i].KeyCells = e.Job.Cells / 5
 	}

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // The job needs four workers. Each refusal names its own obstacle, and an accepted job waits for the same reason.
@@ -222,7 +224,7 @@ func TestJobWaitsForAnUpgrade(t *testing.T) {
 // With one thread, the job fits a device of 2 GiB. With more threads, or on a GPU, it does not.
 func TestMemoryIsThatOfTheDevicesThreads(t *testing.T) {
 	job := whole(1, State, time.Second)
-	job.Job.MemoryBytes, job.Job.Plans = 5<<30, Plans{{HostBytes: []uint64{2 << 30, 3 << 30, 5 << 30}}}
+	job.Job.MemoryBytes, job.Job.Plans = 5<<30, costmodel.Plans{{HostBytes: []uint64{2 << 30, 3 << 30, 5 << 30}}}
 	request := job.Job.AdmissionRequest()
 	for _, c := range []struct {
 		kind    string
@@ -246,7 +248,7 @@ func TestJobRunsWhenItsPlansArrive(t *testing.T) {
 		if grants := f.step(job); grants != nil {
 			t.Fatalf("granted %+v", grants)
 		}
-		wantGrants(t, f.step(PlansKnown{[]JobID{job.Job.ID}, Plans{{HostBytes: []uint64{2 << 30}}}}), 1, "")
+		wantGrants(t, f.step(PlansKnown{[]JobID{job.Job.ID}, costmodel.Plans{{HostBytes: []uint64{2 << 30}}}}), 1, "")
 	}
 }
 

@@ -3,9 +3,11 @@ package scheduler
 import (
 	"math"
 	"strings"
+
+	"rpp-node/scheduler/costmodel"
 )
 
-// A job can have several plans, which are ways to prove it with different memory needs (plans.go). When Job.choosePlan
+// A job can have several plans, which are ways to prove it with different memory needs (costmodel). When Job.choosePlan
 // picks one for a GPU device, it first asks this file which plan fits, and how much memory that plan counts for.
 //
 // The difficulty is that the scheduler and the worker compare one number for the job with one number for the device,
@@ -38,10 +40,10 @@ func (j *Job) choosePlanByFootprint(d *device) (planChoice, bool) {
 	// Normally the GPU plans are tried. But a job that has none, and needs a feature that this device lacks, never
 	// touches the GPU. Its CPU plans are tried instead, against the host's memory alone.
 	lacksFeature := j.Needs&^d.features != 0
-	staysOnCPU := lacksFeature && !j.PlansPending && j.effectivePlans.first(OnGPU) == nil
-	use := OnGPU
+	staysOnCPU := lacksFeature && !j.PlansPending && j.effectivePlans.First(costmodel.OnGPU) == nil
+	use := costmodel.OnGPU
 	if staysOnCPU {
-		use = OnCPU
+		use = costmodel.OnCPU
 	}
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
@@ -62,7 +64,7 @@ func (j *Job) choosePlanByFootprint(d *device) (planChoice, bool) {
 // The worker sees only the resulting number, and keeps idle each slot whose memory is less than that. The number must
 // therefore exceed the memory of every slot for which the plan is too large. For example, a plan that counts as 3 GiB
 // on d, but does not fit another slot of 4 GiB, is raised to 4 GiB and one byte.
-func (j *Job) slotBytes(p *DevicePlan, d *device) (bytes uint64, fits bool) {
+func (j *Job) slotBytes(p *costmodel.DevicePlan, d *device) (bytes uint64, fits bool) {
 	bytes = j.scaledFootprint(p, d)
 	for _, slot := range d.worker.devices {
 		if !d.sharesGPU(slot) {
@@ -78,7 +80,7 @@ func (j *Job) slotBytes(p *DevicePlan, d *device) (bytes uint64, fits bool) {
 }
 
 // scaledFootprint converts a plan's footprint to one number, as in the example above. It ignores the GPU's other slots.
-func (j *Job) scaledFootprint(p *DevicePlan, d *device) uint64 {
+func (j *Job) scaledFootprint(p *costmodel.DevicePlan, d *device) uint64 {
 	need := j.footprintOn(p, d)
 	fraction := float64(need.GPUBytes) / float64(max(d.gpuMemory.GPUBytes, 1))
 	if d.gpuMemory.HostBytes > 0 {
@@ -91,7 +93,7 @@ func (j *Job) scaledFootprint(p *DevicePlan, d *device) uint64 {
 
 // footprintOn returns what a plan needs of a GPU device's two memories. A job for which exceedsBuffer holds is still
 // given a try: it reserves all of the device's GPU memory, and the CPU proves it if a commitment does not fit.
-func (j *Job) footprintOn(p *DevicePlan, d *device) GPUMemory {
+func (j *Job) footprintOn(p *costmodel.DevicePlan, d *device) GPUMemory {
 	need := GPUMemory{GPUBytes: p.GPUBytes, HostBytes: j.hostBytesOn(p, d)}
 	if j.exceedsBuffer(d) {
 		need.GPUBytes = d.gpuMemory.GPUBytes
@@ -111,7 +113,7 @@ func (j *Job) exceedsBuffer(d *device) bool {
 		return false
 	}
 	leastRealBytes := 2 * d.memoryBytes
-	p := j.effectivePlans.first(OnGPU)
+	p := j.effectivePlans.First(costmodel.OnGPU)
 	return p != nil && p.GPUBytes > bufferBytes && p.GPUBytes <= leastRealBytes
 }
 
@@ -122,6 +124,6 @@ func (j *Job) fallsBackToCPU(d *device) bool {
 		return false
 	}
 	choice := j.choosePlan(d)
-	fitsOnCPU := choice.bytes <= d.memoryBytes && choice.plan.Use == OnCPU
-	return fitsOnCPU && choice.plan != j.effectivePlans.first(OnCPU) // The later CPU plans are those that save memory.
+	fitsOnCPU := choice.bytes <= d.memoryBytes && choice.plan.Use == costmodel.OnCPU
+	return fitsOnCPU && choice.plan != j.effectivePlans.First(costmodel.OnCPU) // The later CPU plans are those that save memory.
 }

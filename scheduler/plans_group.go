@@ -1,12 +1,14 @@
 package scheduler
 
+import "rpp-node/scheduler/costmodel"
+
 // When a group of devices shares one proof, each participant (or member) may keep only some of the proof's extended rows
 // in memory. The rows are divided into blocks for that purpose. This file answers two questions about a participant:
 //
 //   - While the scheduler forms a group: how many blocks fit this device (maxBlocksOn)?
 //   - When it grants a lease: which plan should the device follow (planOf)?
 //
-// A plan is one way to prove the job, with its own kind of proving key and its own memory needs (plans.go). It needs a
+// A plan is one way to prove the job, with its own kind of proving key and its own memory needs (costmodel). It needs a
 // base amount of memory, and a further amount for each block. That amount includes headroom for blocks that the device
 // may inherit from lost participants. A device with all blocks can inherit none, so it normally needs no headroom.
 //
@@ -25,7 +27,7 @@ const sharingCellsPerThread = 5e4
 // under the plan. The base includes the witness if the device's worker cannot free it.
 //
 // The base already covers the device's threads, so the result's Bytes and MaxBlocks ignore their thread count.
-func (j *Job) memberSplitProfile(p *DevicePlan, d *device) SplitProfile {
+func (j *Job) memberSplitProfile(p *costmodel.DevicePlan, d *device) costmodel.SplitProfile {
 	profile := p.MemberSplitProfile(j.SplitProfile, d.threads)
 	if !d.worker.keepsWitness || j.witnessBytes() == 0 {
 		return profile
@@ -34,16 +36,9 @@ func (j *Job) memberSplitProfile(p *DevicePlan, d *device) SplitProfile {
 	return profile
 }
 
-// MemberSplitProfile returns the profile with the memory of this plan, which must be for a group. The result's BaseBytes covers
-// the given number of threads, so its ThreadBytes is zero.
-func (p *DevicePlan) MemberSplitProfile(profile SplitProfile, threads int) SplitProfile {
-	profile.BaseBytes, profile.BlockBytes, profile.ThreadBytes = p.hostBytesWithThreads(max(threads, 1)), p.BlockBytes, 0
-	return profile
-}
-
 // allBlocksBytes returns the memory of a participant that holds all blocks. It omits the headroom for inherited blocks,
 // unless the device is a GPU, which always reserves that.
-func (j *Job) allBlocksBytes(p *DevicePlan, d *device) uint64 {
+func (j *Job) allBlocksBytes(p *costmodel.DevicePlan, d *device) uint64 {
 	profile := j.memberSplitProfile(p, d)
 	if d.isGPU {
 		return profile.Bytes(profile.Blocks, 1 /* threads */)
@@ -52,7 +47,7 @@ func (j *Job) allBlocksBytes(p *DevicePlan, d *device) uint64 {
 }
 
 // maxBlocksWith is the number of the job's blocks that fit the device's memory under a plan.
-func (j *Job) maxBlocksWith(p *DevicePlan, d *device) int {
+func (j *Job) maxBlocksWith(p *costmodel.DevicePlan, d *device) int {
 	if j.allBlocksBytes(p, d) <= d.memoryBytes {
 		return j.SplitProfile.Blocks
 	}
@@ -65,18 +60,18 @@ func (j *Job) maxBlocksWith(p *DevicePlan, d *device) int {
 
 // canUseAsMember reports whether the device can follow the plan in a group. A GPU must keep the kind of key with which
 // the whole job fits it.
-func (j *Job) canUseAsMember(p *DevicePlan, d *device) bool {
-	if p.Use != AsMember || !d.knowsPlan(j, p) {
+func (j *Job) canUseAsMember(p *costmodel.DevicePlan, d *device) bool {
+	if p.Use != costmodel.AsMember || !d.knowsPlan(j, p) {
 		return false
 	}
 	if !d.isGPU || p.Name.Key == 0 { // A Key of 0 leaves the choice to the device.
 		return true
 	}
-	if whole := j.choosePlan(d).plan; whole.Use == OnGPU {
+	if whole := j.choosePlan(d).plan; whole.Use == costmodel.OnGPU {
 		return p.Name.Key == whole.Name.Key
 	}
 	// The whole job has no GPU plan on this device, so allow only the default key.
-	return p.Name.Key == j.effectivePlans.first(AsMember).Name.Key
+	return p.Name.Key == j.effectivePlans.First(costmodel.AsMember).Name.Key
 }
 
 // maxBlocksOn is the most blocks of the job that fit the device's memory under any plan.
@@ -97,9 +92,9 @@ func (j *Job) maxBlocksOn(d *device) (most int) {
 //  1. a plan whose key the device already has;
 //  2. a plan in which the group shares the making of the key, if that pays and the device is not alone;
 //  3. the earliest plan in the list.
-func (j *job) memberPlan(d *device, alone bool) *DevicePlan {
-	preference := func(p *DevicePlan) int { // A higher value is better.
-		sharingPays := p.SharesKey && float64(p.KeyCells) > sharingCellsPerThread*float64(min(d.threads, threadsMax))
+func (j *job) memberPlan(d *device, alone bool) *costmodel.DevicePlan {
+	preference := func(p *costmodel.DevicePlan) int { // A higher value is better.
+		sharingPays := p.SharesKey && float64(p.KeyCells) > sharingCellsPerThread*float64(min(d.threads, costmodel.ThreadsMax))
 		canReuseKey := d.hasKey(j, p)
 		if alone && p.SharesKey { // The device has only a part of a shared key, which is not enough without helpers.
 			canReuseKey = false
@@ -112,7 +107,7 @@ func (j *job) memberPlan(d *device, alone bool) *DevicePlan {
 		}
 		return 0
 	}
-	var best *DevicePlan
+	var best *costmodel.DevicePlan
 	maxBlocks := j.maxBlocksOn(d)
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
@@ -122,14 +117,14 @@ func (j *job) memberPlan(d *device, alone bool) *DevicePlan {
 		}
 	}
 	if best == nil {
-		return j.effectivePlans.first(AsMember)
+		return j.effectivePlans.First(costmodel.AsMember)
 	}
 	return best
 }
 
 // leastMemberBytes returns the least memory in which the device could hold the given number of blocks.
 func (j *Job) leastMemberBytes(d *device, blocks int) uint64 {
-	least := j.memberSplitProfile(j.effectivePlans.first(AsMember), d).Bytes(blocks, 1 /* threads */)
+	least := j.memberSplitProfile(j.effectivePlans.First(costmodel.AsMember), d).Bytes(blocks, 1 /* threads */)
 	for i := range j.effectivePlans {
 		if p := &j.effectivePlans[i]; j.canUseAsMember(p, d) {
 			least = min(least, j.memberSplitProfile(p, d).Bytes(blocks, 1 /* threads */))
@@ -141,10 +136,10 @@ func (j *Job) leastMemberBytes(d *device, blocks int) uint64 {
 // frugalPlan returns the first plan with which the device can coordinate the job in frugal mode, and the memory of that
 // plan. If no such plan fits, it returns the plan that needs the least memory. It returns nil if the job has no frugal
 // plan that the worker supports.
-func (j *Job) frugalPlan(d *device) (plan *DevicePlan, bytes uint64) {
+func (j *Job) frugalPlan(d *device) (plan *costmodel.DevicePlan, bytes uint64) {
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
-		if p.Use != AsFrugalCoordinator || !d.knowsPlan(j, p) {
+		if p.Use != costmodel.AsFrugalCoordinator || !d.knowsPlan(j, p) {
 			continue
 		}
 		// The device begins in frugal mode only if it could also finish without a group.
@@ -162,7 +157,7 @@ func (j *Job) frugalPlan(d *device) (plan *DevicePlan, bytes uint64) {
 // leastBytesWithKey is the least memory of a whole proof on a CPU with one kind of key, or 0 if there is no such plan.
 func (j *Job) leastBytesWithKey(key uint32, d *device) (least uint64) {
 	for i := range j.effectivePlans {
-		if p := &j.effectivePlans[i]; p.Use == OnCPU && p.Name.Key == key {
+		if p := &j.effectivePlans[i]; p.Use == costmodel.OnCPU && p.Name.Key == key {
 			least = j.hostBytesOn(p, d) // A later plan needs less.
 		}
 	}
@@ -178,7 +173,7 @@ func (d *device) canCoordinateFrugally(j *job) bool {
 
 // planOf returns the plan that a new lease tells the device to follow. The role says whether the device proves the job
 // without a group, as a frugal coordinator, or as an ordinary participant.
-func (j *job) planOf(d *device, leaseRole role) *DevicePlan {
+func (j *job) planOf(d *device, leaseRole role) *costmodel.DevicePlan {
 	if leaseRole.group == nil {
 		return j.wholePlan(d)
 	}

@@ -3,10 +3,12 @@ package scheduler
 import (
 	"math"
 	"slices"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // The memory and the time that a job needs depend on the device, because a job can be proved in several ways, called
-// plans (plans.go). This file chooses the plan for a whole proof, which one device makes alone. The plans are in order of
+// plans (costmodel). This file chooses the plan for a whole proof, which one device makes alone. The plans are in order of
 // preference, and a device gets the first that fits. For example, with two CPU plans:
 //
 //	plan    HostBytes  Slowdown  chosen for a device with
@@ -18,7 +20,7 @@ import (
 
 // planChoice is the plan with which a device would make a whole proof.
 type planChoice struct {
-	plan *DevicePlan
+	plan *costmodel.DevicePlan
 	// bytes is the plan's memory on the scale of device.memoryBytes (see plans_gpu.go for a GPU). It exceeds
 	// device.memoryBytes if no plan fits.
 	bytes uint64
@@ -37,7 +39,7 @@ func (j *Job) choosePlan(d *device) planChoice {
 	smallest := planChoice{bytes: math.MaxUint64, hostBytes: d.memoryBytes}
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
-		if p.Use != OnCPU || !d.knowsPlan(j, p) {
+		if p.Use != costmodel.OnCPU || !d.knowsPlan(j, p) {
 			continue
 		}
 		bytes := j.hostBytesOn(p, d)
@@ -58,16 +60,16 @@ func (j *Job) choosePlan(d *device) planChoice {
 // threads. A GPU device's memoryBytes is meant for comparison with Job.MemoryBytes, which suffices for any number of
 // threads, so the plan counts with its largest need too. Job.MemoryBytes caps that, but never below what the plan needs
 // with the device's own threads.
-func (j *Job) cpuPlanBytesOnGPU(p *DevicePlan, d *device) uint64 {
+func (j *Job) cpuPlanBytesOnGPU(p *costmodel.DevicePlan, d *device) uint64 {
 	const anyThreadCount = 0
-	withDeviceThreads := p.hostBytesWithThreads(d.threads)
-	withAnyThreads := min(p.hostBytesWithThreads(anyThreadCount), j.MemoryBytes)
+	withDeviceThreads := p.HostBytesWithThreads(d.threads)
+	withAnyThreads := min(p.HostBytesWithThreads(anyThreadCount), j.MemoryBytes)
 	return max(withDeviceThreads, withAnyThreads)
 }
 
 // knowsPlan reports whether the software of the device's worker supports one of the job's plans.
-func (d *device) knowsPlan(j *Job, p *DevicePlan) bool {
-	return d.worker.plans.includes(p.Name) || p == j.effectivePlans.first(p.Use)
+func (d *device) knowsPlan(j *Job, p *costmodel.DevicePlan) bool {
+	return d.worker.plans.Includes(p.Name) || p == j.effectivePlans.First(p.Use)
 }
 
 // bytesOn is the memory that the whole proof needs on the device.
@@ -75,8 +77,8 @@ func (j *Job) bytesOn(d *device) uint64 { return j.choosePlan(d).bytes }
 
 // hostBytesOn is the main memory that a plan needs on a device. A plan with TakesWitness assumes that the device frees
 // the witness while it copies it. A device that cannot do so needs more memory, and would decline the work without it.
-func (j *Job) hostBytesOn(p *DevicePlan, d *device) uint64 {
-	bytes := p.hostBytesWithThreads(d.threads)
+func (j *Job) hostBytesOn(p *costmodel.DevicePlan, d *device) uint64 {
+	bytes := p.HostBytesWithThreads(d.threads)
 	if p.TakesWitness && d.worker.keepsWitness {
 		bytes += j.keptWitnessBytes()
 	}
@@ -102,7 +104,7 @@ func (d *device) mayFit(j *job) bool {
 func (j *Job) leastBytes() uint64 {
 	least := uint64(math.MaxUint64)
 	for i := range j.effectivePlans {
-		if p := &j.effectivePlans[i]; p.Use == OnCPU {
+		if p := &j.effectivePlans[i]; p.Use == costmodel.OnCPU {
 			least = min(least, slices.Min(p.HostBytes))
 		}
 	}
@@ -120,7 +122,7 @@ func (d *device) slowdown(j *job) float64 {
 
 // wholePlan returns the plan for a grant of the whole proof. It starts from choosePlan, but saves a CPU device from
 // making a new key if the device has the key of an equally good plan. The result never needs more than bytesOn.
-func (j *job) wholePlan(d *device) *DevicePlan {
+func (j *job) wholePlan(d *device) *costmodel.DevicePlan {
 	choice := j.choosePlan(d)
 	needsNoKey := j.Key.Bytes == 0
 	if d.isGPU || needsNoKey || d.hasKey(j, choice.plan) {
@@ -130,7 +132,7 @@ func (j *job) wholePlan(d *device) *DevicePlan {
 		p := &j.effectivePlans[i]
 		// A shared key was made by a group, so a single device has only a part of it.
 		hasWholeKey := d.hasKey(j, p) && !p.SharesKey
-		asFast := p.Use == OnCPU && p.Slowdown <= choice.plan.Slowdown
+		asFast := p.Use == costmodel.OnCPU && p.Slowdown <= choice.plan.Slowdown
 		if hasWholeKey && asFast && j.hostBytesOn(p, d) <= choice.bytes {
 			return p
 		}
@@ -142,7 +144,7 @@ func (j *job) wholePlan(d *device) *DevicePlan {
 // no plan would fit. need_reason.go uses it to explain that an upgrade of the worker would help.
 func (j *Job) bytesAfterUpgrade(d *device) uint64 {
 	upgradedWorker, upgraded := *d.worker, *d // Copies, so that the real device does not change.
-	upgradedWorker.plans = AllPlans
+	upgradedWorker.plans = costmodel.AllPlans
 	upgraded.worker = &upgradedWorker
 	if bytes := j.bytesOn(&upgraded); bytes <= d.memoryBytes {
 		return bytes

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // TestChaos: whatever happens to workers, sessions, devices and leaders, nothing is lost
@@ -129,7 +131,7 @@ func (w *world) drawJob(t *rapid.T) Job {
 		// A group of so many devices holds the job. The limits allow such a group.
 		needs := min(rapid.SampledFrom([]int{1, 2, 4}).Draw(t, "group"), len(w.workers), cmp.Or(j.DevicesMax, ParticipantsMax), cmp.Or(w.limits[j.Tenant].Devices, ParticipantsMax))
 		blocks := 4 << rapid.IntRange(0, 3).Draw(t, "blocks")
-		j.SplitProfile = SplitProfile{Blocks: blocks, BaseBytes: 4, BlockBytes: uint64(96 / ((blocks + needs - 1) / needs)), Repeated: 0.05, Extension: 0.5}
+		j.SplitProfile = costmodel.SplitProfile{Blocks: blocks, BaseBytes: 4, BlockBytes: uint64(96 / ((blocks + needs - 1) / needs)), Repeated: 0.05, Extension: 0.5}
 		j.MemoryBytes = j.SplitProfile.Bytes(blocks, 1)
 	}
 	return j

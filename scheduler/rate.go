@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // To place and admit jobs, the scheduler must predict how long they take. A job's work is counted in cells (field
@@ -184,7 +186,7 @@ func (s *Scheduler) updateRatesFromReport(l *lease, r Report) {
 	took := s.plausibleRunTime(l, r.Wall)
 	timeAlone := l.wholeProofTime(took)
 	if l.isCoordinator() {
-		const allShards = 1 << logShardsMax // A shard is a range of the proof's rows.
+		const allShards = 1 << costmodel.LogShardsMax // A shard is a range of the proof's rows.
 		beganAlone := l.initialShards == allShards
 		switch {
 		case beganAlone && took > l.device.predictRunTime(l.job):

@@ -4,16 +4,18 @@ import (
 	"math"
 	"slices"
 	"testing"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // jobB is a job of the benchmark shape B.
-var jobB = Job{Cells: 110e6, AttachedBytes: 253e6, SplitProfile: SplitProfile{Blocks: 4, Repeated: 0.17, Extension: 0.14, WireBytes: 29e6}}
+var jobB = Job{Cells: 110e6, AttachedBytes: 253e6, SplitProfile: costmodel.SplitProfile{Blocks: 4, Repeated: 0.17, Extension: 0.14, WireBytes: 29e6}}
 
 func TestCutPredictsMeasuredServers(t *testing.T) {
 	const wholeMS = 1318
 	for workers, measuredMS := range map[int]float64{1: 1486, 2: 1016, 4: 676, 16: 432} {
-		members := slices.Repeat([]Member{{MaxBlocks: 4, Slowness: 1, Serial: jobB.SerialOn(16)}}, workers)
-		cut, _ := jobB.SplitProfile.cutInto(logShardsMax, members)
+		members := slices.Repeat([]costmodel.Member{{MaxBlocks: 4, Slowness: 1, Serial: jobB.SerialOn(16)}}, workers)
+		cut, _ := jobB.SplitProfile.CutWithShardCount(costmodel.LogShardsMax, members)
 		if got := cut.Time * wholeMS; math.Abs(got/measuredMS-1) > 0.12 {
 			t.Errorf("%d workers: predicted %.0f ms, measured %.0f ms", workers, got, measuredMS)
 		}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // This file decides whether a job that fits one device should instead begin as a split: one proof that a group of
@@ -33,8 +35,8 @@ const (
 
 // groupPlan is a proposed group for a job, with its predicted time.
 type groupPlan struct {
-	devices      []*device // the coordinator first
-	cut          Cut       // the division of the proof's shards among the devices
+	devices      []*device     // the coordinator first
+	cut          costmodel.Cut // the division of the proof's shards among the devices
 	networkTime  time.Duration
 	timeFraction float64 // the group's time divided by the coordinator's time alone; 0 if unknown
 }
@@ -195,17 +197,17 @@ func (p *groups) planGroup(j *job, devices []*device) *groupPlan {
 	return p.planWithNetworkTime(j, devices, cut, p.relaySeconds(j, devices)+p.downloadSeconds(j, len(devices)-1))
 }
 
-func membersOf(j *job, devices []*device) []Member {
-	members := make([]Member, len(devices))
+func membersOf(j *job, devices []*device) []costmodel.Member {
+	members := make([]costmodel.Member, len(devices))
 	for i, d := range devices {
-		members[i] = Member{MaxBlocks: d.maxBlocks(j), Slowness: slowness(d, devices[0], j), Serial: j.SerialOn(d.threads)}
+		members[i] = costmodel.Member{MaxBlocks: d.maxBlocks(j), Slowness: slowness(d, devices[0], j), Serial: j.SerialOn(d.threads)}
 	}
 	return members
 }
 
 // planWithNetworkTime returns the plan of a group with the given cut. seconds is the group's time on the network for
 // the witness. The time for exchanging the quotient is added to it.
-func (p *groups) planWithNetworkTime(j *job, devices []*device, cut Cut, seconds float64) *groupPlan {
+func (p *groups) planWithNetworkTime(j *job, devices []*device, cut costmodel.Cut, seconds float64) *groupPlan {
 	seconds += p.quotientSeconds(j, devices)
 	return &groupPlan{
 		devices:      devices,
@@ -229,7 +231,7 @@ func (p *groups) latency(j *job, d *device, share float64) time.Duration {
 	// Times are in nanoseconds. Converting each product to float64 keeps the compiler from fusing it with an addition,
 	// which would round differently on some processors.
 	clientWork := clientCells + float64(clientCellsPerByte*float64(j.witnessBytes()))
-	client := float64(clientWork * d.host(j).coreCellTime())
+	client := float64(clientWork * d.host(j, d).CoreCellTime())
 	upload := float64(p.uploadSeconds(j, d) * 1e9)
 	proving := float64(float64(d.predictRunTime(j)) * share)
 	return clampDuration(client + upload + proving)

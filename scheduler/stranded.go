@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // A job can be accepted and then have nowhere to run, for example because the only worker with enough memory has gone.
@@ -89,18 +91,18 @@ func (s *Scheduler) strandedLimit(j *job) (wait time.Duration, code string) {
 // with equal requirements are compared with the devices only once.
 type requirements struct {
 	memory       uint64
-	plans        *DevicePlan // &Job.Plans[0]; it stands for the slice, which jobs share but a map key cannot contain
+	plans        *costmodel.DevicePlan // &Job.Plans[0]; it stands for the slice, which jobs share but a map key cannot contain
 	witness      uint64
 	level        uint32
 	needs        uint64
-	splitProfile SplitProfile
+	splitProfile costmodel.SplitProfile
 	devicesMax   int
 	tenant       string // Its limit on devices applies, and any placement rule may depend on it.
 	suspects     *Suspects
 }
 
 func requirementsOf(j *job) requirements {
-	var plans *DevicePlan
+	var plans *costmodel.DevicePlan
 	if len(j.Plans) > 0 {
 		plans = &j.Plans[0]
 	}

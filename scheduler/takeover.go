@@ -3,6 +3,8 @@ package scheduler
 import (
 	"slices"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // A split proof is made by a group of devices: a coordinator and its helpers. Starting again after the loss of the
@@ -216,9 +218,9 @@ func (p *groups) chooseSuccessors(j *job, usedFor purpose) (devices []*device) {
 	}
 	withJoiners := p.limitToMaxWorkers(j, j.groupState.latest, p.appendIdleHelpers(j, slices.Clone(devices)), len(devices))
 	withJoiners = withJoiners[:min(len(withJoiners), limit)]
-	// A block is a piece of the extended rows. A device may own overloadFactor times as many blocks as fit its memory,
+	// A block is a piece of the extended rows. A device may own OverloadFactor times as many blocks as fit its memory,
 	// because it can recompute them.
-	if overloadFactor*totalMaxBlocks(j, withJoiners) < j.SplitProfile.Blocks {
+	if costmodel.OverloadFactor*totalMaxBlocks(j, withJoiners) < j.SplitProfile.Blocks {
 		return nil
 	}
 	return devices

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"time"
+
+	"rpp-node/scheduler/costmodel"
 )
 
 // This file tells a user why a job is still queued, or why it runs on only one device.
@@ -169,7 +171,7 @@ func (p *groups) whyNotJoined(l *lease) string {
 // whyTooSmallToCoordinate explains why a device that lacks the memory for all blocks (pieces of the extended rows)
 // cannot accept helpers in frugal mode either. That mode saves memory by recomputing rows instead of storing them.
 func whyTooSmallToCoordinate(d *device, j *job) string {
-	if d.isGPU || j.effectivePlans.first(AsFrugalCoordinator) == nil { // Frugal mode is not an option.
+	if d.isGPU || j.effectivePlans.First(costmodel.AsFrugalCoordinator) == nil { // Frugal mode is not an option.
 		return fmt.Sprintf("the proof cannot be joined, because %s lacks the memory for all its blocks", d.id)
 	}
 	_, bytes := j.frugalPlan(d)

@@ -1,23 +1,27 @@
 package scheduler
 
-import "time"
+import (
+	"time"
+
+	"rpp-node/scheduler/costmodel"
+)
 
 // worker is the scheduler's state of one worker node. It exists while the worker has a session (a connection to the
 // leader) or any lease. A disconnected worker gets no new work, but its leases run until they expire, because it may
 // still be proving. Most fields are copied from the latest WorkerJoined.
 type worker struct {
 	id             WorkerID
-	identity       [32]byte   // distinguishes workers that have had the same name
-	process        uint64     // changes when the worker restarts
-	newcomer       bool       // It was not a member of the cluster when this Raft term began.
-	level          uint32     // which circuits it knows; see levelSupports
-	supportsSplits bool       // It can share a proof with other workers, as a member of a group.
-	keepsWitness   bool       // Its devices free no witness while they copy it, so some proofs need more memory.
-	plans          KnownPlans // the kinds of proving key and the proving modes that it supports
-	outboundOnly   bool       // other nodes cannot connect to it
-	otherRelease   bool       // It runs another release than the leader, but may form groups within that release.
-	relayTime      float64    // the latest that it has reported; see Host.RelayTime
-	leastRelayTime float64    // the least that its process has reported
+	identity       [32]byte             // distinguishes workers that have had the same name
+	process        uint64               // changes when the worker restarts
+	newcomer       bool                 // It was not a member of the cluster when this Raft term began.
+	level          uint32               // which circuits it knows; see levelSupports
+	supportsSplits bool                 // It can share a proof with other workers, as a member of a group.
+	keepsWitness   bool                 // Its devices free no witness while they copy it, so some proofs need more memory.
+	plans          costmodel.KnownPlans // the kinds of proving key and the proving modes that it supports
+	outboundOnly   bool                 // other nodes cannot connect to it
+	otherRelease   bool                 // It runs another release than the leader, but may form groups within that release.
+	relayTime      float64              // the latest that it has reported; see Host.RelayTime
+	leastRelayTime float64              // the least that its process has reported
 	link           linkState
 	connected      bool // It has a session.
 	lastSeen       time.Time

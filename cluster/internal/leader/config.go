@@ -11,6 +11,7 @@ import (
 	"rpp-node/cluster/internal/leader/release"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // Config holds a Leader's dependencies and settings. All fields are required except Observer, VariantVersion,
@@ -37,7 +38,7 @@ type Config struct {
 	// StoreTimeline stores the timeline of a job that has ended.
 	StoreTimeline func(*fsm.Job, *rppv1.Timeline)
 	// ListPlans computes the plans of a job from its circuit and its record.
-	ListPlans func(context.Context, *fsm.Job) (scheduler.Plans, error)
+	ListPlans func(context.Context, *fsm.Job) (costmodel.Plans, error)
 	// Settings replaces Scheduler and Heartbeat at the beginning of each term.
 	Settings func() (_ scheduler.Config, heartbeat time.Duration)
 }

@@ -6,7 +6,7 @@ import (
 	"rpp-node/cluster/internal/leader/release"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/state/jobspec"
-	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // Submission is a job, and the means to have it accepted.
@@ -17,7 +17,7 @@ type Submission struct {
 	// if no device holds the fastest plan.
 	FrugalBytes uint64
 	// Plans is nil if the job has only the command's demand.
-	Plans scheduler.Plans
+	Plans costmodel.Plans
 	// Store begins to store and sync the witness on a voter, and calls done once. It goes on when
 	// a quorum has answered. It is not called for an attached job.
 	Store func(voter fsm.NodeID, done func(error))

@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/internal/leader"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 func TestWatcherWakesOnlyWhenItsJobChanges(t *testing.T) {
@@ -96,12 +97,12 @@ func waitingJobs(b *testing.B, jobs int) *lab {
 
 // beginTerm returns when a new leader has all jobs, and has asked for their plans.
 func (l *lab) beginTerm(b *testing.B) (stop func()) {
-	plans := scheduler.RecordedPlans(1, scheduler.SplitProfile{})
+	plans := costmodel.RecordedPlans(1, costmodel.SplitProfile{})
 	listed := make(chan struct{})
 	l.leader = leader.New(leader.Config{
 		Name: "v", Now: time.Now, Log: slog.New(slog.DiscardHandler), Raft: l, Machine: l.machine,
 		Voters: l, Witnesses: l, Reference: l, Scheduler: scheduler.DefaultConfig(), Heartbeat: time.Second,
-		ListPlans: func(context.Context, *fsm.Job) (scheduler.Plans, error) {
+		ListPlans: func(context.Context, *fsm.Job) (costmodel.Plans, error) {
 			close(listed)
 			return plans, nil
 		},

@@ -13,7 +13,7 @@ import (
 // relays. It has the form of an unknown variant, which the planner of 0.8.0 ignores, whereas it refuses an unknown field.
 const relayRateName = "transfer/relay"
 
-// WithRelayTime returns the device as it is recorded for a worker with that scheduler.Host.RelayTime.
+// WithRelayTime returns the device as it is recorded for a worker with that costmodel.Host.RelayTime.
 func (d Device) WithRelayTime(nanos float64) Device {
 	if rate := 1e9 / nanos; rate > 0 && !math.IsInf(rate, 1) {
 		rates := map[string]float64{relayRateName: rate}

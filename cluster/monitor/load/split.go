@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // Split is what the scheduler knew about dividing a job among workers.
@@ -16,7 +17,7 @@ type Split struct {
 	AttachedBytes uint64 `json:"attached_bytes,omitempty"`
 }
 
-// RecordedSplitProfile is a scheduler.SplitProfile.
+// RecordedSplitProfile is a costmodel.SplitProfile.
 type RecordedSplitProfile struct {
 	Blocks      int     `json:"blocks"`
 	BaseBytes   uint64  `json:"seat_bytes"`
@@ -28,7 +29,7 @@ type RecordedSplitProfile struct {
 }
 
 // SplitProfileOf returns the zero profile for a job that the scheduler never splits.
-func SplitProfileOf(h scheduler.SplitProfile) RecordedSplitProfile {
+func SplitProfileOf(h costmodel.SplitProfile) RecordedSplitProfile {
 	if !h.Valid() {
 		return RecordedSplitProfile{}
 	}
@@ -37,14 +38,14 @@ func SplitProfileOf(h scheduler.SplitProfile) RecordedSplitProfile {
 
 // Describe sets the fields of a job that decide how it is split.
 func (s Split) Describe(j *scheduler.Job) {
-	j.SplitProfile, j.DevicesMax, j.InputBytes, j.AttachedBytes = scheduler.SplitProfile(s.Profile), s.WorkersMax, s.StoredBytes, s.AttachedBytes
+	j.SplitProfile, j.DevicesMax, j.InputBytes, j.AttachedBytes = costmodel.SplitProfile(s.Profile), s.WorkersMax, s.StoredBytes, s.AttachedBytes
 }
 
 func (s Split) check() error {
 	const witnessBytesMax = 1 << 40
 	err := errors.Join(within("workers_max", s.WorkersMax, 0, MaxDevices),
 		within("stored_bytes", s.StoredBytes, 0, witnessBytesMax), within("attached_bytes", s.AttachedBytes, 0, witnessBytesMax))
-	if s.Profile != (RecordedSplitProfile{}) && !scheduler.SplitProfile(s.Profile).Valid() {
+	if s.Profile != (RecordedSplitProfile{}) && !costmodel.SplitProfile(s.Profile).Valid() {
 		err = errors.Join(err, errors.New("shape: blocks must be a power of two from 2 to 32, repeated and extension must be fractions "+
 			"whose sum is at most 1, and no size may exceed 2^50 bytes"))
 	}

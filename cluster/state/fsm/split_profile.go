@@ -6,7 +6,7 @@ import "rpp-node/cluster/internal/base/wire"
 const WholeTime = 1_000_000
 
 // StoredSplitProfile describes how the work and the memory of a job divide among the devices that compute one proof
-// together. It is the replicated form of scheduler.SplitProfile, with integers for the fractions. It is zero if the job
+// together. It is the replicated form of costmodel.SplitProfile, with integers for the fractions. It is zero if the job
 // was accepted before the log version TenantsVersion, or cannot be split.
 type StoredSplitProfile struct {
 	// Blocks is the number of independent parts (usually cosets) of the proof's low-degree extension.

@@ -8,24 +8,24 @@ import (
 	"rpp-node/prover/circuit/family"
 	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
-	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // BuiltInPlanner predicts the jobs of families, and lists the plans of those jobs and of the nodes of aggregates. The zero
 // value is ready, and it is safe for concurrent use.
 type BuiltInPlanner struct {
 	family.Predictor
-	lists sync.Map // from a builtInCircuit to its scheduler.Plans
+	lists sync.Map // from a builtInCircuit to its costmodel.Plans
 }
 
 // builtInCircuit is all that the plans of a built-in job depend on.
 type builtInCircuit struct{ family, variant, profile, hash string }
 
 // Plans returns the list of a job that is not registered. It is nil for an import, which makes no proof.
-func (p *BuiltInPlanner) Plans(sp *spec.Spec) (scheduler.Plans, error) {
+func (p *BuiltInPlanner) Plans(sp *spec.Spec) (costmodel.Plans, error) {
 	name := builtInCircuit{sp.Family, sp.Variant, sp.Profile, sp.Hash}
 	if list, known := p.lists.Load(name); known {
-		return list.(scheduler.Plans), nil
+		return list.(costmodel.Plans), nil
 	}
 	dimensionsOf := p.Dimensions
 	switch jobspec.KindOf(sp).Key {
@@ -43,5 +43,5 @@ func (p *BuiltInPlanner) Plans(sp *spec.Spec) (scheduler.Plans, error) {
 		return dims
 	}}
 	list, _ := p.lists.LoadOrStore(name, SchedulerPlans(workload.Plans()))
-	return list.(scheduler.Plans), nil
+	return list.(costmodel.Plans), nil
 }

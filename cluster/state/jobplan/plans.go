@@ -4,7 +4,7 @@ import (
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/usercircuit/registered"
-	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // RecordOf returns what the log has recorded about the memory of a registered job.
@@ -13,15 +13,15 @@ func RecordOf(j *fsm.Job) registered.Record {
 }
 
 // SchedulerPlans returns the planner's list for the scheduler.
-func SchedulerPlans(list []engine.ClusterPlan) (plans scheduler.Plans) {
+func SchedulerPlans(list []engine.ClusterPlan) (plans costmodel.Plans) {
 	for i := range list {
 		p := &list[i]
 		hostBytes := make([]uint64, len(p.HostBytes))
 		for k, bytes := range p.HostBytes {
 			hostBytes[k] = uint64(bytes)
 		}
-		plans = append(plans, scheduler.DevicePlan{
-			Name: scheduler.PlanName{Key: uint32(p.Key), Mode: uint32(p.Mode.Bits())},
+		plans = append(plans, costmodel.DevicePlan{
+			Name: costmodel.PlanName{Key: uint32(p.Key), Mode: uint32(p.Mode.Bits())},
 			Use:  useOf(p.Mode), TakesWitness: p.Mode.HoldsPartialLDE(), Slowdown: p.Slowdown, Even: p.Even,
 			HostBytes: hostBytes, GPUBytes: uint64(p.GPUBytes), BlockBytes: uint64(p.BlockBytes), AllBlocksBytes: uint64(p.AllBlocksBytes),
 			KeyCells: p.KeyCells, SharesKey: p.SharesKey,
@@ -30,14 +30,14 @@ func SchedulerPlans(list []engine.ClusterPlan) (plans scheduler.Plans) {
 	return plans
 }
 
-func useOf(m engine.Mode) scheduler.Use {
+func useOf(m engine.Mode) costmodel.Use {
 	switch {
 	case m.Split && m.Frugal:
-		return scheduler.AsFrugalCoordinator
+		return costmodel.AsFrugalCoordinator
 	case m.Split:
-		return scheduler.AsMember
+		return costmodel.AsMember
 	case m.GPU:
-		return scheduler.OnGPU
+		return costmodel.OnGPU
 	}
-	return scheduler.OnCPU
+	return costmodel.OnCPU
 }

@@ -3,7 +3,7 @@ package jobplan
 import (
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/prover/engine"
-	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // SplitProfileOf returns the record of the prover's model of a split.
@@ -15,8 +15,8 @@ func SplitProfileOf(m engine.Split) fsm.StoredSplitProfile {
 }
 
 // SchedulerSplitProfile returns a recorded shape for the scheduler.
-func SchedulerSplitProfile(h fsm.StoredSplitProfile) scheduler.SplitProfile {
-	return scheduler.SplitProfile{
+func SchedulerSplitProfile(h fsm.StoredSplitProfile) costmodel.SplitProfile {
+	return costmodel.SplitProfile{
 		Blocks: int(h.Blocks), BaseBytes: h.BaseBytes, BlockBytes: h.BlockBytes, ThreadBytes: h.ThreadBytes,
 		Repeated: float64(h.Repeated) / fsm.WholeTime, Extension: float64(h.Extension) / fsm.WholeTime, WireBytes: h.WireBytes,
 	}

@@ -8,7 +8,7 @@ import (
 
 	"rpp-node/cluster/worker/relaycost"
 	"rpp-node/prover/engine/stark"
-	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // Terms are the parts of a latency, by the name of a step or a stage.
@@ -50,7 +50,7 @@ func (j *Job) Transfers(workers, threads int, bitsPerSecond float64) time.Durati
 	if workers > 1 {
 		bytes += 2*j.Split.WireBytes - j.Split.WireBytes/int64(workers)
 	}
-	host := scheduler.Host{Threads: threads, RelayTime: j.relayTime()}
+	host := costmodel.Host{Threads: threads, RelayTime: j.relayTime()}
 	return time.Duration(float64(bytes) / host.RelayRate(bitsPerSecond/8) * float64(time.Second))
 }
 

@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/prover/platform/testenv"
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // TestGroupSeeds runs large proving groups, and jobs that fit no single device. A few seeds do not meet the rare paths.
@@ -116,7 +117,7 @@ func TestRareSituations(t *testing.T) {
 // TestOracleNoticesBugsOfGroups plants one bug at a time.
 func TestOracleNoticesBugsOfGroups(t *testing.T) {
 	testenv.Long(t)
-	withoutSplitProfile := misread(func(j *scheduler.Job) { j.SplitProfile = scheduler.SplitProfile{} })
+	withoutSplitProfile := misread(func(j *scheduler.Job) { j.SplitProfile = costmodel.SplitProfile{} })
 	for _, c := range []struct {
 		name  string
 		seams func() Seams
@@ -235,7 +236,7 @@ func (s possessive) View() scheduler.View {
 type solitary struct{ *scheduler.Scheduler }
 
 func (s solitary) Admit(now time.Time, a scheduler.AdmissionRequest) scheduler.Verdict {
-	a.SplitProfile = scheduler.SplitProfile{}
+	a.SplitProfile = costmodel.SplitProfile{}
 	return s.Scheduler.Admit(now, a)
 }
 

@@ -8,6 +8,7 @@ import (
 	"rpp-node/cluster/state/jobplan"
 	"rpp-node/prover/engine"
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 	"rpp-node/scheduler/splitmodel"
 )
 
@@ -106,17 +107,17 @@ func (w *world) frugalTime(s *spec, normal time.Duration) time.Duration {
 }
 
 // plans is what a leader derives from the job's circuit. The scheduler takes all other plans from the job's record.
-func (s *spec) plans() scheduler.Plans {
+func (s *spec) plans() costmodel.Plans {
 	if !s.frugal {
 		return nil
 	}
 	const frugalSlowdown = 1.3
 	h := jobplan.SchedulerSplitProfile(s.demand.SplitProfile)
-	coordinator := scheduler.DevicePlan{Use: scheduler.AsFrugalCoordinator}
+	coordinator := costmodel.DevicePlan{Use: costmodel.AsFrugalCoordinator}
 	for threads := 1; threads <= engine.PlannedWorkers; threads++ {
 		coordinator.HostBytes = append(coordinator.HostBytes, h.Bytes(0, threads)+s.frugalBlocksBytes())
 	}
-	return scheduler.Plans{
+	return costmodel.Plans{
 		{HostBytes: []uint64{max(h.Bytes(h.Blocks, 1), s.demand.MemoryBytes)}},
 		{HostBytes: []uint64{s.demand.MemoryBytes}, TakesWitness: true, Slowdown: frugalSlowdown},
 		coordinator,

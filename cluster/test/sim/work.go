@@ -8,6 +8,7 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/system/soundness"
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 	"rpp-node/scheduler/splitmodel"
 )
 
@@ -54,7 +55,7 @@ func (s *spec) timeOn(d *slot) time.Duration {
 
 // transferTime is how long the worker of a device needs to receive some bytes and to pass them on.
 func (d *slot) transferTime(bytes uint64) time.Duration {
-	host := scheduler.Host{Threads: 1, RelayTime: d.relayTime}
+	host := costmodel.Host{Threads: 1, RelayTime: d.relayTime}
 	if !d.gpu {
 		host.CellTime = 1e9 / d.rate
 	}
@@ -63,7 +64,7 @@ func (d *slot) transferTime(bytes uint64) time.Duration {
 
 // serial is the work that a member of a group has beyond its part of the whole proof.
 func (s *spec) serial() splitmodel.Serial {
-	j := scheduler.Job{Cells: s.demand.Cells, SplitProfile: scheduler.SplitProfile{WireBytes: s.demand.SplitProfile.WireBytes}}
+	j := scheduler.Job{Cells: s.demand.Cells, SplitProfile: costmodel.SplitProfile{WireBytes: s.demand.SplitProfile.WireBytes}}
 	return splitmodel.Serial(j.SerialOn(1))
 }
 

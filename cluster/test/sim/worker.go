@@ -55,7 +55,7 @@ type slot struct {
 	gpu    bool    // it is one of the two slots of its worker's GPU
 	rate   float64 // cells a second, when nothing is wrong
 	claims float64 // what its worker says, if not that
-	// relayTime is the true scheduler.Host.RelayTime of its worker. If it is zero, the scheduler's estimate is true.
+	// relayTime is the true costmodel.Host.RelayTime of its worker. If it is zero, the scheduler's estimate is true.
 	relayTime float64
 	slow      float64 // how many times slower it is now
 	faults    deviceFaults

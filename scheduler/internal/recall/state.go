@@ -1,9 +1,10 @@
 package recall
 
-import "time"
+import (
+	"time"
 
-// OverloadFactor bounds how far a device may exceed its memory after other devices are lost.
-const OverloadFactor = 2
+	"rpp-node/scheduler/costmodel"
+)
 
 // State describes the helpers of a cluster.
 type State struct {
@@ -55,7 +56,7 @@ func (g Group) CanFinishWithout(h Helper, urgent bool) bool {
 	}
 	mayOverload := urgent || !g.Oversized
 	// If rest is zero, no other member is left that could be overloaded, so OverloadFactor does not apply.
-	return mayOverload && (rest == 0 || OverloadFactor*rest >= g.Blocks)
+	return mayOverload && (rest == 0 || costmodel.OverloadFactor*rest >= g.Blocks)
 }
 
 // helpersPerWeight is about equal for all groups if they share the helpers fairly.

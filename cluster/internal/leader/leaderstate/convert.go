@@ -14,6 +14,7 @@ import (
 	"rpp-node/prover/engine"
 	proofsplit "rpp-node/prover/engine/split"
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // This file converts the workers' wire messages to the scheduler's types. A worker is not trusted, so the parse
@@ -92,7 +93,7 @@ func parseHello(w scheduler.WorkerID, hello *internalv1.Hello) (scheduler.Worker
 	event.NoSplits = !hello.Shares // Shares: it can take part in a split proof.
 	event.KeepsWitness = !hello.FreesWitness
 	event.RelayTime = hello.RelayNsPerByte
-	event.Plans = scheduler.KnownPlans{Keys: hello.KnownPlans.GetKey(), Modes: hello.KnownPlans.GetMode()}
+	event.Plans = costmodel.KnownPlans{Keys: hello.KnownPlans.GetKey(), Modes: hello.KnownPlans.GetMode()}
 	resident := slices.Concat(hello.Resident, hello.Helping)
 	if len(hello.Devices) > maxDevices || len(resident) > maxResident {
 		return event, fault.New(fault.CodeTooBig, "hello: %d devices and %d resident parts, but the limits are %d and %d", len(hello.Devices), len(resident), maxDevices, maxResident)

@@ -11,6 +11,7 @@ import (
 	"rpp-node/prover/engine/capability"
 	"rpp-node/prover/system/soundness"
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // The scheduler knows nothing of circuits or of the Raft log. When the leader hands it a job (addJob), this file
@@ -61,7 +62,7 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 // splitProfileOf returns how a job can be divided among devices, and the job's Needs. It prefers the split profile that
 // the log records. Without one, it estimates a profile from the job's size, or returns the zero profile, which means
 // that the job is not split.
-func (t *Term) splitProfileOf(j *fsm.Job) (_ scheduler.SplitProfile, needs uint64) {
+func (t *Term) splitProfileOf(j *fsm.Job) (_ costmodel.SplitProfile, needs uint64) {
 	kind, circuit := jobspec.KindOfJob(&j.Statement), t.circuitOf(j)
 	switch {
 	case j.SplitProfile != fsm.StoredSplitProfile{}:
@@ -69,12 +70,12 @@ func (t *Term) splitProfileOf(j *fsm.Job) (_ scheduler.SplitProfile, needs uint6
 	// Without a recorded profile, an attached job (whose caller sends the witness directly to a worker) is not split,
 	// because its caller could not limit the number of workers.
 	case !kind.Splittable || kind.Witness == jobspec.FromCaller:
-		return scheduler.SplitProfile{}, circuit.Needs
+		return costmodel.SplitProfile{}, circuit.Needs
 	}
 	security, _ := soundness.ProfileByName(j.Profile) // zero if unknown, which gives one block
 	// Devices divide the low-degree extension by blocks. Unless the circuit records their number, each coset is a block.
 	blocks := cmp.Or(int(circuit.Shards), 1<<security.LogBlowup)
-	return scheduler.AssumedSplitProfile(blocks, uint64(engine.ParticipantBytes(int64(j.MemoryBytes), j.Cells)), j.Cells), circuit.Needs
+	return costmodel.AssumedSplitProfile(blocks, uint64(engine.ParticipantBytes(int64(j.MemoryBytes), j.Cells)), j.Cells), circuit.Needs
 }
 
 // variantLevel returns the level that a worker needs for one variant of a built-in circuit. A recursive circuit, which

@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/state/jobspec"
 	"rpp-node/prover/definition/spec"
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // A job can often be proved in several ways, for example quickly with all rows in memory, or slowly with less memory by
@@ -31,7 +32,7 @@ import (
 
 // jobPlans caches plans. The keys of both maps come from plansKey; they are not job IDs, despite their type.
 type jobPlans struct {
-	cache       recentByJob[scheduler.Plans]
+	cache       recentByJob[costmodel.Plans]
 	waitingJobs map[fsm.JobID][]fsm.JobID // the jobs that wait for each unanswered ListPlans effect
 }
 
@@ -60,12 +61,12 @@ func plansKey(j *fsm.Job) (fsm.JobID, bool) {
 }
 
 // CachePlans caches the plans of a job that is about to be admitted.
-func (t *Term) CachePlans(c *fsm.SubmitJob, plans scheduler.Plans) {
+func (t *Term) CachePlans(c *fsm.SubmitJob, plans costmodel.Plans) {
 	t.cachePlans(jobOfSubmission(c), plans)
 }
 
 // cachePlans caches a job's plans. It does not replace an equal list, so that similar jobs share one slice.
-func (t *Term) cachePlans(j *fsm.Job, plans scheduler.Plans) {
+func (t *Term) cachePlans(j *fsm.Job, plans costmodel.Plans) {
 	key, ok := plansKey(j)
 	if ok && plans != nil && !reflect.DeepEqual(t.plans.cache.values[key], plans) {
 		t.plans.cache.add(key, plans)
@@ -74,7 +75,7 @@ func (t *Term) cachePlans(j *fsm.Job, plans scheduler.Plans) {
 
 // plansOf returns the cached plans of a job. pending is true if they are missing and a ListPlans effect can supply
 // them.
-func (t *Term) plansOf(j *fsm.Job) (_ scheduler.Plans, pending bool) {
+func (t *Term) plansOf(j *fsm.Job) (_ costmodel.Plans, pending bool) {
 	key, ok := plansKey(j)
 	if plans, known := t.plans.cache.values[key]; ok && known {
 		return plans, false
@@ -93,7 +94,7 @@ func (t *Term) requestPlans(j *fsm.Job) {
 
 // PlansListed handles the result of a ListPlans effect, and passes the plans to the scheduler. After an error, it
 // requests the plans again if any waiting job is still active.
-func (t *Term) PlansListed(e ListPlans, plans scheduler.Plans, err error) {
+func (t *Term) PlansListed(e ListPlans, plans costmodel.Plans, err error) {
 	key, _ := plansKey(e.Job)
 	// A job that is no longer active has no accept index.
 	waiting := slices.DeleteFunc(t.plans.waitingJobs[key], func(id fsm.JobID) bool { return t.acceptIndexes[id] == 0 })
@@ -115,13 +116,13 @@ func (t *Term) PlansListed(e ListPlans, plans scheduler.Plans, err error) {
 }
 
 // protoPlan converts a plan's name for a grant, the message that assigns work to a device. The zero name gives nil.
-func protoPlan(n scheduler.PlanName) *internalv1.Plan {
-	if n == (scheduler.PlanName{}) {
+func protoPlan(n costmodel.PlanName) *internalv1.Plan {
+	if n == (costmodel.PlanName{}) {
 		return nil
 	}
 	return &internalv1.Plan{Key: n.Key, Mode: n.Mode}
 }
 
-func planNameOf(p *internalv1.Plan) scheduler.PlanName {
-	return scheduler.PlanName{Key: p.GetKey(), Mode: p.GetMode()}
+func planNameOf(p *internalv1.Plan) costmodel.PlanName {
+	return costmodel.PlanName{Key: p.GetKey(), Mode: p.GetMode()}
 }

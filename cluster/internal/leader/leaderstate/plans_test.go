@@ -8,6 +8,7 @@ import (
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/prover/definition/spec"
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // The job's recorded memory is 300 bytes, of which the only device has 200. Its one thread saves the rest.
@@ -18,7 +19,7 @@ func TestNewLeaderKeepsAJobThatFitsByItsThreads(t *testing.T) {
 		h.CommandVersion, h.FreesWitness, h.Devices[0].MemoryBytes = fsm.CommandVersion, true, 200
 		return r.open("a", "a", h)
 	}
-	s, plans := small(), scheduler.Plans{{HostBytes: []uint64{200, 300}}}
+	s, plans := small(), costmodel.Plans{{HostBytes: []uint64{200, 300}}}
 	if r.Admit(c, false) == nil {
 		t.Fatal("the job was admitted without its plans")
 	}
@@ -59,7 +60,7 @@ func registeredSubmission(t *testing.T) (*rig, *fsm.SubmitJob) {
 
 func TestGPUIsGrantedAJobByItsFootprint(t *testing.T) {
 	r, c := registeredSubmission(t)
-	r.CachePlans(c, scheduler.Plans{{Use: scheduler.OnGPU, GPUBytes: 150, HostBytes: []uint64{400}}})
+	r.CachePlans(c, costmodel.Plans{{Use: costmodel.OnGPU, GPUBytes: 150, HostBytes: []uint64{400}}})
 	join := func(gpuBytes, hostBytes uint64) *Session {
 		h := hello("a")
 		h.CommandVersion = fsm.CommandVersion

@@ -2,7 +2,7 @@ package leaderstate
 
 import (
 	"rpp-node/cluster/state/fsm"
-	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // Tree is the plan of an aggregation, which combines several proofs into one by a tree of recursive proofs. The tree
@@ -20,7 +20,7 @@ type TreeNode struct {
 	fsm.TreeNode
 	fsm.Statement
 	fsm.Demand
-	Plans scheduler.Plans
+	Plans costmodel.Plans
 }
 
 // Fill copies the root, the number of leaves and the structure of the tree into l, which is the aggregation's

@@ -6,6 +6,7 @@ import (
 
 	"rpp-node/cluster/monitor/load"
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 	"rpp-node/store"
 )
 
@@ -15,7 +16,7 @@ func TestJobOfAGroupIsRecorded(t *testing.T) {
 	for _, w := range []scheduler.WorkerID{"a", "b"} {
 		r.after(0, scheduler.WorkerJoined{Worker: w, Devices: []scheduler.Device{{ID: scheduler.DeviceID(w + "/0"), Threads: 1, MemoryBytes: 100}}})
 	}
-	splitProfile := scheduler.SplitProfile{Blocks: 2, BlockBytes: 100, WireBytes: 1 << 30}
+	splitProfile := costmodel.SplitProfile{Blocks: 2, BlockBytes: 100, WireBytes: 1 << 30}
 	r.prove(r.after(0, scheduler.JobAccepted{Job: scheduler.Job{
 		ID: [32]byte{1}, RateKey: "registered/koalabear/keccak", Cells: 1e6, MemoryBytes: 200, SplitProfile: splitProfile, DevicesMax: 3, InputBytes: 7, Accepted: r.now,
 	}})[0].(scheduler.Grant), 1000)

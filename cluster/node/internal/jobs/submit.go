@@ -30,6 +30,7 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/system/soundness"
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // Submit accepts a job. It determines the job's spec, reserves a place in the queue, stores the witness on a
@@ -135,7 +136,7 @@ type order struct {
 	witness       []byte // in its binary form; nil for an attached job
 	witnessBytes  uint64 // set for a registered circuit
 	frugalBytes   int64  // for a registered circuit, see leader.Submission
-	plans         scheduler.Plans
+	plans         costmodel.Plans
 	proofBytesMax uint64 // for a registered circuit, the largest proof file that the job can have
 	cost          engine.Cost
 	splitProfile  fsm.StoredSplitProfile

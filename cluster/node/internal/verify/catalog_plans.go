@@ -7,11 +7,11 @@ import (
 	"rpp-node/cluster/state/jobplan"
 	"rpp-node/cluster/state/jobspec"
 	"rpp-node/prover/definition/spec"
-	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // ListPlans computes the plans of an accepted job. For a registered circuit, it takes a turn like a verification.
-func (c *Catalog) ListPlans(ctx context.Context, j *fsm.Job) (scheduler.Plans, error) {
+func (c *Catalog) ListPlans(ctx context.Context, j *fsm.Job) (costmodel.Plans, error) {
 	sp, err := spec.Decode(j.Spec)
 	if err != nil {
 		return nil, err

@@ -14,6 +14,7 @@ import (
 	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/platform/plaintext"
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // Circuit describes the jobs of a user's own circuit.
@@ -28,7 +29,7 @@ type Circuit struct {
 	// FrugalBytes is the least memory in which one device makes the proof.
 	FrugalBytes uint64 `json:"frugal_memory_bytes"`
 	// Plans lists the ways to prove a job, as a leader would give them to its scheduler.
-	Plans scheduler.Plans `json:"-"`
+	Plans costmodel.Plans `json:"-"`
 	Hides bool            `json:"-"`
 	// SplitProfile is zero if the jobs are never split.
 	SplitProfile    load.RecordedSplitProfile `json:"shape,omitzero"`

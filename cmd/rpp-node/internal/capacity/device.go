@@ -8,6 +8,7 @@ import (
 
 	"rpp-node/prover/engine"
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 	"rpp-node/scheduler/splitmodel"
 )
 
@@ -45,7 +46,7 @@ type part struct {
 
 	group  *group // It is nil if no other device can join the proof.
 	member splitmodel.Member
-	host   scheduler.Host
+	host   costmodel.Host
 }
 
 func (p *part) helps() bool { return len(p.Participants) > 0 && p.Participants[0].Fence != p.Fence }
@@ -69,7 +70,7 @@ func (r *run) hire(s deviceLifetime) *device {
 
 func (d *device) join() {
 	d.run.step(scheduler.WorkerJoined{
-		Worker: d.worker, Process: d.losses, NoSplits: !d.splits, Plans: scheduler.AllPlans, Devices: []scheduler.Device{d.offer(d.id, d.run.jobKinds)},
+		Worker: d.worker, Process: d.losses, NoSplits: !d.splits, Plans: costmodel.AllPlans, Devices: []scheduler.Device{d.offer(d.id, d.run.jobKinds)},
 		RelayTime: d.relayTime,
 	})
 }

@@ -117,7 +117,7 @@ type recorded struct {
 	proofs map[jobKind]proofs
 	// cellTimes maps the name of each calibrated rate to the seconds for one cell, with one value for each device.
 	cellTimes  map[string][]float64
-	relayTimes []float64 // Each device that has a scheduler.Host.RelayTime contributes one value.
+	relayTimes []float64 // Each device that has a costmodel.Host.RelayTime contributes one value.
 	floored    bool      // A rate was recorded as schedulerFloor.
 }
 

@@ -19,7 +19,7 @@ import (
 	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/platform/plaintext"
-	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // costs is shared by all questions, because it caches its analysis of each built-in circuit.
@@ -110,7 +110,7 @@ func (s jobKind) familySpec() *spec.Spec {
 }
 
 // familyPlans returns the plans that a leader has for a job of a built-in family. It is nil for any other key.
-func familyPlans(s jobKind) scheduler.Plans {
+func familyPlans(s jobKind) costmodel.Plans {
 	sp := s.familySpec()
 	if jobspec.KindOf(sp).Key != jobspec.DerivedKey {
 		return nil

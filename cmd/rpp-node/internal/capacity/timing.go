@@ -10,6 +10,7 @@ import (
 	"rpp-node/cluster/monitor/quantile"
 	"rpp-node/prover/platform/plaintext"
 	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // timing is the distribution of the time that one device needs for one job kind. Its times are in seconds.
@@ -61,7 +62,7 @@ type model struct {
 	threads     int
 	splits      bool
 	sharesCores bool
-	// relayTime is scheduler.Host.RelayTime. A kind's factor does not change it, because a faster prover relays no
+	// relayTime is costmodel.Host.RelayTime. A kind's factor does not change it, because a faster prover relays no
 	// faster.
 	relayTime float64
 	times     []timing // There is one timing for each job kind.
@@ -69,8 +70,8 @@ type model struct {
 
 // host describes the CPU of the device's worker, given that the device proves the cells in the stated seconds. The time
 // of a GPU says nothing about its CPU, so it is then left out.
-func (m *model) host(cells uint64, seconds float64) scheduler.Host {
-	host := scheduler.Host{Threads: m.threads, RelayTime: m.relayTime}
+func (m *model) host(cells uint64, seconds float64) costmodel.Host {
+	host := costmodel.Host{Threads: m.threads, RelayTime: m.relayTime}
 	if !scheduler.IsGPU(m.kernels) {
 		host.CellTime = 1e9 * seconds / float64(max(cells, 1))
 	}

@@ -13,7 +13,7 @@ import (
 	"rpp-node/prover/platform/plaintext"
 	"rpp-node/prover/usercircuit/custom"
 	"rpp-node/prover/usercircuit/registered"
-	"rpp-node/scheduler"
+	"rpp-node/scheduler/costmodel"
 )
 
 // inspectedSplit says how a cluster would divide an attached job among equal workers.
@@ -86,7 +86,7 @@ func inspectSplit(job registered.Job, plans []engine.ClusterPlan, threads int) *
 	each := func(workers int) int64 {
 		least := uint64(math.MaxInt64)
 		for _, p := range jobplan.SchedulerPlans(plans) {
-			if p.Use == scheduler.AsMember {
+			if p.Use == costmodel.AsMember {
 				least = min(least, p.MemberSplitProfile(h, threads).ParticipantBytesOf(h.EvenCut(workers), 1))
 			}
 		}

@@ -1,6 +1,9 @@
-package scheduler
+package costmodel
 
-import "math/bits"
+import (
+	"math/bits"
+	"slices"
+)
 
 // Before the scheduler splits a proof among a group of devices (a coordinator and its helpers), it must know whether
 // the proof fits their memory, how much of it each should get, and how long it will then take. This file answers these
@@ -11,7 +14,7 @@ import "math/bits"
 //   - A shard, which is a block or an equal part of one, is the unit of work. Each device gets consecutive shards.
 //
 // A faster device should get more shards, as long as the blocks that they touch fit its memory. cutInto has an example.
-// The scheduler calls SplitProfile.Cut for a new group, and cutWithShardCount when devices join or leave a proof.
+// The scheduler calls SplitProfile.Cut for a new group, and CutWithShardCount when devices join or leave a proof.
 
 // SplitProfile says how the work and the memory of a job divide among the devices of a group. A job with the zero
 // SplitProfile is never split.
@@ -37,25 +40,25 @@ type SplitProfile struct {
 // (field elements of the traces). BlockBytes is zero, so baseBytes must be enough for a device to hold all blocks.
 func AssumedSplitProfile(blocks int, baseBytes, cells uint64) SplitProfile {
 	const repeated = 0.16
-	return SplitProfile{Blocks: min(blocks, 1<<logShardsMax), BaseBytes: baseBytes, Repeated: repeated, Extension: 1 - repeated, WireBytes: cells / 3}
+	return SplitProfile{Blocks: min(blocks, 1<<LogShardsMax), BaseBytes: baseBytes, Repeated: repeated, Extension: 1 - repeated, WireBytes: cells / 3}
 }
 
 const (
-	// logShardsMax is the base-2 logarithm of the largest number of shards.
-	logShardsMax = 5
-	// threadsMax is the most threads with which a device proves a tenant's circuit. A recorded SplitProfile is not
+	// LogShardsMax is the base-2 logarithm of the largest number of shards.
+	LogShardsMax = 5
+	// ThreadsMax is the most threads with which a device proves a tenant's circuit. A recorded SplitProfile is not
 	// valid for more threads.
-	threadsMax = 32
-	// overloadFactor bounds how far a device may exceed its memory after other devices are lost: it may own this many
+	ThreadsMax = 32
+	// OverloadFactor bounds how far a device may exceed its memory after other devices are lost: it may own this many
 	// times the blocks that fit. It then recomputes the excess blocks whenever a step needs them.
-	overloadFactor = 2
+	OverloadFactor = 2
 	// finerCutGainMin is the fraction of the time that a cut with smaller shards must save to be preferred.
 	finerCutGainMin = 0.03
 )
 
 // Bytes returns the memory that a device needs with the given numbers of blocks and threads.
 func (h SplitProfile) Bytes(blocks, threads int) uint64 {
-	return h.BaseBytes + uint64(blocks)*h.BlockBytes + uint64(min(max(threads, 1), threadsMax)-1)*h.ThreadBytes
+	return h.BaseBytes + uint64(blocks)*h.BlockBytes + uint64(min(max(threads, 1), ThreadsMax)-1)*h.ThreadBytes
 }
 
 // MaxBlocks is the number of blocks that a device can hold.
@@ -89,7 +92,7 @@ type Cut struct {
 // finerCutGainMin. ok is false if it finds no division that fits the members' memory.
 func (h SplitProfile) Cut(members []Member) (best Cut, ok bool) {
 	// Begin with the smallest power of two that has a shard for each block and for each member.
-	for log := bits.Len(uint(max(h.Blocks, len(members)) - 1)); log <= logShardsMax; log++ {
+	for log := bits.Len(uint(max(h.Blocks, len(members)) - 1)); log <= LogShardsMax; log++ {
 		if c, fits := h.cutInto(log, members); fits && (!ok || c.Time < (1-finerCutGainMin)*best.Time) {
 			best, ok = c, true
 		}
@@ -97,21 +100,21 @@ func (h SplitProfile) Cut(members []Member) (best Cut, ok bool) {
 	return best, ok
 }
 
-// cutWithShardCount is like Cut, but for a running proof, whose 2^logShards shards are already fixed. With small shards,
+// CutWithShardCount is like Cut, but for a running proof, whose 2^logShards shards are already fixed. With small shards,
 // a member's range may straddle a block boundary and so exceed its memory. The function then tries coarser cuts, and
 // expresses the first that fits in the required shards.
-func (h SplitProfile) cutWithShardCount(logShards int, members []Member) (c Cut, fits bool) {
+func (h SplitProfile) CutWithShardCount(logShards int, members []Member) (c Cut, fits bool) {
 	for log := logShards; log >= 0 && 1<<log >= max(h.Blocks, len(members)); log-- {
 		c, fits = h.cutInto(log, members)
 		if fits {
-			return c.refined(logShards), true
+			return c.Refined(logShards), true
 		}
 	}
 	return c, false
 }
 
-// refined returns the same division with smaller shards. For example, the shares 1 and 3 of 4 shards become 2 and 6 of 8.
-func (c Cut) refined(logShards int) Cut {
+// Refined returns the same division with smaller shards. For example, the shares 1 and 3 of 4 shards become 2 and 6 of 8.
+func (c Cut) Refined(logShards int) Cut {
 	shares := make([]int, len(c.Shares))
 	for i, n := range c.Shares {
 		shares[i] = n << (logShards - c.LogShards)
@@ -137,7 +140,7 @@ func (h SplitProfile) cutInto(logShards int, members []Member) (c Cut, fits bool
 	timeOf := func(m Member, blocks, n int) float64 {
 		extension := float64(h.Extension * (float64(blocks) / float64(h.Blocks)))
 		rest := float64((1 - h.Repeated - h.Extension) * (float64(n) / float64(shards)))
-		return m.Slowness * (h.Repeated + extension + rest + m.Serial.total(n, len(members)))
+		return m.Slowness * (h.Repeated + extension + rest + m.Serial.Total(n, len(members)))
 	}
 	c = Cut{LogShards: logShards, Shares: make([]int, len(members))}
 	for given := range shards {
@@ -171,13 +174,40 @@ func (h SplitProfile) cutInto(logShards int, members []Member) (c Cut, fits bool
 	return c, true
 }
 
-// validOrZero returns the profile if it is valid, and otherwise the zero SplitProfile.
-func (h SplitProfile) validOrZero() SplitProfile {
+// EvenCut returns the Cut for the given number of equal devices, each of which has the memory for all blocks. The
+// profile must be valid, and the number must be from 1 to the largest number of shards.
+func (h SplitProfile) EvenCut(devices int) Cut {
+	c, _ := h.Cut(slices.Repeat([]Member{{MaxBlocks: h.Blocks, Slowness: 1}}, devices))
+	return c
+}
+
+// ParticipantBytesOf returns the most memory that a participant of the cut needs with the given number of threads. A
+// participant holds every block that its shards touch. For example, with 4 shards per block, shards 3 to 5 need 2
+// blocks.
+func (h SplitProfile) ParticipantBytesOf(c Cut, threads int) uint64 {
+	shardsPerBlock := (1 << c.LogShards) / h.Blocks
+	firstShard, mostBlocks := 0, 0
+	for _, share := range c.Shares {
+		lastShard := firstShard + share - 1
+		firstBlock, lastBlock := firstShard/shardsPerBlock, lastShard/shardsPerBlock
+		mostBlocks = max(mostBlocks, lastBlock-firstBlock+1)
+		firstShard += share
+	}
+	return h.Bytes(mostBlocks, threads)
+}
+
+// Valid reports whether a job with this profile can be split.
+func (h SplitProfile) Valid() bool {
 	const bytesMax = 1 << 50
-	validBlocks := h.Blocks >= 2 && h.Blocks <= 1<<logShardsMax && h.Blocks&(h.Blocks-1) == 0 // a power of two
+	validBlocks := h.Blocks >= 2 && h.Blocks <= 1<<LogShardsMax && h.Blocks&(h.Blocks-1) == 0 // a power of two
 	validBytes := max(h.BaseBytes, h.BlockBytes, h.ThreadBytes, h.WireBytes) <= bytesMax
 	validFractions := h.Repeated >= 0 && h.Extension >= 0 && h.Repeated+h.Extension <= 1+1e-6 // false for NaN
-	if !validBlocks || !validBytes || !validFractions {
+	return validBlocks && validBytes && validFractions
+}
+
+// ValidOrZero returns the profile if it is valid, and otherwise the zero SplitProfile.
+func (h SplitProfile) ValidOrZero() SplitProfile {
+	if !h.Valid() {
 		return SplitProfile{}
 	}
 	return h
