@@ -25,6 +25,7 @@ type liveWorker struct {
 	stopped   bool        // its device's process does not run
 	stuck     bool        // its device runs, but makes no step
 	ending    bool        // its device is still in the last step of a former part
+	clings    bool        // it does not give up what is revoked
 	unreached []int
 	awaited   int
 	work, key Work
@@ -136,7 +137,7 @@ func (l *live) step(e Event) (grants []Grant) {
 		case Revoke:
 			if w := l.workers[a.Worker]; a.Recoverable {
 				w.closed, answers = true, append(answers, WorkerLost{Worker: a.Worker})
-			} else if !w.closed {
+			} else if !w.closed && !w.clings {
 				w.drop(a.Fence)
 				answers = append(answers, Dropped{Worker: a.Worker, Fence: a.Fence, Started: !a.IfUnstarted})
 			}
