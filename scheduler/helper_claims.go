@@ -15,7 +15,7 @@ func (p *groups) claims(helpers helperList) []recall.Claim {
 	var claims []recall.Claim
 	add := func(j *job, c recall.Claim) {
 		if len(c.Candidates) > 0 {
-			c.Job, c.TenantRoom = describeJob(j), j.tenant.remainingDevices()
+			c.Job, c.TenantDevicesLeft = describeJob(j), j.tenant.remainingDevices()
 			claims = append(claims, c)
 		}
 	}

@@ -16,9 +16,9 @@ type Claim struct {
 	// Devices is the number of devices that the job wants. With AllOrNone, fewer are useless.
 	Devices   int
 	AllOrNone bool
-	// TenantRoom is the number of further devices that the job's tenant may use. It limits Devices, except for the
-	// devices that the same tenant gives up.
-	TenantRoom int
+	// TenantDevicesLeft is the number of further devices that the job's tenant may use. It limits Devices, except
+	// for the devices that the same tenant gives up.
+	TenantDevicesLeft int
 
 	// Uses is offered the candidates that can be recalled together, cheapest first. It predicts what the job gains
 	// from some of them, and may return several alternatives. It must have no side effects.
@@ -66,9 +66,9 @@ type rule struct {
 	sparesNearlyDone bool
 	// mustPay demands a gain that exceeds the delay of those groups.
 	mustPay bool
-	// waitsForCalm postpones the claim while any helper is leaving, because its gain was predicted for a division of
+	// waitsForLeaving postpones the claim while any helper is leaving, because its gain was predicted for a division of
 	// the devices that is about to change. A claim that is stated again is therefore not served twice.
-	waitsForCalm bool
+	waitsForLeaving bool
 }
 
 var rules = [...]rule{
@@ -77,8 +77,8 @@ var rules = [...]rule{
 	Recruit:      {text: "another proof gains more from the device", mustPay: true},
 	Waiting:      {text: "another job is waiting for the device", overloads: true, sparesNearlyDone: true},
 	Hedge:        {text: "a late job needs the device for a second attempt", overloads: true, sparesNearlyDone: true},
-	SmallDevices: {text: "another job needs a group, because every device that holds it is busy", sparesNearlyDone: true, waitsForCalm: true},
-	Share:        {text: "another proof has less than its share of the devices", mustPay: true, waitsForCalm: true},
+	SmallDevices: {text: "another job needs a group, because every device that holds it is busy", sparesNearlyDone: true, waitsForLeaving: true},
+	Share:        {text: "another proof has less than its share of the devices", mustPay: true, waitsForLeaving: true},
 }
 
 // String returns the text that the job of a recalled helper is shown.

@@ -1,12 +1,3 @@
-// Package recall decides which helpers of split proofs must give up their devices for other work. To recall a helper is
-// to cancel its lease, after which the rest of its group repeats its work.
-//
-// The scheduler describes its groups in a State, and each job that wants devices in a Claim. Decide returns the recalls,
-// and the scheduler carries them out. The package keeps no state, and changes none of its arguments.
-//
-// A recalled helper needs some time to leave, and a claim is stated again in every step until its job has the devices.
-// Claims need no memory of earlier recalls, because a leaving helper is part of the State: it serves a claim at no cost.
-// For example, if three jobs wait and one helper is leaving, Decide recalls two more. In the next step it recalls none.
 package recall
 
 import (
@@ -31,10 +22,10 @@ func Decide(s State, claims []Claim) (recalls []Recall) {
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(claims[a].Reason, claims[b].Reason) })
 
 	rest := remainder{State: s, taken: make([]bool, len(s.Helpers))}.clone()
-	calm := !slices.ContainsFunc(s.Helpers, func(h Helper) bool { return h.Leaving })
+	anyLeaving := slices.ContainsFunc(s.Helpers, func(h Helper) bool { return h.Leaving })
 	for _, i := range order {
 		c := &claims[i]
-		if rules[c.Reason].waitsForCalm && !calm {
+		if rules[c.Reason].waitsForLeaving && anyLeaving {
 			continue
 		}
 		var recalled []int
@@ -46,7 +37,7 @@ func Decide(s State, claims []Claim) (recalls []Recall) {
 		}
 		if len(recalled) > 0 {
 			recalls = append(recalls, Recall{Claim: i, Helpers: recalled})
-			calm = false
+			anyLeaving = true
 		}
 	}
 	return recalls
@@ -88,19 +79,19 @@ func (r remainder) choose(c *Claim) []int {
 func (r remainder) offer(c *Claim) (offered []int) {
 	r = r.clone()
 	ranking := newRanking(r, c)
-	candidates, room := slices.Clone(c.Candidates), c.TenantRoom
+	candidates, devicesLeft := slices.Clone(c.Candidates), c.TenantDevicesLeft
 	counted := c.Uses == nil
 	for !counted || len(offered) < c.Devices {
 		candidates = slices.DeleteFunc(candidates, func(h int) bool {
-			exceedsLimit := counted && room <= 0 && r.needsRoom(c, h)
+			exceedsLimit := counted && devicesLeft <= 0 && r.addsDevice(c, h)
 			return exceedsLimit || !r.mayTake(c, h)
 		})
 		if len(candidates) == 0 {
 			break
 		}
 		h := ranking.cheapest(candidates, offered)
-		if r.needsRoom(c, h) {
-			room--
+		if r.addsDevice(c, h) {
+			devicesLeft--
 		}
 		r.take(h)
 		offered = append(offered, h)
@@ -119,9 +110,9 @@ func (r remainder) mayTake(c *Claim, i int) bool {
 	return aboveQuota && c.Reason.Allows(c.Job, h, g)
 }
 
-// needsRoom reports whether the helper's device would be a further device for the claim's tenant. A leaving helper no
+// addsDevice reports whether the helper's device would be a further device for the claim's tenant. A leaving helper no
 // longer counts for any tenant.
-func (r remainder) needsRoom(c *Claim, i int) bool {
+func (r remainder) addsDevice(c *Claim, i int) bool {
 	h := r.Helpers[i]
 	return h.Leaving || r.Groups[h.Group].Job.Tenant != c.Job.Tenant
 }

@@ -37,7 +37,7 @@ func twoGroups() State {
 var all, groupA = []int{0, 1, 2, 3, 4}, []int{0, 1, 2}
 
 func wants(r Reason, j Job, devices int, candidates []int) Claim {
-	return Claim{Reason: r, Job: j, Candidates: candidates, Devices: devices, TenantRoom: 100}
+	return Claim{Reason: r, Job: j, Candidates: candidates, Devices: devices, TenantDevicesLeft: 100}
 }
 
 // gains returns a claim that saves seconds[n-1] with the first n helpers that it is offered.
@@ -133,7 +133,7 @@ func TestDecide(t *testing.T) {
 			claims: []Claim{wants(Waiting, stranger, 1, []int{2}), wants(Waiting, consensus, 1, []int{2})}, want: []Recall{{1, []int{2}}},
 		},
 		"a tenant at its limit replaces only its own helpers": {
-			claims: []Claim{with(wants(Waiting, ofB, 5, all), func(c *Claim) { c.TenantRoom = 1 })}, want: []Recall{{0, []int{2, 4, 3}}},
+			claims: []Claim{with(wants(Waiting, ofB, 5, all), func(c *Claim) { c.TenantDevicesLeft = 1 })}, want: []Recall{{0, []int{2, 4, 3}}},
 		},
 		"too few helpers are useless for a tenant's limit": {
 			change: tight, claims: []Claim{with(wants(TenantLimit, ofA, 3, groupA), func(c *Claim) { c.AllOrNone = true })},
