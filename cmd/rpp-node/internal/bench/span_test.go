@@ -20,20 +20,28 @@ import (
 	"rpp-node/prover/system"
 )
 
+// spanProofs are the proofs of TestMeasureSpan.
+func spanProofs(t *testing.T) []namedProof {
+	return []namedProof{
+		{"state", blockProof},
+		{"poseidon2-air-keccak", airProof(t, "poseidon2", 15, "keccak")},
+		{"poseidon2-air-poseidon2", airProof(t, "poseidon2", 15, "poseidon2")},
+		{"keccak-air-keccak", airProof(t, "keccak-f", 14, "keccak")},
+		{"keccak-air-poseidon2", airProof(t, "keccak-f", 14, "poseidon2")},
+	}
+}
+
+type namedProof struct {
+	name  string
+	proof func(*testing.T, *device.CPU) wholeProof
+}
+
 // TestMeasureSpan records the figures of 'bench --span' for large proofs.
 func TestMeasureSpan(t *testing.T) {
+	proofs := spanProofs(t) // This precedes the skip, so that every run of the tests finds an unknown name.
 	paired.Only(t)
 	memory.UseClock(time.Now) // as the program does
-	for _, c := range []struct {
-		name  string
-		proof func(*testing.T, *device.CPU) wholeProof
-	}{
-		{"state", blockProof},
-		{"poseidon2-air-keccak", airProof("poseidon2", 15, "keccak")},
-		{"poseidon2-air-poseidon2", airProof("poseidon2", 15, "poseidon2")},
-		{"keccak-air-keccak", airProof("keccak", 14, "keccak")},
-		{"keccak-air-poseidon2", airProof("keccak", 14, "poseidon2")},
-	} {
+	for _, c := range proofs {
 		t.Run(c.name, func(t *testing.T) {
 			one := device.NewCPU(1)
 			proof := c.proof(t, one)
@@ -58,7 +66,7 @@ func TestMeasureSpanModel(t *testing.T) {
 	paired.Only(t)
 	memory.UseClock(time.Now)
 	for name, newProof := range map[string]func(*testing.T, *device.CPU) wholeProof{
-		"state": blockProof, "poseidon2-air": airProof("poseidon2", 15, "poseidon2"),
+		"state": blockProof, "poseidon2-air": airProof(t, "poseidon2", 15, "poseidon2"),
 	} {
 		t.Run(name, func(t *testing.T) {
 			two := device.NewCPU(2)
@@ -103,12 +111,12 @@ func blockProof(t *testing.T, dev *device.CPU) wholeProof {
 }
 
 // airProof is the proof of 'rpp-node bench --circuit NAME --log-rows N --hash TREE'.
-func airProof(name string, logRows int, tree string) func(*testing.T, *device.CPU) wholeProof {
+func airProof(t *testing.T, name string, logRows int, tree string) func(*testing.T, *device.CPU) wholeProof {
+	b, err := circuit.BenchmarkByName(name)
+	check(t, err)
+	profile, hash, err := cli.ProfileAndHash("bench", tree)
+	check(t, err)
 	return func(t *testing.T, dev *device.CPU) wholeProof {
-		b, err := circuit.BenchmarkByName(name)
-		check(t, err)
-		profile, hash, err := cli.ProfileAndHash("bench", tree)
-		check(t, err)
 		s, err := system.New(new(b.Build(field.KoalaBear)), field.ExtOf(field.KoalaBear, profile.Degree), hash, key.Params(profile), nil)
 		check(t, err)
 		return benchmarkProof(b, stark.NewKey(s, dev), b.LogHeights(logRows), engine.Options{Plan: shard.DefaultPlan()})
