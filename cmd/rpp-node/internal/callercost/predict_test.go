@@ -29,12 +29,12 @@ func shapeH(t *testing.T, logRows, columns int) Circuit {
 
 // The manual's table adds the caller to the modelled proof of the row above it.
 func TestBenchmarksHaveTheFiguresOfTheModel(t *testing.T) {
-	const localMS, share, link = 8900, 0.13, 8e9
+	const localMS, share, link = 8290, 0.12, 8e9
 	page := string(must(os.ReadFile("../../../../docs/reference/benchmarks.md")))
 	c, m := shapeH(t, 17, 70), Machine{Threads: 16, ProofMS: localMS}
 	local := c.Locally(m, 0)
 	first, later := min(local[0].First.MS, local[1].First.MS), min(local[0].Later.MS, local[1].Later.MS)
-	rows := []string{"| H, 2^17 rows, cached key | 8.9 |", " / 0.13 |"}
+	rows := []string{"| H, 2^17 rows, cached key | 8.29 |", " / 0.12 |"}
 	for _, f := range c.OnCluster(m, Cluster{Workers: 16, LatencyMS: share * localMS, LinkBits: link}) {
 		rows = append(rows, fmt.Sprintf("| %s set-up | %.2f | %.1f GiB | %.2f | %.1f GiB |", f.SetUp.Label(),
 			f.First.MS/first, float64(f.First.MemoryBytes)/(1<<30), f.Later.MS/later, float64(f.Later.MemoryBytes)/(1<<30)))
@@ -78,11 +78,11 @@ func TestMemoryAgreesWithMeasurements(t *testing.T) {
 	}
 }
 
-// The benchmarks of the caller give 374 MiB for this light set-up, and 0.72 of the CPU time of Plonky3's set-up.
+// The benchmarks of the caller give 368 MiB for this light set-up, and 0.68 of the CPU time of Plonky3's set-up.
 func TestLightCommitmentAgreesWithMeasurements(t *testing.T) {
 	c, m := shapeH(t, 15, 200), Machine{Threads: 1}
 	light, plonky3 := c.ownPart(Light, m), c.ownPart(Plonky3, m)
-	if memory, time := float64(light.setUpBytes>>20)/374, light.first.MS/plonky3.first.MS/0.72; min(memory, time) < 0.9 || max(memory, time) > 1.1 {
+	if memory, time := float64(light.setUpBytes>>20)/368, light.first.MS/plonky3.first.MS/0.68; min(memory, time) < 0.9 || max(memory, time) > 1.1 {
 		t.Errorf("the predictions are %.2f of the measured memory, and %.2f of the measured ratio of times", memory, time)
 	}
 }
