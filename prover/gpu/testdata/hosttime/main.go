@@ -11,15 +11,15 @@ import (
 	"os"
 	"strconv"
 
-	"rpp-node/prover/circuit/derive"
-	"rpp-node/prover/circuit/family"
+	"rpp-node/prover/device"
 	"rpp-node/prover/engine"
-	"rpp-node/prover/engine/device"
-	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/family"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/soundness"
 )
 
 func must[T any](v T, err error) T {
