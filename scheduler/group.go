@@ -149,7 +149,7 @@ type role struct {
 	dismissed    bool   // for a helper: its coordinator has reported, so it has one lease period to report too
 	unreachable  bool   // for a coordinator: a helper has lost the connection to it
 	stall        stallTracker
-	// recalledWith is set for a recalled helper. It has the devices of all helpers that were recalled for the same claim.
+	// recalledWith is set for a recalled helper. It has all devices on which the same claim counts.
 	recalledWith []*device
 }
 

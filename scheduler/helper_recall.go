@@ -41,6 +41,10 @@ func (p *groups) recallForClaims(helpers helperList) {
 	for _, r := range recall.Decide(p.describeHelpers(helpers), claims) {
 		reason, recalled := claims[r.Claim].Reason, helpers.at(r.Helpers)
 		devices := devicesOf(recalled)
+		if reason == recall.SmallDevices { // The job's group also counts on the devices that are already idle.
+			_, idle := p.growableAndIdle()
+			devices = append(devices, idle...)
+		}
 		for _, h := range recalled {
 			if reason == recall.Waiting {
 				p.recordWastedTime(h)
@@ -62,8 +66,8 @@ func (p *groups) recallHelper(l *lease, reason string) {
 	l.job.groupState.removeTakeoverCandidate(l.device.id)
 }
 
-// withoutAwaitedDevices removes from idle the devices that were recalled together with a helper that is still leaving.
-// The job for which they were recalled may need all of them, so a running group must not take the first that is free.
+// withoutAwaitedDevices removes from idle the devices that serve the same claim as a helper that is still leaving.
+// The claim's job may need all of them, so a running group must not take the first that is free.
 func (p *groups) withoutAwaitedDevices(idle []*device) []*device {
 	for _, d := range p.s.devices {
 		if p.isBeingFreed(d) {
