@@ -42,3 +42,13 @@ func TestJoinableJobDoesNotWaitForASlightlyFasterDevice(t *testing.T) {
 		t.Errorf("%+v", v)
 	}
 }
+
+// A more urgent job stays queued although devices are idle, so it has no right to them.
+func TestLongJobBeginsWithHelpersBesideAJobThatCannotStart(t *testing.T) {
+	l, blocked := newLive(t, 8), heavy(1, "u")
+	blocked.Job.Class = Consensus
+	l.handleEvent(blocked)
+	l.jobs[JobID{1}].groupState.retryAt = l.at.Add(time.Minute)
+	l.step(lengthy(2, "t"))
+	l.wantMembers(2, 8)
+}
