@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 )
@@ -83,4 +84,51 @@ func BenchmarkView(b *testing.B) {
 	for b.Loop() {
 		s.View()
 	}
+}
+
+// splitFleet has 1,000 workers, which need no heartbeats. For each size, a group of so many of them proves a copy of the job.
+func splitFleet(e JobAccepted, sizes []int) *Scheduler {
+	c := DefaultConfig()
+	c.HoldOff, c.TrustClaims, c.Lease, c.SilentAfter = 0, true, time.Hour, time.Hour
+	s := New(c, 1, start)
+	for i := range 1000 {
+		s.handleEvent(helloOf(WorkerID(fmt.Sprintf("w%04d", i)), 2<<30))
+	}
+	free := s.devices
+	for i, size := range sizes {
+		e.Job.ID = JobID{byte(i), len(JobID{}) - 1: 1}
+		s.handleEvent(e)
+		j := s.jobs[e.Job.ID]
+		s.groups.startGroup(j, s.groups.planGroup(j, slices.Clone(free[:size])), "")
+		s.dequeue(j)
+		free = free[size:]
+	}
+	return s
+}
+
+// benchmarkClaims measures the steps in which the groups may grow, and whose claims get no helper.
+func benchmarkClaims(b *testing.B, s *Scheduler) {
+	for b.Loop() {
+		s.groups.scheduleGrowthNow()
+		s.Step(start.Add(joinDelay), Tick{})
+	}
+	if s.counters.Recalls > 0 {
+		b.Fatalf("%d helpers are recalled", s.counters.Recalls)
+	}
+}
+
+// BenchmarkClaimsOfWaitingJobs has 100,000 jobs that wait for 750 helpers, which their groups cannot spare.
+func BenchmarkClaimsOfWaitingJobs(b *testing.B) {
+	s := splitFleet(heavy(0, "t"), slices.Repeat([]int{4}, 250))
+	for i := range 100_000 {
+		j := benchJob(i)
+		j.Class, j.Cells, j.MemoryBytes = State, 1e9, 1900<<20>>(i%3)
+		s.handleEvent(JobAccepted{Job: j})
+	}
+	benchmarkClaims(b, s)
+}
+
+// BenchmarkClaimsOfShares has 50 proofs above their quotas and 50 below, but no move saves Config.RebalanceGain.
+func BenchmarkClaimsOfShares(b *testing.B) {
+	benchmarkClaims(b, splitFleet(lengthy(0, "t"), slices.Repeat([]int{16, 4}, 50)))
 }

@@ -178,7 +178,9 @@ func (p *groups) shareClaim(q *groupQuota, quotas []*groupQuota, idle []*device,
 		return []recall.Use{{Helpers: helpers.on(g.devices[q.size:]), Gain: gain}}
 	}
 	admits := p.admitsJoiner(q.lease)
-	candidates := helpers.where(func(h *lease) bool { return h.job != q.job && admits(h.device) && p.couldMove(h, q.job) })
+	candidates := helpers.where(func(h *lease) bool {
+		return h.job != q.job && admits(h.device) && p.couldMove(h, q.job) && p.canHelp(q.device, h.device)
+	})
 	return recall.Claim{Reason: recall.Share, Candidates: candidates, Quotas: quotasByGroup(quotas, helpers), Uses: uses}
 }
 

@@ -20,8 +20,9 @@ type Claim struct {
 	// for the devices that the same tenant gives up.
 	TenantDevicesLeft int
 
-	// Uses is offered the candidates that can be recalled together, cheapest first. It predicts what the job gains
-	// from some of them, and may return several alternatives. It must have no side effects.
+	// Uses is offered candidates that can be recalled together, cheapest first. It predicts what the job gains
+	// from some of them, and may return several alternatives. It must have no side effects. The offer may end before the
+	// candidates do (offerMax), so the job must be able to use each candidate.
 	Uses func(offered []int) []Use
 }
 

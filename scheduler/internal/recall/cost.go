@@ -75,10 +75,11 @@ func (r ranking) compareFairly(a, b int) int {
 
 // latestOfEachGroup returns the candidate of each group that has joined last, and so has done the least work.
 func (r ranking) latestOfEachGroup(candidates []int) (latest []int) {
+	position := slices.Repeat([]int{-1}, len(r.Groups)) // of each group in latest
 	for _, i := range candidates {
 		h := r.Helpers[i]
-		at := slices.IndexFunc(latest, func(k int) bool { return r.Helpers[k].Group == h.Group })
-		if at < 0 {
+		if at := position[h.Group]; at < 0 {
+			position[h.Group] = len(latest)
 			latest = append(latest, i)
 		} else if !h.JoinedAt.Before(r.Helpers[latest[at]].JoinedAt) {
 			latest[at] = i

@@ -74,6 +74,10 @@ func (r remainder) choose(c *Claim) []int {
 	return offered
 }
 
+// offerMax bounds the helpers that are offered to a claim that must pay, because each of them costs predictions. It is
+// twice the size of the largest group, so the job can still choose among the devices.
+const offerMax = 32
+
 // offer returns candidates that the claim may take together, cheapest first. It stops at Claim.Devices, unless the claim
 // has Uses.
 func (r remainder) offer(c *Claim) (offered []int) {
@@ -81,7 +85,13 @@ func (r remainder) offer(c *Claim) (offered []int) {
 	ranking := newRanking(r, c)
 	candidates, devicesLeft := slices.Clone(c.Candidates), c.TenantDevicesLeft
 	counted := c.Uses == nil
-	for !counted || len(offered) < c.Devices {
+	wanted := len(candidates)
+	if counted {
+		wanted = c.Devices
+	} else if rules[c.Reason].mustPay {
+		wanted = offerMax
+	}
+	for len(offered) < wanted {
 		candidates = slices.DeleteFunc(candidates, func(h int) bool {
 			exceedsLimit := counted && devicesLeft <= 0 && r.addsDevice(c, h)
 			return exceedsLimit || !r.mayTake(c, h)

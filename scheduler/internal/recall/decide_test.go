@@ -185,3 +185,25 @@ func TestClaimThatIsStatedAgainRecallsNobody(t *testing.T) {
 		}
 	}
 }
+
+// Each prediction plans a group, and a claim that does not pay is stated again twice a second.
+func TestPredictionsOfAClaimGrowWithTheGroupsAndNotTheHelpers(t *testing.T) {
+	const groups, members = 50, 16
+	predictions := 0
+	s := State{Loss: func(lost []int) Loss {
+		predictions++
+		return Loss{CatchUp: time.Duration(len(lost)) * time.Second}
+	}}
+	var candidates []int
+	for g := range groups {
+		s.Groups = append(s.Groups, Group{Weight: 1, Members: members})
+		for range members - 1 {
+			candidates = append(candidates, len(s.Helpers))
+			s.Helpers = append(s.Helpers, Helper{Group: g})
+		}
+	}
+	Decide(s, []Claim{{Reason: Share, Candidates: candidates, Uses: func([]int) []Use { return nil }}})
+	if predictions > 5*groups {
+		t.Errorf("%d predictions for %d groups", predictions, groups)
+	}
+}
