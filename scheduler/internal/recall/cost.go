@@ -2,6 +2,7 @@ package recall
 
 import (
 	"cmp"
+	"encoding/binary"
 	"slices"
 	"time"
 )
@@ -22,6 +23,25 @@ func (s State) cost(j Job, helpers []int) (delay time.Duration) {
 		}
 	}
 	return delay
+}
+
+// remembered returns a function that asks loss only once for each list of helpers. Each prediction plans a group, and the
+// claims of one step mostly ask for the same ones.
+func remembered(loss func(helpers []int) Loss) func(helpers []int) Loss {
+	known := map[string]Loss{}
+	var key []byte
+	return func(helpers []int) Loss {
+		key = key[:0]
+		for _, h := range helpers {
+			key = binary.AppendUvarint(key, uint64(h))
+		}
+		l, ok := known[string(key)]
+		if !ok {
+			l = loss(helpers)
+			known[string(key)] = l
+		}
+		return l
+	}
 }
 
 // inGroup returns those of the helpers that are still members of the group.

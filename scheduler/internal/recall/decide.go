@@ -21,6 +21,7 @@ func Decide(s State, claims []Claim) (recalls []Recall) {
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(claims[a].Reason, claims[b].Reason) })
 
+	s.Loss = remembered(s.Loss)
 	rest := remainder{State: s, taken: make([]bool, len(s.Helpers))}.clone()
 	anyLeaving := slices.ContainsFunc(s.Helpers, func(h Helper) bool { return h.Leaving })
 	for _, i := range order {

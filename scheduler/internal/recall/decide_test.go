@@ -1,6 +1,7 @@
 package recall
 
 import (
+	"fmt"
 	"reflect"
 	"slices"
 	"testing"
@@ -205,5 +206,24 @@ func TestPredictionsOfAClaimGrowWithTheGroupsAndNotTheHelpers(t *testing.T) {
 	Decide(s, []Claim{{Reason: Share, Candidates: candidates, Uses: func([]int) []Use { return nil }}})
 	if predictions > 5*groups {
 		t.Errorf("%d predictions for %d groups", predictions, groups)
+	}
+}
+
+func TestClaimsShareTheirPredictions(t *testing.T) {
+	s, asked := twoGroups(), map[string]int{}
+	predict := s.Loss
+	s.Loss = func(helpers []int) Loss {
+		asked[fmt.Sprint(helpers)]++
+		return predict(helpers)
+	}
+	gainsNothing := func(offered []int) []Use { return []Use{{Helpers: offered}} }
+	claim := Claim{Reason: Share, Job: stranger, Candidates: []int{0, 1, 2, 3, 4}, Uses: gainsNothing}
+	if recalls := Decide(s, []Claim{claim, claim, claim}); len(recalls) != 0 || len(asked) == 0 {
+		t.Fatalf("got the recalls %v after %d predictions", recalls, len(asked))
+	}
+	for helpers, times := range asked {
+		if times > 1 {
+			t.Errorf("the loss of %s was predicted %d times", helpers, times)
+		}
 	}
 }
