@@ -198,7 +198,7 @@ func TestProverCannotBindAnUnmarkedPeriodicColumn(t *testing.T) {
 	files, made := must(c.Export(st)), must(c.Prove(t.Context(), st, matrix.New(16, 1)))
 	refused := func(circuit, statement []byte) bool {
 		_, err := proof.VerifyCircuit(made, circuit, statement)
-		e, ok := errors.AsType[*WeaknessError](err)
+		e, ok := errors.AsType[*p3.WeaknessError](err)
 		return ok && e.Name == weakness.UnboundPeriodic
 	}
 	if !refused(unmarked, files.Statement) {

@@ -121,7 +121,7 @@ func TestRevealedBusIsRefusedEvenIfItsFindingIsAllowed(t *testing.T) {
 	d.hiding = true
 	d.a.Allow("revealed-bus", nil)
 	_, err := d.compile()
-	if e, ok := errors.AsType[*WeaknessError](err); !ok || e.Name != weakness.RevealedBus || !strings.Contains(err.Error(), "Config.BlindBuses") {
+	if e, ok := errors.AsType[*p3.WeaknessError](err); !ok || e.Name != weakness.RevealedBus || !strings.Contains(err.Error(), "Config.BlindBuses") {
 		t.Error(err)
 	}
 }
