@@ -27,6 +27,8 @@ type bridge struct {
 	judge     *judge
 	check     func(io.Reader) error // of snapshots; nil: none
 
+	entriesMax uint64 // in one message
+
 	requests chan hraft.RPC
 	once     sync.Once
 	closed   chan struct{}
@@ -46,7 +48,7 @@ func newBridge(c *contacts, conf *Config) *bridge {
 	return &bridge{
 		contacts: c, logs: conf.Logs, snapshots: conf.Snapshots, applied: applied,
 		judge: &judge{accept: conf.Accept, fresh: conf.AcceptFresh, note: doubt, now: conf.Now, rest: 10 * conf.HeartbeatTimeout},
-		check: conf.CheckSnapshot, requests: make(chan hraft.RPC), closed: make(chan struct{}),
+		check: conf.CheckSnapshot, entriesMax: uint64(conf.AppendEntriesMax), requests: make(chan hraft.RPC), closed: make(chan struct{}),
 	}
 }
 

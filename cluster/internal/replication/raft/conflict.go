@@ -1,0 +1,27 @@
+package raft
+
+import hraft "github.com/hashicorp/raft"
+
+// A deposed leader keeps entries that were never committed, and its successor must find the last entry that both have.
+// The library steps back by one entry for each round trip, and starts again after every election. If the majority needs
+// that follower, nothing commits during the search, and on a lossy link the search may never end.
+//
+// The leader therefore steps back by a whole message. The next message then has all the skipped entries, so the
+// follower finds the first conflict by itself, also if its own snapshot ends among them (bridge.go).
+
+// AppendEntries implements the library's Transport. The library continues after the index that a refusal has as LastLog.
+func (b *bridge) AppendEntries(id hraft.ServerID, to hraft.ServerAddress, req *hraft.AppendEntriesRequest, resp *hraft.AppendEntriesResponse) error {
+	if err := b.contacts.AppendEntries(id, to, req, resp); err != nil || !conflicts(req, resp) {
+		return err
+	}
+	// A step past the leader's first entry would send a whole snapshot, which the follower may not need.
+	if first, err := b.logs.FirstIndex(); err == nil {
+		resp.LastLog = max(first, req.PrevLogEntry-min(b.entriesMax, req.PrevLogEntry))
+	}
+	return nil
+}
+
+// conflicts reports whether a follower has refused a request because it has another entry before the request's entries.
+func conflicts(req *hraft.AppendEntriesRequest, resp *hraft.AppendEntriesResponse) bool {
+	return !resp.Success && resp.NoRetryBackoff && resp.Term == req.Term && req.PrevLogEntry > 0 && resp.LastLog >= req.PrevLogEntry
+}
