@@ -45,9 +45,13 @@ func newBridge(c *contacts, conf *Config) *bridge {
 	doubt := func(err error) {
 		conf.Log.Error("this voter refuses to acknowledge the leader's entries", "error", err)
 	}
+	holds := func(l *hraft.Log) bool {
+		var own hraft.Log
+		return conf.Logs.GetLog(l.Index, &own) == nil && own.Term == l.Term
+	}
 	return &bridge{
 		contacts: c, logs: conf.Logs, snapshots: conf.Snapshots, applied: applied,
-		judge: &judge{accept: conf.Accept, fresh: conf.AcceptFresh, note: doubt, now: conf.Now, rest: 10 * conf.HeartbeatTimeout},
+		judge: &judge{accept: conf.Accept, fresh: conf.AcceptFresh, holds: holds, note: doubt, now: conf.Now, rest: 10 * conf.HeartbeatTimeout},
 		check: conf.CheckSnapshot, entriesMax: uint64(conf.AppendEntriesMax), requests: make(chan hraft.RPC), closed: make(chan struct{}),
 	}
 }
@@ -139,6 +143,7 @@ func (b *bridge) pass(r hraft.RPC) (open bool) {
 	}
 	select {
 	case resp := <-done:
+		b.dropContradicted()
 		answer <- resp // has a capacity of one
 		return true
 	case <-b.closed:

@@ -29,9 +29,9 @@
 // Four behaviours of the library could leave a majority unable to commit, so this package wraps the
 // transport to correct them. The library backs off for a long time before it retries a follower
 // that has recovered (contact.go). After a lost response, a follower refuses the entries that
-// follow its snapshot (bridge.go). A leader needs one round trip for each conflicting entry of a
-// follower (conflict.go). And a voter that has missed a membership change does not vote for the new
-// member (vote.go).
+// follow its snapshot (bridge.go). A follower's conflicting entries cost one round trip each, and
+// survive a snapshot that replaces them (conflict.go). And a voter that has missed a membership
+// change does not vote for the new member (vote.go).
 //
 // # Autopilot
 //

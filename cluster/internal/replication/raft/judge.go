@@ -18,10 +18,12 @@ var errDoubted = errors.New("this voter does not acknowledge the leader's entrie
 //
 // That costs no safety, since an entry that is not acknowledged is an entry that was lost. It
 // costs no progress either if there is always a member whose entries a majority accepts.
-// What is committed has to be taken, whoever is right: it is not judged.
+// What is committed has to be taken, whoever is right: it is not judged. Neither is an entry that
+// this member has stored already, which a leader repeats when it searches for a conflict.
 type judge struct {
 	accept func(command []byte) error // nil: everything
 	fresh  func(command []byte) error // the same, for entries of the leader's own term; may be nil
+	holds  func(*hraft.Log) bool      // whether the log has this entry
 	note   func(error)
 	now    func() time.Time
 	rest   time.Duration // how long a leader is not followed: enough for others to elect another
@@ -49,7 +51,7 @@ func (j *judge) refuses(a *hraft.AppendEntriesRequest) bool {
 		if err == nil && j.fresh != nil && l.Term == a.Term {
 			err = j.fresh(l.Data)
 		}
-		if err != nil {
+		if err != nil && !j.holds(l) {
 			if j.term != a.Term {
 				j.note(err)
 			}

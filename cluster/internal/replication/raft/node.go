@@ -85,6 +85,7 @@ func (n *Node) start() error {
 		}
 	}
 	transport := newBridge(n.contacts, &c)
+	transport.dropContradicted() // The process may have ended right after it stored a leader's snapshot.
 	err = func() (err error) {
 		// The library panics when an entry that it has to read is missing.
 		defer func() {
