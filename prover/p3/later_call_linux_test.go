@@ -1,4 +1,6 @@
-//go:build !portable
+//go:build !portable && !race
+
+// The race detector has page faults of its own in its shadow memory, which this file would count.
 
 package p3_test
 
