@@ -21,15 +21,9 @@ func TestServeTakesTasksAhead(t *testing.T) {
 	}
 	proved := func(id uint64) {
 		t.Helper()
-		for {
-			m := p.read(t)
-			if m.kind() == KindStage || m.kind() == KindAdvance {
-				continue
-			}
-			if got, ok := m.(*Proved); !ok || got.ID != id || !bytes.Equal(got.File, j.file) {
-				t.Fatalf("%T, want the proof of task %d", m, id)
-			}
-			return
+		m := p.answer(t)
+		if got, ok := m.(*Proved); !ok || got.ID != id || !bytes.Equal(got.File, j.file) {
+			t.Fatalf("%T, want the proof of task %d", m, id)
 		}
 	}
 	send(j.task(1))

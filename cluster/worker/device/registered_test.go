@@ -87,14 +87,13 @@ func (p *peer) hold(t *testing.T, load Message) []KeyID {
 func (p *peer) relay(to *peer, answer chan<- Message) {
 	for {
 		m, err := Read(p.out)
-		switch m.(type) {
-		case *Piece:
+		if err != nil {
+			m = &Failed{Reason: err.Error()}
+		}
+		switch {
+		case m.kind() == KindPiece:
 			_ = Write(to.in, m) // the answers show a failure
-		case *Stage, *Advance, *Journal:
-		default:
-			if err != nil {
-				m = &Failed{Reason: err.Error()}
-			}
+		case m.kind() != KindJournal && !isNotice(m):
 			answer <- m
 			return
 		}

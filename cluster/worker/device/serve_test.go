@@ -139,17 +139,28 @@ func (p *peer) read(t *testing.T) Message {
 	return m
 }
 
-// ask sends a message and returns the answer, progress and evictions left out.
+// isNotice reports whether a message is progress or an eviction. Whether a device sends these depends on its speed.
+func isNotice(m Message) bool {
+	return slices.Contains([]Kind{KindStage, KindAdvance, KindSteps, KindKeyProgress, KindEvicted}, m.kind())
+}
+
+// answer returns the next message that is not a notice.
+func (p *peer) answer(t *testing.T) Message {
+	t.Helper()
+	for {
+		if m := p.read(t); !isNotice(m) {
+			return m
+		}
+	}
+}
+
+// ask sends a message and returns the answer.
 func (p *peer) ask(t *testing.T, m Message) Message {
 	t.Helper()
 	if err := Write(p.in, m); err != nil {
 		t.Fatal(err)
 	}
-	for {
-		if m := p.read(t); !slices.Contains([]Kind{KindStage, KindAdvance, KindSteps, KindKeyProgress, KindEvicted}, m.kind()) {
-			return m
-		}
-	}
+	return p.answer(t)
 }
 
 func TestServe(t *testing.T) {
