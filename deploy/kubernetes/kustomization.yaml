@@ -6,4 +6,4 @@ resources: [namespace.yaml, quorum-policy.yaml, voters.yaml, workers.yaml, autos
 images:
   - name: rpp-node # set the image's name in your registry, and its version
     newName: rpp-node
-    newTag: 0.9.0 # Give each build a tag of its own, so that a restart never upgrades a node.
+    newTag: 0.10.0 # Give each build a tag of its own, so that a restart never upgrades a node.

@@ -7,4 +7,4 @@ resources: [backup.yaml]
 images:
   - name: rpp-node # as in ../kustomization.yaml
     newName: rpp-node
-    newTag: 0.9.0
+    newTag: 0.10.0

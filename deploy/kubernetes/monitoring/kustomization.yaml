@@ -11,4 +11,4 @@ configMapGenerator:
 images:
   - name: rpp-node # as in ../kustomization.yaml
     newName: rpp-node
-    newTag: 0.9.0
+    newTag: 0.10.0

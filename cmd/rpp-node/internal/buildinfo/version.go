@@ -17,7 +17,7 @@ const UpstreamCommit = "5dc50e51436a811c62443e336f766015fecc9217"
 
 // Version is the version number of this program. It must be higher than the number of every
 // earlier release; docs/reference/compatibility.md lists them.
-const Version = "0.9.0"
+const Version = "0.10.0"
 
 // ID names the program's code: nodes of equal builds make equal proofs. It is the
 // commit, or, if that does not say it all, a digest of the program itself.

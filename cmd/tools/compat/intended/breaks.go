@@ -12,16 +12,7 @@ type change struct {
 }
 
 // changes is emptied when a release is recorded.
-var changes = []change{
-	{"no field `advisory`", `^output: \w+\.findings\[\]\.advisory `},
-	{"`cluster settings --apply`", `(?i)apply_?settings|cluster settings( list)? --(apply|yes)\b|settingsListCmd|Setting\b.*proposed|SettingsProposal.*edited`},
-	{"Version 1 of `transaction` and `state`", `^output: (proveCmd|witnessCheckCmd)\.weakness `},
-	{"store_hiding_traces", `^field rpp\.v1\.SubmitResponse 3 `},
-	{"the field `older`", `Setting\)?\.(Get)?Older: removed|^field rpp\.v1\.Setting 6 |\.older\b`},
-	{"C518-old-release", `^field rpp\.internal\.v1\.(ReportRequest (21|24)|ReportResponse (3|9|2[01267])|Revoked \d) `},
-	{"names the plan in every grant", `^field rpp\.internal\.v1\.Plan 3 `},
-	{"`rpp-link/1`", `rpp\.internal\.v1\.ShardService`},
-}
+var changes = []change{}
 
 // Break reports whether a difference from the last release is deliberate.
 func Break(difference string) bool {
