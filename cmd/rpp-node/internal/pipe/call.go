@@ -30,9 +30,8 @@ import (
 // call is one request. It belongs to one goroutine.
 type call struct {
 	*Server
-	version byte // of the protocol
-	socket  *net.UnixConn
-	traces  *os.File
+	socket *net.UnixConn
+	traces *os.File
 
 	dev   *device.CPU
 	claim *claim // on the budget; nil if the call has none
@@ -57,7 +56,7 @@ func (c *call) serve() {
 		if c.GPU != nil && c.calls.begin() {
 			time.AfterFunc(followUpTimeout, c.calls.end)
 		}
-		t, answer = frameError, encodeFailure(err, c.Code(err), c.version)
+		t, answer = frameError, encodeFailure(err, c.Code(err))
 	}
 	// The write fails only if the client has gone, and then nobody knows the job that it has submitted.
 	if err := writeFrame(c.socket, t, answer); err != nil && c.submitted != nil {

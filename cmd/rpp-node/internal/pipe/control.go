@@ -23,30 +23,30 @@ const (
 var errTooManyCalls = fmt.Errorf("the engine cannot accept another call: %w", unix.EMFILE)
 
 // receiveCall waits for the message that opens a call. Descriptors are missing if the process was at its limit of open files.
-func receiveCall(control *net.UnixConn) (version byte, fds []int, err error) {
+func receiveCall(control *net.UnixConn) (fds []int, err error) {
 	const descriptorBytes = 4
 	var spoken [1]byte
 	rights := make([]byte, unix.CmsgSpace(callDescriptors*descriptorBytes))
 	n, rightsLen, _, _, err := control.ReadMsgUnix(spoken[:], rights)
 	switch {
 	case errors.Is(err, unix.EMFILE), errors.Is(err, unix.EMSGSIZE): // macOS fails where Linux truncates
-		return 0, nil, nil
+		return nil, nil
 	case err != nil:
-		return 0, nil, err
+		return nil, err
 	case n == 0:
-		return 0, nil, io.EOF
+		return nil, io.EOF
 	case spoken[0] < lowestVersion || spoken[0] > highestVersion:
-		return 0, nil, fmt.Errorf("a call has version %d, but a version from %d to %d is required; use matching releases of rpp-p3 and rpp-node",
+		return nil, fmt.Errorf("a call has version %d, but a version from %d to %d is required; use matching releases of rpp-p3 and rpp-node",
 			spoken[0], lowestVersion, highestVersion)
 	}
 	if messages, err := unix.ParseSocketControlMessage(rights[:rightsLen]); err == nil && len(messages) == 1 {
 		fds, _ = unix.ParseUnixRights(&messages[0]) // accept refuses a call without descriptors
 	}
-	return spoken[0], fds, nil
+	return fds, nil
 }
 
 // accept starts a call, or refuses it if descriptors are short. A refusal does not affect the other calls.
-func (s *Server) accept(version byte, fds []int) {
+func (s *Server) accept(fds []int) {
 	files := make([]*os.File, len(fds))
 	for i, fd := range fds {
 		files[i] = os.NewFile(uintptr(fd), "descriptor of a call")
@@ -54,7 +54,7 @@ func (s *Server) accept(version byte, fds []int) {
 	if len(fds) == callDescriptors && !isSpare(slices.Max(fds)) {
 		if socket, err := unixConn(files[0]); err == nil {
 			_ = files[0].Close() // the socket has its own copy
-			c := &call{Server: s, version: version, socket: socket, traces: files[1]}
+			c := &call{Server: s, socket: socket, traces: files[1]}
 			if s.calls.begin() {
 				go c.serve()
 			} else { // The engine is exiting. The client repeats a call that has received nothing.
@@ -66,7 +66,7 @@ func (s *Server) accept(version byte, fds []int) {
 	if len(fds) > 0 {
 		// The frame fits into the empty socket. The shutdown interrupts a client that is sending a long request.
 		// Both fail only if the client has gone.
-		_ = writeFrame(files[0], frameError, encodeFailure(errTooManyCalls, s.Code(errTooManyCalls), version))
+		_ = writeFrame(files[0], frameError, encodeFailure(errTooManyCalls, s.Code(errTooManyCalls)))
 		_ = unix.Shutdown(fds[0], unix.SHUT_RDWR)
 	}
 	for _, file := range files {

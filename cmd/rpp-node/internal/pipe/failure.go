@@ -1,7 +1,6 @@
 package pipe
 
 import (
-	"cmp"
 	"encoding/binary"
 	"errors"
 	"slices"
@@ -38,12 +37,6 @@ const (
 	classTracesLost
 )
 
-// previousClasses replaces the classes that the previous release's crate does not know.
-var previousClasses = map[class]class{
-	classWeakness: classUnsupported, classIdentity: classUnavailable,
-	classNoJob: classRefused, classCancelled: classRefused, classTracesLost: classRefused,
-}
-
 // classes gives errors their class and their remedy. The first entry that matches counts.
 var classes = []struct {
 	causes []error
@@ -73,8 +66,8 @@ const (
 	maxMessageBytes = 4 << 10
 )
 
-// encodeFailure returns the contents of the error frame for an error with the given code, in a version of the protocol.
-func encodeFailure(err error, code string, version byte) []byte {
+// encodeFailure returns the contents of the error frame for an error with the given code.
+func encodeFailure(err error, code string) []byte {
 	class, remedy := classInternal, internalRemedy
 	for _, c := range classes {
 		if slices.ContainsFunc(c.causes, func(cause error) bool { return errors.Is(err, cause) }) {
@@ -91,9 +84,6 @@ func encodeFailure(err error, code string, version byte) []byte {
 		name, message = e.Name, e.Description()
 		class, remedy = classWeakness, sentence(e.Advice("RPP_ACCEPT_WEAKNESS="+string(name)))
 	}
-	if version < highestVersion {
-		class = cmp.Or(previousClasses[class], class)
-	}
 	place, bus := []int{unknown, unknown, unknown, 0}, ""
 	if e, ok := errors.AsType[*air.ConstraintError](err); ok {
 		place = []int{e.TableIndex, e.Row, e.Constraint, 0}
@@ -109,10 +99,7 @@ func encodeFailure(err error, code string, version byte) []byte {
 		b = binary.LittleEndian.AppendUint32(b, uint32(n))
 	}
 	b = appendString(b, bus)
-	if version == highestVersion {
-		b = appendString(b, string(name))
-	}
-	return b
+	return appendString(b, string(name))
 }
 
 func appendString(b []byte, s string) []byte {

@@ -62,7 +62,7 @@ func (f *follower) begin(ctx context.Context, number uint64, id [jobBytes]byte) 
 		err := f.Cluster.AwaitEnd(ctx, id)
 		var failure []byte
 		if err != nil {
-			failure = encodeFailure(err, f.Code(err), f.version)
+			failure = encodeFailure(err, f.Code(err))
 		}
 		if f.stop(number) {
 			_ = writeFrame(f.socket, frameEnded, binary.LittleEndian.AppendUint64(nil, number), failure) // It fails only if the client has gone.

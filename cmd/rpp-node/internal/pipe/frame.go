@@ -193,7 +193,7 @@ func cutBytes(b []byte) (field, rest []byte, ok bool) {
 	return b[4:end], b[end:], true
 }
 
-func decodeRequest(b []byte, version byte) (*request, error) {
+func decodeRequest(b []byte) (*request, error) {
 	malformed := fmt.Errorf("%w: the request frame is malformed", errProtocol)
 	if len(b) < 8 {
 		return nil, malformed
@@ -220,16 +220,7 @@ func decodeRequest(b []byte, version byte) (*request, error) {
 		return nil, malformed
 	}
 	q.valuesChecksum = binary.LittleEndian.Uint64(b)
-	b = b[8:]
-	lastAction := uint32(actionCheckCircuit)
-	if version < highestVersion {
-		lastAction = actionSubmitRegistered
-		q.hasFallback = true
-		ok = len(b) == 0
-	} else {
-		ok = q.decodeLastFields(b)
-	}
-	if !ok || q.action > lastAction || q.namesJob() && len(q.job) != jobBytes || len(seed) != 0 && len(seed) != seedBytes {
+	if !q.decodeLastFields(b[8:]) || q.action > actionCheckCircuit || q.namesJob() && len(q.job) != jobBytes || len(seed) != 0 && len(seed) != seedBytes {
 		return nil, malformed
 	}
 	if len(seed) != 0 {
@@ -238,7 +229,7 @@ func decodeRequest(b []byte, version byte) (*request, error) {
 	return q, nil
 }
 
-// decodeLastFields reads the fields that the request of the previous release lacks. It reports whether b is just these fields.
+// decodeLastFields reads the accepted weaknesses, the idempotency key and the fallback. It reports whether b is just these fields.
 func (q *request) decodeLastFields(b []byte) bool {
 	names, b, ok := cutBytes(b)
 	if !ok || len(names) > maxNamesBytes {

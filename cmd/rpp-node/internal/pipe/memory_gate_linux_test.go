@@ -77,7 +77,7 @@ func startProcess(t *testing.T, cmd *exec.Cmd) *engineProcess {
 		must(0, cmd.Wait())
 	})
 	must(io.ReadFull(control, make([]byte, 9)))
-	e := &engineProcess{client: client{t: t, control: control, version: highestVersion}, pid: cmd.Process.Pid}
+	e := &engineProcess{client: client{t: t, control: control}, pid: cmd.Process.Pid}
 	e.newMemory = func() *os.File {
 		shared := os.NewFile(uintptr(must(unix.MemfdCreate("traces", unix.MFD_CLOEXEC))), "traces")
 		e.memories.Store(shared, nil)

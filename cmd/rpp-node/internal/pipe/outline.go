@@ -62,7 +62,7 @@ func (c *call) receive() (*request, error) {
 	if err != nil {
 		return nil, err
 	}
-	q, err := decodeRequest(contents, c.version)
+	q, err := decodeRequest(contents)
 	if err == nil && outlined && (q.action != actionProve || q.deferred) {
 		return nil, fmt.Errorf("%w: an outline must be followed by the request for a proof whose traces are not deferred", errProtocol)
 	}

@@ -56,7 +56,6 @@ type client struct {
 	control *net.UnixConn
 	server  *Server
 	ended   chan error
-	version byte
 	// newMemory, if set, creates the shared memory of a call.
 	newMemory func() *os.File
 }
@@ -74,14 +73,14 @@ func serveWith(t *testing.T, server *Server) *client {
 	if server.AcceptWeaknesses == nil { // Most hiding jobs of these tests have no salts.
 		server.AcceptWeaknesses = []string{string(weakness.ShortSalt)}
 	}
-	c := &client{t, control, server, make(chan error, 1), highestVersion, nil}
+	c := &client{t, control, server, make(chan error, 1), nil}
 	go func() {
 		defer theirs.Close()
 		c.ended <- c.server.Serve(theirs)
 	}()
 	t.Cleanup(func() { control.Close() })
 	hello := make([]byte, 9)
-	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x0b\x0c" {
+	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x0c\x0c" {
 		t.Fatalf("the greeting is %q", hello)
 	}
 	return c
@@ -152,7 +151,7 @@ func (c *client) share(j *job, request []byte) (shared *os.File) {
 	} else {
 		shared = must(os.CreateTemp(c.t.TempDir(), "traces"))
 	}
-	if q, err := decodeRequest(request, c.version); err != nil || !q.deferred {
+	if q, err := decodeRequest(request); err != nil || !q.deferred {
 		j.fill(shared)
 	}
 	return shared
@@ -175,7 +174,7 @@ func (c *client) openWith(shared *os.File, request []byte) *net.UnixConn {
 func (c *client) connect(shared *os.File) *net.UnixConn {
 	socket, theirs := socketPair()
 	defer theirs.Close()
-	if _, _, err := c.control.WriteMsgUnix([]byte{c.version}, unix.UnixRights(int(theirs.Fd()), int(shared.Fd())), nil); err != nil {
+	if _, _, err := c.control.WriteMsgUnix([]byte{highestVersion}, unix.UnixRights(int(theirs.Fd()), int(shared.Fd())), nil); err != nil {
 		c.t.Error(err)
 	}
 	return socket
@@ -290,14 +289,9 @@ func TestBrokenTrace(t *testing.T) {
 	const want = "\x02\x00\x00\x00" + "\x09\x00\x00\x00E000-test" +
 		"\x5d\x00\x00\x00witness does not satisfy the circuit: table \"counters\": constraint 1 does not vanish on row 5" +
 		"\x30\x00\x00\x00Correct the trace, the public values or the AIR." +
-		"\x00\x00\x00\x00\x05\x00\x00\x00\x01\x00\x00\x00" + "\x00\x00\x00\x00\x00\x00\x00\x00"
-	if a := c.call(j, j.request(actionCheck)); a.last != frameError || string(a.payload) != want+"\x00\x00\x00\x00" {
+		"\x00\x00\x00\x00\x05\x00\x00\x00\x01\x00\x00\x00" + "\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00"
+	if a := c.call(j, j.request(actionCheck)); a.last != frameError || string(a.payload) != want {
 		t.Errorf("checking: frame %d, %q", a.last, a.payload)
-	}
-	older := start(t)
-	older.version = lowestVersion
-	if a := older.call(j, inLowestVersion(j.request(actionCheck))); a.last != frameError || string(a.payload) != want {
-		t.Errorf("checking in the lowest version: frame %d, %q", a.last, a.payload)
 	}
 	valid := newJob(4, 3, 0)
 	if a := c.call(valid, valid.request(actionCheck)); a.last != frameProof || len(a.payload) != 0 {

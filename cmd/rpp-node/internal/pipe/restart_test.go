@@ -126,7 +126,7 @@ func TestExitingEngineLeavesANewCallUnanswered(t *testing.T) {
 	defer shared.Close()
 	socket, theirs := socketPair()
 	defer socket.Close()
-	if _, _, err := c.control.WriteMsgUnix([]byte{c.version}, unix.UnixRights(int(theirs.Fd()), int(shared.Fd())), nil); err != nil {
+	if _, _, err := c.control.WriteMsgUnix([]byte{highestVersion}, unix.UnixRights(int(theirs.Fd()), int(shared.Fd())), nil); err != nil {
 		t.Fatal(err)
 	}
 	theirs.Close()

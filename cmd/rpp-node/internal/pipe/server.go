@@ -19,9 +19,9 @@ import (
 	"rpp-node/prover/platform/memory"
 )
 
-// The engine speaks its own version of the protocol, and that of the previous release.
+// The engine speaks its own version of the protocol, and that of the previous release, which may be the same.
 const (
-	lowestVersion  = 11
+	lowestVersion  = 12
 	highestVersion = 12
 )
 
@@ -94,12 +94,12 @@ func (s *Server) Serve(control *os.File) error {
 	defer stop()
 	startHeartbeats := sync.OnceFunc(func() { go sendHeartbeats(conn, done) })
 	for {
-		version, fds, err := receiveCall(conn)
+		fds, err := receiveCall(conn)
 		if err != nil {
 			return cmp.Or(context.Cause(givenUp), clientGone(err))
 		}
 		startHeartbeats()
-		s.accept(version, fds)
+		s.accept(fds)
 	}
 }
 

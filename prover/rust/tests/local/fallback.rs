@@ -154,30 +154,10 @@ fn a_newer_protocol_is_a_mismatch() {
 #[test]
 fn an_older_protocol_is_a_mismatch_with_a_remedy() {
     let stderr = assert_mismatch(
-        r"printf 'RPPPIPE\001\012' >&0",
-        "it speaks versions 1 to 10",
+        r"printf 'RPPPIPE\001\013' >&0",
+        "it speaks versions 1 to 11",
     );
     assert!(stderr.contains("Install the rpp-node that was released with this crate"));
-}
-
-#[test]
-fn an_engine_that_does_not_check_the_blinding_gets_no_shared_bus() {
-    let binary = impostor(r"printf 'RPPPIPE\001\013' >&0; exec cat");
-    Isolated::new().env("RPP_NODE", binary).warns(&[], || {
-        let air = Power {
-            message_width: 1,
-            ..power::<true>(32)
-        };
-        let (config, airs) = (hiding::config(4, 2), [air.clone(), air]);
-        batch!(instances, data = &config, &airs);
-        for prover in [Prover::local(), Prover::cluster("me")] {
-            let error = prover
-                .unwrap()
-                .prove_batch(&config, &instances, &data)
-                .err();
-            assert!(error.unwrap().to_string().contains("blinds its buses"));
-        }
-    });
 }
 
 #[test]

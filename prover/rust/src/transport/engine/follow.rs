@@ -35,12 +35,10 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 /// Ends the waiter when its job has ended, or when the wait has failed.
-///
-/// An engine that cannot follow jobs ends the waiter at once, which then has to wait in `collect`.
 pub(crate) fn follow(identity: &Path, job: &JobId, waiter: Box<dyn Waiter>) {
     let engine = match running(Some(identity), waiter.deadline()) {
-        Ok(engine) if Action::Follow.is_known_to(&engine) => engine,
-        other => return waiter.end(other.map(drop)),
+        Ok(engine) => engine,
+        Err(error) => return waiter.end(Err(error)),
     };
     let mut follower = lock(&engine.follower);
     let sender = follower.get_or_insert_with(|| {
@@ -84,7 +82,7 @@ fn converse(engine: &Engine, arrivals: &Arrivals, waiters: &Waiters) -> Result<(
     let memory = transfer::without_traces()?;
     let mut reading = Connection::open(engine, deadline, memory.as_fd()).map_err(unreachable)?;
     let mut writing = reading.try_clone().map_err(unreachable)?;
-    let request = Request::new(Action::Follow, deadline).encode(engine, false)?;
+    let request = Request::new(Action::Follow, deadline).encode(false);
     send_frame(&mut writing, REQUEST, &request);
     thread::scope(|scope| {
         let reader = thread::Builder::new()

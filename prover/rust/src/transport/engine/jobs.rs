@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::exchange::{self, ask_without_traces};
 use super::request::{Action, Request};
-use super::supervisor::{is_running, running};
+use super::supervisor::is_running;
 use crate::base::limits::{Deadline, Limits};
 use crate::format::Cursor;
 use crate::transport::JobId;
@@ -94,9 +94,6 @@ pub(crate) fn abandon(identity: &Path, job: &JobId) {
 
 /// Refuses an identity that cannot submit jobs. A cluster that is down is no error.
 pub(crate) fn check_identity(identity: &Path) -> Result<(), Error> {
-    let (action, deadline) = (Action::CheckIdentity, &Deadline::unlimited());
-    if !action.is_known_to(&*running(Some(identity), deadline)?) {
-        return Ok(());
-    }
-    ask(identity, &Request::new(action, deadline)).map(drop)
+    let deadline = &Deadline::unlimited();
+    ask(identity, &Request::new(Action::CheckIdentity, deadline)).map(drop)
 }

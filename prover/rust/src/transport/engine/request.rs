@@ -2,19 +2,14 @@
 
 use std::borrow::Cow;
 
-use super::process::Engine;
+use crate::Weakness;
 use crate::base::limits::Deadline;
 use crate::format::Put;
 use crate::format::definition::Encoded;
 use crate::format::parts::{Answer, ReadPiece};
 use crate::transport::JobId;
-use crate::{Error, Weakness};
 
-/// The version of the protocol in this release. The engine of the previous release refuses no weakness, and has neither
-/// idempotency keys nor the actions from `Find` on.
-pub(super) const VERSION: u8 = 12;
-
-#[derive(Clone, Copy, PartialEq, PartialOrd)]
+#[derive(Clone, Copy, PartialEq)]
 pub(super) enum Action {
     Prove = 0,
     Check = 1,
@@ -31,12 +26,6 @@ pub(super) enum Action {
     Follow = 12,
     CheckIdentity = 13,
     CheckCircuit = 14,
-}
-
-impl Action {
-    pub(super) fn is_known_to(self, engine: &Engine) -> bool {
-        self < Self::Find || engine.version() >= VERSION
-    }
 }
 
 /// Returns the level of the preprocessed Merkle tree at the given distance from the root.
@@ -103,12 +92,8 @@ impl<'a> Request<'a> {
         }
     }
 
-    /// Returns the parts of the frame, unless the engine would not understand the request.
-    pub(super) fn encode(
-        &self,
-        engine: &Engine,
-        defers: bool,
-    ) -> Result<[Cow<'a, [u8]>; 3], Error> {
+    /// Returns the parts of the frame.
+    pub(super) fn encode(&self, defers: bool) -> [Cow<'a, [u8]>; 3] {
         // The body of a wide table has megabytes, so it is not copied.
         let (mut head, body, mut frame) = (Vec::new(), &self.encoded.body, Vec::new());
         head.word(self.action as u32);
@@ -127,18 +112,11 @@ impl<'a> Request<'a> {
         frame.word(max_workers);
         frame.bytes(self.proof);
         frame.extend(self.encoded.values_checksum.to_le_bytes());
-        if engine.version() >= VERSION {
-            let leaks = (self.deadline.accepted().iter()).filter(|known| known.leaks());
-            let names = Vec::from_iter(leaks.map(Weakness::name));
-            frame.bytes(names.join(",").as_bytes());
-            frame.bytes(self.idempotency_key.as_bytes());
-            frame.word(self.deadline.has_fallback().into());
-        } else if !self.action.is_known_to(engine) || !self.idempotency_key.is_empty() {
-            return Err(Error::unavailable(
-                "this rpp-node is too old for idempotency keys, and for the progress and the \
-                 cancellation of a job, which need version 12 of the protocol",
-            ));
-        }
-        Ok([head.into(), body.into(), frame.into()])
+        let leaks = (self.deadline.accepted().iter()).filter(|known| known.leaks());
+        let names = Vec::from_iter(leaks.map(Weakness::name));
+        frame.bytes(names.join(",").as_bytes());
+        frame.bytes(self.idempotency_key.as_bytes());
+        frame.word(self.deadline.has_fallback().into());
+        [head.into(), body.into(), frame.into()]
     }
 }
