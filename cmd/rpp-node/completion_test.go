@@ -25,7 +25,7 @@ func TestCandidates(t *testing.T) {
 		"tokens ":                       "create list revoke",
 		"--log-level debug tok":         "tokens",
 		"cluster tok":                   "",
-		"cluster token cr":              "create",
+		"tokens cr":                     "create",
 		"tokens create ":                "auditor operator validator voter worker",
 		"tokens create voter ":          "",
 		"--log-level ":                  "debug info off",

@@ -49,7 +49,7 @@ func TestContainerEntryPoint(t *testing.T) {
 	t.Parallel()
 	testenv.FullOnly(t, "starts a cluster with a worker")
 	script := podScript(t, "voter_port", "worker_port") + `
-token() { rpp-node cluster token create "$@" --data a > token; }
+token() { rpp-node tokens create "$@" --data a > token; }
 
 pod a a $voter_port voter
 await 'grep -q "runs: API" a.log'

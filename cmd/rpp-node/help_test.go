@@ -50,18 +50,19 @@ func TestDefaultDataDirectory(t *testing.T) {
 func TestMisplacedCommandsAreSuggested(t *testing.T) {
 	testenv.Long(t)
 	want := map[string]string{
-		"members":                "try 'rpp-node cluster members'",
-		"cluster health":         "try 'rpp-node validator health'",
-		"cluster submit":         "try 'rpp-node submit'\n",
-		"tokens delete X":        "try 'rpp-node tokens revoke'\n",
-		"cluster token remove X": "try 'rpp-node tokens revoke'\n",
-		"workr":                  `did you mean "worker"`,
-		"jobs frobnicate 1":      "'rpp-node jobs --help' lists the commands",
-		"jobs stop 1":            "try 'rpp-node jobs cancel'",
-		"membrs":                 "try 'rpp-node cluster members'",
-		"man jobs lsit":          `did you mean "list"`,
-		"help jbos":              `did you mean "jobs"`,
-		"version status":         "unexpected argument status\n",
+		"members":           "try 'rpp-node cluster members'",
+		"cluster health":    "try 'rpp-node validator health'",
+		"cluster status":    "try 'rpp-node status'",
+		"cluster submit":    "try 'rpp-node submit'\n",
+		"tokens delete X":   "try 'rpp-node tokens revoke'\n",
+		"token remove X":    "try 'rpp-node tokens revoke'\n",
+		"workr":             `did you mean "worker"`,
+		"jobs frobnicate 1": "'rpp-node jobs --help' lists the commands",
+		"jobs stop 1":       "try 'rpp-node jobs cancel'",
+		"membrs":            "try 'rpp-node cluster members'",
+		"man jobs lsit":     `did you mean "list"`,
+		"help jbos":         `did you mean "jobs"`,
+		"version status":    "unexpected argument status\n",
 	}
 	for word, command := range help.Synonyms {
 		want[word] = "try 'rpp-node " + command + "'"

@@ -44,7 +44,7 @@ func TestLargeJunkIsRefusedByItsHeader(t *testing.T) {
 		{"RPPPROOF", "verify FILE"},
 		{"", "witness check FILE"},
 		{"junk", "prove --family state --witness FILE -o -"},
-		{"junk", "validator proofs submit --witness FILE"},
+		{"junk", "submit --witness FILE"},
 		{"junk", "validator proofs verify FILE"},
 		{"junk", "keys show FILE"},
 		{"junk", "evidence verify FILE"},

@@ -140,24 +140,6 @@ func newParser(grammar any, e *cli.Env, exit func(int), more ...kong.Option) (*k
 	)...)
 }
 
-// prepareLine returns a command line in its short spelling, and the parser options for it.
-func prepareLine(typed []string) (args []string, options []kong.Option) {
-	args, verbose := cli.ShortSpelling(typed)
-	options = []kong.Option{acceptEquivalents(args)}
-	if verbose {
-		options = append(options, kong.Resolvers(kong.ResolverFunc(implyVerbose)))
-	}
-	return args, options
-}
-
-// implyVerbose turns --verbose on. The flag does not count as typed, so --json gives no warning about it.
-func implyVerbose(_ *kong.Context, _ *kong.Path, f *kong.Flag) (any, error) {
-	if f.Name == "verbose" {
-		return true, nil
-	}
-	return nil, nil
-}
-
 // newLineParser is newParser with only the top-level command that args begin with, because reading even the tags of the
 // other commands would take a tenth of the start-up time. Commands that describe other commands get the whole tree.
 func newLineParser(c *commands, args []string, e *cli.Env, exit func(int), more ...kong.Option) (*kong.Kong, error) {
@@ -190,8 +172,7 @@ func run(args []string, e *cli.Env) int {
 	}
 	var c commands
 	code := -1
-	args, options := prepareLine(args)
-	parser, err := newLineParser(&c, args, e, func(n int) { code = n }, options...)
+	parser, err := newLineParser(&c, args, e, func(n int) { code = n }, acceptEquivalents(args))
 	if err != nil {
 		fmt.Fprintln(e.Err, "rpp-node:", err)
 		return exit.StartUp

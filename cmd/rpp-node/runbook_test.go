@@ -49,18 +49,18 @@ rpp-node init --data /var/lib/rpp --name a --cluster prod --chain-id 7 --listen 
 mv /var/lib/rpp/root.sealed .
 rpp-node start --data /var/lib/rpp --listen 10.0.0.1:7400 --name a & voters=$!
 wait_for 'rpp-node cluster members --data /var/lib/rpp | grep leader'
-rpp-node start --data b --name b --listen 10.0.0.2:7400 --join "$(rpp-node cluster token create voter --data /var/lib/rpp)" & voters="$voters $!"
-rpp-node start --data c --name c --listen 10.0.0.3:7400 --join "$(rpp-node cluster token create voter --data /var/lib/rpp)" & voters="$voters $!"
-rpp-node worker --data w --name w --listen 10.0.1.1:7400 --threads 1 --memory 1GiB --join "$(rpp-node cluster token create worker --data /var/lib/rpp)" & worker=$!
-rpp-node join "$(rpp-node cluster token create validator --tenant acme --data /var/lib/rpp)" --data me
+rpp-node start --data b --name b --listen 10.0.0.2:7400 --join "$(rpp-node tokens create voter --data /var/lib/rpp)" & voters="$voters $!"
+rpp-node start --data c --name c --listen 10.0.0.3:7400 --join "$(rpp-node tokens create voter --data /var/lib/rpp)" & voters="$voters $!"
+rpp-node worker --data w --name w --listen 10.0.1.1:7400 --threads 1 --memory 1GiB --join "$(rpp-node tokens create worker --data /var/lib/rpp)" & worker=$!
+rpp-node join "$(rpp-node tokens create validator --tenant acme --data /var/lib/rpp)" --data me
 wait_for '[ "$(rpp-node cluster members --data /var/lib/rpp | grep -c -e follower -e leader)" = 3 ]'
 wait_for 'rpp-node cluster members --data /var/lib/rpp | grep "^w .* alive"'
-rpp-node cluster status --wait-healthy 5m --data /var/lib/rpp
+rpp-node status --verbose --wait-healthy 5m --data /var/lib/rpp
 rpp-node witness sample --family pruning --size 16 --seed 1 -o one.json
 rpp-node witness sample --family pruning --size 16 --seed 2 -o two.json
-rpp-node validator proofs submit --family pruning --witness one.json --idempotency-key one --wait --as me
+rpp-node submit --family pruning --witness one.json --idempotency-key one --wait --as me
 kill -9 $worker
-rpp-node validator proofs submit --family pruning --witness two.json --idempotency-key two --as me
+rpp-node submit --family pruning --witness two.json --idempotency-key two --as me
 ` + backup + `
 kill -9 $voters
 rm -rf /var/lib/rpp b c
@@ -68,10 +68,10 @@ echo ==== all voters are gone
 ` + recovery[0] + `
 rpp-node worker --data w --listen 10.0.1.1:7400 --name w --threads 1 --memory 1GiB &
 ` + recovery[1] + `
-rpp-node validator proofs list --as me
-rpp-node validator proofs fetch --idempotency-key one -o one.proof --as me
+rpp-node jobs list --as me
+rpp-node jobs fetch --idempotency-key one -o one.proof --as me
 rpp-node verify one.proof --chain-id 7
-rpp-node validator proofs submit --family pruning --witness two.json --idempotency-key two --wait --as me
+rpp-node submit --family pruning --witness two.json --idempotency-key two --wait --as me
 `
 	// Nodes go on in the background, on ports of this machine, in this folder.
 	script = regexp.MustCompile(`(?m)^(rpp-node start --data /var/lib/rpp)$`).ReplaceAllString(script, "$1 --listen 10.0.0.1:7400 &")

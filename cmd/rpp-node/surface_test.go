@@ -51,18 +51,6 @@ func (s surface) missing(release []string) (gone []string) {
 	return gone
 }
 
-// inShortSpelling rewrites the commands in the lines of a release, as the program does before it parses them.
-func inShortSpelling(release []string) (lines []string) {
-	for _, l := range release {
-		kind, rest, _ := strings.Cut(l, " ")
-		if words, _ := cli.ShortSpelling(strings.Split(rest, " ")); rest != "" {
-			l = kind + " " + strings.Join(words, " ")
-		}
-		lines = append(lines, l)
-	}
-	return lines
-}
-
 // surfaceOf looks at this program.
 func surfaceOf(t *testing.T) surface {
 	t.Helper()
@@ -231,7 +219,7 @@ func TestCompatSurface(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, gone := range s.missing(inShortSpelling(strings.Split(string(b), "\n"))) {
+		for _, gone := range s.missing(strings.Split(string(b), "\n")) {
 			if !intended.Break(gone) {
 				t.Errorf("release %s had, and this program lacks: %s", strings.TrimSuffix(filepath.Base(f), ".txt"), gone)
 			}

@@ -51,8 +51,8 @@ func newCluster(t *testing.T, config string) *cluster {
 	for range 2 {
 		c.voters = append(c.voters, c.join("start", "voter"))
 	}
-	c.run("join", c.operator("cluster", "token", "create", "validator", "--tenant", tenant), "--data", tenant)
-	c.operator("cluster", "circuits", "enable")
+	c.run("join", c.operator("tokens", "create", "validator", "--tenant", tenant), "--data", tenant)
+	c.operator("circuits", "enable")
 	c.awaitStatus("all voters vote", func(status []byte) bool { return bytes.Count(status, []byte(`"follower"`)) >= 2 })
 	return c
 }
@@ -134,7 +134,7 @@ func stop(cmd *exec.Cmd, signal syscall.Signal) {
 }
 
 func (c *cluster) join(command, role string) *exec.Cmd {
-	return c.start(append([]string{command, "--join", c.operator("cluster", "token", "create", role)}, c.nodeFlags(role)...)...)
+	return c.start(append([]string{command, "--join", c.operator("tokens", "create", role)}, c.nodeFlags(role)...)...)
 }
 
 // startWorker starts a worker with an empty data directory, and waits until it has calibrated its device.
@@ -147,7 +147,7 @@ func (c *cluster) startWorker() {
 // awaitStatus waits until the cluster's status in JSON is as wanted.
 func (c *cluster) awaitStatus(what string, wanted func(status []byte) bool) {
 	if !poll.Holds(waitTimeout, func() bool {
-		out, _ := c.command("cluster", "status", "--json", "--data", "voter-1").Output() // an unhealthy cluster has a status too
+		out, _ := c.command("status", "--json", "--data", "voter-1").Output() // an unhealthy cluster has a status too
 		if !wanted(out) {
 			time.Sleep(200 * time.Millisecond) // frequent commands would slow a calibration down
 			return false
@@ -161,7 +161,7 @@ func (c *cluster) awaitStatus(what string, wanted func(status []byte) bool) {
 // prove submits a job, and returns the CPU time of the command, which also fetches and verifies the proof.
 func (c *cluster) prove(key string, flags ...string) time.Duration {
 	c.t.Helper()
-	_, cpu := c.run(append([]string{"validator", "proofs", "submit", "--as", tenant, "--idempotency-key", key, "--retry", "--timeout", waitTimeout.String(), "-o", "cluster.proof"}, flags...)...)
+	_, cpu := c.run(append([]string{"submit", "--as", tenant, "--idempotency-key", key, "--retry", "--timeout", waitTimeout.String(), "-o", "cluster.proof"}, flags...)...)
 	return cpu
 }
 

@@ -180,7 +180,7 @@ type lease struct {
 var predictedTime = regexp.MustCompile(`predicted to finish the job first, in ([\d.]+\pL+)`)
 
 func (c *cluster) lease(key string) (l lease) {
-	out, _ := c.run("validator", "proofs", "get", "--idempotency-key", key, "--timeline", "--json", "--as", tenant)
+	out, _ := c.run("jobs", "show", "--idempotency-key", key, "--timeline", "--json", "--as", tenant)
 	var got struct {
 		Timeline struct {
 			Spans []struct {

@@ -143,7 +143,7 @@ func (g *attachedGate) submit(r *route) *instance {
 	base := filepath.Join(g.dir, fmt.Sprint("job-", g.jobs))
 	g.must(os.WriteFile(base+".circuit", g.circuit.definition, 0o600))
 	g.must(os.WriteFile(base+".statement", g.circuit.statement(g.jobs), 0o600))
-	cmd := exec.Command(program(g.t), "validator", "proofs", "submit", "--as", g.user, "--api", r.api, "--retry", "--attach",
+	cmd := exec.Command(program(g.t), "submit", "--as", g.user, "--api", r.api, "--retry", "--attach",
 		"--circuit", base+".circuit", "--statement", base+".statement", "--traces", "/dev/fd/3", "-o", base+".proof")
 	cmd.ExtraFiles = []*os.File{g.circuit.traces}
 	p, err := g.start(slot{name: "the caller"}, base, cmd)

@@ -37,7 +37,7 @@ func TestMeasureContainment(t *testing.T) {
 func (o *operator) contain(id string) (c containment, err error) {
 	began := time.Now().UnixMilli()
 	submit := fmt.Sprintf("rpp-node witness sample --family pruning --size 2048 --seed $((%d+i++)) -o drill.json --overwrite && "+
-		"rpp-node validator proofs submit --family pruning --witness drill.json --as me", began)
+		"rpp-node submit --family pruning --witness drill.json --as me", began)
 	// The worker has just been restarted: the first may find none. The last is refused.
 	over := make(chan error, 1)
 	go func() {
@@ -47,7 +47,7 @@ func (o *operator) contain(id string) (c containment, err error) {
 		return c, err
 	}
 	asked := time.Now()
-	if err := o.does("rpp-node validator proofs list --family pruning --limit 1 --json --as me", nil); err != nil {
+	if err := o.does("rpp-node jobs list --family pruning --limit 1 --json --as me", nil); err != nil {
 		return c, err
 	}
 	c.ordinary = time.Since(asked)
@@ -90,7 +90,7 @@ func (o *operator) released(since int64, every bool) (at []int64, err error) {
 			AcceptedMS int64 `json:"accepted_ms"`
 			FinishedMS int64 `json:"finished_ms"`
 		}
-		if err := o.does("rpp-node validator proofs list --family pruning --limit 1000 --json --as me", &list); err != nil {
+		if err := o.does("rpp-node jobs list --family pruning --limit 1000 --json --as me", &list); err != nil {
 			return nil, err
 		}
 		at, waiting = at[:0], 0

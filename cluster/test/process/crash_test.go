@@ -158,7 +158,7 @@ func (g *crashGate) run(name string, cmd *exec.Cmd) *instance {
 // duringJob submits a job, and calls crash when a device works on the witness. It then crashes the caller, records the
 // job's status, and cancels the job.
 func (g *crashGate) duringJob(transfer string, signal syscall.Signal, crash func(device int)) {
-	cmd := exec.Command(program(g.t), "validator", "proofs", "submit", "--as", g.user, "--retry", transfer,
+	cmd := exec.Command(program(g.t), "submit", "--as", g.user, "--retry", transfer,
 		"--circuit", "circuit", "--statement", "statement", "--traces", "traces", "-o", "proof")
 	cmd.Dir, cmd.Env = g.inputs, append(os.Environ(), "GOTRACEBACK=system")
 	caller := g.run("caller", cmd)

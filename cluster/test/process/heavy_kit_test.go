@@ -77,7 +77,7 @@ func (h *heavyFleet) useFiles(circuit, statement, traces []byte) (stem string) {
 		os.WriteFile(stem+".circuit", circuit, 0o600), os.WriteFile(stem+".statement", statement, 0o600), os.WriteFile(stem+".traces", traces, 0o600),
 	))
 	h.program = func() *exec.Cmd { // a hiding job has a new seed each time
-		return exec.Command(h.bin, "validator", "proofs", "submit", "--as", h.user, "--retry", "--circuit", stem+".circuit",
+		return exec.Command(h.bin, "submit", "--as", h.user, "--retry", "--circuit", stem+".circuit",
 			"--statement", stem+".statement", "--traces", stem+".traces", "-o", fmt.Sprint(stem, len(h.known), ".proof"))
 	}
 	return stem

@@ -103,7 +103,7 @@ func provesWhatIsOne(o *operator) error {
 	if err := o.submit("true", 16, true); err != nil {
 		return err
 	}
-	out, err := o.machines["a"].run(o.ctx, "rpp-node validator proofs fetch --idempotency-key true -o true.proof --as me && rpp-node verify true.proof --chain-id 7")
+	out, err := o.machines["a"].run(o.ctx, "rpp-node jobs fetch --idempotency-key true -o true.proof --as me && rpp-node verify true.proof --chain-id 7")
 	if err != nil {
 		return fmt.Errorf("%w: %s", err, out)
 	}
@@ -123,7 +123,7 @@ func crashDevices(o *operator) error {
 	var out string
 	for until := time.Now().Add(waitTimeout); time.Now().Before(until); time.Sleep(20 * time.Millisecond) {
 		exec.Command("pkill", "-KILL", "-P", strconv.Itoa(w.node.Process.Pid)).Run()
-		if out, _ = o.machines["a"].run(o.ctx, "rpp-node validator proofs get --idempotency-key crashing --timeline --as me"); crashed.MatchString(out) {
+		if out, _ = o.machines["a"].run(o.ctx, "rpp-node jobs show --idempotency-key crashing --timeline --as me"); crashed.MatchString(out) {
 			return nil
 		}
 	}
@@ -136,7 +136,7 @@ func provesAgain(o *operator) error { return o.submit("crashing", 512, true) }
 // submit has the cluster prove a block of that name and size, and waits for the proof if told.
 func (o *operator) submit(name string, size int, wait bool) error {
 	line := fmt.Sprintf("rpp-node witness sample --family pruning --size %d --seed %d -o %s.json --overwrite && "+
-		"rpp-node validator proofs submit --family pruning --witness %s.json --idempotency-key %s --as me", size, crc32.ChecksumIEEE([]byte(name)), name, name, name)
+		"rpp-node submit --family pruning --witness %s.json --idempotency-key %s --as me", size, crc32.ChecksumIEEE([]byte(name)), name, name, name)
 	if wait {
 		line += " --wait"
 	}

@@ -49,7 +49,7 @@ func TestOutageGate(t *testing.T) {
 			t.Fatalf("%q: %v\n%s\nthe worker: %s", args, err, out, worker.lastWords())
 		}
 	}
-	submit := []string{"validator", "proofs", "submit", "--as", user, "--retry"}
+	submit := []string{"submit", "--as", user, "--retry"}
 	long := slices.Concat(submit, []string{"--circuit", base + ".circuit", "--statement", base + ".statement", "--traces", "/dev/fd/3"})
 	f.must(os.WriteFile(base+".circuit", circuit.definition, 0o600))
 	f.must(os.WriteFile(base+".statement", circuit.statement(1), 0o600))

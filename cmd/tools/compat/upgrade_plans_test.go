@@ -27,7 +27,7 @@ func TestUpgradeOfPlansGate(t *testing.T) {
 	old, today := build(t, release), build(t, "")
 	r := &roll{t: t, dir: t.TempDir(), group: testenv.ProcessGroup(t), nodes: map[string]*exec.Cmd{}}
 	r.found(old)
-	r.run(old, "cluster", "circuits", "enable", "--data", "a")
+	r.run(old, "circuits", "enable", "--data", "a")
 	r.storeHidingTraces(old, today)
 	steps := []struct {
 		name                   string
@@ -41,10 +41,10 @@ func TestUpgradeOfPlansGate(t *testing.T) {
 	for i, step := range steps {
 		smallBytes := r.writeWideKey(step.name, 16+i)
 		submit := []string{
-			"validator", "proofs", "submit", "--as", "me", "--circuit", step.name + ".circuit", "--statement", step.name + ".statement",
+			"submit", "--as", "me", "--circuit", step.name + ".circuit", "--statement", step.name + ".statement",
 			"--traces", step.name + ".traces", "--idempotency-key", step.name, "--retry", "--timeout", "5m",
 		}
-		r.run(step.accepts, "validator", "circuits", "register", step.name+".circuit", "--as", "me")
+		r.run(step.accepts, "circuits", "register", step.name+".circuit", "--as", "me")
 		worker := r.nodes["w"].Process
 		r.must(worker.Signal(syscall.SIGSTOP)) // The leader still counts on the worker, which cannot prove the job.
 		r.run(step.accepts, append(submit, "--detach")...)

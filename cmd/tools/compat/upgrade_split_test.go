@@ -27,7 +27,7 @@ func TestUpgradeDuringSplitsGate(t *testing.T) {
 	old, today := build(t, release), build(t, "")
 	r := &roll{t: t, dir: t.TempDir(), group: testenv.ProcessGroup(t), nodes: map[string]*exec.Cmd{}}
 	r.found(old)
-	r.run(old, "cluster", "circuits", "enable", "--data", "a")
+	r.run(old, "circuits", "enable", "--data", "a")
 	for _, name := range []string{"x", "y"} {
 		r.run(old, "join", r.token(old, "worker"), "--data", name, "--name", name, "--listen", hostOf(name)+":7400")
 		r.start(old, name)
@@ -163,7 +163,7 @@ func (l *heavyLoad) watchForSplit() error {
 	return errors.New(decision)
 }
 
-// jobStatus is a part of what 'validator proofs get' prints.
+// jobStatus is a part of what 'jobs show' prints.
 type jobStatus struct {
 	State    string `json:"state"`
 	Decision string `json:"decision"`
@@ -175,7 +175,7 @@ func (l *heavyLoad) currentStatus() (jobStatus, error) {
 	if name == nil {
 		return job, errors.New("no job has been submitted")
 	}
-	b, err := l.command(l.program, "validator", "proofs", "get", "--as", "me", "--idempotency-key", *name, "--json").Output()
+	b, err := l.command(l.program, "jobs", "show", "--as", "me", "--idempotency-key", *name, "--json").Output()
 	if err != nil {
 		return job, fmt.Errorf("%w: %s", err, b)
 	}
@@ -224,7 +224,7 @@ func (l *heavyLoad) prove(name string) {
 	var b []byte
 	var err error
 	for tries := 0; tries == 0 || err != nil && tries < 3; tries++ { // A client that is cut off asks again, and the key finds the job.
-		b, err = l.command(l.program, "validator", "proofs", "submit", "--as", "me", "--circuit", name+".circuit", "--statement", name+".statement",
+		b, err = l.command(l.program, "submit", "--as", "me", "--circuit", name+".circuit", "--statement", name+".statement",
 			"--traces", name+".traces", "--idempotency-key", name, "--timeout", "5m", "-o", name+".proof").CombinedOutput()
 	}
 	if err == nil {

@@ -77,8 +77,8 @@ func TestUpgradeGate(t *testing.T) {
 		load.Go(func() { r.submit(ctx, program, i) })
 	}
 	r.run(today, "circuits", "sample", "mine")
-	register := []string{"validator", "circuits", "register", "mine.circuit", "--as", "me"}
-	submit := []string{"validator", "proofs", "submit", "--circuit", "mine.circuit", "--statement", "mine.statement", "--traces", "mine.traces", "--as", "me"}
+	register := []string{"circuits", "register", "mine.circuit", "--as", "me"}
+	submit := []string{"submit", "--circuit", "mine.circuit", "--statement", "mine.statement", "--traces", "mine.traces", "--as", "me"}
 	code, remedy := "C515-circuits-off", "circuits enable"
 	r.refused(today, code, remedy, register)
 	r.refused(today, code, remedy, submit)
@@ -117,13 +117,13 @@ func TestUpgradeGate(t *testing.T) {
 			InUse    uint32 `json:"log_version"`
 			Readable uint32 `json:"log_version_readable"`
 		}
-		err := json.Unmarshal(r.run(today, "cluster", "status", "--data", "a", "--json"), &s)
+		err := json.Unmarshal(r.run(today, "status", "--data", "a", "--json"), &s)
 		if err == nil && (s.Readable < fsm.CommandVersion || s.InUse != former) {
 			err = fmt.Errorf("version %d is readable, and version %d is in use", s.Readable, s.InUse)
 		}
 		return err
 	})
-	enable := []string{"cluster", "circuits", "enable", "--data", "a"}
+	enable := []string{"circuits", "enable", "--data", "a"}
 	r.refused(today, code, remedy, register)
 	r.finalise(today, former)
 	wantSettings(today)
@@ -248,7 +248,7 @@ func (r *roll) found(program string) {
 
 func (r *roll) token(program, role string, more ...string) string {
 	r.t.Helper()
-	return strings.TrimSpace(string(r.run(program, append([]string{"cluster", "token", "create", role, "--data", "a"}, more...)...)))
+	return strings.TrimSpace(string(r.run(program, append([]string{"tokens", "create", role, "--data", "a"}, more...)...)))
 }
 
 // start starts a node and waits until it serves.
@@ -305,7 +305,7 @@ func (r *roll) whole(program string) {
 				Devices   []json.RawMessage `json:"devices"`
 			} `json:"members"`
 		}
-		b, err := r.command(program, "cluster", "status", "--as", "me", "--json", "--timeout", "5s").Output()
+		b, err := r.command(program, "status", "--as", "me", "--json", "--timeout", "5s").Output()
 		if err == nil {
 			err = json.Unmarshal(b, &s)
 		}
@@ -334,7 +334,7 @@ func (r *roll) submit(ctx context.Context, program string, client int) {
 		var b []byte
 		var err error
 		for tries, end := 0, time.Now().Add(2*time.Minute); tries < 3; { // who is cut off asks again: the key finds the job
-			b, err = r.command(program, "validator", "proofs", "submit", "--as", "me", "--family", "pruning", "--witness", name+".json",
+			b, err = r.command(program, "submit", "--as", "me", "--family", "pruning", "--witness", name+".json",
 				"--idempotency-key", name, "--retry", "--timeout", "60s", "-o", name+".proof").CombinedOutput()
 			if err == nil {
 				break

@@ -30,8 +30,8 @@ stop() { kill "$1"; wait "$1" || true; }
 start_cluster
 RPP_API=$(grep -o -m1 '127.0.0.1:[0-9]*' voter-1.ports | sed -n 1p)
 export RPP_API RPP_DATA=voter-1
-token() { "$RPP" cluster token create "$@"; }
-submit() { "$RPP" validator proofs submit --as validator-acme "$@"; }
+token() { "$RPP" tokens create "$@"; }
+submit() { "$RPP" submit --as validator-acme "$@"; }
 "$RPP" join "$(token validator --tenant acme)" --data validator-acme
 "$RPP" join "$(token auditor)" --data auditor
 "$RPP" join "$(token worker)" --data ../gone --name gone
@@ -46,7 +46,7 @@ done
 submit --family state --bundle ../segment-001.json ../segment-002.json -o files/state.bundle
 
 # A registered circuit with a released job, a history of one proof, and a pool with capacity for one worker.
-"$RPP" cluster circuits enable
+"$RPP" circuits enable
 "$RPP" circuits sample files/mine
 submit --circuit files/mine.circuit --statement files/mine.statement --traces files/mine.traces \
   --idempotency-key mine-1 -o files/mine.proof
@@ -56,14 +56,14 @@ token worker --pool spot --limit 1 --ttl 2160h > files/pool.token
 # A second tenant has a Goldilocks job, limits and usage. A third tenant is suspended.
 "$RPP" join "$(token validator --tenant gold)" --data validator-gold
 for ending in circuit statement traces; do cp "$samples/08-batch-goldilocks5-sha256-plain.$ending" "files/gold.$ending"; done
-"$RPP" cluster circuits enable --floor 0
-"$RPP" validator proofs submit --as validator-gold --circuit files/gold.circuit --statement files/gold.statement \
+"$RPP" circuits enable --floor 0
+"$RPP" submit --as validator-gold --circuit files/gold.circuit --statement files/gold.statement \
   --traces files/gold.traces --idempotency-key gold-1 -o files/gold.proof
-"$RPP" cluster tenants set gold --weight 3 --jobs 40 --devices 2 --stored 20GiB
-"$RPP" cluster tenants set '*' --devices 8
-"$RPP" cluster tenants suspend late --reason unpaid
+"$RPP" tenants set gold --weight 3 --jobs 40 --devices 2 --stored 20GiB
+"$RPP" tenants set '*' --devices 8
+"$RPP" tenants suspend late --reason unpaid
 # The leader records device time about every 10 seconds.
-until "$RPP" cluster tenants usage --tenant gold --period total --json > files/usage.json && grep -q '"device_ms": [1-9]' files/usage.json; do
+until "$RPP" tenants usage --tenant gold --period total --json > files/usage.json && grep -q '"device_ms": [1-9]' files/usage.json; do
   kill -0 "$dev"
   sleep 1
 done
@@ -76,7 +76,7 @@ done
 "$RPP" join "$(token voter)" --data ../retired --name retired --listen "127.0.0.1:$port"
 "$RPP" start --data ../retired --listen "127.0.0.1:$port" & retired=$!
 until "$RPP" cluster members | grep -q '^retired .*follower'; do kill -0 "$retired"; sleep .2; done
-"$RPP" cluster token list --data ../retired --api "127.0.0.1:$port"
+"$RPP" tokens list --data ../retired --api "127.0.0.1:$port"
 sleep 5 # The voter reports its operator to the leader.
 cp -r ../retired/operator retired-operator
 "$RPP" cluster remove retired
@@ -89,7 +89,7 @@ stop "$retired"
 
 # A request with a known ID sets a tenant's weight, which then changes again.
 ../calls weight
-"$RPP" cluster tenants set once --weight 5
+"$RPP" tenants set once --weight 5
 
 "$RPP" validator vrf rotate --epoch 5 --as validator-acme
 "$RPP" cluster remove gone
@@ -112,8 +112,8 @@ request=$({ "$RPP" cluster dual-control off 2>&1 || true; } | sed -n 's/.*reques
 submit --family pruning --witness ../pruning.json --profile production-fast --idempotency-key pruning-2 \
   --deadline 2h --priority 10 --max-workers 1
 
-"$RPP" validator proofs list --as validator-acme --json > jobs.json
-"$RPP" cluster status --json > status.json
+"$RPP" jobs list --as validator-acme --json > jobs.json
+"$RPP" status --json > status.json
 "$RPP" keys derive --family transaction --profile production --keys keys
 "$RPP" capacity record --since 1d -o files/load.jsonl
 "$RPP" evidence collect -o files/evidence.tar.gz jobs.json

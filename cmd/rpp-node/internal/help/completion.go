@@ -125,8 +125,7 @@ func Candidates(root *kong.Node, words []string) []string {
 	at, args := root, 0
 	var flag *kong.Flag // whose value comes next
 	last := words[len(words)-1]
-	before, _ := cli.ShortSpelling(words[:len(words)-1])
-	for _, w := range before {
+	for _, w := range words[:len(words)-1] {
 		switch {
 		case w == "=": // bash breaks words there
 		case flag != nil:

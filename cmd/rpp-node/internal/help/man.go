@@ -49,8 +49,7 @@ func (c *ManCmd) Run(e *cli.Env, app *kong.Kong) error {
 		}
 		return c.writePages(at)
 	}
-	words, _ := cli.ShortSpelling(c.Command)
-	for _, word := range words {
+	for _, word := range c.Command {
 		child := childNamed(at, word)
 		if child == at {
 			advice := cmp.Or(SuggestCommand(app.Model.Node, at, word), "; 'rpp-node help' lists the commands")

@@ -29,7 +29,7 @@ func startCluster(t *testing.T, bin string) string {
 	})
 	for lines.Scan() && !strings.Contains(lines.Text(), "the cluster is running") {
 	}
-	if out, err := exec.Command(bin, "cluster", "circuits", "enable", "--floor", "0", "--data", filepath.Join(data, "voter-1")).CombinedOutput(); err != nil {
+	if out, err := exec.Command(bin, "circuits", "enable", "--floor", "0", "--data", filepath.Join(data, "voter-1")).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	return filepath.Join(data, "validator-dev")
@@ -70,7 +70,7 @@ func TestJobHasTheLowerLimitOnWorkers(t *testing.T) {
 		cmd.Env = append(os.Environ(), "RPP_MAX_WORKERS="+c.variable)
 		engine := startProcess(t, cmd)
 		id := engine.submit(newJob(6, 3, uint64(i)), c.request)
-		out := must(exec.Command(bin, "validator", "proofs", "get", id, "--json", "--as", identity).Output())
+		out := must(exec.Command(bin, "jobs", "show", id, "--json", "--as", identity).Output())
 		if !regexp.MustCompile(fmt.Sprintf(`"max_workers": %d\b`, c.want)).Match(out) {
 			t.Errorf("RPP_MAX_WORKERS is %q and the request has %d, but the job's limit is not %d:\n%s", c.variable, c.request, c.want, out)
 		}

@@ -69,7 +69,7 @@ impl Drop for Dev {
 /// Lets a running cluster accept the parameters of the tests.
 pub fn remove_floor(data: &Path) {
     let mut lower = rpp_node();
-    lower.args(["cluster", "circuits", "enable", "--floor", "0", "--data"]);
+    lower.args(["circuits", "enable", "--floor", "0", "--data"]);
     assert!(lower.arg(data.join("voter-1")).status().unwrap().success());
 }
 

@@ -38,15 +38,15 @@ fn every_kind_of_call_gives_upstreams_bytes() {
 
 /// Returns the timeline of the newest job.
 fn timeline(identity: &Path) -> String {
-    let proofs = |arguments: &[&str]| {
+    let jobs = |arguments: &[&str]| {
         let mut command = rpp_node();
-        command.args(["validator", "proofs"]).args(arguments);
+        command.arg("jobs").args(arguments);
         String::from_utf8(command.arg("--as").arg(identity).output().unwrap().stdout).unwrap()
     };
-    let list = proofs(&["list"]);
+    let list = jobs(&["list"]);
     let is_id = |word: &&str| word.len() >= 16 && word.bytes().all(|b| b.is_ascii_hexdigit());
     let job = list.split_whitespace().find(is_id);
-    proofs(&["get", job.unwrap(), "--timeline"])
+    jobs(&["show", job.unwrap(), "--timeline"])
 }
 
 #[test]

@@ -48,7 +48,7 @@ fn a_job_gives_the_index() {
     Isolated::new().warns(&[], || {
         let _dev = Dev::start(&data);
         let mut lower = rpp_node();
-        lower.args(["cluster", "circuits", "enable", "--floor", "0", "--data"]);
+        lower.args(["circuits", "enable", "--floor", "0", "--data"]);
         assert!(lower.arg(data.join("voter-1")).status().unwrap().success());
         assert_indices(&Prover::cluster(data.join("validator-dev")).unwrap());
     });

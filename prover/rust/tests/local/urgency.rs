@@ -22,7 +22,7 @@ fn a_job_has_the_deadline_and_the_priority_of_its_prover() {
     Isolated::new().warns(&[], || {
         let (_dev, identity) = (Dev::start(&data), data.join("validator-dev"));
         let mut lower = rpp_node();
-        lower.args(["cluster", "circuits", "enable", "--floor", "0", "--data"]);
+        lower.args(["circuits", "enable", "--floor", "0", "--data"]);
         assert!(lower.arg(data.join("voter-1")).status().unwrap().success());
         let cluster = || Prover::cluster(&identity).unwrap();
 
@@ -33,7 +33,7 @@ fn a_job_has_the_deadline_and_the_priority_of_its_prover() {
         let urgent = cluster().with_deadline(Duration::from_secs(3600));
         assert_eq!(failure(&urgent.with_priority(-7)), None);
         let mut list = rpp_node();
-        list.args(["validator", "proofs", "list", "--json", "--as"]);
+        list.args(["jobs", "list", "--json", "--as"]);
         let jobs = String::from_utf8(list.arg(&identity).output().unwrap().stdout).unwrap();
         assert!(jobs.contains(r#""priority": -7"#), "{jobs}");
         assert!(jobs.contains(r#""deadline_ms": "#), "{jobs}");

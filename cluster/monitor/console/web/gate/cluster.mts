@@ -28,7 +28,7 @@ const hosts = new Map<string, string>();
 /** Gives a new voter or worker, as its name says, a loopback address of its own. The first node founds the cluster. */
 export function enrol(name: string): void {
   hosts.set(name, `127.74.${process.pid % 250}.${hosts.size + 1}`);
-  const command = hosts.size === 1 ? ["init"] : ["join", operator("cluster", "token", "create", name.split("-")[0]!)];
+  const command = hosts.size === 1 ? ["init"] : ["join", operator("tokens", "create", name.split("-")[0]!)];
   execFileSync(program, [...command, "--data", name, "--name", name, "--listen", `${hosts.get(name)}:7400`], { ...options, stdio: "pipe" });
 }
 
@@ -47,8 +47,8 @@ export async function stopNode(name: string, signal: NodeJS.Signals = "SIGTERM")
 /** Three voters and two workers, each a process; two validators, an auditor. */
 export async function found() {
   for (const name of ["voter-1", "voter-2", "voter-3", "worker-1", "worker-2"]) await startNode(name);
-  for (const tenant of ["acme", "rival"]) run("join", operator("cluster", "token", "create", "validator", "--tenant", tenant), "--data", tenant);
-  run("join", operator("cluster", "token", "create", "auditor"), "--data", "auditor");
+  for (const tenant of ["acme", "rival"]) run("join", operator("tokens", "create", "validator", "--tenant", tenant), "--data", tenant);
+  run("join", operator("tokens", "create", "auditor"), "--data", "auditor");
 }
 
 export function witness(family: string, seed: number): string {

@@ -65,7 +65,7 @@ await found();
 operator("validator", "proofs", "preload", "--wait");
 
 // A validator: from a dropped file to a verified proof, and nothing of another tenant.
-const submit = (seed: number) => run("validator", "proofs", "submit", "--as", "rival", "--family", "pruning", "--witness", witness("pruning", seed), "--idempotency-key", `secret-${seed}`, "--wait", "--json");
+const submit = (seed: number) => run("submit", "--as", "rival", "--family", "pruning", "--witness", witness("pruning", seed), "--idempotency-key", `secret-${seed}`, "--wait", "--json");
 for (const end = Date.now() + waitTimeout; ; await sleep(500)) {
   try {
     submit(1);
@@ -99,7 +99,7 @@ await figure(acme).getByText("released").waitFor();
 await sees(acme, /bits of proven security/);
 await checkTitle(acme, `Job ${second.slice(0, 12)} (consensus)`, "Jobs");
 await inspect(acme, "job", ".gantt");
-const { spans } = JSON.parse(run("validator", "proofs", "get", own, "--timeline", "--json", "--as", "acme")).timeline as { spans: Record<string, string>[] };
+const { spans } = JSON.parse(run("jobs", "show", own, "--timeline", "--json", "--as", "acme")).timeline as { spans: Record<string, string>[] };
 const total = (kind: string) => spans.filter((s) => s.kind === kind).reduce((sum, s) => sum + +s.duration_us!, 0);
 assert.ok(total("lease") > 0 && total("step") >= total("lease"), `steps account for ${total("step")} of ${total("lease")} µs`);
 
@@ -172,13 +172,13 @@ await op.getByLabel("Tenant", { exact: true }).fill("rival");
 await sees(op, "No aggregation matches.");
 
 // A tenant sees its own circuits with their jobs. Names stay text, and another tenant's circuit is not found.
-operator("cluster", "circuits", "enable");
+operator("circuits", "enable");
 run("circuits", "sample", "sample");
-const register = (...args: string[]) => /\w{64}/.exec(run("validator", "circuits", "register", ...args))![0];
+const register = (...args: string[]) => /\w{64}/.exec(run("circuits", "register", ...args))![0];
 const theirs = register("sample.circuit", "--name", "their-secret", "--as", "rival");
 const mine = register("hostile.circuit", "--name", markup, "--as", "acme");
 for (const delivery of ["--store", "--attach"]) {
-  run("validator", "proofs", "submit", ...["circuit", "statement", "traces"].map((kind) => `--${kind}=hostile.${kind}`), delivery, "--retry", "-o", "hostile.proof", "--as", "acme");
+  run("submit", ...["circuit", "statement", "traces"].map((kind) => `--${kind}=hostile.${kind}`), delivery, "--retry", "-o", "hostile.proof", "--as", "acme");
 }
 await go(acme, "Circuits");
 await sees(acme, /^\d+ proven, \d+ conjectured$/);
@@ -240,7 +240,7 @@ await checkTenants(op, acme, await consoleOf("--as", "rival"), pageOf("voter-2")
 
 // A job with wrong traces proves nothing, and has the remedy for a user's circuit.
 run("circuits", "sample", "other", "--seed", "2");
-const wrong = run("validator", "proofs", "submit", "--circuit=sample.circuit", "--statement=sample.statement", "--traces=other.traces", "--retry", "--json", "--as", "rival");
+const wrong = run("submit", "--circuit=sample.circuit", "--statement=sample.statement", "--traces=other.traces", "--retry", "--json", "--as", "rival");
 await op.evaluate((id) => (location.hash = `job/${id}`), /"id": "(\w{64})"/.exec(wrong)![1]!);
 await sees(op, "rpp-node prove --circuit");
 await sees(op, "To be proved");

@@ -41,7 +41,7 @@ async function until(what: string, met: () => boolean): Promise<void> {
 }
 
 const asAcme = (...args: string[]) => run(...args, "--as", "acme");
-const leader = (): string => JSON.parse(asAcme("cluster", "status", "--json")).leader;
+const leader = (): string => JSON.parse(asAcme("status", "--json")).leader;
 
 /** Kills the leader, waits for its successor, and starts it again. The page then has nothing from the former leader. */
 async function changeLeader(page: Page): Promise<void> {
@@ -74,7 +74,7 @@ async function watchSteal(page: Page, rival: Page): Promise<number> {
   // The thief is ready before the proof begins, and then works ten times as fast as the coordinator until it has stolen.
   await startNode("worker-1");
   await startNode("worker-2");
-  operator("cluster", "status", "--wait-healthy", "5m");
+  operator("status", "--verbose", "--wait-healthy", "5m");
   operator("cluster", "drain", "worker-2");
   const id = await watchProof(page, "first", 1), began = Date.now();
   const share = page.locator(".gantt > span", { hasText: /^worker-2\/0 [1-9]\d? %$/ });
@@ -138,8 +138,8 @@ for (const name of voters) {
   enrolVoter(name);
   await startNode(name);
 }
-operator("cluster", "circuits", "enable");
-for (const tenant of ["acme", "rival"]) run("join", operator("cluster", "token", "create", "validator", "--tenant", tenant), "--data", tenant);
+operator("circuits", "enable");
+for (const tenant of ["acme", "rival"]) run("join", operator("tokens", "create", "validator", "--tenant", tenant), "--data", tenant);
 const consoleOf = async (tenant: string) => open((await start("console", "--no-browser", "--as", tenant)).said.address!);
 const acme = await consoleOf("acme"), rival = await consoleOf("rival");
 await rival.evaluate("location.hash = 'fleet'");

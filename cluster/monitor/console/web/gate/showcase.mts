@@ -9,10 +9,10 @@ const workers = 6;
 /** Takes the README's picture of a real cluster. Workers that finish a small proof join a large proof, and steal its shards. */
 export async function takeShowcase(): Promise<void> {
   await startNode("voter-1");
-  operator("cluster", "circuits", "enable");
+  operator("circuits", "enable");
   for (let i = 1; i <= workers; i++) await startNode(`worker-${i}`);
-  run("join", operator("cluster", "token", "create", "validator", "--tenant", "acme"), "--data", "acme");
-  const status = () => JSON.parse(operator("cluster", "status", "--json"));
+  run("join", operator("tokens", "create", "validator", "--tenant", "acme"), "--data", "acme");
+  const status = () => JSON.parse(operator("status", "--json"));
   let seed = 0;
   const submit = (logRows: number, ...flags: string[]): void => {
     const name = `sample-${++seed}`;

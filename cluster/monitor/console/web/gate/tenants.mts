@@ -5,7 +5,7 @@ import { card, checkTitle, confirm, drawn, go, inspect, judge, open, sees, shot 
 import { nodes, operator, run, witness } from "./cluster.mts";
 
 const legend = async (page: Page) => (await page.locator(".legend > span:has(svg)").allTextContents()).map((text) => text.trim());
-const submit = (seed: number, ...flags: string[]) => run("validator", "proofs", "submit", "--as", "rival", "--family", "pruning", "--witness", witness("pruning", seed), ...flags);
+const submit = (seed: number, ...flags: string[]) => run("submit", "--as", "rival", "--family", "pruning", "--witness", witness("pruning", seed), ...flags);
 
 /** Checks 40 tenants with a month of usage. The simulated cluster has them. */
 export async function checkManyTenants(address: string) {
@@ -42,7 +42,7 @@ export async function checkManyTenants(address: string) {
 
 /** Checks the tenants of the real cluster, after both of them have proved jobs. */
 export async function checkTenants(op: Page, acme: Page, rival: Page, statusPort: string, markup: string) {
-  operator("cluster", "tenants", "set", "acme", "--weight", "3", "--devices", "2", "--stored", "1GiB");
+  operator("tenants", "set", "acme", "--weight", "3", "--devices", "2", "--stored", "1GiB");
   await go(op, "Tenants");
   await op.getByRole("row", { name: /^acme active 3 0 of \d+ 0 of 2 [\d.]+ [KM]iB of 1 GiB 1$/ }).waitFor();
   await op.locator(".legend").getByText(/^rival [\d.]+ (ms|s|min)$/).waitFor();
@@ -50,7 +50,7 @@ export async function checkTenants(op: Page, acme: Page, rival: Page, statusPort
   await inspect(op, "tenants", "tbody tr");
 
   // The page and the command report the same numbers of jobs.
-  const { usage } = JSON.parse(operator("cluster", "tenants", "usage", "--period", "total", "--json")) as { usage: Record<string, string>[] };
+  const { usage } = JSON.parse(operator("tenants", "usage", "--period", "total", "--json")) as { usage: Record<string, string>[] };
   await op.getByLabel("Quantity").selectOption("jobs");
   await op.getByLabel("Period").selectOption("day");
   await sees(op, "Totals of the last 30 days");
