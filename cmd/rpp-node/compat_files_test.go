@@ -73,6 +73,7 @@ func TestCompatFiles(t *testing.T) {
 		"d261b906": {"mine": "100", "gold": "3"},
 		"0cae0235": {"mine": "100", "gold": "3"},
 		"204ec010": {"mine": "100", "gold": "3"},
+		"890df5b1": {"mine": "100", "gold": "3"},
 	} {
 		dir := filesOfRelease(t, release)
 		readFiles(t, dir)
@@ -110,7 +111,7 @@ func TestCompatSupersededProofs(t *testing.T) {
 
 // A release's backup is whole, and has the digest that the release printed.
 func TestCompatBackups(t *testing.T) {
-	for _, release := range []string{"d261b906", "0cae0235", "204ec010"} {
+	for _, release := range []string{"d261b906", "0cae0235", "204ec010", "890df5b1"} {
 		file := filepath.Join(filesOfRelease(t, release), "proofs.backup")
 		var printed struct{ Digest string }
 		b, err := os.ReadFile(file + ".json")

@@ -50,6 +50,7 @@ var released = map[string]struct {
 	"d261b906": {time.Date(2027, 1, 3, 1, 56, 52, 0, time.UTC), 8},
 	"0cae0235": {time.Date(2027, 1, 4, 4, 8, 36, 0, time.UTC), 9},
 	"204ec010": {time.Date(2027, 1, 5, 16, 26, 29, 0, time.UTC), 10},
+	"890df5b1": {time.Date(2027, 1, 9, 22, 48, 27, 0, time.UTC), 11},
 }
 
 // unpack writes an archive's files below a directory.
@@ -136,6 +137,10 @@ func TestDataOfReleasesOpen(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer w.end()
+			if release.logVersion >= fsm.FetchesVersion {
+				w.keepsFetches(ctx, t) // The later steps fetch proofs.
+				w.keepsCancellation(ctx, t, dir)
+			}
 			w.serves(ctx, t, dir)
 			if release.logVersion >= 3 { // Earlier releases stored none of these.
 				w.servesRecords(ctx, t, dir)

@@ -13,12 +13,13 @@ import (
 // editSettings gives a cluster settings that are not defaults, and files with values that do not apply. It returns a
 // function that checks that no value has changed since.
 func (r *roll) editSettings(old string) (wantUnchanged func(program string)) {
+	r.run(old, "cluster", "settings", "set", "limits.tenant_jobs", "500", "--data", "a")
+	r.run(old, "cluster", "settings", "set", "limits.key_grace", "2h", "--data", "a")
 	for _, name := range []string{"a", "b", "c"} {
 		r.editKey(name, "keep_proofs", "'365d'")
-		r.editKey(name, "tenant_jobs", "500")
 		r.editKey(name, "security_floor", "120.0")
 	}
-	r.editKey("b", "key_grace", "'2h'")
+	r.editKey("b", "key_grace", "'3h'")
 	r.editKey("c", "queue_wait", "'5s'")
 	r.editKey("c", "quota", "'1GiB'")
 	for _, name := range []string{"a", "b", "c"} {
@@ -27,7 +28,7 @@ func (r *roll) editSettings(old string) (wantUnchanged func(program string)) {
 		r.whole(old)
 	}
 	var before map[string]string
-	poll.Until(r.t.Context(), r.t, "the edits apply", poll.DefaultLimit, func() (err error) {
+	poll.Until(r.t.Context(), r.t, "the settings apply", poll.DefaultLimit, func() (err error) {
 		if before, err = r.settings(old); err == nil && (before["store.keep_proofs"] != "8760h0m0s" || before["limits.tenant_jobs"] != "500" || before["limits.key_grace"] != "2h0m0s") {
 			err = fmt.Errorf("the settings are %v", before)
 		}

@@ -50,7 +50,6 @@ func TestUpgradeDuringSplitsGate(t *testing.T) {
 		}
 		moves++
 	}
-	// The voters come first, because the release's leader splits no proof among workers of another build.
 	nodes := []string{"b", "c", "a", "w", "x", "y"}
 	for _, name := range nodes {
 		move(today, name)

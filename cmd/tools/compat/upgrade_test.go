@@ -23,7 +23,7 @@ import (
 )
 
 // releasedLogVersion is the version of the log with which the last release founds a cluster.
-const releasedLogVersion = 10
+const releasedLogVersion = 11
 
 // releases returns the releases that the documentation lists.
 func releases(t *testing.T) []string {
@@ -125,7 +125,7 @@ func TestUpgradeGate(t *testing.T) {
 	})
 	enable := []string{"circuits", "enable", "--data", "a"}
 	r.refused(today, code, remedy, register)
-	r.finalise(today, former)
+	r.finalise(today)
 	wantSettings(today)
 	r.run(today, set...)
 	r.refused(today, code, remedy, register)
@@ -364,8 +364,8 @@ func (r *roll) submit(ctx context.Context, program string, client int) {
 	}
 }
 
-// finalise ends an upgrade from a log version, which prints what the guide shows. A second run changes nothing.
-func (r *roll) finalise(today string, former uint32) {
+// finalise ends an upgrade, which prints what the guide shows. A second run changes nothing.
+func (r *roll) finalise(today string) {
 	command := []string{"cluster", "finalise", "--data", "a"}
 	var printed []byte
 	poll.Until(r.t.Context(), r.t, "the worker has announced what it reads", poll.DefaultLimit, func() (err error) {
@@ -376,8 +376,7 @@ func (r *roll) finalise(today string, former uint32) {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	isShown := strings.Contains(string(guide), "```text\n"+string(printed)+"```")
-	if former < fsm.CommandVersion && !isShown {
+	if !strings.Contains(string(guide), "```text\n"+string(printed)+"```") {
 		r.t.Errorf("docs/operate/upgrading.md does not show the output %q", printed)
 	}
 	var again struct {

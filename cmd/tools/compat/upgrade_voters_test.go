@@ -17,6 +17,7 @@ func (r *roll) replaceFounder(program string) {
 		r.t.Fatal(err)
 	}
 	r.run(program, "init", "--data", "d", "--name", "d", "--listen", hostOf("d")+":7400", "--passphrase-file", "passphrase")
+	r.editKey("d", "keep_proofs", "'365d'") // Only the founder's file gives the cluster its values.
 	r.start(program, "d")
 	token := strings.TrimSpace(string(r.run(program, "tokens", "create", "voter", "--data", "d")))
 	r.run(program, "join", token, "--data", "a", "--name", "a", "--listen", hostOf("a")+":7400")

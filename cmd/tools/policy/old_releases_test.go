@@ -15,8 +15,8 @@ const releasesPage = "docs/reference/compatibility.md"
 // historyPages may name earlier releases, as may the pages on formats.
 var historyPages = []string{releasesPage, "docs/CHANGELOG.md", "docs/operate/upgrading.md", "docs/reference/older-upgrades.md"}
 
-// plonky3Version matches a release of Plonky3, whose numbers overlap with ours.
-var plonky3Version = regexp.MustCompile(`Plonky3 \d+\.\d+\.\d+`)
+// plonky3Version matches a release of Plonky3, whose numbers overlap with ours. Only Plonky3 has release candidates.
+var plonky3Version = regexp.MustCompile(`Plonky3 \d+\.\d+\.\d+|\d+\.\d+\.\d+-rc\.\d+`)
 
 // oldReleases returns a function that reports whether a line has the commit or the version number of any release.
 func oldReleases(t *testing.T) func(line string) bool {
@@ -67,6 +67,7 @@ func TestOldReleasesAreRecognised(t *testing.T) {
 		"release b6e17a1":                        true,
 		"--listen 10.0.1.0:7400":                 false,
 		"It was measured for release 0.6.0.":     true,
+		"from 0.9.0-rc.1":                        false,
 		"Plonky3 0.7.0":                          false,
 		"Plonky3 0.7.0 needs 0.6.0":              true,
 	} {

@@ -13,12 +13,9 @@ import (
 // releasedLinks are the pages and sections that the alerts, dashboards, messages, help texts, deployment files and
 // crate of the last release name. Those files stay in use during an upgrade.
 var releasedLinks = []string{
-	"docs/chain/guide.md",
 	"docs/chain/simnet.md",
 	"docs/cli.md",
 	"docs/configuration.md",
-	"docs/dashboards/cluster.json",
-	"docs/dashboards/consensus_proof_validation.json",
 	"docs/errors.md",
 	"docs/formats/definition.md",
 	"docs/formats/handle.md",
@@ -27,17 +24,19 @@ var releasedLinks = []string{
 	"docs/keys-manifest.json",
 	"docs/operate/capacity.md",
 	"docs/operate/gpu.md",
-	"docs/operate/install.md",
 	"docs/operate/install.md#build-without-internet-access",
 	"docs/operate/kubernetes.md",
 	"docs/operate/monitoring.md",
 	"docs/operate/pools.md",
-	"docs/operate/upgrading.md",
 	"docs/reference/circuit-checks.md",
 	"docs/reference/environment.md#the-rust-crate",
+	"docs/reference/machines.md",
 	"docs/reference/planner.md",
 	"docs/reference/rust-crate.md#building",
 	"docs/reference/rust-crate.md#supported-configurations",
+	"docs/reference/rust-crate.md#weaknesses",
+	"docs/reference/rust-names.md",
+	"docs/runbook.md",
 	"docs/runbook.md#a-backup-is-overdue",
 	"docs/runbook.md#a-certificate-ends",
 	"docs/runbook.md#a-device-is-quarantined",
@@ -63,10 +62,8 @@ var releasedLinks = []string{
 	"docs/use/rust.md#preprocessed-columns",
 	"docs/use/rust.md#setting-up",
 	"docs/use/rust.md#what-falls-back",
-	"docs/use/rust.md#what-is-supported",
 	"docs/use/rust.md#your-own-types",
 	"docs/use/zero-knowledge.md",
-	"docs/use/zero-knowledge.md#lookup-terminals",
 }
 
 var (

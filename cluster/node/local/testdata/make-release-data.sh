@@ -45,6 +45,11 @@ done
 "$RPP" witness sample --family state --variant segment-4 --bundle 2 --seed 1 -o ../segment.json
 submit --family state --bundle ../segment-001.json ../segment-002.json -o files/state.bundle
 
+# The tenant never fetches this proof.
+"$RPP" witness sample --family pruning --variant block-16 --seed 2 -o ../unfetched.json
+submit --family pruning --witness ../unfetched.json --idempotency-key unfetched-1 --detach
+"$RPP" jobs watch unfetched-1 --as validator-acme
+
 # A registered circuit with a released job, a history of one proof, and a pool with capacity for one worker.
 "$RPP" circuits enable
 "$RPP" circuits sample files/mine
@@ -69,7 +74,7 @@ until "$RPP" tenants usage --tenant gold --period total --json > files/usage.jso
 done
 
 # A backup with proofs is restored. The user keeps the backup and its digest.
-"$RPP" cluster backup --proofs -o files/proofs.backup --json > files/proofs.backup.json
+"$RPP" cluster backup -o files/proofs.backup --json > files/proofs.backup.json
 "$RPP" cluster restore files/proofs.backup --yes
 
 # A fourth voter has an operator in its data directory, and both are removed. A copy of that operator is kept.
@@ -111,6 +116,11 @@ request=$({ "$RPP" cluster dual-control off 2>&1 || true; } | sed -n 's/.*reques
 "$RPP" cluster transfer
 submit --family pruning --witness ../pruning.json --profile production-fast --idempotency-key pruning-2 \
   --deadline 2h --priority 10 --max-workers 1
+
+# The state records who has cancelled this job.
+submit --family pruning --witness ../unfetched.json --profile production-fast --idempotency-key cancelled-1
+"$RPP" jobs cancel cancelled-1 --as validator-acme
+"$RPP" jobs show cancelled-1 --as validator-acme --json > files/cancelled.json
 
 "$RPP" jobs list --as validator-acme --json > jobs.json
 "$RPP" status --json > status.json

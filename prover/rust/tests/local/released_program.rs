@@ -3,7 +3,7 @@
 use crate::cluster::Dev;
 use crate::isolation::{Isolated, scratch};
 
-#[path = "../data/program_0_8_0.rs"]
+#[path = "../data/program_0_9_0.rs"]
 mod program;
 
 #[test]

@@ -11,7 +11,6 @@ import (
 	"os"
 	"time"
 
-	"connectrpc.com/connect"
 	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api"
@@ -86,8 +85,7 @@ func registerInPieces(ctx context.Context, operator *caller.Caller) error {
 
 // setWeightWithID makes a request that release_test.go repeats.
 func setWeightWithID(ctx context.Context, operator *caller.Caller) error {
-	request := connect.NewRequest(&rppv1.SetTenantRequest{Tenant: "once", Weight: proto.Uint32(2)})
-	request.Header().Set(api.HeaderRequestID, "request-of-the-release")
-	_, err := operator.Tenants.Set(ctx, request)
+	request := &rppv1.SetTenantRequest{Tenant: "once", Weight: proto.Uint32(2)}
+	_, err := operator.Tenants.Set(api.WithHeader(ctx, api.HeaderRequestID, "request-of-the-release"), request)
 	return err
 }

@@ -48,7 +48,8 @@ func clusterFamily() {
 	}
 	job := must(c.Submit(ctx, request))
 	file = must(c.Aggregate(ctx, client.AggregateRequest{Inputs: []client.Input{{Job: job}}, History: "main", KeepItems: save}))
-	stated := must(proof.VerifyAggregate(file, chain, saved...)) // The items are an upgrade step of 0.9.0.
+	stated := must(proof.VerifyAggregate(file, chain, saved...))
+	must((&proof.Verifier{AcceptUnseenLeaves: true}).VerifyAggregate(file, chain))
 	leaves := must(stated.AllLeaves(saved...))
 	want(len(leaves) == 1 && len(stated.Chains) > 0, stated)
 	shown := must(stated.Leaves(saved...))

@@ -150,3 +150,13 @@ func findings() {
 	found := must(circuit.Findings())
 	want(len(found) == 0, found)
 }
+
+func weaknesses() {
+	config := p3.Config{Hiding: true}
+	_, err := p3.Compile(config, permutationTables(field.KoalaBear)...)
+	var weakness *p3.WeaknessError
+	want(errors.As(err, &weakness) && weakness.Name == "revealed-bus", err)
+
+	config.AcceptWeaknesses = []string{"revealed-bus"}
+	must(p3.Compile(config, permutationTables(field.KoalaBear)...))
+}

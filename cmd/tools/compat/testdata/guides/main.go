@@ -19,7 +19,9 @@ func main() {
 	parameters()
 	otherColumns()
 	findings()
+	weaknesses()
 	clusterCircuit()
+	service()
 	clusterFamily()
 	fmt.Println("the guides' programs work")
 }

@@ -1,7 +1,6 @@
-//! A program that follows the guides of release 0.8.0. It must keep compiling and running without a change.
+//! A program that follows the guides of release 0.9.0. It must keep compiling and running without a change.
 //!
-//! `.ci/rust compat` also compiles it with that release's crate. It omits the handles, the prepared circuits and the
-//! `submit` methods of `Prover`, whose upgrade steps are in the changelog.
+//! `.ci/rust compat` also compiles it with that release's crate.
 
 use std::error::Error;
 use std::path::Path;
@@ -27,7 +26,7 @@ use rpp_p3::v08::{
     Key, Prover, ProverData, UniKey, check, check_strict, prove, prove_batch,
     prove_with_preprocessed, set_stand_in, setup_preprocessed,
 };
-use rpp_p3::{Cancellation, CheckError, Finding, Job, Statistics};
+use rpp_p3::{Cancellation, CheckError, Finding, Job, JobState, Statistics, Weakness};
 
 type Challenge = BinomialExtensionField<F, 4>;
 type Leaves = SerializingHasher<Keccak256Hash>;
@@ -189,6 +188,47 @@ fn submit_jobs(identity: &Path) -> Outcome {
     Ok(())
 }
 
+/// Follows "Prove from a service".
+fn serve_requests(identity: &Path) -> Outcome {
+    let key = Prover::cluster(identity)?.setup(config(), [STEPPED], &[LOG_ROWS])?;
+    let publics = [START.to_vec()];
+    assert!(key.find_job("request-1", &publics)?.is_none());
+    let job = key.submit_as("request-1", &[trace()], &publics)?;
+    let runtime = tokio::runtime::Builder::new_current_thread().build()?;
+    let proof = runtime.block_on(async { (&job).await })?;
+    key.verify(&proof, &publics)?;
+    assert_eq!(job.progress()?.state, JobState::Proved);
+
+    let found = key.find_job("request-1", &publics)?.ok_or("no job")?;
+    assert_eq!(found.id(), job.id());
+    key.job(&job.id().ok_or("no ID")?, &publics)?.wait()?;
+    Ok(())
+}
+
+/// Follows the references of weaknesses and of a key's errors.
+fn handle_errors() -> Outcome {
+    let prover = Prover::local()?.accept_weakness(Weakness::ShortSalt);
+    let key = prover.setup(config(), [STEPPED], &[LOG_ROWS])?;
+    let proof = key.prove(&[trace()], &[START.to_vec()])?;
+    let verdict = key.verify(&proof, &[vec![F::ONE]]);
+    assert!(matches!(verdict, Err(rpp_p3::Error::InvalidProof { .. })));
+
+    let saved = key.to_bytes();
+    let stale = prover.load(config(), [PLAIN], &saved).err();
+    assert!(matches!(stale, Some(rpp_p3::Error::StaleKey { .. })));
+    let damaged = prover
+        .load(config(), [STEPPED], &saved[..saved.len() - 1])
+        .err();
+    assert!(matches!(damaged, Some(rpp_p3::Error::DamagedKey { .. })));
+
+    let demanding = prover.with_security_floor(500);
+    match demanding.setup(config(), [STEPPED], &[LOG_ROWS]) {
+        Err(rpp_p3::Error::Weak { weakness, .. }) => assert_eq!(weakness.name(), "low-security"),
+        _ => return Err("the floor was not applied".into()),
+    }
+    Ok(())
+}
+
 /// Follows "Check a circuit for mistakes".
 fn check_circuits() -> Outcome {
     check(&config(), &[PLAIN], &[])?;
@@ -214,6 +254,8 @@ pub fn run(identity: &Path) -> Outcome {
     check_circuits()?;
     let calls: Statistics = rpp_p3::statistics();
     assert_eq!((calls.cluster, calls.fallbacks, calls.disabled), (2, 0, 0));
+    serve_requests(identity)?;
+    handle_errors()?;
     rpp_p3::stop_engine();
     Ok(())
 }
