@@ -12,16 +12,13 @@ import (
 // The traces of a hop have 256 MiB, so that the fixed costs of a job are a small part of a worker's CPU time.
 const hopWorkers, hopLogRows, hopColumns = 4, 20, 64
 
-// hopRatioMax is the aim for the CPU time of a relayed byte, as a share of that of release 0.8.0.
-const hopRatioMax = 0.5
-
 // hopMeasurement times what a worker's own process spends on receiving the traces of a split and on passing them on.
 func hopMeasurement() measurement {
 	return measurement{
 		Name: "release-hop", About: fmt.Sprintf("the traces of a split on %d workers at full speed", hopWorkers),
 		Needs: []string{needLinux}, Pairs: 4, MaxPairs: 8, ofBase: true, sample: sampleHops,
 		Figures: []figure{
-			{Name: "cpu", About: "CPU time of the median worker's own process", Aim: hopRatioMax},
+			{Name: "cpu", About: "CPU time of the median worker's own process"},
 			{Name: "cpu" + paired.SubjectSuffix, About: "that time for 10^9 bytes of traces", Unit: seconds, Worse: neither},
 			{Name: "cpu" + paired.BaseSuffix, About: "the same for the base", Unit: seconds, Worse: neither},
 		},

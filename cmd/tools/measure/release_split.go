@@ -6,13 +6,10 @@ import (
 	"rpp-node/prover/platform/testenv/paired"
 )
 
-// splitRatiosMax has, by shape, the aim for the latency of a later proof on 16 workers, as a share of that of release 0.8.0.
-var splitRatiosMax = map[string]float64{"h": 0.85, "a": 0.7, "b": 0.5}
-
 // releaseSplitPairs is small, because a pair takes up to three minutes.
 const releaseSplitPairs = 4
 
-// releaseMeasurements are not in the default selection, which looks for regressions, and which equal builds must pass.
+// releaseMeasurements compare splits with those of the last release. They take too long for the default selection.
 func (o splitOptions) releaseMeasurements(shapes []*splitShape) []measurement {
 	o.Paired, o.Only = true, onlyLater
 	all := []measurement{hopMeasurement()}
@@ -22,7 +19,7 @@ func (o splitOptions) releaseMeasurements(shapes []*splitShape) []measurement {
 		m.Name, m.Default = "release-split-"+shape.name, false
 		m.Pairs, m.MaxPairs = releaseSplitPairs, releaseSplitPairs
 		m.Figures = []figure{
-			{Name: onlyLater, About: "latency of a later proof", Aim: splitRatiosMax[shape.name]},
+			{Name: onlyLater, About: "latency of a later proof"},
 			{Name: onlyLater + paired.SubjectSuffix, About: "that latency at full speed", Unit: seconds, Worse: neither},
 			{Name: onlyLater + paired.BaseSuffix, About: "the same for the base", Unit: seconds, Worse: neither},
 		}

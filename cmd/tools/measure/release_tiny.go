@@ -17,15 +17,12 @@ const (
 	tinyJobsAtOnce = 16
 )
 
-// tinyRatioMax is the aim for the CPU time of a tiny job, as a share of that of release 0.8.0.
-const tinyRatioMax = 0.5
-
-// tinyMeasurement is not in the default selection, which looks for regressions, and which equal builds must pass.
+// tinyMeasurement compares the CPU time of a tiny job with that of the last release.
 func tinyMeasurement() measurement {
 	return measurement{
 		Name: "release-tiny", About: "batches of a user's circuit of 8 rows on three voters and a one-thread worker",
 		Pairs: 10, MaxPairs: 40, ofBase: true, sample: clusterWork{writeTinyJobs, (*cluster).runTinyJobs}.sample,
-		Figures: []figure{{Name: "cpu", About: "CPU time of all nodes and the device for a job", Aim: tinyRatioMax}},
+		Figures: []figure{{Name: "cpu", About: "CPU time of all nodes and the device for a job"}},
 	}
 }
 

@@ -11,15 +11,12 @@ import (
 	"rpp-node/prover/platform/testenv/paired"
 )
 
-// startRatioMax is the aim for the start of the engine, as a share of the time of release 0.8.0.
-const startRatioMax = 0.5
-
-// startMeasurement is not in the default selection, which equal builds must pass.
+// startMeasurement compares the start of the engine with that of the last release.
 func startMeasurement() measurement {
 	return measurement{
 		Name: "release-start", About: "the start of the Rust crate's engine", Pairs: 100, MaxPairs: 400, ofBase: true, sample: sampleStarts,
 		Figures: []figure{
-			{Name: "greeting", About: "time until the engine answers", Aim: startRatioMax},
+			{Name: "greeting", About: "time until the engine answers"},
 			{Name: "greeting" + paired.SubjectSuffix, About: "that time for the subject", Unit: milliseconds, Worse: neither},
 			{Name: "greeting" + paired.BaseSuffix, About: "the same for the base", Unit: milliseconds, Worse: neither},
 		},
