@@ -28,11 +28,6 @@ func checkAdmitOperator(r *internalv1.AdmitOperatorRequest) error {
 }
 
 func checkRenewIssuer(r *internalv1.RenewIssuerRequest) error {
-	if len(r.Owner) != 0 {
-		if err := checkDigest("owner", r.Owner); err != nil {
-			return err
-		}
-	}
 	return checkBytes("csr", r.Csr, csrBytesMax)
 }
 
@@ -79,7 +74,7 @@ func checkChunk(r *internalv1.ChunkRequest) error {
 }
 
 func checkNoteFetched(r *internalv1.NoteFetchedRequest) error {
-	if len(r.Tenants) != 0 && len(r.Tenants) != len(r.Jobs) {
+	if len(r.Tenants) != len(r.Jobs) {
 		return badField("tenants", "must name one tenant for each job")
 	}
 	for _, id := range r.Jobs {

@@ -224,7 +224,7 @@ func TestEarlyVoterAcceptsTheFounderAfterARemoval(t *testing.T) {
 			csr, err := identity.NewCSR(key)
 			check(t, err)
 			joined, err := n.services.admission.Join(t.Context(), api.Caller{}, &internalv1.JoinRequest{
-				Token: made.Token, Csr: csr, IssuerCsr: csr, TakesIssuerKey: true, Name: name, ApiAddress: name + ":7400",
+				Token: made.Token, Csr: csr, Name: name, ApiAddress: name + ":7400",
 			})
 			check(t, err)
 			return joined

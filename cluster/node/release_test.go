@@ -28,13 +28,13 @@ func wantOldRelease(t *testing.T, what string, err error) {
 	}
 }
 
-// A node of 0.7.0 can neither join, nor report, nor open a session. The same node with 0.8.0 can.
+// A node of 0.8.0 can neither join, nor report, nor open a session. The same node with 0.9.0 can.
 func TestNodeOfAnOldReleaseIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 1, 0)
 		token, _ := w.newToken(&rppv1.CreateTokenRequest{Role: "worker"})
 		old, upgraded := w.joining(token, "old"), w.joining(token, "upgraded")
-		old.Version, upgraded.Version = "0.7.0", "0.8.0"
+		old.Version, upgraded.Version = "0.8.0", "0.9.0"
 		wantOldRelease(t, "the join", join(ctx, old))
 		check(t, join(ctx, upgraded)) // The refusal has not spent the token.
 

@@ -150,7 +150,7 @@ func (j *CircuitJob) prepare(witnessDigest [32]byte, attached bool) error {
 	}
 	j.spec = asked
 	j.soundness = prepared.Soundness
-	return jobspec.CheckLeaks(s, asked.LogHeights, j.request.AcceptWeaknesses) // A leader of 0.8.0 does not check this.
+	return jobspec.CheckLeaks(s, asked.LogHeights, j.request.AcceptWeaknesses)
 }
 
 // checkBlinding refuses traces that leave their blinding messages at zero. No node of the cluster checks that.

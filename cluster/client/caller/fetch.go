@@ -62,8 +62,6 @@ const confirmTimeout = 5 * time.Second
 
 // ConfirmFetched tells the cluster that the proofs of these jobs have reached their user, so that it may delete them
 // before they expire. It reports no error, because a lost confirmation only keeps the proofs for longer.
-//
-// A voter before 0.9.0 has counted the download itself, and refuses the request without sending a proof.
 func (c *Caller) ConfirmFetched(ctx context.Context, jobs ...[]byte) {
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()

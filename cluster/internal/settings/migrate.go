@@ -77,9 +77,8 @@ func KeptLimits(disk identity.FS, dir datadir.Dir, omitted []string, known Appli
 	return kept, Applied{Values: kept, Overridden: []string{}}.saveTo(disk, dir.LimitsFile())
 }
 
-// ForgetEdits empties the file with which a voter of an earlier release has detected edits of its configuration.
-// After a downgrade, that release would take every change since its last start for an edit, even a deleted line. With
-// an empty file it takes nothing for an edit, which is not so if the file is missing.
+// ForgetEdits empties the file with which a voter of an earlier release has detected edits of its configuration, so that
+// KeptLimits takes the limits from it only once.
 func ForgetEdits(disk identity.FS, dir datadir.Dir) error {
 	record, _, err := disk.Read(dir.SettingsFile(), maxFileBytes)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && len(record) == 0 {

@@ -3,8 +3,6 @@ package workerstate
 import (
 	"testing"
 
-	"google.golang.org/protobuf/proto"
-
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
@@ -28,17 +26,5 @@ func TestOnlyARegisteredCircuitHasKindsOfKey(t *testing.T) {
 		if got := p.KeyKind(); got != c.want {
 			t.Errorf("%s with the plan %v has the kind %d, want %d", c.family, c.plan, got, c.want)
 		}
-	}
-}
-
-// A leader of 0.8.0 marks the plans with the default key in field 3. They name their key and mode like any other plan.
-func TestMarkedPlanOfTheLastReleaseIsFollowed(t *testing.T) {
-	plan := new(internalv1.Plan)
-	if err := proto.Unmarshal([]byte{1 << 3, byte(engine.KeyDivided), 3 << 3, 1}, plan); err != nil {
-		t.Fatal(err)
-	}
-	p := Part{Spec: &spec.Spec{Family: spec.Registered}, plan: plan}
-	if !supportsPlan(plan) || p.KeyKind() != engine.KeyDivided {
-		t.Errorf("the plan %v is refused, or has the key %d", plan, p.KeyKind())
 	}
 }

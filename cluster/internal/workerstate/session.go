@@ -99,9 +99,6 @@ func (s *State) OpenSession() *Session {
 		Process:        uint64(s.createdAt.UnixNano()), // It changes when the worker restarts.
 		KnownPlans:     knownPlans(),
 		RelayNsPerByte: s.relayTime,
-		// Only a leader of 0.8.0 reads these two fields.
-		Grows:         s.cfg.CanSplit,
-		GrowsFrugally: s.cfg.CanSplit,
 	}
 	for _, d := range s.Devices {
 		h.Devices = append(h.Devices, d.offer())

@@ -59,7 +59,7 @@ func crowdOf(workers int64, jobs uint32) *rppv1.StatusResponse {
 	}
 	s.Members = append(s.Members, &rppv1.Member{Name: fmt.Sprint("worker-", workers+1), Role: "worker", Liveness: "left", SeenMs: now/36e5*36e5 - 6e5})
 	for _, f := range circuit.Families() {
-		s.Keys = append(s.Keys, &rppv1.KeyCoverage{Family: f.Name, Nodes: held, LoadsReported: true})
+		s.Keys = append(s.Keys, &rppv1.KeyCoverage{Family: f.Name, Nodes: held})
 		s.Queue.Classes = append(s.Queue.Classes, &rppv1.ClassQueue{Class: f.Name, Waiting: 1900 + rng.Uint32N(200), WaitP50Ms: 2e4 * rng.Float64(), WaitP95Ms: 3e4})
 	}
 	return s

@@ -79,7 +79,7 @@ func (a *assessment) quorum() {
 func (a *assessment) upgrade() {
 	if s := a.status; s.LogVersion != 0 && s.LogVersion < fsm.PeerVersionMin && len(s.Members) > 0 {
 		a.add(Unhealthy, OldRelease, "", "all jobs and changes are refused until every voter has announced log version %d", fsm.PeerVersionMin).
-			Remedy = "start every voter with 0.8.0 or later, or run 'rpp-node cluster remove NAME' for a voter that will not return"
+			Remedy = "start every voter with 0.9.0 or later, or run 'rpp-node cluster remove NAME' for a voter that will not return"
 	}
 }
 

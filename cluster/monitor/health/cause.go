@@ -89,7 +89,7 @@ var remedies = map[Cause]string{
 	SettingTooStrict: "choose another value with 'rpp-node cluster settings set NAME VALUE', or undo it with 'rpp-node cluster settings reset NAME'",
 	NoVote:           "upgrade or start NAME, or let it and the other voters reach each other; if you no longer want it, run 'rpp-node cluster remove NAME'",
 	VoterBehind:      "wait while NAME copies the log; if this persists, check the disk, the load and the network of NAME",
-	OldRelease:       "upgrade every node to 0.8.0 first, or stop all nodes, upgrade them, and start them again",
+	OldRelease:       "upgrade every node to 0.9.0 first, or stop all nodes, upgrade them, and start them again",
 
 	NotReady: "this is normal while a node starts and during an election; if it persists, check that NAME can reach the " +
 		"voters and that a majority of them is running",

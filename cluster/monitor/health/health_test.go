@@ -350,7 +350,7 @@ func TestAssess(t *testing.T) {
 		{"no leader", func(s *rppv1.StatusResponse) { s.Leader = "" }, "unhealthy", "no leader"},
 		{"one voter dead", func(s *rppv1.StatusResponse) { s.Members[0].Liveness = "dead" }, "degraded", "v1 is dead"},
 		{"two voters are unreachable", func(s *rppv1.StatusResponse) { s.Quorum = &rppv1.Quorum{Voters: 3, Reachable: 1} }, "unhealthy", "no majority: 1 of 3 voters is reachable"},
-		{"stored data that awaits its upgrade", func(s *rppv1.StatusResponse) { s.LogVersion = 9 }, "unhealthy", "all jobs and changes are refused until every voter has announced log version 10"},
+		{"stored data that awaits its upgrade", func(s *rppv1.StatusResponse) { s.LogVersion = 9 }, "unhealthy", "all jobs and changes are refused until every voter has announced log version 11"},
 		{"a voter left", func(s *rppv1.StatusResponse) { s.Members[0].Liveness = "left" }, "healthy", ""},
 		{"stale", func(s *rppv1.StatusResponse) { s.Members[0].SeenMs -= staleAfter.Milliseconds() + 1 }, "degraded", "v1 is stale"},
 		{"just fresh", func(s *rppv1.StatusResponse) { s.Members[0].SeenMs -= staleAfter.Milliseconds() }, "healthy", ""},

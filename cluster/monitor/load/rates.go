@@ -10,7 +10,7 @@ import (
 )
 
 // relayRateName is the entry of a recorded Device.Rates that has the bytes a second which one core of the device's worker
-// relays. It has the form of an unknown variant, which the planner of 0.8.0 ignores, whereas it refuses an unknown field.
+// relays. The stored format has no field of its own for it.
 const relayRateName = "transfer/relay"
 
 // WithRelayTime returns the device as it is recorded for a worker with that costmodel.Host.RelayTime.

@@ -15,7 +15,6 @@ import (
 	"rpp-node/cluster/config/datadir"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/base/jitter"
-	"rpp-node/cluster/internal/membership/certs"
 	"rpp-node/cluster/internal/membership/gossip"
 	"rpp-node/cluster/internal/membership/secrets"
 	"rpp-node/cluster/internal/membership/trust"
@@ -58,7 +57,7 @@ func Join(ctx context.Context, j Joining) (*datadir.Membership, error) {
 	if err != nil {
 		return nil, err
 	}
-	req, err := j.request(dir, key)
+	req, err := j.request(key)
 	if err != nil {
 		return nil, err
 	}
@@ -120,25 +119,14 @@ func (j Joining) prepare() (*identity.Dir, ed25519.PrivateKey, error) {
 	return dir, key, err
 }
 
-func (j Joining) request(dir *identity.Dir, key ed25519.PrivateKey) (*internalv1.JoinRequest, error) {
+func (j Joining) request(key ed25519.PrivateKey) (*internalv1.JoinRequest, error) {
 	csr, err := identity.NewCSR(key)
 	if err != nil {
 		return nil, err
 	}
-	req := &internalv1.JoinRequest{
+	return &internalv1.JoinRequest{
 		Token: j.Token.Text(), Csr: csr, Name: j.Name, ApiAddress: j.APIAddress, GossipAddress: j.GossipAddress, Version: j.Version,
-	}
-	if j.Token.Role == identity.Voter {
-		req.TakesIssuerKey = true
-		issuer, err := dir.IssuerKey(j.Rand)
-		if err != nil {
-			return nil, err
-		}
-		if req.IssuerCsr, err = identity.NewCSR(issuer); err != nil {
-			return nil, err
-		}
-	}
-	return req, nil
+	}, nil
 }
 
 // ask sends the request to a voter, which it authenticates by the root that the token pins.
@@ -203,15 +191,14 @@ func (j Joining) keepSecrets(dir *identity.Dir, resp *internalv1.JoinResponse, r
 	if j.Token.Role != identity.Voter {
 		return nil
 	}
-	key, err := dir.IssuerKey(j.Rand)
-	if err != nil {
-		return err
+	if len(resp.IssuerKey) != ed25519.SeedSize {
+		return fault.New(fault.CodeField, "join: the answer has an issuer's key with an invalid length of %d bytes", len(resp.IssuerKey))
 	}
 	chain, err := identity.ParseChain(resp.IssuerChain)
 	if err != nil {
 		return err
 	}
-	ca, err := identity.NewIssuer(j.Token.Cluster, certs.IssuerKey(resp.IssuerKey, key), chain, roots, j.Now, j.Rand)
+	ca, err := identity.NewIssuer(j.Token.Cluster, ed25519.NewKeyFromSeed(resp.IssuerKey), chain, roots, j.Now, j.Rand)
 	if err != nil {
 		return err
 	}

@@ -27,7 +27,7 @@ func TestFullStopUpgradeWaitsForEveryVoter(t *testing.T) {
 	t.Parallel()
 	testenv.FullOnly(t, "starts a cluster")
 	const absent = "voter-3"
-	for release, returns := range map[string]bool{"0cae0235": true, "b6e17a1": false} {
+	for release, returns := range map[string]bool{"204ec010": true, "b6e17a1": false} {
 		t.Run(release, func(t *testing.T) {
 			dir := t.TempDir()
 			unpack(t, filepath.Join("testdata", release+".tar.zst"), dir)

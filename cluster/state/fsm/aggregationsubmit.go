@@ -75,8 +75,7 @@ func (s *State) PrepareAggregation(l *AggregationLayout) (repeated *Aggregation,
 	if _, err := s.admitAggregation(l, id); err != nil {
 		return nil, nil, err
 	}
-	nodesMax := 2 * len(l.Inputs) // see maxNodes
-	return nil, s.InputSpecs(l), cmp.Or(s.checkInputsNotWithdrawn(l), s.checkAggregationLimits(l), s.checkNoProofDisplaced(nodesMax))
+	return nil, s.InputSpecs(l), cmp.Or(s.checkInputsNotWithdrawn(l), s.checkAggregationLimits(l))
 }
 
 // InputSpecs returns the specs of the inputs, whose jobs must exist, as those of a live aggregation do. The specs are

@@ -12,10 +12,6 @@ import (
 // that has diverged. The checksum covers everything that a snapshot has, but its cost does not grow with the jobs: the
 // records that accumulate over time enter it through a running sum. It detects faults, and does not resist forgery.
 
-// checksumVersion is the log version that every voter must support for Checksum to use the running sum. Earlier releases
-// show the digest of the snapshot, and all voters must show the same value.
-const checksumVersion = 11
-
 // recordSum is the exclusive or of the hashes of all jobs, aggregations and usage records. A nil sum ignores changes.
 type recordSum struct {
 	version uint32        // the log version in which the records are encoded
@@ -97,9 +93,6 @@ func (m *Machine) captureForChecksum() (*Snapshot, *recordSum) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := m.state
-	if s.MinVoterVersion() < checksumVersion {
-		return s.Snapshot(), nil
-	}
 	if s.recordSum == nil || s.recordSum.version != s.LogVersion() {
 		s.recordSum = newRecordSum(s)
 	}

@@ -42,15 +42,6 @@ func TestChecksumIsEqualExactlyForEqualStates(t *testing.T) {
 	}
 }
 
-func TestChecksumIsTheSnapshotsDigestBesideAnEarlierRelease(t *testing.T) {
-	l := labOf(checksumVersion - 1)
-	m := upgraded(t, l)
-	l.accept(t, submit(0, "a", "0"), &AnnounceVersion{NodeID: n(2), CommandVersion: checksumVersion - 1})
-	if checksumOf(m) != l.s.Digest() {
-		t.Error("the voters would show different values for the same state")
-	}
-}
-
 func TestChecksumReadsNoUnchangedJob(t *testing.T) {
 	m := upgraded(t, crowd(t, 100))
 	before := checksumOf(m)

@@ -96,23 +96,3 @@ func TestOnlyTheRootOfAnAggregationAwaitsAFetch(t *testing.T) {
 		}
 	}
 }
-
-func TestLeaderProtectsUnfetchedProofsUntilTheUpgradeIsFinalised(t *testing.T) {
-	l := circuitLabOf(t, FetchesVersion-1)
-	l.configure(t, 2, dayMS)
-	for i := range 2 {
-		c := submitCircuit(i, "a", 1)
-		if err := l.s.AdmitJob(c, l.nowMS); err != nil {
-			t.Fatal(err)
-		}
-		l.accept(t, c, releaseOf(JobIDOf(c.Spec)))
-	}
-	third := submitCircuit(2, "a", 1)
-	if l.s.AdmitJob(third, l.nowMS) == nil || l.s.CheckPlacesAfterFinalise(FetchesVersion) == nil {
-		t.Error("the leader accepts a job or the new log version, although no place is free")
-	}
-	l.accept(t, fetched(0))
-	if l.s.AdmitJob(third, l.nowMS) != nil || l.s.CheckPlacesAfterFinalise(FetchesVersion) != nil {
-		t.Error("the leader refuses a job or the new log version, although the oldest proof is fetched")
-	}
-}

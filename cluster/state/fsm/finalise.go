@@ -12,16 +12,16 @@ import (
 // and snapshot fields therefore belong to a new log version. Each node announces the newest version that it supports
 // (CommandVersion). When all voters support a version, a Finalise command can enable it.
 
-// PeerVersionMin is the log version of 0.8.0, the oldest release with which this release shares a cluster. A state with
+// PeerVersionMin is the log version of 0.9.0, the oldest release with which this release shares a cluster. A state with
 // a lower version still opens, and the leader then finalises it to this version.
-const PeerVersionMin = 10
+const PeerVersionMin = 11
 
 // CheckPeerVersion refuses a node that announces a log version below PeerVersionMin.
 func CheckPeerVersion(node string, announced uint32) error {
 	if announced >= PeerVersionMin {
 		return nil
 	}
-	return fault.New(fault.CodeOldRelease, "%s supports log versions up to %d, but needs version %d, as in 0.8.0", node, announced, PeerVersionMin)
+	return fault.New(fault.CodeOldRelease, "%s supports log versions up to %d, but needs version %d, as in 0.9.0", node, announced, PeerVersionMin)
 }
 
 // LogVersion returns the enabled log version. It determines which commands may be proposed, the rules by which they are

@@ -8,8 +8,8 @@ import (
 
 // This file keeps the number of finished jobs within Configuration.FinishedJobsMax. The state first forgets old jobs
 // that have no unfetched proof. It never forgets the other jobs early, so it accepts a job only if there will be a place
-// for its proof. Before FetchesVersion, the state forgets old jobs whether or not their proofs were fetched, and only
-// the leader's check protects them.
+// for its proof. Before FetchesVersion, the state forgets old jobs whether or not their proofs were fetched. A leader
+// accepts no job at those versions, but their logs must replay unchanged.
 
 // trimFinished forgets the finished jobs beyond the limit, oldest first. It keeps pinned jobs, which an aggregation or
 // a history still needs (pin.go), and those jobs do not count against the limit. Its work per call is bounded, so it may
@@ -119,37 +119,5 @@ func (s *State) checkPlace(tenant string) *fault.Error {
 	err := fault.New(fault.CodeStorageQuota, "the cluster keeps at most %d finished jobs, and has no place for another proof of tenant %s, whose unfetched proofs and unfinished jobs occupy %d places",
 		s.config.FinishedJobsMax, tenant, own)
 	err.Remedy = "fetch proofs, delete their jobs with 'rpp-node jobs delete', or ask an operator to shorten store.keep_proofs"
-	return err
-}
-
-// checkNoProofDisplaced is the leader's check before FetchesVersion. It refuses count new jobs if the limit could forget
-// an unfetched proof when they and the live jobs have ended. These log versions know only for registered circuits
-// whether a proof was fetched. No command's outcome may depend on this check.
-func (s *State) checkNoProofDisplaced(count int) *fault.Error {
-	excess := s.occupiedPlaces() + s.countByState[Accepted] + count - int(s.config.FinishedJobsMax)
-	if s.LogVersion() >= FetchesVersion || excess <= 0 || s.unfetchedRegistered == 0 {
-		return nil
-	}
-	displaced := s.oldestFinished(0, excess+s.trimBatch(), s.isBeyondShare)
-	if len(displaced) < excess || s.LogVersion() < TenantsVersion {
-		displaced = append(displaced, s.oldestFinished(0, excess, anyJob)...)
-	}
-	if !slices.ContainsFunc(displaced, func(j *Job) bool { return j.IsRegistered() && j.AwaitsFetch() }) {
-		return nil
-	}
-	err := fault.New(fault.CodeStorageQuota, "the cluster keeps at most %d finished jobs, and another job would displace a proof that has not been fetched", s.config.FinishedJobsMax)
-	err.Remedy = "fetch or delete your oldest proofs, or ask an operator to finalise the upgrade or to shorten store.keep_proofs"
-	return err
-}
-
-// CheckPlacesAfterFinalise returns an error if the cluster would refuse jobs as soon as it uses the given log version.
-// That happens to a busy cluster, because all earlier proofs of built-in families count as unfetched.
-func (s *State) CheckPlacesAfterFinalise(version uint32) *fault.Error {
-	if s.LogVersion() >= FetchesVersion || version < FetchesVersion || !s.isShortOfPlaces() {
-		return nil
-	}
-	err := fault.New(fault.CodeNotFinalised, "log version %d would refuse new jobs: it keeps every proof that is not known to be fetched, and the cluster has %d such proofs and places for %d",
-		version, s.unfetchedCount, s.config.FinishedJobsMax)
-	err.Remedy = "shorten store.keep_proofs with 'rpp-node cluster settings set' until a tenth of the places is free, or finalise with --force"
 	return err
 }

@@ -14,7 +14,6 @@ type jobIndex struct {
 	spaceByTenant          map[string]*jobSpace       // the disk space of each tenant's jobs
 	reservedBytes          uint64                     // disk space reserved for the proofs of live jobs
 	unfetchedCount         int                        // the jobs for which AwaitsFetch is true
-	unfetchedRegistered    int                        // those of them that belong to registered circuits
 	extra                  extraCounts                // the extra places of large jobs
 	deadlines              map[JobID]int64            // the earliest deadline of each live job that has one, in Unix ms
 	countByState           [Quarantined + 1]int       // Quarantined is the last state

@@ -226,7 +226,7 @@ func (s *State) checkIndex() error {
 		return fmt.Errorf("index: jobs of circuits")
 	case !maps.EqualFunc(fresh.spaceByTenant, s.spaceByTenant, (*jobSpace).equal) || fresh.reservedBytes != s.reservedBytes:
 		return fmt.Errorf("index: disk space of tenants")
-	case fresh.unfetchedCount != s.unfetchedCount || fresh.unfetchedRegistered != s.unfetchedRegistered:
+	case fresh.unfetchedCount != s.unfetchedCount:
 		return fmt.Errorf("index: unfetched proofs")
 	case fresh.extra != s.extra:
 		return fmt.Errorf("index: places of large jobs")

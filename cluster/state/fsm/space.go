@@ -83,9 +83,6 @@ func (s *State) countSpace(j *Job, sign int) {
 	}
 	if j.AwaitsFetch() {
 		s.unfetchedCount += sign
-		if j.IsRegistered() {
-			s.unfetchedRegistered += sign
-		}
 	}
 	extraPlaces := sign * j.extraPlaces()
 	s.extra.add(extraPlaces, j.IsLive() || j.AwaitsFetch())

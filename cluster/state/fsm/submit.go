@@ -96,10 +96,7 @@ func (s *State) AdmitJob(c *SubmitJob, nowMS int64) *fault.Error {
 	if err != nil || c.isRepeat(old) {
 		return err
 	}
-	if err := c.admit(t, id, old); err != nil || !becomesLive(old) {
-		return err
-	}
-	return s.checkNoProofDisplaced(1)
+	return c.admit(t, id, old)
 }
 
 // becomesLive reports whether a submission creates or revives its job. old is the existing job, or nil.

@@ -39,8 +39,7 @@ func InGroup(lease *rppv1.Span) bool {
 
 // Describe sets the fields of a timeline's spans that follow from the other fields: which shards each lease has
 // computed and stolen, its share, and whether it was needed. These fields are not stored, so the timelines of every
-// release get them. A leader of 0.8.0 does not set them, so the programs that show a timeline call Describe too.
-// line may be nil.
+// release get them. line may be nil.
 func Describe(line *rppv1.Timeline) {
 	spans := line.GetSpans()
 	attempt := Attempt(spans)

@@ -31,7 +31,7 @@ type worker struct {
 	pauses     bool // its devices can pause a part
 	distrusted bool // it or one of its devices was quarantined at some time
 	outdated   bool // it has another set of aggregation programs than the voters
-	// hidesRelayTime makes it report no relay time, like a worker of 0.8.0.
+	// hidesRelayTime makes it report no relay time, so that the scheduler must estimate it.
 	hidesRelayTime bool
 
 	state     *workerstate.State

@@ -11,7 +11,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"rpp-node/cluster/process/rusage"
-	"rpp-node/cluster/worker/device"
 )
 
 // A device proves in a child process of the worker. That process inherits the priority and the resource limits (ulimit)
@@ -46,7 +45,7 @@ func fixedOverheadBytes(threads int) int64 {
 
 // environment returns the environment variables of a device's process.
 func environment(o Options) []string {
-	env := append(slices.Clone(o.Env), "GOTRACEBACK=single", device.DetailVariable+"="+device.DetailAll, device.PrepareVariable+"=1")
+	env := append(slices.Clone(o.Env), "GOTRACEBACK=single")
 	if o.Threads > 0 {
 		env = append(env, "GOMAXPROCS="+strconv.Itoa(o.Threads))
 	}

@@ -44,7 +44,7 @@ func TestMain(m *testing.M) {
 	keyBytes, _ := strconv.ParseInt(os.Getenv(keysVariable), 10, 64)
 	limit, _ := strconv.ParseInt(os.Getenv(limitVariable), 10, 64)
 	o := device.Options{Threads: threads, MemoryLimit: limit, KeyCacheBytes: keyBytes, Now: time.Now, OnTaskStart: plant, ReceiveFile: device.ReceiveFile}
-	o.AnnouncesPrepare = os.Getenv(device.PrepareVariable) != ""
+	o.AnnouncesPrepare = true
 	o.HeartbeatInterval, _ = time.ParseDuration(os.Getenv(pulseVariable))
 	if slices.Contains(os.Args, gpuArgument) {
 		o.GPU = newPlantedGPU()

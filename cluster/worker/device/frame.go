@@ -13,11 +13,6 @@ import (
 // Magic is the first thing that each side sends: the protocol and its version.
 const Magic = "RPPDEV\x00\x01"
 
-// DetailVariable is the environment variable by which a worker tells the device's process which frames it understands.
-// The two differ in release between the installation of a package and the restart of the node, and a worker treats an
-// unknown frame as a crash. A device of 0.8.0 sends all frames only if the value is DetailAll.
-const DetailVariable, DetailAll = "RPP_DEVICE_DETAIL", "3"
-
 // ErrFrame is wrapped by every error about an invalid, oversized or truncated payload, and about a wrong Magic.
 var ErrFrame = errors.New("device: invalid frame")
 

@@ -20,10 +20,6 @@ import (
 // The device answers neither message. If any other request comes before the last Arrived, or if the preparation fails
 // for any reason, the device drops the state, and the task begins from nothing.
 
-// PrepareVariable is the environment variable by which a worker asks the device's process to set Ready.CanPrepare. The two
-// may differ in release (see DetailVariable).
-const PrepareVariable = "RPP_DEVICE_PREPARE"
-
 // Prepare announces a group task whose witness is still arriving in the memory file that SendFile has passed.
 type Prepare struct {
 	ID   uint64 // from the same sequence as the IDs of tasks

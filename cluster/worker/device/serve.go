@@ -29,7 +29,7 @@ type Options struct {
 	KeyCacheBytes int64 // budget for the cached keys that are not in use; 0 for DefaultKeyCacheBytes
 	Now           func() time.Time
 	GPU           GPU // nil for none
-	// AnnouncesPrepare sets Ready.CanPrepare. It needs a worker that has set PrepareVariable.
+	// AnnouncesPrepare sets Ready.CanPrepare.
 	AnnouncesPrepare bool
 	// OnTaskStart, if set, is called before a task is proved. Tests use it to make a device fail.
 	OnTaskStart func(witness []byte)
@@ -243,7 +243,7 @@ func (s *server) handleTask(t *Task, links *taskLinks) error {
 	s.stateWitnessReleases = append(s.stateWitnessReleases, release)
 	s.prepared = nil
 	// Only a helper that has lost its coordinator keeps its state. A memory file that it was to take over, but has not,
-	// leaves no memory for that. A worker that cannot prepare tasks would not release a state that reads its file.
+	// leaves no memory for that. Without Ready.CanPrepare, the worker would not release a state that reads its file.
 	mayKeepFile := s.witnessOwner.claimedWitness() != nil || (s.readsInPlace && s.o.AnnouncesPrepare)
 	if (t.WitnessInFile && !mayKeepFile) || !errors.Is(err, errOrphaned) {
 		s.releaseState()

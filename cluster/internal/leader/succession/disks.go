@@ -72,11 +72,8 @@ func isOutpaced(leader Voter, voters []Voter) bool {
 
 // outpaces reports whether the leader's disk is slow, and that of this follower is much faster.
 func (v Voter) outpaces(leader Voter) bool {
-	switch {
-	case v.Leads || !v.Reported || leader.SyncTime < SlowSyncTime:
+	if v.Leads || !v.Reported || v.SyncTime == 0 || leader.SyncTime < SlowSyncTime {
 		return false
-	case v.SyncTime == 0:
-		return leader.reports(health.DiskSlow) && !v.reports(health.DiskSlow)
 	}
 	return syncFactor*v.SyncTime <= leader.SyncTime
 }

@@ -40,8 +40,7 @@ func TestSlowLeaderHandsOverOnlyToAFasterMajority(t *testing.T) {
 		{"two slow voters of three", []time.Duration{slow, slow, fast}, "a"},
 		{"two slow voters of five", []time.Duration{slow, fast, fast, fast, slow}, "bcd"},
 		{"three slow voters of five", []time.Duration{slow, fast, fast, slow, slow}, "a"},
-		{"followers that report only their health", []time.Duration{slow, unknown, unknown}, "bc"},
-		{"the same, and a leader that is not degraded", []time.Duration{150 * ms, unknown, unknown}, "a"},
+		{"followers that have not measured their disks", []time.Duration{slow, unknown, unknown}, "a"},
 	} {
 		c := clusterOf(strings.Split("abcde", "")[:len(test.syncTimes)]...)
 		for i, syncTime := range test.syncTimes {

@@ -35,7 +35,7 @@ func (l *Log) Upgraded(ctx context.Context) error {
 	// Clients retry this code, because the voters of a cluster that has just started announce their versions within seconds.
 	refusal := fault.New(fault.CodeStarting, "the cluster's data has log version %d, and the cluster accepts no change until every voter has announced version %d; it waits for %s",
 		former, fsm.PeerVersionMin, strings.Join(l.unannouncedVoters(), ", "))
-	refusal.Remedy = "an operator must start every voter with 0.8.0 or later, or remove a voter that will not return"
+	refusal.Remedy = "an operator must start every voter with 0.9.0 or later, or remove a voter that will not return"
 	return refusal.After(time.Second)
 }
 

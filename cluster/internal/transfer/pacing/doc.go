@@ -7,8 +7,7 @@
 // sent in between. A Window adapts the fragment size to the measured speed. On a fast link it soon
 // sends messages whole.
 //
-// WorkerEnd and LeaderEnd wrap the two ends of a session. They announce fragments in Hello and
-// Welcome, because a node of 0.8.0 sends none otherwise. While a report or a grant is in transit, they add its fence
-// to the heartbeats, so that the scheduler keeps the lease. Each end has one goroutine, which has
-// exited when Close returns.
+// WorkerEnd and LeaderEnd wrap the two ends of a session. While a report or a grant is in transit,
+// they add its fence to the heartbeats, so that the scheduler keeps the lease. Each end has one
+// goroutine, which has exited when Close returns.
 package pacing

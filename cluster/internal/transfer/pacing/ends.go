@@ -49,9 +49,6 @@ func NewWorkerEnd(stream Stream[up, down], end func() error, now func() time.Tim
 
 // Send takes over a message. Only large reports keep their order; all else overtakes them.
 func (w *WorkerEnd) Send(m up) error {
-	if h := m.GetHello(); h != nil {
-		h.Fragments = true
-	}
 	if h := m.GetHeartbeat(); h != nil {
 		w.reports.list(h, w.link.now())
 	}
@@ -131,7 +128,6 @@ func (l *LeaderEnd) claimWitness(g *internalv1.Grant) *share.Claim {
 // Send takes over a message. Only renewals overtake: a revocation must follow its grant.
 func (l *LeaderEnd) Send(m down) error {
 	if w := m.GetWelcome(); w != nil {
-		w.Fragments = true
 		l.link.setLease(w)
 	}
 	if m.GetRenewal() != nil {

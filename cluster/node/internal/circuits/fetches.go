@@ -114,7 +114,7 @@ func (f *Fetches) NoteFetched(ctx context.Context, _ api.Caller, req *internalv1
 
 // noteOf returns the command that records the downloads of a request in the given log version.
 func noteOf(req *internalv1.NoteFetchedRequest, logVersion uint32) fsm.Command {
-	if logVersion < fsm.FetchesVersion || len(req.Tenants) == 0 {
+	if logVersion < fsm.FetchesVersion {
 		c := &fsm.NoteFetched{}
 		for _, id := range req.Jobs {
 			c.Jobs = append(c.Jobs, fsm.JobID(id))

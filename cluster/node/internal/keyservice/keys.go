@@ -219,7 +219,7 @@ func (ks *Service) KeyCoverage() []*rppv1.KeyCoverage {
 		c := &rppv1.KeyCoverage{
 			Family: id.Family, Variant: id.Variant, Version: version, Profile: id.Profile, Hash: id.Hash, Fingerprint: k.Fingerprint[:],
 			Epoch: k.Epoch, Bytes: k.VerifyingBytes + k.ProvingBytes, Nodes: map[string]string{}, BlobDigest: k.ProvingBlob[:],
-			GraceUntilMs: k.GraceUntilMS, LoadsReported: true,
+			GraceUntilMs: k.GraceUntilMS,
 		}
 		for _, p := range provers {
 			c.Loads = append(c.Loads, p.loads(k.Fingerprint, preloads[k.Family])...)

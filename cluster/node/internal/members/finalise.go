@@ -23,10 +23,6 @@ func (mgr *Manager) Finalise(ctx context.Context, caller api.Caller, req *rppv1.
 	// The other voters may support a higher version than this leader. A later leader then finalises that version.
 	next := max(former, min(readable, fsm.CommandVersion))
 	if next > former {
-		var refusal *fault.Error
-		if mgr.Machine.View(func(s *fsm.State) { refusal = s.CheckPlacesAfterFinalise(next) }); refusal != nil && !req.Force {
-			return nil, refusal
-		}
 		if err := mgr.LeavesBehind(next); err != nil && !req.Force {
 			return nil, err
 		}

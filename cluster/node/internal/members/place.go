@@ -34,7 +34,7 @@ func (adm *Admission) makePlace(ctx context.Context, c *newcomer) error {
 func (adm *Admission) checkNode(c *newcomer) error {
 	switch {
 	case isRefusedRelease(c.Version):
-		return fault.New(fault.CodeOldRelease, "a node of the release %q cannot join this cluster, which needs 0.8.0 or later", c.Version)
+		return fault.New(fault.CodeOldRelease, "a node of the release %q cannot join this cluster, which needs 0.9.0 or later", c.Version)
 	case !config.Name().MatchString(c.Name):
 		return fault.New(fault.CodeField, "name: %q is invalid; use at most 32 lower-case letters, digits and dashes", c.Name)
 	case c.ApiAddress == "":
@@ -55,7 +55,7 @@ func (adm *Admission) checkNode(c *newcomer) error {
 func isRefusedRelease(version string) bool {
 	var minor int
 	_, err := fmt.Sscanf(version, "0.%d.", &minor)
-	return err == nil && minor < 8
+	return err == nil && minor < 9
 }
 
 func nameTaken(name string) *fault.Error {

@@ -88,23 +88,17 @@ func (auth *Authority) RenewIssuer(ctx context.Context, caller api.Caller, req *
 	if ca == nil {
 		return nil, fault.New(fault.CodeIssuer, "node %s cannot issue certificates", auth.Self.Name)
 	}
-	// The caller may have been removed, and the owner may have joined so recently that only the caller knows about it.
+	// The caller may have been removed, or may have joined so recently that this voter does not know it yet.
 	if err := auth.Commit.CatchUp(ctx); err != nil {
 		return nil, err
 	}
-	owner := caller.ID
-	if len(req.Owner) > 0 {
-		owner = identity.NodeID(req.Owner)
-	}
-	for _, id := range []identity.NodeID{caller.ID, owner} {
-		if !auth.View.Trust().Lists(identity.Identity{ID: id, Role: identity.Voter}) {
-			return nil, fault.New(fault.CodeDenied, "node %s is not a voter", id.Short())
-		}
+	if !auth.View.Trust().Lists(identity.Identity{ID: caller.ID, Role: identity.Voter}) {
+		return nil, fault.New(fault.CodeDenied, "node %s is not a voter", caller.ID.Short())
 	}
 	roots := identity.EncodeChain(auth.Keeper.Current().Roots())
-	if auth.sharesIssuer() && owner == caller.ID {
+	if auth.sharesIssuer() {
 		return &internalv1.RenewIssuerResponse{Chain: identity.EncodeChain(ca.IssuerChain()), Roots: roots, Key: ca.Seed()}, nil
 	}
-	chain, err := ca.IssueIssuer(req.Csr, owner)
+	chain, err := ca.IssueIssuer(req.Csr, caller.ID)
 	return &internalv1.RenewIssuerResponse{Chain: identity.EncodeChain(chain), Roots: roots}, err
 }

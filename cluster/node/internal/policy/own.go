@@ -39,13 +39,13 @@ func OpenOwn(s *self.Self) *Own {
 	maps.Copy(own.configured, kept)
 	own.proposal = own.describeFile(kept)
 	if err := settings.ForgetEdits(s.Disk, s.Dir); err != nil {
-		s.Log.Warn("cannot empty an earlier release's record of the settings, so do not downgrade this voter", "error", err)
+		s.Log.Warn("cannot empty an earlier release's record of the settings", "error", err)
 	}
 	return own
 }
 
 // describeFile reports the cluster's value for a key that the file lacks. The default would look like a request to a
-// migration, and to a leader of the previous release. A kept limit counts as a line of the file.
+// migration. A kept limit counts as a line of the file.
 func (own *Own) describeFile(kept settings.Values) *internalv1.SettingsProposal {
 	p := &internalv1.SettingsProposal{Values: maps.Clone(own.configured), Unproposed: settings.Values{}}
 	for _, s := range settings.All {

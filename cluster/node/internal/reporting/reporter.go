@@ -122,7 +122,7 @@ func (rp *Reporter) checkRemoved(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, Interval)
 	defer cancel()
 	_, err = client.Join.Join(ctx, &internalv1.JoinRequest{
-		Token: t.Text(), Csr: csr, IssuerCsr: csr, Name: rp.Self.Name, ApiAddress: rp.Self.APIAddress, GossipAddress: rp.Self.GossipAddress, Version: rp.Self.Version,
+		Token: t.Text(), Csr: csr, Name: rp.Self.Name, ApiAddress: rp.Self.APIAddress, GossipAddress: rp.Self.GossipAddress, Version: rp.Self.Version,
 		Standing: true,
 	})
 	if fault.Is(api.FromError(err), fault.CodeRetired) {

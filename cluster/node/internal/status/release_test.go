@@ -24,7 +24,7 @@ func TestStatusNamesANodeOfAnOldRelease(t *testing.T) {
 	s := &rppv1.StatusResponse{Leader: "v1", Members: []*rppv1.Member{m}}
 	health.Assess(s, now)
 	if !slices.ContainsFunc(s.Findings, func(f *rppv1.HealthFinding) bool {
-		return f.Cause == string(health.OldRelease) && f.Subject == "w1" && strings.Contains(f.Remedy, "0.8.0")
+		return f.Cause == string(health.OldRelease) && f.Subject == "w1" && strings.Contains(f.Remedy, "0.9.0")
 	}) {
 		t.Errorf("the findings are %v", s.Findings)
 	}

@@ -12,7 +12,7 @@ import (
 // clusterFinaliseCmd ends an upgrade.
 type clusterFinaliseCmd struct {
 	remote.Flags
-	Force bool `help:"Finalise even if some workers run an older version that cannot prove the new circuits, or if the cluster has so many proofs that it would refuse new jobs."`
+	Force bool `help:"Finalise even if some workers run an older version that cannot prove the new circuits."`
 }
 
 func (c *clusterFinaliseCmd) Help() string {

@@ -13,7 +13,7 @@ import (
 // largeCluster returns the status of 5 voters and 200 workers, of which the first worker is busy.
 func largeCluster() *rppv1.StatusResponse {
 	s := &rppv1.StatusResponse{
-		Cluster: "production", ChainId: 4711, Leader: "voter-0", LogVersion: 10, LogVersionReadable: 10, MinCircuitVersion: 99,
+		Cluster: "production", ChainId: 4711, Leader: "voter-0", LogVersion: 11, LogVersionReadable: 11, MinCircuitVersion: 99,
 		Queue:    &rppv1.Queue{Waiting: 1234, Running: 1, Assembled: 2, Released: 123456, OldestUnprovenMs: 754_321},
 		Capacity: &rppv1.Capacity{WindowMs: 900_000, ProofsPerHour: 1200, Utilisation: 0.4},
 	}
@@ -68,7 +68,7 @@ func TestShortStatusShowsEveryProblem(t *testing.T) {
 	s.Members[7].Quarantined = true
 	s.Members[8].Liveness = "left"
 	s.Members[9].Devices[0].Quarantined, s.Members[9].Devices[0].Uuid = true, "GPU-1234"
-	s.LogVersionReadable = 11
+	s.LogVersionReadable = 12
 	s.Queue.Stranded, s.Queue.StrandedReason = 1, "it needs 9 GiB"
 	assessAndSummarise(t, s, ": degraded;", "w1 is dead", "cluster remove w1", "GPU-1234", "an upgrade can be finalised",
 		"1 dead (w1), 1 quarantined (w2), 1 shut down (w3)", "no device can prove 1 job: it needs 9 GiB")

@@ -18,7 +18,7 @@ func TestStatusFitsTheTerminal(t *testing.T) {
 	s := &rppv1.StatusResponse{
 		Cluster: "production", ChainId: 4711, Health: "degraded", Leader: "voter-1", Term: 12, AppliedIndex: 1234567, CommitIndex: 1234570, Node: "voter-2",
 		Reasons:    []string{"worker-1 is degraded: 12.5 GiB of 252.0 GiB are free below data, 25.3 GiB must stay so\x1b]0;title\a"},
-		LogVersion: 10, LogVersionReadable: 11,
+		LogVersion: 11, LogVersionReadable: 12,
 		Members: []*rppv1.Member{{Name: "voter-1", Role: "voter", Liveness: "alive", RaftState: "leader", Health: "healthy", KeysReady: 5, KeysWanted: 5,
 			DiskFreeBytes: 60 << 30, Version: "0.1.0", ApiAddress: "voter-1.example.net:7400",
 			Devices: []*rppv1.Device{{Name: "voter-1/0", Kind: "cpu-avx512", Threads: 16, Running: bytes.Repeat([]byte{0x9f}, 32), Rates: map[string]float64{"pruning": 1e7, "state": 2.5e7}}}}},

@@ -144,7 +144,6 @@ func (s *demoSplit) stolenBy(worker string) int {
 // splitOf reads the timeline of a job that at most two devices have shared.
 func splitOf(line *rppv1.Timeline) *demoSplit {
 	s, shards := &demoSplit{Devices: []demoShare{}, Moves: []demoMove{}}, map[string][]uint32{}
-	jobplan.Describe(line)
 	for _, span := range line.GetSpans() {
 		if span.Kind == "lease" && span.Name != "help" {
 			s.Reason = cmp.Or(s.Reason, span.Reason)

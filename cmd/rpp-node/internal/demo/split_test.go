@@ -6,6 +6,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
+	"rpp-node/cluster/state/jobplan"
 )
 
 func TestSplitIsToldFromTheTimeline(t *testing.T) {
@@ -26,7 +27,9 @@ func TestSplitIsToldFromTheTimeline(t *testing.T) {
 		"the timeline of registered/fibonacci shows no split this time: the leader changed while the job ran\n": nil,
 	} {
 		var out bytes.Buffer
-		s := splitOf(&rppv1.Timeline{Spans: spans})
+		line := &rppv1.Timeline{Spans: spans}
+		jobplan.Describe(line)
+		s := splitOf(line)
 		s.Paused, s.PausedMS = "b/0", 250
 		if s.print(&out); out.String() != want {
 			t.Errorf("got\n%swant\n%s", &out, want)

@@ -43,8 +43,7 @@ func (c *ProcessCmd) Run(e *cli.Env) error {
 	// worker to say, which may want to finish what runs: it closes the pipe.
 	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGUSR1, syscall.SIGUSR2)
 	host.IgnoreHangup()
-	o := device.Options{Threads: dev.Workers(), MemoryLimit: int64(c.Memory), KeyCacheBytes: int64(c.Keys), Now: time.Now}
-	o.AnnouncesPrepare = os.Getenv(device.PrepareVariable) != ""
+	o := device.Options{Threads: dev.Workers(), MemoryLimit: int64(c.Memory), KeyCacheBytes: int64(c.Keys), Now: time.Now, AnnouncesPrepare: true}
 	return gpus.Serve(gpu.Name(e.Device), c.Slots, host.AvailableMemory, o)
 }
 

@@ -13,7 +13,6 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/client/caller"
-	"rpp-node/cluster/state/jobplan"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -82,7 +81,6 @@ func joinRuns(all []*rppv1.Span) (spans []*rppv1.Span) {
 // printTimeline prints a line for each span that joinRuns leaves, or that summariseGroups leaves of a large group.
 func printTimeline(w io.Writer, line *rppv1.Timeline) error {
 	line = proto.CloneOf(line)
-	jobplan.Describe(line)
 	spans := line.Spans
 	for _, s := range spans {
 		if len(s.Shards) > 0 { // Steps that share a name are joined.

@@ -132,7 +132,6 @@ func splitGain(decision string) string {
 // printShares prints a line for each lease of a split proof. Until a step has ended, a device's share is the number of
 // shards that the scheduler has planned. line may be nil.
 func printShares(w io.Writer, line *rppv1.Timeline) error {
-	jobplan.Describe(line)
 	attempt := jobplan.Attempt(line.GetSpans())
 	if !jobplan.InGroup(attempt) {
 		return nil

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/state/jobplan"
 	"rpp-node/cmd/rpp-node/internal/output"
 )
 
@@ -23,6 +24,7 @@ func TestSharesCountOnlyTheAttemptThatProved(t *testing.T) {
 		{Kind: "step", Name: "grind", Device: "w2/0", StartUs: 8e6, Shards: []uint32{0, 1, 2, 3}},
 		{Kind: "lease", Name: "prove", Device: "w3/0", StartUs: 12e6},
 	}}
+	jobplan.Describe(line)
 	var out strings.Builder
 	if err := printShares(&out, line); err != nil {
 		t.Fatal(err)

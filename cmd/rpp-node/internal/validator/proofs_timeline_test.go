@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/state/jobplan"
 )
 
 // comparedGroup is the timeline of a group with two shards for each device, in which the last device is the slowest.
@@ -44,6 +45,7 @@ func comparedGroup(devices uint32) *rppv1.Timeline {
 
 func checkPrinted(t *testing.T, line *rppv1.Timeline, lines int, patterns ...string) {
 	t.Helper()
+	jobplan.Describe(line)
 	var out bytes.Buffer
 	if err := printTimeline(&out, line); err != nil || strings.Count(out.String(), "\n") != lines {
 		t.Errorf("%v, want %d lines:\n%s", err, lines, &out)

@@ -19,11 +19,9 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/aggregate"
-	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/bundle"
 	"rpp-node/prover/circuit/family"
 	"rpp-node/prover/definition/container"
-	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/system/soundness"
 )
 
@@ -111,23 +109,7 @@ func (c *proofsVerifyCmd) ask(ctx context.Context, to *caller.Caller, file []byt
 	if len(c.Items) > 0 { // Only the items show the leaves' versions, so printAggregate checks the minimum.
 		req.MinVersion = 1
 	}
-	resp, err := to.Jobs.Verify(ctx, req)
-	if err != nil {
-		return nil, err
-	}
-	r, s := resp, resp.Spec
-	if !r.Accepted || s.GetFamily() == spec.Aggregate {
-		return r, nil
-	}
-	// During an upgrade, a node of the last release accepts a superseded version by default.
-	v, err := circuit.Find(s.GetFamily(), s.GetVariant(), s.GetVersion())
-	if err != nil {
-		return nil, err
-	}
-	if err := v.CheckMinVersion(c.MinVersion); err != nil {
-		r.Accepted, r.Code, r.Reason = false, string(family.CodeMinVersion), err.Error()
-	}
-	return r, nil
+	return to.Jobs.Verify(ctx, req)
 }
 
 func (c *proofsVerifyCmd) print(e *cli.Env, r *rppv1.VerifyResponse) error {

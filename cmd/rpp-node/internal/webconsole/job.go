@@ -6,7 +6,6 @@ import (
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/state/jobplan"
 	"rpp-node/cmd/rpp-node/internal/validator"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/definition/spec"
@@ -23,13 +22,6 @@ func (v *viewer) submit(ctx context.Context, req *rppv1.SubmitRequest) (*rppv1.S
 		m.Family = f.Name
 	}
 	return v.Jobs.Submit(ctx, req)
-}
-
-// job returns a job whose timeline has each device's shards, also if the leader still runs 0.8.0.
-func (v *viewer) job(ctx context.Context, req *rppv1.GetRequest) (*rppv1.GetResponse, error) {
-	resp, err := v.Jobs.Get(ctx, req)
-	jobplan.Describe(resp.GetTimeline())
-	return resp, err
 }
 
 // proof is checked here, as by every client: a superseded circuit version is refused, and an aggregate's leaves are not checked.

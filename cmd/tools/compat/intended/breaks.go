@@ -12,7 +12,10 @@ type change struct {
 }
 
 // changes is emptied when a release is recorded.
-var changes = []change{}
+var changes = []change{
+	{"`loads_reported`", `^field rpp\.v1\.KeyCoverage 13 |\.loads_reported\b`},
+	{"C518-old-release", `^field rpp\.internal\.v1\.(JoinRequest (7|11)|RenewIssuerRequest 2|Hello (9|12|14)|Welcome 6) `},
+}
 
 // Break reports whether a difference from the last release is deliberate.
 func Break(difference string) bool {

@@ -532,14 +532,10 @@ type JoinRequest struct {
 	ApiAddress    string `protobuf:"bytes,4,opt,name=api_address,json=apiAddress,proto3" json:"api_address,omitempty"`
 	GossipAddress string `protobuf:"bytes,5,opt,name=gossip_address,json=gossipAddress,proto3" json:"gossip_address,omitempty"`
 	Version       string `protobuf:"bytes,6,opt,name=version,proto3" json:"version,omitempty"`
-	// For a voter: the PKCS #10 request for its intermediate CA key. Only a leader of 0.8.0 reads it.
-	IssuerCsr []byte `protobuf:"bytes,7,opt,name=issuer_csr,json=issuerCsr,proto3" json:"issuer_csr,omitempty"`
 	// The caller has joined before, and only asks whether it is still a member.
-	Standing bool `protobuf:"varint,10,opt,name=standing,proto3" json:"standing,omitempty"`
-	// The caller understands JoinResponse.issuer_key. Only a leader of 0.8.0 reads it.
-	TakesIssuerKey bool `protobuf:"varint,11,opt,name=takes_issuer_key,json=takesIssuerKey,proto3" json:"takes_issuer_key,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	Standing      bool `protobuf:"varint,10,opt,name=standing,proto3" json:"standing,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *JoinRequest) Reset() {
@@ -614,23 +610,9 @@ func (x *JoinRequest) GetVersion() string {
 	return ""
 }
 
-func (x *JoinRequest) GetIssuerCsr() []byte {
-	if x != nil {
-		return x.IssuerCsr
-	}
-	return nil
-}
-
 func (x *JoinRequest) GetStanding() bool {
 	if x != nil {
 		return x.Standing
-	}
-	return false
-}
-
-func (x *JoinRequest) GetTakesIssuerKey() bool {
-	if x != nil {
-		return x.TakesIssuerKey
 	}
 	return false
 }
@@ -642,7 +624,7 @@ type JoinResponse struct {
 	Roots   [][]byte `protobuf:"bytes,2,rep,name=roots,proto3" json:"roots,omitempty"`
 	Cluster string   `protobuf:"bytes,3,opt,name=cluster,proto3" json:"cluster,omitempty"`
 	ChainId uint64   `protobuf:"varint,4,opt,name=chain_id,json=chainId,proto3" json:"chain_id,omitempty"`
-	// For a voter: the certificate chain of its intermediate CA, for issuer_key or else for the key in issuer_csr.
+	// For a voter: the certificate chain of the cluster's issuer.
 	IssuerChain [][]byte `protobuf:"bytes,5,rep,name=issuer_chain,json=issuerChain,proto3" json:"issuer_chain,omitempty"`
 	// Sent to nodes, but not to users.
 	GossipKeys    [][]byte `protobuf:"bytes,6,rep,name=gossip_keys,json=gossipKeys,proto3" json:"gossip_keys,omitempty"`
@@ -651,7 +633,7 @@ type JoinResponse struct {
 	Voters        []string `protobuf:"bytes,9,rep,name=voters,proto3" json:"voters,omitempty"`
 	// The minimum proven bits of security that the cluster requires of a job.
 	SecurityFloor float64 `protobuf:"fixed64,10,opt,name=security_floor,json=securityFloor,proto3" json:"security_floor,omitempty"`
-	// For a voter: the Ed25519 seed of the cluster's issuer. If it is set, issuer_chain is for this key.
+	// For a voter: the Ed25519 seed of the cluster's issuer.
 	IssuerKey []byte `protobuf:"bytes,11,opt,name=issuer_key,json=issuerKey,proto3" json:"issuer_key,omitempty"`
 	// For a node: its first trust record.
 	Trust *TrustRecord `protobuf:"bytes,12,opt,name=trust,proto3" json:"trust,omitempty"`
@@ -978,10 +960,7 @@ func (x *AdmitOperatorResponse) GetRoots() [][]byte {
 type RenewIssuerRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The PKCS #10 request for the intermediate CA key.
-	Csr []byte `protobuf:"bytes,1,opt,name=csr,proto3" json:"csr,omitempty"`
-	// The voter that owns the intermediate CA, if that is not the caller. A leader of 0.8.0 sets it before log version 8,
-	// when it admits a new voter, but is too many levels below the root to sign for it.
-	Owner         []byte `protobuf:"bytes,2,opt,name=owner,proto3" json:"owner,omitempty"`
+	Csr           []byte `protobuf:"bytes,1,opt,name=csr,proto3" json:"csr,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1019,13 +998,6 @@ func (*RenewIssuerRequest) Descriptor() ([]byte, []int) {
 func (x *RenewIssuerRequest) GetCsr() []byte {
 	if x != nil {
 		return x.Csr
-	}
-	return nil
-}
-
-func (x *RenewIssuerRequest) GetOwner() []byte {
-	if x != nil {
-		return x.Owner
 	}
 	return nil
 }
@@ -2165,9 +2137,9 @@ func (x *GossipKeyResponse) GetDigests() []string {
 
 type NoteFetchedRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// At most 1,024 job IDs, or 512 with tenants.
+	// At most 512 job IDs.
 	Jobs [][]byte `protobuf:"bytes,1,rep,name=jobs,proto3" json:"jobs,omitempty"`
-	// The tenant that has fetched each job. A voter of 0.8.0 omits the list, and reports only registered circuits.
+	// The tenant that has fetched each job.
 	Tenants       []string `protobuf:"bytes,2,rep,name=tenants,proto3" json:"tenants,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3643,19 +3615,13 @@ type Hello struct {
 	Shares bool `protobuf:"varint,7,opt,name=shares,proto3" json:"shares,omitempty"`
 	// The resident parts in which this worker is a helper.
 	Helping []*Resident `protobuf:"bytes,8,rep,name=helping,proto3" json:"helping,omitempty"`
-	// Always true. Without it, a leader of 0.8.0 sends no fragments.
-	Fragments bool `protobuf:"varint,9,opt,name=fragments,proto3" json:"fragments,omitempty"`
 	// The root of the set whose nodes of aggregations the worker can prove.
 	AggregateSet []byte `protobuf:"bytes,10,opt,name=aggregate_set,json=aggregateSet,proto3" json:"aggregate_set,omitempty"`
 	// Changes when the worker restarts.
 	Process uint64 `protobuf:"varint,11,opt,name=process,proto3" json:"process,omitempty"`
-	// The same as shares. Without it, a leader of 0.8.0 lets the worker join no running proof.
-	Grows bool `protobuf:"varint,12,opt,name=grows,proto3" json:"grows,omitempty"`
 	// The worker's devices free a witness while they copy it, for a split or frugal proof. Otherwise such a proof needs
 	// more memory than the leader predicts.
 	FreesWitness bool `protobuf:"varint,13,opt,name=frees_witness,json=freesWitness,proto3" json:"frees_witness,omitempty"`
-	// The same as shares. Without it, a leader of 0.8.0 lets no device join the worker's frugal proofs.
-	GrowsFrugally bool `protobuf:"varint,14,opt,name=grows_frugally,json=growsFrugally,proto3" json:"grows_frugally,omitempty"`
 	// The bits of all kinds of key and of all modes that a Plan for this worker may name.
 	KnownPlans *Plan `protobuf:"bytes,15,opt,name=known_plans,json=knownPlans,proto3" json:"known_plans,omitempty"`
 	// The nanoseconds in which one core of the worker receives a byte of a split proof and passes it on. If it is 0, the
@@ -3751,13 +3717,6 @@ func (x *Hello) GetHelping() []*Resident {
 	return nil
 }
 
-func (x *Hello) GetFragments() bool {
-	if x != nil {
-		return x.Fragments
-	}
-	return false
-}
-
 func (x *Hello) GetAggregateSet() []byte {
 	if x != nil {
 		return x.AggregateSet
@@ -3772,23 +3731,9 @@ func (x *Hello) GetProcess() uint64 {
 	return 0
 }
 
-func (x *Hello) GetGrows() bool {
-	if x != nil {
-		return x.Grows
-	}
-	return false
-}
-
 func (x *Hello) GetFreesWitness() bool {
 	if x != nil {
 		return x.FreesWitness
-	}
-	return false
-}
-
-func (x *Hello) GetGrowsFrugally() bool {
-	if x != nil {
-		return x.GrowsFrugally
 	}
 	return false
 }
@@ -5300,14 +5245,12 @@ func (*LeaderMessage_Regroup) isLeaderMessage_Of() {}
 
 // Welcome answers Hello, and tells the worker what to do with each resident part.
 type Welcome struct {
-	state       protoimpl.MessageState `protogen:"open.v1"`
-	Term        uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
-	Leader      string                 `protobuf:"bytes,2,opt,name=leader,proto3" json:"leader,omitempty"`
-	Directives  []*Directive           `protobuf:"bytes,3,rep,name=directives,proto3" json:"directives,omitempty"`
-	HeartbeatMs int64                  `protobuf:"varint,4,opt,name=heartbeat_ms,json=heartbeatMs,proto3" json:"heartbeat_ms,omitempty"`
-	LeaseMs     int64                  `protobuf:"varint,5,opt,name=lease_ms,json=leaseMs,proto3" json:"lease_ms,omitempty"`
-	// Always true. Without it, a worker of 0.8.0 sends no fragments.
-	Fragments     bool `protobuf:"varint,6,opt,name=fragments,proto3" json:"fragments,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
+	Leader        string                 `protobuf:"bytes,2,opt,name=leader,proto3" json:"leader,omitempty"`
+	Directives    []*Directive           `protobuf:"bytes,3,rep,name=directives,proto3" json:"directives,omitempty"`
+	HeartbeatMs   int64                  `protobuf:"varint,4,opt,name=heartbeat_ms,json=heartbeatMs,proto3" json:"heartbeat_ms,omitempty"`
+	LeaseMs       int64                  `protobuf:"varint,5,opt,name=lease_ms,json=leaseMs,proto3" json:"lease_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5375,13 +5318,6 @@ func (x *Welcome) GetLeaseMs() int64 {
 		return x.LeaseMs
 	}
 	return 0
-}
-
-func (x *Welcome) GetFragments() bool {
-	if x != nil {
-		return x.Fragments
-	}
-	return false
 }
 
 type Directive struct {
@@ -6212,7 +6148,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x0fTimelineRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\".\n" +
 	"\x10TimelineResponse\x12\x1a\n" +
-	"\btimeline\x18\x01 \x01(\fR\btimeline\"\x95\x02\n" +
+	"\btimeline\x18\x01 \x01(\fR\btimeline\"\xd8\x01\n" +
 	"\vJoinRequest\x12\x19\n" +
 	"\x05token\x18\x01 \x01(\tB\x03\x80\x01\x01R\x05token\x12\x10\n" +
 	"\x03csr\x18\x02 \x01(\fR\x03csr\x12\x12\n" +
@@ -6220,12 +6156,9 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\vapi_address\x18\x04 \x01(\tR\n" +
 	"apiAddress\x12%\n" +
 	"\x0egossip_address\x18\x05 \x01(\tR\rgossipAddress\x12\x18\n" +
-	"\aversion\x18\x06 \x01(\tR\aversion\x12\x1d\n" +
-	"\n" +
-	"issuer_csr\x18\a \x01(\fR\tissuerCsr\x12\x1a\n" +
+	"\aversion\x18\x06 \x01(\tR\aversion\x12\x1a\n" +
 	"\bstanding\x18\n" +
-	" \x01(\bR\bstanding\x12(\n" +
-	"\x10takes_issuer_key\x18\v \x01(\bR\x0etakesIssuerKey\"\x92\x04\n" +
+	" \x01(\bR\bstandingJ\x04\b\a\x10\bJ\x04\b\v\x10\f\"\x92\x04\n" +
 	"\fJoinResponse\x12\x14\n" +
 	"\x05chain\x18\x01 \x03(\fR\x05chain\x12\x14\n" +
 	"\x05roots\x18\x02 \x03(\fR\x05roots\x12\x18\n" +
@@ -6255,10 +6188,9 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x03csr\x18\x01 \x01(\fR\x03csr\"C\n" +
 	"\x15AdmitOperatorResponse\x12\x14\n" +
 	"\x05chain\x18\x01 \x03(\fR\x05chain\x12\x14\n" +
-	"\x05roots\x18\x02 \x03(\fR\x05roots\"<\n" +
+	"\x05roots\x18\x02 \x03(\fR\x05roots\",\n" +
 	"\x12RenewIssuerRequest\x12\x10\n" +
-	"\x03csr\x18\x01 \x01(\fR\x03csr\x12\x14\n" +
-	"\x05owner\x18\x02 \x01(\fR\x05owner\"X\n" +
+	"\x03csr\x18\x01 \x01(\fR\x03csrJ\x04\b\x02\x10\x03\"X\n" +
 	"\x13RenewIssuerResponse\x12\x14\n" +
 	"\x05chain\x18\x01 \x03(\fR\x05chain\x12\x14\n" +
 	"\x05roots\x18\x02 \x03(\fR\x05roots\x12\x15\n" +
@@ -6463,7 +6395,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bFragment\x12\x17\n" +
 	"\x04data\x18\x01 \x01(\fB\x03\x80\x01\x01R\x04data\x12\x1c\n" +
 	"\tremaining\x18\x02 \x01(\x04R\tremaining\"\r\n" +
-	"\vFragmentAck\"\xda\x04\n" +
+	"\vFragmentAck\"\x91\x04\n" +
 	"\x05Hello\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x14\n" +
 	"\x05build\x18\x02 \x01(\tR\x05build\x126\n" +
@@ -6472,17 +6404,15 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bdraining\x18\x05 \x01(\bR\bdraining\x12'\n" +
 	"\x0fcommand_version\x18\x06 \x01(\rR\x0ecommandVersion\x12\x16\n" +
 	"\x06shares\x18\a \x01(\bR\x06shares\x123\n" +
-	"\ahelping\x18\b \x03(\v2\x19.rpp.internal.v1.ResidentR\ahelping\x12\x1c\n" +
-	"\tfragments\x18\t \x01(\bR\tfragments\x12#\n" +
+	"\ahelping\x18\b \x03(\v2\x19.rpp.internal.v1.ResidentR\ahelping\x12#\n" +
 	"\raggregate_set\x18\n" +
 	" \x01(\fR\faggregateSet\x12\x18\n" +
-	"\aprocess\x18\v \x01(\x04R\aprocess\x12\x14\n" +
-	"\x05grows\x18\f \x01(\bR\x05grows\x12#\n" +
-	"\rfrees_witness\x18\r \x01(\bR\ffreesWitness\x12%\n" +
-	"\x0egrows_frugally\x18\x0e \x01(\bR\rgrowsFrugally\x126\n" +
+	"\aprocess\x18\v \x01(\x04R\aprocess\x12#\n" +
+	"\rfrees_witness\x18\r \x01(\bR\ffreesWitness\x126\n" +
 	"\vknown_plans\x18\x0f \x01(\v2\x15.rpp.internal.v1.PlanR\n" +
 	"knownPlans\x12)\n" +
-	"\x11relay_ns_per_byte\x18\x10 \x01(\x01R\x0erelayNsPerByte\"\xba\x04\n" +
+	"\x11relay_ns_per_byte\x18\x10 \x01(\x01R\x0erelayNsPerByteJ\x04\b\t\x10\n" +
+	"J\x04\b\f\x10\rJ\x04\b\x0e\x10\x0f\"\xba\x04\n" +
 	"\vDeviceOffer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
@@ -6632,7 +6562,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bfragment\x18\x06 \x01(\v2\x19.rpp.internal.v1.FragmentH\x00R\bfragment\x12A\n" +
 	"\ffragment_ack\x18\a \x01(\v2\x1c.rpp.internal.v1.FragmentAckH\x00R\vfragmentAck\x124\n" +
 	"\aregroup\x18\b \x01(\v2\x18.rpp.internal.v1.RegroupH\x00R\aregroupB\x04\n" +
-	"\x02of\"\xcd\x01\n" +
+	"\x02of\"\xb5\x01\n" +
 	"\aWelcome\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x16\n" +
 	"\x06leader\x18\x02 \x01(\tR\x06leader\x12:\n" +
@@ -6640,8 +6570,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"directives\x18\x03 \x03(\v2\x1a.rpp.internal.v1.DirectiveR\n" +
 	"directives\x12!\n" +
 	"\fheartbeat_ms\x18\x04 \x01(\x03R\vheartbeatMs\x12\x19\n" +
-	"\blease_ms\x18\x05 \x01(\x03R\aleaseMs\x12\x1c\n" +
-	"\tfragments\x18\x06 \x01(\bR\tfragments\"\x99\x01\n" +
+	"\blease_ms\x18\x05 \x01(\x03R\aleaseMsJ\x04\b\x06\x10\a\"\x99\x01\n" +
 	"\tDirective\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12,\n" +
 	"\x05order\x18\x02 \x01(\x0e2\x16.rpp.internal.v1.OrderR\x05order\x120\n" +

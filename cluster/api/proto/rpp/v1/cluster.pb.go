@@ -4468,9 +4468,7 @@ type KeyCoverage struct {
 	// For a key of a previous epoch: its jobs and leases remain valid until this time.
 	GraceUntilMs int64 `protobuf:"varint,11,opt,name=grace_until_ms,json=graceUntilMs,proto3" json:"grace_until_ms,omitempty"`
 	// Whether the key is in the memory of the devices. A node with devices has one entry for each state.
-	Loads []*KeyLoad `protobuf:"bytes,12,rep,name=loads,proto3" json:"loads,omitempty"`
-	// Always true. Without it, a program of 0.8.0 ignores the field loads.
-	LoadsReported bool `protobuf:"varint,13,opt,name=loads_reported,json=loadsReported,proto3" json:"loads_reported,omitempty"`
+	Loads         []*KeyLoad `protobuf:"bytes,12,rep,name=loads,proto3" json:"loads,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4587,13 +4585,6 @@ func (x *KeyCoverage) GetLoads() []*KeyLoad {
 		return x.Loads
 	}
 	return nil
-}
-
-func (x *KeyCoverage) GetLoadsReported() bool {
-	if x != nil {
-		return x.LoadsReported
-	}
-	return false
 }
 
 // KeyLoad is the state of a key in some devices of one node.
@@ -5698,7 +5689,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06family\x18\x01 \x01(\tR\x06family\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x1d\n" +
 	"\n" +
-	"rotated_ms\x18\x03 \x01(\x03R\trotatedMs\"\xda\x03\n" +
+	"rotated_ms\x18\x03 \x01(\x03R\trotatedMs\"\xb9\x03\n" +
 	"\vKeyCoverage\x12\x16\n" +
 	"\x06family\x18\x01 \x01(\tR\x06family\x12\x18\n" +
 	"\avariant\x18\x02 \x01(\tR\avariant\x12\x18\n" +
@@ -5713,12 +5704,11 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\aversion\x18\n" +
 	" \x01(\rR\aversion\x12$\n" +
 	"\x0egrace_until_ms\x18\v \x01(\x03R\fgraceUntilMs\x12%\n" +
-	"\x05loads\x18\f \x03(\v2\x0f.rpp.v1.KeyLoadR\x05loads\x12%\n" +
-	"\x0eloads_reported\x18\r \x01(\bR\rloadsReported\x1a8\n" +
+	"\x05loads\x18\f \x03(\v2\x0f.rpp.v1.KeyLoadR\x05loads\x1a8\n" +
 	"\n" +
 	"NodesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"e\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01J\x04\b\r\x10\x0e\"e\n" +
 	"\aKeyLoad\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12\x18\n" +

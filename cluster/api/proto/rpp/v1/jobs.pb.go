@@ -2865,7 +2865,7 @@ type FetchProofRequest struct {
 	// fetched even if the answer is lost. The cluster may delete a fetched proof before it expires.
 	WillConfirm bool `protobuf:"varint,2,opt,name=will_confirm,json=willConfirm,proto3" json:"will_confirm,omitempty"`
 	// Instead of id: at most 256 jobs whose proofs the client now has. The answer is empty. A job is ignored unless the
-	// called voter has its proof for the caller's tenant. A voter before 0.9.0 refuses the request, because it lacks id.
+	// called voter has its proof for the caller's tenant.
 	ConfirmedIds  [][]byte `protobuf:"bytes,3,rep,name=confirmed_ids,json=confirmedIds,proto3" json:"confirmed_ids,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
