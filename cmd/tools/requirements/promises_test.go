@@ -49,7 +49,6 @@ var promises = map[string][]string{
 		"cluster/node.TestFullClusterKeepsUnfetchedProofs",
 		"cluster/state/fsm.TestCircuitWithAnUnfetchedProofIsNotRemoved",
 		"cluster/state/fsm.TestLimitForgetsFetchedProofsAndThenRefusesJobs",
-		"cluster/state/fsm.TestLeaderProtectsUnfetchedProofsUntilTheUpgradeIsFinalised",
 	},
 	"A deleted witness is erased": {
 		"cluster/node.TestDeletedAndExpiredWitnessesAreInNoFile",
