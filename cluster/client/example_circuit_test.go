@@ -18,7 +18,7 @@ func ExampleClient_ProveCircuit() {
 	f := field.KoalaBear
 	b := air.NewBuilder(f, "roots", 1, 1)
 	b.AssertEqual(b.Main(0).Square(), b.Public(0))
-	circuit, err := p3.Compile(p3.Config{Strict: true}, b)
+	circuit, err := p3.Compile(p3.Config{}, b)
 	if err != nil {
 		log.Fatal(err)
 	}

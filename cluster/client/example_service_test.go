@@ -29,7 +29,7 @@ type roots struct {
 func newRoots(hiding bool) roots {
 	b := air.NewBuilder(field.KoalaBear, "roots", 1, 1)
 	b.AssertEqual(b.Main(0).Square(), b.Public(0))
-	circuit := must(p3.Compile(p3.Config{Strict: true, Hiding: hiding}, b))
+	circuit := must(p3.Compile(p3.Config{Hiding: hiding}, b))
 	r := roots{Circuit: circuit}
 	r.remote = must(client.NewCircuit(must(circuit.Export(r.statement(0))).Definition))
 	return r

@@ -31,7 +31,7 @@ func TestBlindingHidesThatTablesSendNothing(t *testing.T) {
 	}
 	st := p3.Statement{LogHeights: []int{8, 8, 8}}
 	for _, blind := range []bool{false, true} {
-		c := must(p3.Compile(p3.Config{Hiding: true, BlindBuses: blind, AcceptWeaknesses: []string{"revealed-bus"}}, tables...))
+		c := must(p3.Compile(p3.Config{Hiding: true, BlindBuses: blind, AcceptWeaknesses: []string{"revealed-bus"}, Tolerate: []string{"unbounded-count"}}, tables...))
 		made := must(c.Prove(t.Context(), st, traces...))
 		if err := c.Verify(st, made); err != nil {
 			t.Error(err)

@@ -51,9 +51,9 @@ type compiled struct {
 // Compile checks the tables, and commits to their preprocessed columns. The order of the tables is the order of the
 // traces and of the lists in a Statement. Later changes to the builders do not affect the circuit.
 //
-// Some mistakes give a valid circuit that does not mean what its author wrote. Compile returns each [Finding] of the
-// severity "error", with its source line, in an error that wraps [air.ErrCircuit]. It logs the warnings, or refuses them too
-// with Config.Strict. It refuses a weakness with a [*WeaknessError], and parameters that reach the floor at no height with a
+// Some mistakes give a valid circuit that does not mean what its author wrote. Compile returns each [Finding],
+// with its source line, in an error that wraps [air.ErrCircuit]. It only logs the warnings that Config.Tolerate
+// names. It refuses a weakness with a [*WeaknessError], and parameters that reach the floor at no height with a
 // [*soundness.BelowFloorError].
 func Compile(config Config, tables ...*air.Builder) (*Circuit, error) {
 	if err := config.check(); err != nil {

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime"
+	"slices"
 
 	"rpp-node/prover/engine/device"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
 	"rpp-node/prover/system/fri"
 	"rpp-node/prover/system/soundness"
+	"rpp-node/prover/usercircuit/lint"
 )
 
 // Config chooses the protocol. With its zero value, every proof has at least 100 proven bits. The prover and the
@@ -30,7 +32,10 @@ type Config struct {
 	Floor float64
 	// Threads limits the CPU threads of one call. The default is runtime.GOMAXPROCS.
 	Threads int
-	// Strict makes Compile refuse the findings of the severity "warning" too, which it otherwise logs. It changes no proof.
+	// Tolerate has the codes of the warnings that Compile only logs, such as "unread-column". It refuses every other
+	// finding that [air.Builder.Allow] has not marked as intended. It changes no proof.
+	Tolerate []string
+	// Strict makes Compile ignore Tolerate, for example in a test.
 	Strict bool
 	// BlindBuses adds random messages between the tables that share a bus, so that a proof does not confirm a guess of
 	// their other messages. It needs Hiding. Each such table gets six more columns, which Prove and Export fill.
@@ -40,7 +45,7 @@ type Config struct {
 	// process. A call waits if it fits only without the others. Under a low limit, the circuit gets a leaner key, and its proofs
 	// use frugal mode. Both take longer. The default is whatever the operating system grants.
 	MemoryLimit int64
-	// Logger receives the warnings of Compile. The default is slog.Default().
+	// Logger receives the warnings that Compile tolerates. The default is slog.Default().
 	Logger *slog.Logger
 	// DenyWarnings is another name for Strict.
 	DenyWarnings bool
@@ -50,6 +55,11 @@ type Config struct {
 }
 
 func (c *Config) check() error {
+	for _, code := range c.Tolerate {
+		if _, err := lint.ParseCode(code); err != nil {
+			return fmt.Errorf("p3: Config.Tolerate: %w", err)
+		}
+	}
 	switch {
 	case c.Threads < 0:
 		return fmt.Errorf("p3: Config.Threads is %d, but must not be negative", c.Threads)
@@ -61,6 +71,11 @@ func (c *Config) check() error {
 		return errors.New("p3: Config.BlindBuses hides nothing by itself; also set Config.Hiding")
 	}
 	return nil
+}
+
+// tolerates reports whether Compile only logs a finding.
+func (c *Config) tolerates(f Finding) bool {
+	return f.Severity == lint.Warning && !c.Strict && !c.DenyWarnings && slices.Contains(c.Tolerate, string(f.Code))
 }
 
 // These values are part of the promise, because they decide the bytes of a proof.

@@ -115,7 +115,7 @@ func TestDefaultCompileRefusesAnError(t *testing.T) {
 // Each of these mistakes gives a verified false claim.
 func TestDefaultCheckFailsForEveryKnownMistake(t *testing.T) {
 	for name, build := range auditMistakes {
-		if _, err := p3.Compile(p3.Config{Strict: true}, build().tables...); !errors.Is(err, air.ErrCircuit) {
+		if _, err := p3.Compile(p3.Config{}, build().tables...); !errors.Is(err, air.ErrCircuit) {
 			t.Errorf("%s passes the check", name)
 		}
 	}
@@ -136,7 +136,7 @@ func TestDefaultCheckFailsWhereItHasNotLooked(t *testing.T) {
 	b.When(b.First(), func() { b.AssertZero(b.Main(flags)) })
 	trace := auditRows(func(r int) []int { return append(make([]int, flags), r) })
 	findings := auditRun(t, auditAlone(b, trace, 999))
-	if _, err := p3.Compile(p3.Config{Strict: true}, b); !hasCode(findings, lint.NotChecked) || !errors.Is(err, air.ErrCircuit) {
+	if _, err := p3.Compile(p3.Config{}, b); !hasCode(findings, lint.NotChecked) || !errors.Is(err, air.ErrCircuit) {
 		t.Errorf("a count to 15 ends at 999, and the check passes although it has given up: %v", findings)
 	}
 }

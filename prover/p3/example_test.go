@@ -21,7 +21,7 @@ func Example() {
 	b.When(b.Transition(), func() { b.AssertEqual(b.Next(0), b.Main(1)) })
 	b.When(b.Transition(), func() { b.AssertEqual(b.Next(1), b.Main(0).Add(b.Main(1))) })
 	b.When(b.Last(), func() { b.AssertEqual(b.Main(1), b.Public(0)) })
-	circuit, err := p3.Compile(p3.Config{Strict: true}, b)
+	circuit, err := p3.Compile(p3.Config{}, b)
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -70,7 +70,7 @@ func permutationTraces(f *field.Field, rows int) []matrix.Matrix {
 // A bus shows that two tables contain the same numbers.
 func Example_bus() {
 	f := field.KoalaBear
-	circuit, err := p3.Compile(p3.Config{Strict: true}, permutationTables(f)...)
+	circuit, err := p3.Compile(p3.Config{}, permutationTables(f)...)
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -101,7 +101,7 @@ func Example_conditions() {
 	})
 	roots := air.NewBuilder(f, "roots", 1, 0)
 	roots.Lookup("square", roots.Const(1), roots.Main(0), roots.FixedPeriodic(4, 9))
-	circuit, err := p3.Compile(p3.Config{Strict: true}, squares, roots)
+	circuit, err := p3.Compile(p3.Config{}, squares, roots)
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -123,7 +123,7 @@ func Example_conditions() {
 // A hiding proof does not reveal the order of the numbers.
 func Example_hiding() {
 	f := field.KoalaBear
-	circuit, err := p3.Compile(p3.Config{Strict: true, Hiding: true, BlindBuses: true}, permutationTables(f)...)
+	circuit, err := p3.Compile(p3.Config{Hiding: true, BlindBuses: true}, permutationTables(f)...)
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -138,7 +138,7 @@ func Example_hiding() {
 
 // The file has the proof that Plonky3 makes for the same two tables in prover/rust/tests/local/go_library.rs.
 func ExampleCircuit_Verify() {
-	circuit, err := p3.Compile(p3.Config{Strict: true}, permutationTables(field.KoalaBear)...)
+	circuit, err := p3.Compile(p3.Config{}, permutationTables(field.KoalaBear)...)
 	if err != nil {
 		log.Fatal(err)
 	}

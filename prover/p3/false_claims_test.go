@@ -24,7 +24,7 @@ var koala = field.KoalaBear
 // falseClaim is a table of three columns with a mistake, and a trace that proves a false public value with it.
 type falseClaim struct {
 	code    lint.Code
-	refused bool // by default; otherwise only by Strict
+	refused bool // even if its code is tolerated
 	inFiles bool // the exported files show the mistake too
 	public  uint64
 	// write returns the table with or without its mistake.
@@ -188,7 +188,7 @@ func TestEachMistakeIsReportedAndProvesAFalseClaim(t *testing.T) {
 	for name, c := range falseClaims() {
 		t.Run(name, func(t *testing.T) {
 			var log strings.Builder
-			config := p3.Config{Strict: true, Logger: slog.New(slog.NewTextHandler(&log, nil))}
+			config := p3.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))}
 			correct := must(p3.Compile(config, c.table(false)))
 			if _, _, err := c.prove(t, correct); !errors.Is(err, air.ErrWitness) || log.Len() > 0 {
 				t.Errorf("without the mistake: %v; the log is %q", err, log.String())
@@ -196,13 +196,13 @@ func TestEachMistakeIsReportedAndProvesAFalseClaim(t *testing.T) {
 
 			_, err := p3.Compile(config, c.table(true))
 			if !errors.Is(err, air.ErrCircuit) || !strings.Contains(err.Error(), "["+string(c.code)+"]") || !strings.Contains(err.Error(), "(false_claims_test.go:") {
-				t.Errorf("Strict returns %v", err)
+				t.Errorf("the default returns %v", err)
 			}
 
-			config.Strict = false
+			config.Tolerate = allCodes()
 			_, err = p3.Compile(config, c.table(true))
 			if errors.Is(err, air.ErrCircuit) != c.refused || !strings.Contains(fmt.Sprint(err, log.String()), "["+string(c.code)+"]") {
-				t.Errorf("the default returns %v; the log is %q", err, log.String())
+				t.Errorf("a tolerant configuration returns %v; the log is %q", err, log.String())
 			}
 
 			allowed := c.table(true)

@@ -34,7 +34,15 @@ import (
 
 var update = flag.Bool("update", false, "write the golden file anew")
 
-var quiet = p3.Config{Logger: slog.New(slog.DiscardHandler)}
+// quiet tolerates every warning, so that Findings returns them.
+var quiet = p3.Config{Tolerate: allCodes(), Logger: slog.New(slog.DiscardHandler)}
+
+func allCodes() (codes []string) {
+	for _, code := range lint.Codes() {
+		codes = append(codes, string(code))
+	}
+	return codes
+}
 
 func TestAllowCoversOnlyItsBody(t *testing.T) {
 	b := air.NewBuilder(koala, "t", 3, 0)
@@ -103,7 +111,7 @@ func TestGadgetsGiveTheirCallerNoFinding(t *testing.T) {
 
 func TestBlindedDefinitionHasNoFinding(t *testing.T) {
 	for _, blind := range []bool{true, false} {
-		c := must(p3.Compile(p3.Config{Hiding: true, BlindBuses: blind, AcceptWeaknesses: []string{"revealed-bus"}, Logger: quiet.Logger}, permutationTables(koala)...))
+		c := must(p3.Compile(p3.Config{Hiding: true, BlindBuses: blind, AcceptWeaknesses: []string{"revealed-bus"}, Tolerate: quiet.Tolerate, Logger: quiet.Logger}, permutationTables(koala)...))
 		exported := must(usercircuit.File(must(c.Export(p3.Statement{LogHeights: []int{8, 8}})).Definition))
 		if findings := exported.Findings(custom.Knowledge{}).Findings; blind && len(findings) > 0 || !blind && !hasCode(findings, lint.RevealedBus) {
 			t.Errorf("with BlindBuses %v: %v", blind, findings)

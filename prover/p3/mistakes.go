@@ -14,11 +14,11 @@ import (
 )
 
 // Finding is a use of a builder that gives a valid circuit, but probably not the circuit that its author meant.
-// docs/reference/circuit-checks.md explains the codes. Compile always refuses the severity "error", and with Config.Strict also "warning".
+// docs/reference/circuit-checks.md explains the codes. Compile refuses every finding, except the warnings in Config.Tolerate.
 type Finding = lint.Finding
 
-// Findings returns the warnings that Compile has logged. A test can demand that the list is empty, and [air.Builder.Allow]
-// removes the findings that are intended.
+// Findings returns the warnings that Compile has tolerated and logged. [air.Builder.Allow] removes the findings that
+// are intended.
 func (c *Circuit) Findings() ([]Finding, error) {
 	circuit, done, err := c.open()
 	if err != nil {
@@ -42,7 +42,7 @@ func (c *compiled) reportMistakes() error {
 	logger := cmp.Or(c.config.Logger, slog.Default())
 	var refusals []error
 	for _, f := range report.Findings {
-		if f.Severity == lint.Error || c.config.Strict || c.config.DenyWarnings {
+		if !c.config.tolerates(f) {
 			refusals = append(refusals, fmt.Errorf("%w: %s", air.ErrCircuit, f))
 		} else {
 			logger.Warn("p3: " + f.String())

@@ -34,10 +34,10 @@ func newDraft() *draft {
 	return d
 }
 
-// compile returns the warnings and the error of the default configuration.
+// compile returns the warnings and the error of a configuration that tolerates warnings.
 func (d *draft) compile() (string, error) {
 	var log strings.Builder
-	_, err := p3.Compile(p3.Config{Hiding: d.hiding, Logger: slog.New(slog.NewTextHandler(&log, nil))}, d.a, d.b)
+	_, err := p3.Compile(p3.Config{Hiding: d.hiding, Tolerate: allCodes(), Logger: slog.New(slog.NewTextHandler(&log, nil))}, d.a, d.b)
 	return log.String(), err
 }
 

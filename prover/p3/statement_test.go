@@ -22,6 +22,7 @@ func TestProofIsBoundToItsPeriodicValues(t *testing.T) {
 	b.When(b.First(), func() { b.AssertZero(b.Main(0)) })
 	b.NewPeriodic()
 	b.NewPeriodic()
+	b.Allow("unread-column", nil)
 	trace := permutationTraces(b.Field(), 32)[0]
 	for _, config := range []p3.Config{{}, {Hash: merkle.Keccak}} {
 		c := must(p3.Compile(config, b))

@@ -1,7 +1,6 @@
 package p3_test
 
 import (
-	"log/slog"
 	"testing"
 
 	"rpp-node/prover/air"
@@ -20,7 +19,7 @@ func nibbleFindings(t *testing.T, b *air.Builder) []p3.Finding {
 	nibbles := air.NewBuilder(field.KoalaBear, "nibbles", 1, 0)
 	nibbles.SetPreprocessed(1, values)
 	nibbles.Provide("nibble", nibbles.Main(0), nibbles.Prep(0))
-	circuit, err := p3.Compile(p3.Config{Logger: slog.New(slog.DiscardHandler)}, b, nibbles)
+	circuit, err := p3.Compile(quiet, b, nibbles)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -58,7 +58,7 @@ func Codes() []Code {
 // Severity says whether a correct circuit can have a finding.
 type Severity string
 
-// p3.Compile always refuses an Error. A Warning may be intended, or may be a false alarm.
+// p3.Compile never tolerates an Error. A Warning may be intended, or may be a false alarm.
 const (
 	Error   Severity = "error"
 	Warning Severity = "warning"

@@ -17,6 +17,7 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/p3"
 	"rpp-node/prover/system/fri"
+	"rpp-node/prover/usercircuit/lint"
 )
 
 func main() {
@@ -39,8 +40,12 @@ func main() {
 }
 
 func (t table) compile() (*p3.Circuit, error) {
+	var codes []string // The flags can describe a table with any warning, such as one with unread columns.
+	for _, code := range lint.Codes() {
+		codes = append(codes, string(code))
+	}
 	return p3.Compile(p3.Config{
-		Hash: merkle.Keccak, Hiding: t.hiding, Floor: -1, Logger: slog.New(slog.DiscardHandler),
+		Hash: merkle.Keccak, Hiding: t.hiding, Floor: -1, Tolerate: codes, Logger: slog.New(slog.DiscardHandler),
 		FRI: fri.Params{LogBlowup: 2, MaxLogArity: 3, NumQueries: 50, CapHeight: 3},
 	}, t.builder())
 }
