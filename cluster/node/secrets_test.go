@@ -14,6 +14,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/replication/replica"
 	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 func wantWiped(t *testing.T, what string, buffers ...[]byte) {
@@ -45,7 +46,7 @@ func TestVotersWipeAStoredWitness(t *testing.T) {
 		submit := func(what, tenant string, seed byte) (*rppv1.SubmitResponse, error) {
 			req := &rppv1.SubmitRequest{
 				Tenant: tenant, CircuitFingerprint: circuit.Circuit.Fingerprint,
-				Statement: file("statement"), Traces: file("traces"), Seed: bytes.Repeat([]byte{seed}, 32), StoreHidingTraces: true,
+				Statement: file("statement"), Traces: file("traces"), Seed: shapetest.Seed(seed)[:], StoreHidingTraces: true,
 			}
 			resp, err := w.leader().services.jobs.Submit(ctx, api.Caller{}, req)
 			time.Sleep(time.Second)

@@ -30,6 +30,7 @@ import (
 	"rpp-node/prover/system"
 	"rpp-node/prover/system/weakness"
 	"rpp-node/prover/usercircuit"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // entryPoint is a way to prove, check or verify a user's circuit.
@@ -74,22 +75,21 @@ func TestEachEntryPointRefusesEachWeakness(t *testing.T) {
 
 // checkBlindingColumns gives a blinded circuit to the entry points that see its traces.
 func checkBlindingColumns(t *testing.T, entries []entryPoint) {
-	filled := blindedCircuit(11, 22, 33, 44, 55, 1)
-	filled.write(t)
-	unfilled := map[string]*weakCircuit{"zero fields": blindedCircuit(0, 0, 0, 0, 0, 1), "zero count": blindedCircuit(11, 22, 33, 44, 55, 0)}
-	for _, c := range unfilled {
+	filled, zeros, silent := blindedCircuit(11, 22, 33, 44, 55, 1), blindedCircuit(0, 0, 0, 0, 0, 1), blindedCircuit(11, 22, 33, 44, 55, 0)
+	for _, c := range []*weakCircuit{filled, zeros, silent} {
 		c.write(t)
 	}
 	for _, e := range entries {
 		if !e.refuses.Has(weakness.RevealedBus) || e.lacksTraces {
 			continue
 		}
-		if err := e.try(t, filled, nil); err != nil {
+		if err := errors.Join(e.try(t, filled, nil), e.try(t, zeros, nil)); err != nil {
 			t.Errorf("%s: %v", e.name, err)
 		}
-		for name, c := range unfilled {
-			t.Run(name+"/"+e.name, func(t *testing.T) { e.check(t, c) })
+		if e.final == notInCluster { // A worker does not learn what the request has accepted.
+			e.final |= weakness.Of(weakness.RevealedBus)
 		}
+		t.Run("zero count/"+e.name, func(t *testing.T) { e.check(t, silent) })
 	}
 }
 
@@ -166,10 +166,10 @@ func localEntryPoints() []entryPoint {
 			return err
 		}},
 		{name: "engine", refuses: weakness.Leaks, try: func(t *testing.T, c *weakCircuit, accept []string) error {
-			return callEngine(t, c, engineCall{version: 12, accept: accept})
+			return callEngine(t, c, engineCall{version: 13, accept: accept})
 		}},
 		{name: "engine of an earlier crate", refuses: weakness.Leaks, try: func(t *testing.T, c *weakCircuit, accept []string) error {
-			return callEngine(t, c, engineCall{version: 11, accept: accept})
+			return callEngine(t, c, engineCall{version: 12, accept: accept})
 		}},
 	}
 }
@@ -220,7 +220,7 @@ func clusterEntryPoints(t *testing.T) []entryPoint {
 		}),
 		api,
 		entry("engine of a cluster", func(t *testing.T, c *weakCircuit, accept []string) error {
-			return callEngine(t, c, engineCall{version: 12, accept: accept, identity: identity})
+			return callEngine(t, c, engineCall{version: 13, accept: accept, identity: identity})
 		}),
 	}
 }
@@ -286,7 +286,7 @@ func submitToAPI(t *testing.T, to *caller.Caller, c *weakCircuit, accept []strin
 	return err
 }
 
-// engineCall is a request for a proof, or with an identity for a job. Before version 12, the environment has the accepted names.
+// engineCall is a request for a proof, or with an identity for a job.
 type engineCall struct {
 	version  byte
 	accept   []string
@@ -304,14 +304,12 @@ func (e engineCall) frame(c *weakCircuit) ([]byte, error) {
 	if e.identity != "" {
 		request[0] = 2
 	}
-	for _, field := range [][]byte{body, c.Statement, bytes.Repeat([]byte{7}, 32), nil} {
+	for _, field := range [][]byte{body, c.Statement, shapetest.Seed(7)[:], nil} {
 		request = appendField(request, field)
 	}
 	request = append(request, make([]byte, 4+16+4+8)...)
-	if e.version >= 12 {
-		request = appendField(request, []byte(strings.Join(e.accept, ",")))
-		request = append(request, make([]byte, 4+4)...) // The request has no idempotency key and no fallback.
-	}
+	request = appendField(request, []byte(strings.Join(e.accept, ",")))
+	request = append(request, make([]byte, 4+4)...) // The request has no idempotency key and no fallback.
 	return append(binary.LittleEndian.AppendUint64([]byte{1, 0, 0, 0}, uint64(len(request))), request...), err
 }
 
@@ -339,9 +337,7 @@ func callEngine(t *testing.T, c *weakCircuit, e engineCall) error {
 	if e.identity != "" {
 		engine.Args = append(engine.Args, "--as", e.identity)
 	}
-	if engine.Stdin = stdin; e.version < 12 {
-		engine.Env = append(os.Environ(), "RPP_ACCEPT_WEAKNESS="+strings.Join(e.accept, ","))
-	}
+	engine.Stdin = stdin
 	if err := cmp.Or(engine.Start(), stdin.Close()); err != nil {
 		t.Fatal(err)
 	}
@@ -365,7 +361,7 @@ func callEngine(t *testing.T, c *weakCircuit, e engineCall) error {
 
 // answer waits for the frame that ends a call.
 func (e engineCall) answer(t *testing.T, c *weakCircuit, socket io.Reader) error {
-	const frameProof, frameError, frameNotice, frameJob, classUnsupported, classWeakness = 5, 6, 7, 8, 1, 8
+	const frameProof, frameError, frameNotice, frameJob, classWeakness = 5, 6, 7, 8, 8
 	for {
 		var header [12]byte
 		_, headerErr := io.ReadFull(socket, header[:])
@@ -385,9 +381,6 @@ func (e engineCall) answer(t *testing.T, c *weakCircuit, socket io.Reader) error
 			t.Errorf("the engine sends the notice %q", contents)
 		case frameError:
 			class, end := byte(classWeakness), appendField(nil, []byte(c.name))
-			if e.version < 12 {
-				class, end = classUnsupported, make([]byte, 8)
-			}
 			if bytes.Contains(contents, []byte("E122-weakness")) != (contents[0] == class && bytes.HasSuffix(contents, end)) {
 				t.Errorf("the error frame is %q", contents)
 			}

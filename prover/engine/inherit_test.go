@@ -30,7 +30,7 @@ var wideCrown = shard.Plan{LogShards: 3, LogCrown: 8, LogGather: 8, Even: true}
 // sparseDesign has a single query, so the verifier accepts most wrong subtrees.
 func sparseDesign(hides bool) shapetest.Design {
 	d := hidingDesign
-	d.Hides, d.Queries = hides, 1
+	d.Hides, d.Blinded, d.Queries = hides, hides, 1
 	d.Tables = slices.Clone(d.Tables)
 	d.Tables[0].LogRows, d.Tables[0].Preprocessed = 7, true
 	return d

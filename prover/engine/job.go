@@ -84,17 +84,17 @@ func (j *Job) LoadState(o Options) error {
 // execution is the state of one call of a job's method.
 type execution struct {
 	*Job
-	planner  planner
-	group    *Group      // nil unless the proof is split
-	state    *SplitState // of the group
-	progress func(done, started float64)
+	planner planner
+	group   *Group      // nil unless the proof is split
+	state   *SplitState // of the group
+	options Options
 	// checkRows checks the traces row by row, and returns nil if they satisfy the circuit. It returns ErrTracesConsumed if
 	// the traces no longer exist, which does not end the job.
 	checkRows func() error
 }
 
 func (j *Job) begin(o Options) *execution {
-	e := &execution{Job: j, planner: j.newPlanner(o), group: o.Group, progress: o.Progress}
+	e := &execution{Job: j, planner: j.newPlanner(o), group: o.Group, options: o}
 	if o.Group != nil {
 		e.state = SplitStateIn(o.Group.State)
 	}
@@ -256,7 +256,12 @@ func (e *execution) supplyWitness(m Mode, dev device.Device) (AttemptTraces, *st
 	if err != nil || supplied.witness != nil {
 		return supplied, supplied.witness, err
 	}
-	return supplied, NewWitnessOn(dev, e.Key.Sys, e.Statement, supplied.Traces, e.Seed), nil
+	w := NewWitnessOn(dev, e.Key.Sys, e.Statement, supplied.Traces, e.Seed)
+	if err := e.checkRenewal(w); err != nil {
+		supplied.discard()
+		return AttemptTraces{}, nil, err
+	}
+	return supplied, w, nil
 }
 
 // proveFunc calls the prove function, alone or with a group, and encodes the proof.

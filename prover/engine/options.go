@@ -7,6 +7,7 @@ import (
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/engine/split"
 	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/system/weakness"
 )
 
 // Options say how a proof of any kind of circuit is made. No option changes its bytes.
@@ -23,6 +24,9 @@ type Options struct {
 	// Progress, if set, gets the fractions of an attempt's work that are done, and that are done or under way. It is called
 	// before each stage, and between the shards of a split or frugal proof, perhaps concurrently.
 	Progress func(done, begun float64)
+
+	// Accepted has the weaknesses of the traces that the user accepts. Only weakness.RevealedBus is one.
+	Accepted weakness.Set
 
 	// The next four options are for choosing a plan, so they do not apply to a Job that has one.
 

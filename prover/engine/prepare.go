@@ -87,7 +87,11 @@ func (p *preparation) run(witnessBytes int64) error {
 		if err := p.arrival.Await(witnessBytes); err != nil { // The seed is the end of the witness.
 			return err
 		}
-		w.Masks = mask.FromDigest(p.options.Device.For, s.Ext.Base, p.Seed, definition.EncodeBody(s), definition.EncodeStatement(p.Statement), [32]byte(digest.Sum(nil)))
+		masks := mask.FromDigest(p.options.Device.For, s.Ext.Base, p.Seed, definition.EncodeBody(s), definition.EncodeStatement(p.Statement), [32]byte(digest.Sum(nil)))
+		hide(s, w, masks)
+		if refuseGap(s, w.Renewal.Gap) != nil {
+			return ErrNotPrepared // The task itself reports the gap.
+		}
 		return p.loadWitness(supplied, w, p.options)
 	}
 	if err := p.loadWitness(supplied, w, p.options); err != nil {

@@ -31,7 +31,7 @@ func TestProgressCoversTheProofByStagesAndShards(t *testing.T) {
 			}
 			var marks []float64
 			var last float64
-			job.progress = func(done, begun float64) {
+			job.options.Progress = func(done, begun float64) {
 				if done > last+1e-9 || begun < done {
 					t.Errorf("%+v: %v to %v, although only %v had begun", mode, done, begun, last)
 				}

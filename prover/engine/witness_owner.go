@@ -100,7 +100,7 @@ func proveKeepingTraces[T field.Element](owner *witnessOwner, k *stark.Key, w *s
 // shardJob describes the proof of w for a participant. The heights of the traces must have been checked.
 func shardJob(k *stark.Key, w *stark.Witness, o stark.Options) *shard.Job {
 	job := shard.NewJob(k.Sys, k.Prep, k.Programs, LogHeights(w.Traces), w.Publics, o.Plan)
-	job.Periodic, job.Masks = w.Periodic, w.Masks
+	job.Periodic, job.Masks, job.Renewal = w.Periodic, w.Masks, w.Renewal
 	job.Progress = o.Progress
 	return job
 }

@@ -14,6 +14,7 @@ import (
 	"rpp-node/prover/gpu/internal/linesum"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/internal/parallel"
+	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
 )
 
@@ -72,10 +73,10 @@ func (r *run) weightsOnGPU(lines int) driver.Buffer {
 	return r.weights.buffer
 }
 
-// hostChecksum computes the checksum of a matrix on the CPU.
-func (r *run) hostChecksum(m matrix.Matrix) checksum {
+// hostChecksum computes the checksum of a matrix with some changes on the CPU.
+func (r *run) hostChecksum(m matrix.Matrix, changes ...lookup.Change) checksum {
 	sum := r.newSummer(m.Height(), m.Width)
-	sum.add(0, sum.lines, func(from, to int) []field.Elem { return m.Values[from:to] })
+	sum.add(0, sum.lines, func(from, to int) []field.Elem { return lookup.Changes(changes).Applied(m.Values[from:to], from) })
 	return sum.total()
 }
 

@@ -60,7 +60,7 @@ func (r *run) checkMatrix(committed view, k system.RoundKind, mat int) {
 	}
 	var trace checksum
 	if k == system.Main { // another trace, such as zeros, may satisfy the constraints too
-		trace = r.hostChecksum(r.traces[m.Table])
+		trace = r.hostChecksum(r.traces[m.Table], r.job.Renewal.Of(m.Table)...)
 	}
 	if k == system.Quotient && m.Chunk == 0 {
 		r.beginMaskSum(1<<m.LogHeight/2, m.Width)

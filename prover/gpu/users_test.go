@@ -30,6 +30,7 @@ import (
 	"rpp-node/prover/system/fri"
 	"rpp-node/prover/system/verifier"
 	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // TestUsersGate shares one device between its parts, because each device compiles its kernels again.
@@ -46,6 +47,7 @@ func TestUsersGate(t *testing.T) {
 		}
 	}
 	t.Run("hiding", func(t *testing.T) { testHiding(t, d) })
+	t.Run("blinding", func(t *testing.T) { testBlinding(t, d) })
 	t.Run("group", func(t *testing.T) { testUsersCircuitInAGroup(t, d) })
 	t.Run("joining", func(t *testing.T) { testJoining(t, d) })
 	t.Run("helper prepares", func(t *testing.T) { testHelperExtendsInAdvance(t, d) })
@@ -317,6 +319,18 @@ func testHiding(t *testing.T, d *Device) {
 		tall.order(t).same(t, d)
 		wantOnGPU(t, d, "a tall table")
 	}
+}
+
+// The GPU proves with the renewed blinding messages, which are not in the traces that it is given.
+func testBlinding(t *testing.T, d *Device) {
+	design := shapetest.Design{
+		Ext: field.KoalaBear4, Hash: merkle.Keccak, LogBlowup: 2, LogArity: 2, Queries: 4, Hides: true, Blinded: true,
+		Tables: []shapetest.Table{{LogRows: 6, Free: 2, Derived: 1, Terms: 1, Degree: 2}, {LogRows: 5, Free: 1, Derived: 1, Terms: 1, Degree: 2}},
+	}
+	var traces bytes.Buffer
+	must(t, definition.WriteTraces(&traces, design.Traces(rand.New(rand.NewPCG(1, 2)))))
+	newOrder(t, design.System(t), design.Statement(), traces.Bytes()).same(t, d)
+	wantOnGPU(t, d, "blinding")
 }
 
 // Circuits at the edges of what a GPU supports stay within their Footprint.

@@ -69,14 +69,14 @@ func revealedBus(s *system.System, _ *verifier.Statement) weakness.List {
 	if !s.Hides() {
 		return nil
 	}
-	revealed := lookup.RevealedBuses(s.Circuit)
-	if len(revealed) == 0 {
+	gaps := lookup.Gaps(s.Circuit, s.Ext.D)
+	if len(gaps) == 0 {
 		return nil
 	}
 	return weakness.List{{
 		Name:    weakness.RevealedBus,
-		Problem: fmt.Sprintf("the lookup terminals let anyone confirm a guess of the messages on bus %q", revealed[0]),
-		Remedy:  "exchange a random message between its tables (in Go, set Config.BlindBuses)",
+		Problem: fmt.Sprintf("the lookup terminals let anyone confirm a guess of the messages on bus %q", gaps[0].Bus),
+		Remedy:  gaps[0].Remedy,
 	}}
 }
 

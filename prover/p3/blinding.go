@@ -81,7 +81,8 @@ func (c *compiled) blindingBytes(st *Statement) (bytes int64) {
 }
 
 // blindTraces returns the traces with new blinding messages. Row 0 of a table provides the message that row 1 of the
-// next table takes. A hiding table always has these rows.
+// next table takes. A hiding table always has these rows. The engine renews the messages, but they are random even
+// without that, because exported traces may reach a prover of another project or release.
 func (c *compiled) blindTraces(traces []matrix.Matrix) []matrix.Matrix {
 	f := c.tables.Field
 	ring := c.ring()

@@ -45,8 +45,8 @@ func TestBlindingHidesThatTablesSendNothing(t *testing.T) {
 		if bytes.Equal(files.Traces, must(c.Export(st, traces...)).Traces) == blind {
 			t.Errorf("blinding %t: two exports must differ exactly if they are blinded", blind)
 		}
-		if revealed := lookup.RevealedBuses(must(definition.Decode(files.Definition)).Circuit); (len(revealed) == 0) != blind {
-			t.Errorf("blinding %t: the definition reveals %q", blind, revealed)
+		if revealed := lookup.Gaps(must(definition.Decode(files.Definition)).Circuit, 5); (len(revealed) == 0) != blind {
+			t.Errorf("blinding %t: the definition reveals %v", blind, revealed)
 		}
 	}
 }

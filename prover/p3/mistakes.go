@@ -58,8 +58,9 @@ func (c *compiled) findMistakes() lint.Report {
 	lines := map[authoring.Site]string{}
 	silent := map[lint.Place]bool{} // the places that apply to no row
 	report := lint.Check(c.tables, lint.Options{
-		Periodic: c.fixedPeriodic(),
-		Hiding:   c.config.Hiding,
+		Periodic:        c.fixedPeriodic(),
+		Hiding:          c.config.Hiding,
+		ExtensionDegree: extensionDegree,
 		Author: lint.Author{
 			WantsAll: true,
 			Allows: func(code lint.Code, at lint.Place) bool {

@@ -10,7 +10,6 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/mask"
 	"rpp-node/prover/engine/shard"
-	"rpp-node/prover/key"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/usercircuit/registered"
 )
@@ -58,16 +57,12 @@ func (c *Circuit) Prove(ctx context.Context, st Statement, traces ...matrix.Matr
 }
 
 func (c *compiled) prove(ctx context.Context, k *engine.Key, p engine.ProvingPlan, st *Statement, traces []matrix.Matrix) ([]byte, error) {
-	blinded := c.blindTraces(traces)
-	if err := key.CheckBlindingOf(k.Sys, blinded); err != nil {
-		return nil, err
-	}
 	var seed [mask.SeedBytes]byte
 	rand.Read(seed[:]) // It never returns an error.
 	defer clear(seed[:])
-	job := engine.Job{Key: k, Policy: engine.Local, Statement: st, Traces: engine.LentTraces(blinded), Seed: &seed, Plan: &p}
+	job := engine.Job{Key: k, Policy: engine.Local, Statement: st, Traces: engine.LentTraces(c.blindTraces(traces)), Seed: &seed, Plan: &p}
 	job.Explain = func() error { return c.locate(ctx, st, traces) }
-	return job.Prove(engine.Options{Device: c.config.cpu(), Plan: shard.DefaultPlan(), Stop: ctx.Err})
+	return job.Prove(engine.Options{Device: c.config.cpu(), Plan: shard.DefaultPlan(), Stop: ctx.Err, Accepted: k.Sys.Accepted})
 }
 
 // locate returns the first fault of the traces with its source line, or nil. It checks the tables as they were written,

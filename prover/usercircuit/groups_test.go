@@ -33,7 +33,7 @@ import (
 func randomFiles(t *testing.T, random *rand.Rand) (f files, goldilocks bool) {
 	hides, logBlowup := random.IntN(2) == 0, 1+random.IntN(4)
 	if hides {
-		f.seed = &custom.Seed{byte(random.Uint32())}
+		f.seed = shapetest.Seed(byte(random.Uint32()))
 	}
 	if random.IntN(3) == 0 {
 		g := shapetest.Goldilocks{

@@ -18,9 +18,6 @@ import (
 	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine/mask"
 	"rpp-node/prover/system/soundness"
-	"rpp-node/prover/system/weakness"
-	"rpp-node/prover/usercircuit"
-	"rpp-node/prover/usercircuit/custom"
 	"rpp-node/prover/usercircuit/registered"
 )
 
@@ -131,9 +128,6 @@ func (c *Caller) newCircuitJob(r CircuitRequest) (*CircuitJob, error) {
 	if err := j.prepare(digest, attached); err != nil {
 		return nil, err
 	}
-	if err := checkBlinding(s, &r); err != nil {
-		return nil, jobspec.CircuitError(err)
-	}
 	return j, nil
 }
 
@@ -151,19 +145,6 @@ func (j *CircuitJob) prepare(witnessDigest [32]byte, attached bool) error {
 	j.spec = asked
 	j.soundness = prepared.Soundness
 	return jobspec.CheckLeaks(s, asked.LogHeights, j.request.AcceptWeaknesses)
-}
-
-// checkBlinding refuses traces that leave their blinding messages at zero. No node of the cluster checks that.
-func checkBlinding(s custom.Circuit, r *CircuitRequest) error {
-	accepted, err := weakness.Parse(r.AcceptWeaknesses)
-	if err != nil || !s.Scheme().Hides() || accepted.Has(weakness.RevealedBus) {
-		return err
-	}
-	st, err := usercircuit.Statement(r.Statement, s)
-	if err != nil {
-		return err
-	}
-	return st.CheckBlinding(custom.TraceFile{Data: bytes.NewReader(r.Traces), Size: int64(len(r.Traces))})
 }
 
 // announce passes a step on to the request's Activity.
@@ -185,6 +166,9 @@ func (j *CircuitJob) Attached() bool { return j.spec.Attached }
 // another ID. The exception is a hiding request whose idempotency key names an earlier job of the same circuit and
 // statement. Unless that job has ended without a proof, it becomes the job of this request.
 func (j *CircuitJob) Submit(ctx context.Context) (*rppv1.SubmitResponse, error) {
+	if err := j.checkRenewal(ctx); err != nil {
+		return nil, err
+	}
 	j.earlier.Store(nil)
 	resp, err := j.submitRegistering(ctx)
 	for fault.Is(err, fault.CodeIdemKey) && j.hides() {

@@ -23,7 +23,7 @@ import (
 // goldilocks returns a circuit with the proof that local mode makes.
 func goldilocks(t *testing.T, design shapetest.Goldilocks) (g golden) {
 	g.definition, g.Statement, g.Traces = design.Files(t)
-	g.Name, g.Circuit, g.Seed = "goldilocks", must(caller.NewCircuit(g.definition))(t), &custom.Seed{7}
+	g.Name, g.Circuit, g.Seed = "goldilocks", must(caller.NewCircuit(g.definition))(t), shapetest.Seed(7)
 	cpu, c := device.NewCPU(1), must(usercircuit.File(g.definition))(t)
 	key := must(c.NewKey(engine.KeyOrdinary, cpu))(t)
 	defer key.Release()

@@ -16,6 +16,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/transfer/mapped"
 	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // wholeFiles sends the three files as they are, which gives the job that the Go client computes.
@@ -24,7 +25,7 @@ func (c *circuitWorld) wholeFiles(ctx context.Context, t *testing.T) {
 	for _, g := range append(c.all[:len(c.all):len(c.all)], squares(t, 6, 2, 8)) {
 		circuit := must(user.Circuits.Register(ctx, &rppv1.RegisterCircuitRequest{Body: g.definition}))(t).Circuit
 		r := g.CircuitRequest
-		r.Seed, r.Delivery = &[32]byte{1}, caller.Stored
+		r.Seed, r.Delivery = shapetest.Seed(1), caller.Stored
 		job := must(user.Jobs.Submit(ctx, &rppv1.SubmitRequest{
 			CircuitFingerprint: circuit.Fingerprint, Statement: g.Statement, Traces: g.Traces, Seed: r.Seed[:], StoreHidingTraces: true,
 		}))(t).Job

@@ -43,7 +43,7 @@ func NewJob(t *testing.T, circuit, statement, traces []byte) *Job {
 	if c.LacksCommitment() {
 		must(t, c.CommitValues(new(custom.CPU), 0))
 	}
-	pieces, err := c.WitnessPieces(statement, traces, &custom.Seed{1})
+	pieces, err := c.WitnessPieces(statement, traces, (*custom.Seed)([]byte("a fixed seed that workers accept")))
 	must(t, err)
 	sp, job, err := c.PrepareAttached("acme", statement, registered.Digest(pieces))
 	must(t, err)

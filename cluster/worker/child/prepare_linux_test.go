@@ -31,7 +31,7 @@ func attachedTask(t *testing.T, files func(testing.TB) (circuit, statement, trac
 	if err != nil {
 		t.Fatal(err)
 	}
-	pieces, err := c.WitnessPieces(statement, traces, &custom.Seed{1})
+	pieces, err := c.WitnessPieces(statement, traces, shapetest.Seed(1))
 	if err != nil {
 		t.Fatal(err)
 	}

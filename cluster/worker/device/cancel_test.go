@@ -9,7 +9,6 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/engine/mask"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/platform/memory"
@@ -25,7 +24,7 @@ func hidingTask(t *testing.T) (*LoadCircuit, Task) {
 	}
 	s := d.System(t)
 	_, statement, traces := d.Files(t)
-	pieces, err := registered.WitnessPieces(s, statement, traces, &[mask.SeedBytes]byte{1})
+	pieces, err := registered.WitnessPieces(s, statement, traces, shapetest.Seed(1))
 	if err != nil {
 		t.Fatal(err)
 	}

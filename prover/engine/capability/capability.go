@@ -32,6 +32,9 @@ const (
 	SHA256     // in the Merkle trees or in the transcript
 	BLAKE3     // likewise
 	Goldilocks // with any of its Poseidon2 suites
+	// Renewal is no feature of a circuit, so no record has it. A device announces with it that its software renews the
+	// blinding messages of a hiding proof, and refuses a weak seed.
+	Renewal
 	end
 )
 
@@ -83,7 +86,7 @@ var names = [...]string{
 	"its own Poseidon2 constants", "periodic columns", "hiding", "an extension of degree 8",
 	"a quotient with more chunks than the blow-up", "a size or a FRI parameter that is outside the limits of the GPU kernels",
 	"salts of fewer than 4 or more than 8 elements", "hiding in format 0.7",
-	"the hash SHA-256", "the hash BLAKE3", "the field Goldilocks",
+	"the hash SHA-256", "the hash BLAKE3", "the field Goldilocks", "blinding that the prover must renew",
 }
 
 // First describes the first feature of a set, which must not be empty. The proof format and the field come before all

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/zeebo/blake3"
 
@@ -14,9 +15,6 @@ import (
 	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
 )
-
-// SeedBytes is the length of a seed.
-const SeedBytes = 32
 
 // Purpose says what a stream masks.
 type Purpose uint8
@@ -28,7 +26,11 @@ const (
 	Salts                     // the salts of a matrix in a Merkle tree
 	Quotient                  // the coefficients of the polynomial that masks a quotient chunk
 	Polynomial                // the random polynomial that masks FRI's codeword
+	Blinding                  // the new fields of the blinding messages
 )
+
+// keyPurpose begins the counters from which ForRenewal derives its key. No stream has this purpose.
+const keyPurpose = 0xff
 
 // Folding is the Commitment of the streams that salt FRI's own trees. The other commitments are
 // numbered like system.RoundKind.
@@ -78,6 +80,18 @@ func FromDigest(each func(n int, body func(from, to int)), f *field.Field, seed 
 	_, _ = fmt.Fprintf(key, "rpp-node masks 1%s%s%s", blake3sum.Sum(each, definition), blake3.Sum256(statement), traces)
 	block, _ := aes.NewCipher(key.Sum(nil)) // likewise
 	return &Source{modulus: f.Modulus(), cipher: block}
+}
+
+// ForRenewal returns unrelated masks, for a proof whose blinding messages are renewed. A seed may already have served
+// for a proof of the same inputs without the renewal, and two different proofs must not open the same masks.
+func (g *Source) ForRenewal() *Source {
+	key := [2 * aes.BlockSize]byte{0: keyPurpose, aes.BlockSize: keyPurpose, 2*aes.BlockSize - 1: 1}
+	defer clear(key[:])
+	for half := range slices.Chunk(key[:], aes.BlockSize) {
+		g.cipher.Encrypt(half, half)
+	}
+	block, _ := aes.NewCipher(key[:]) // fails only for a key of another length
+	return &Source{modulus: g.modulus, cipher: block}
 }
 
 // Format keeps the key out of logs and errors.

@@ -6,6 +6,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/engine/mask"
 	"rpp-node/prover/field"
+	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
@@ -40,6 +41,8 @@ type Job struct {
 	Periodic air.Periodic
 	// Masks is set by the job's creator if the proof is hiding (zero-knowledge).
 	Masks mask.Generator
+	// Renewal is set with Masks. Whatever reads a trace for the proof must apply its changes.
+	Renewal lookup.Renewal
 	// Deferred is set by the job's creator if some traces have not been written yet. It is indexed
 	// by table, and has nil for a complete trace.
 	Deferred []*matrix.Deferred

@@ -8,6 +8,7 @@ import (
 	"rpp-node/prover/air/packet"
 	"rpp-node/prover/engine/device"
 	"rpp-node/prover/field"
+	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/platform/memory"
 	"rpp-node/prover/system"
@@ -174,6 +175,7 @@ func (w *fractionWorker[T]) loadRows(from, n int) {
 	prep := matrix.Matrix{Width: t.PrepWidth, Values: t.Prep}
 	for offset := range 2 {
 		fillTrace(w.machine.Rows(0, offset), trace, from+offset, n)
+		renewRows(w.machine.Rows(0, offset), trace, from+offset, n, w.p.job.Renewal.Of(w.table))
 		fillTrace(w.machine.Rows(2, offset), prep, from+offset, n)
 	}
 	if w.periodic.Width > 0 {
@@ -197,6 +199,16 @@ func (w *fractionWorker[T]) setSelectors(from, n, height int) {
 				values[i] = w.p.job.Sys.Ext.Base.One()
 			}
 		}
+	}
+}
+
+// renewRows replaces those of the rows from fillTrace that have a new blinding message by changed copies.
+func renewRows(rows [][]field.Elem, trace matrix.Matrix, from, n int, changes lookup.Changes) {
+	if rows == nil || len(changes) == 0 {
+		return
+	}
+	for i := range n {
+		rows[i] = changes.Applied(rows[i], (from+i)%trace.Height()*trace.Width)
 	}
 }
 

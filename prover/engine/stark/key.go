@@ -8,6 +8,7 @@ import (
 	"rpp-node/prover/engine/mask"
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
+	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/system"
 	"rpp-node/prover/system/challenger"
@@ -52,6 +53,8 @@ type Witness struct {
 	Start    challenger.State
 	// Masks are required if the system hides. They must have been derived for this very witness.
 	Masks mask.Generator
+	// Renewal has the blinding messages that belong to the masks.
+	Renewal lookup.Renewal
 	// Deferred is nil, or says by table which traces have not been written yet. They are completed
 	// where the processor needs them. It stays the caller's, even with Options.Consume.
 	Deferred []*matrix.Deferred

@@ -138,7 +138,7 @@ func coordinate[T field.Element](
 	part.Consume = alone && o.Consume // others need the traces to the end
 	job := shard.NewJob(s, k.Prep, k.Programs, heights, w.Publics, o.Plan)
 	job.Periodic, job.Masks, job.Deferred = w.Periodic, w.Masks, w.Deferred
-	job.Progress = o.Progress
+	job.Renewal, job.Progress = w.Renewal, o.Progress
 	o.Begin(StagePrepare)
 	parts := []shard.ParticipantOf[T]{own}
 	if own == nil || runner != nil {

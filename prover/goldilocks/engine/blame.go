@@ -175,26 +175,32 @@ func faultError(proofErr error, m Mode, rowsValid bool) error {
 
 // findBrokenRow returns the first reason why the traces have no valid proof, or nil.
 func (j *Job) findBrokenRow(o Options) error {
-	explain := j.Explain
-	if explain == nil {
-		explain = func() error { return nil }
-	}
 	if j.Policy == BuiltIn {
-		return explain()
+		return j.explain()
 	}
-	return j.Traces.Inspect(func(traces []matrix.Matrix) error {
-		if j.Policy == Local && o.Begin != nil {
-			o.Begin(StageCheck)
-		}
-		err := explain()
-		if err == nil {
-			err = Diagnose(j.Key.SystemWithValues(proverOptions(o).Device), j.Statement, traces, o.Stop)
-		}
-		if err == nil || j.Policy == Local || o.Stop != nil && o.Stop() != nil { // A stopped search has found nothing.
-			return err
-		}
-		return &InvalidWitness{Broken: true, Err: err}
-	})
+	return j.Traces.Inspect(func(traces []matrix.Matrix) error { return j.explainTraces(traces, o) })
+}
+
+func (j *Job) explain() error {
+	if j.Explain == nil {
+		return nil
+	}
+	return j.Explain()
+}
+
+// explainTraces is findBrokenRow for the traces of a user's circuit.
+func (j *Job) explainTraces(traces []matrix.Matrix, o Options) error {
+	if j.Policy == Local && o.Begin != nil {
+		o.Begin(StageCheck)
+	}
+	err := j.explain()
+	if err == nil {
+		err = Diagnose(j.Key.SystemWithValues(proverOptions(o).Device), j.Statement, traces, o.Stop)
+	}
+	if err == nil || j.Policy == Local || o.Stop != nil && o.Stop() != nil { // A stopped search has found nothing.
+		return err
+	}
+	return &InvalidWitness{Broken: true, Err: err}
 }
 
 // blameTenant turns the errors for which a tenant's job itself is to blame into an *InvalidWitness.

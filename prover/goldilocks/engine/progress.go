@@ -84,13 +84,13 @@ type progressMeter struct {
 	finishedCost, currentCost float64
 }
 
-// newProgressMeter returns the meter for an attempt, or nil if e.progress is not set. It also returns the options for
+// newProgressMeter returns the meter for an attempt, or nil if e.options.Progress is not set. It also returns the options for
 // the attempt, through which the prover may report finished shards to the meter.
 func (e *execution) newProgressMeter(o stark.Options) (*progressMeter, stark.Options) {
-	if e.progress == nil {
+	if e.options.Progress == nil {
 		return nil, o
 	}
-	p := &progressMeter{report: e.progress, recomputesRows: e.recomputesRows(o)}
+	p := &progressMeter{report: e.options.Progress, recomputesRows: e.recomputesRows(o)}
 	// The prover reports the fraction of a step's shards (ranges of rows) that are finished. That is a measure of time
 	// only if rows are recomputed, because only then do the shards take equally long.
 	if p.recomputesRows {

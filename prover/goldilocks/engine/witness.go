@@ -14,7 +14,8 @@ import (
 )
 
 // NewWitness returns the witness of a user's circuit. If the circuit is hiding (zero-knowledge) and seed is not nil, the
-// witness includes the random masks, which are derived from the seed, the circuit, the statement and the traces.
+// witness includes the random masks and new blinding messages, which are derived from the seed, the circuit, the
+// statement and the traces.
 func NewWitness(s *system.System, st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte) *stark.Witness {
 	return NewWitnessOn(device.NewCPU(1), s, st, traces, seed)
 }
@@ -26,7 +27,7 @@ func NewWitnessOn(dev device.Device, s *system.System, st *verifier.Statement, t
 	}
 	w := &stark.Witness{Traces: traces, Publics: st.Publics, Periodic: st.Periodic, Start: st.Start}
 	if s.Hides() && seed != nil {
-		w.Masks = mask.NewOn(dev.For, s.Ext.Base, seed, definition.EncodeBody(s), definition.EncodeStatement(st), traces)
+		hide(s, w, mask.NewOn(dev.For, s.Ext.Base, seed, definition.EncodeBody(s), definition.EncodeStatement(st), traces))
 	}
 	return w
 }

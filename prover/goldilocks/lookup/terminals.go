@@ -3,199 +3,135 @@
 package lookup
 
 import (
+	"fmt"
 	"math/bits"
-	"slices"
 
 	"rpp-node/prover/goldilocks/air"
+	"rpp-node/prover/goldilocks/field"
 )
 
-// blindingBits is the size of a message that nobody can guess.
-const blindingBits = 128
+// A proof has each table's terminal, the sum of count/(α - message(β)) over its messages. For every guess of the
+// messages, a terminal gives D equations over the base field, where D is the degree of the extension. A message with D
+// adjacent random fields has a uniform value at β, so it adds D unknowns to the two tables that exchange it. If such
+// messages connect all tables of every bus, the terminals are uniform, except for sums that are zero for any witness.
+// docs/reference/hiding.md has the derivation.
+//
+// This file checks that a circuit has room for those messages, and links.go finds them in the traces.
 
-// Blinding is a message on a blinding bus.
-type Blinding struct {
-	Table int
-	// Cells are the nodes of the main columns that nothing else reads. The traces must fill them with random values.
-	Cells []air.Node
-	// Switches are the nodes of the main columns that are factors of the count. A row sends nothing if one of them is 0.
-	Switches []air.Node
+// Gap is a bus whose messages the terminals reveal, because no blinding connects two of its tables.
+type Gap struct {
+	Bus    string
+	Tables [2]int
+	// Remedy is a clause that names the smallest repair.
+	Remedy string
 }
 
-// bus is a named bus. users has the table of each of its lookups.
-type bus struct {
-	name      string
-	users     []int
-	guessable bool
-	// blindings omits the messages whose count is always 0. It means nothing if the bus is guessable.
-	blindings []Blinding
-}
-
-// RevealedBuses returns the buses for which even a hiding proof confirms a guess of the messages, because it has
-// each table's sum over them. A bus is safe if blinding buses connect all its tables. On a blinding bus, every message has
-// enough columns that nothing else reads. This function assumes that the traces fill them with random values.
-func RevealedBuses(c *air.Circuit) []string {
-	return RevealedBusesWith(c, func(Blinding) bool { return true })
-}
-
-// RevealedBusesWith is RevealedBuses if only some blinding messages are sent with random values.
-// It calls isSent only if the circuit has a bus that needs blinding.
-func RevealedBusesWith(c *air.Circuit, isSent func(Blinding) bool) (revealed []string) {
+// Gaps returns a gap for each bus whose tables no blinding buses connect, whatever the traces are. degree is that of the
+// extension.
+func Gaps(c *air.Circuit, degree int) []Gap {
 	buses := describeBuses(c)
-	group := make([]int, len(c.Tables)) // equal for the tables that blinding buses connect
-	for i := range group {
-		group[i] = i
-	}
-	isRevealed := func(b *bus) bool {
-		return b.guessable && slices.ContainsFunc(b.users, func(i int) bool { return group[i] != group[b.users[0]] })
-	}
-	if !slices.ContainsFunc(buses, isRevealed) {
-		return nil
-	}
+	connected := newComponents(len(c.Tables))
 	for _, b := range buses {
-		var tables []int
-		for _, message := range b.blindings {
-			if !b.guessable && !slices.Contains(tables, message.Table) && isSent(message) {
-				tables = append(tables, message.Table)
-			}
-		}
-		if len(tables) > 1 {
-			connect(group, tables)
+		if b.blinds(degree) {
+			connected.joinAll(b)
 		}
 	}
-	for _, b := range buses {
-		if isRevealed(b) {
-			revealed = append(revealed, b.name)
-		}
+	gaps := connected.gaps(buses)
+	for i := range gaps {
+		gaps[i].Remedy = repair(c, degree, buses, connected, gaps[i].Tables)
 	}
-	return revealed
+	return gaps
 }
 
-// GuessableBuses reports for each named bus whether it is no blinding bus.
-func GuessableBuses(c *air.Circuit) map[string]bool {
-	guessable := map[string]bool{}
+// repair says how to connect two tables with the fewest new columns.
+func repair(c *air.Circuit, degree int, buses []*bus, connected components, tables [2]int) string {
+	var widest *bus
+	most := 1 // A single free field is usually data, and no attempt at blinding.
+	for _, b := range buses {
+		_, count := b.freeFields()
+		if count > most && connected.touches(b, tables[0]) && connected.touches(b, tables[1]) {
+			widest, most = b, count
+		}
+	}
+	if widest != nil {
+		return fmt.Sprintf("widen the blinding message on bus %q from %d to %d adjacent columns that nothing else reads, because the extension has degree %[3]d",
+			widest.name, most, degree)
+	}
+	return fmt.Sprintf("send a blinding message of %d new columns from %s to %s (in Go, set Config.BlindBuses)",
+		degree, c.TableLabel(tables[0]), c.TableLabel(tables[1]))
+}
+
+// SharesBus reports whether some bus has messages of two tables, so that a hiding proof needs blinding.
+func SharesBus(c *air.Circuit) bool {
+	return len(newComponents(len(c.Tables)).gaps(describeBuses(c))) > 0
+}
+
+// WideBuses reports for each named bus whether its messages have so many adjacent fields that nothing else reads.
+func WideBuses(c *air.Circuit, fields int) map[string]bool {
+	wide := map[string]bool{}
 	for _, b := range describeBuses(c) {
-		guessable[b.name] = b.guessable
+		wide[b.name] = b.blinds(fields)
 	}
-	return guessable
+	return wide
 }
 
-// describeBuses returns the named buses in the order of their first lookups.
-func describeBuses(c *air.Circuit) (buses []*bus) {
-	named := map[string]*bus{}
-	elementBits := bits.Len64(uint64(c.Field.Modulus()))
-	for i := range c.Tables {
-		t := &c.Tables[i]
-		if len(t.Lookups) == 0 {
-			continue
-		}
-		readers, zero := columnReaders(t), zeroNodes(t)
-		for _, l := range t.Lookups {
-			if l.Kind == air.Local {
-				continue
-			}
-			b := named[l.Bus]
-			if b == nil {
-				b = &bus{name: l.Bus}
-				named[l.Bus], buses = b, append(buses, b)
-			}
-			b.users = append(b.users, i)
-			for _, message := range l.Tuples {
-				blinding := Blinding{Table: i}
-				for _, id := range message.Fields {
-					if n := t.Nodes[id]; n.Op == air.OpMain && readers[n.B] == 1 {
-						blinding.Cells = append(blinding.Cells, n)
-					}
-				}
-				b.guessable = b.guessable || len(blinding.Cells)*elementBits < blindingBits
-				factors := []air.NodeID{message.Count}
-				if l.Kind == air.Exclusive {
-					factors = append(factors, message.Flag)
-				}
-				if !b.guessable && !slices.ContainsFunc(factors, func(id air.NodeID) bool { return zero[id] }) {
-					blinding.Switches = mainFactors(t, factors)
-					b.blindings = append(b.blindings, blinding)
-				}
-			}
-		}
+// NonceFields is the number of fields that have 128 bits. So many free fields show that the author of a circuit has meant
+// them to be random, although a larger extension needs more.
+func NonceFields(f *field.Field) int { return 1 + 127/bits.Len64(uint64(f.Modulus())) }
+
+// components has a number for each table, which is equal for the tables that blinding connects.
+type components []int
+
+func newComponents(tables int) components {
+	c := make(components, tables)
+	for i := range c {
+		c[i] = i
 	}
-	return buses
+	return c
 }
 
-// zeroNodes reports for each node whether its form shows that it is 0.
-func zeroNodes(t *air.Table) []bool {
-	zero := make([]bool, len(t.Nodes))
-	for id, n := range t.Nodes {
-		switch n.Op {
-		case air.OpConst:
-			zero[id] = n.Value == 0
-		case air.OpNeg:
-			zero[id] = zero[n.A]
-		case air.OpMul:
-			zero[id] = zero[n.A] || zero[n.B]
-		case air.OpAdd:
-			zero[id] = zero[n.A] && zero[n.B]
-		case air.OpSub:
-			zero[id] = zero[n.A] && zero[n.B] || n.A == n.B
-		}
-	}
-	return zero
-}
-
-// maxFactorNodes bounds the work of mainFactors, because a product can use each of its nodes many times.
-const maxFactorNodes = 16
-
-// mainFactors returns main columns that are factors of a product of nodes. It may omit those of a large product.
-func mainFactors(t *air.Table, factors []air.NodeID) (cells []air.Node) {
-	for k := 0; k < min(len(factors), maxFactorNodes); k++ {
-		switch n := t.Nodes[factors[k]]; n.Op {
-		case air.OpMain:
-			cells = append(cells, n)
-		case air.OpNeg:
-			factors = append(factors, air.NodeID(n.A))
-		case air.OpMul:
-			factors = append(factors, air.NodeID(n.A), air.NodeID(n.B))
-		}
-	}
-	return cells
-}
-
-// connect merges the groups of some tables.
-func connect(group, tables []int) {
-	merged := map[int]bool{}
-	for _, i := range tables {
-		merged[group[i]] = true
-	}
-	first := group[tables[0]]
-	for i := range group {
-		if merged[group[i]] {
-			group[i] = first
+func (c components) join(a, b int) {
+	from, to := c[a], c[b]
+	for i := range c {
+		if c[i] == from {
+			c[i] = to
 		}
 	}
 }
 
-// columnReaders counts, for each main column, the operations, constraints and parts of messages that read it.
-func columnReaders(t *air.Table) []int {
-	readers := make([]int, t.Width)
-	read := func(ids ...air.NodeID) {
-		for _, id := range ids {
-			if n := t.Nodes[id]; n.Op == air.OpMain {
-				readers[n.B]++
-			}
+func (c components) joinAll(b *bus) {
+	for _, m := range b.messages {
+		c.join(m.table, b.messages[0].table)
+	}
+}
+
+// touches reports whether a bus has a table that is connected to the given table.
+func (c components) touches(b *bus, table int) bool {
+	for _, m := range b.messages {
+		if c[m.table] == c[table] {
+			return true
 		}
 	}
-	for _, n := range t.Nodes {
-		if n.Op == air.OpNeg {
-			read(air.NodeID(n.A))
-		} else if !n.Op.Leaf() {
-			read(air.NodeID(n.A), air.NodeID(n.B))
+	return false
+}
+
+// apart returns two tables of a bus that are not connected.
+func (c components) apart(b *bus) (tables [2]int, found bool) {
+	first := b.messages[0].table
+	for _, m := range b.messages {
+		if c[m.table] != c[first] {
+			return [2]int{first, m.table}, true
 		}
 	}
-	read(t.Constraints...)
-	for _, l := range t.Lookups {
-		for _, message := range l.Tuples {
-			read(message.Count)
-			read(message.Fields...)
+	return tables, false
+}
+
+// gaps returns the gaps without their remedies.
+func (c components) gaps(buses []*bus) (gaps []Gap) {
+	for _, b := range buses {
+		if tables, found := c.apart(b); found {
+			gaps = append(gaps, Gap{Bus: b.name, Tables: tables})
 		}
 	}
-	return readers
+	return gaps
 }

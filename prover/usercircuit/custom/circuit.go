@@ -10,6 +10,7 @@ import (
 	"rpp-node/prover/engine/capability"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
+	"rpp-node/prover/lookup"
 	"rpp-node/prover/system"
 	"rpp-node/prover/system/verifier"
 	"rpp-node/prover/system/weakness"
@@ -54,6 +55,8 @@ func (c circuit) Degrees(table int) (degree int, lookups []Lookup) {
 }
 
 func (c circuit) Needs() capability.Set { return capability.Needs(c.s) }
+
+func (c circuit) SharesBus() bool { return lookup.SharesBus(c.s.Circuit) }
 
 func (c circuit) Accept(names weakness.Set) { c.s.Accepted |= names }
 

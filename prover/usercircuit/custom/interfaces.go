@@ -73,6 +73,8 @@ type Description interface {
 	// Degrees returns the degree of a table's own constraints, and describes its lookup columns.
 	Degrees(table int) (int, []Lookup)
 	Needs() capability.Set
+	// SharesBus is lookup.SharesBus.
+	SharesBus() bool
 	// Warning and Weaknesses are the functions of package key. logHeights is nil, or has a height for each table.
 	Warning(logHeights []int) string
 	Weaknesses(logHeights []int, among weakness.Set) weakness.List
@@ -141,8 +143,6 @@ type Statement interface {
 	TracesSize(file io.ReaderAt) (int64, error)
 	CheckTraces(file TraceFile) error
 	ReadTraces(file TraceFile, cpu *CPU) (Traces, error)
-	// CheckBlinding is key.CheckBlinding.
-	CheckBlinding(file TraceFile) error
 	// OpenTraces returns traces that each attempt reads from the file, so that Key.Prove can also search them for a broken row.
 	OpenTraces(file TraceFile, cpu *CPU) Traces
 	// CommitEarly is for the statement of an outline. It reads the traces and calls engine.CommitEarly.

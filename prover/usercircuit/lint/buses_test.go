@@ -75,6 +75,10 @@ func TestHidingProofRevealsABusUnlessBlindingConnectsItsTables(t *testing.T) {
 		"a negated column":          {corrupted(func(d *draft, e air.Expr) { d.AssertZero(e.Neg()) }), []string{"secret", "blind"}},
 		"a column that is a count":  {corrupted(func(d *draft, e air.Expr) { d.Send("secret", e, 0, d.y) }), []string{"secret", "blind"}},
 		"a column in another field": {corrupted(func(d *draft, e air.Expr) { d.Send("secret", d.active, 1, e) }), []string{"secret", "blind"}},
+		"columns that are not adjacent": {func(a, _, c *draft) {
+			a.Send("blind", a.start, 0, slices.Insert(a.columns(20, n), 1, a.Const(1))...)
+			c.Receive("blind", c.start, 0, slices.Insert(c.columns(20, n), 1, c.Const(1))...)
+		}, []string{"secret", "blind"}},
 		"a fixed column": {func(a, _, c *draft) {
 			a.Send("blind", a.start, 0, append(a.columns(20, n-1), a.lonely)...)
 			a.AssertZero(a.m) // It has the same index as that fixed column.
@@ -89,11 +93,15 @@ func TestHidingProofRevealsABusUnlessBlindingConnectsItsTables(t *testing.T) {
 		tables[3].Receive("secret", tables[3].active, 1, tables[3].x)
 		c.write(tables[1], tables[2], tables[3])
 		circuit := circuitOf(tables...)
-		if got := lookup.RevealedBuses(circuit); !slices.Equal(got, c.revealed) {
+		var got []string
+		for _, gap := range lookup.Gaps(circuit, n) {
+			got = append(got, gap.Bus)
+		}
+		if !slices.Equal(got, c.revealed) {
 			t.Errorf("%s: the buses %q are revealed, want %q", name, got, c.revealed)
 		}
 		for _, hiding := range []bool{false, true} {
-			findings := lint.Check(circuit, lint.Options{Hiding: hiding}).Findings
+			findings := lint.Check(circuit, lint.Options{Hiding: hiding, ExtensionDegree: n}).Findings
 			findings = slices.DeleteFunc(findings, func(f lint.Finding) bool { return f.Code != lint.RevealedBus || f.Severity != lint.Error })
 			if want := hiding && c.revealed != nil; len(findings) > 1 || (len(findings) == 1) != want {
 				t.Errorf("%s, hiding: %t: the findings are %v", name, hiding, findings)

@@ -30,7 +30,6 @@ func TestAttachedJobsGiveTheProofsOfLocalMode(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			sc := newScene(6)
 			change(sc)
-			sc.seed[3] = 7
 			stored := sc.blobs().accept(t)
 			statement, _, _ := decodeWitness(stored.witness)
 			sp, job, err := PrepareAttached(stored.sys, "acme", statement, stored.spec.Witness)
@@ -68,7 +67,6 @@ func TestBrokenHidingTraceNamesItsRow(t *testing.T) {
 func TestWitnessPiecesDropThePadding(t *testing.T) {
 	sc := newScene(6)
 	sc.hide()
-	sc.seed[0] = 1
 	task := sc.blobs().accept(t)
 	statement, rest, _ := decodeWitness(task.witness)
 	table := field.Bytes(sc.traces[0].Values)

@@ -23,6 +23,7 @@ import (
 	"rpp-node/prover/system"
 	"rpp-node/prover/system/fri"
 	"rpp-node/prover/system/verifier"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 // blobs are what a worker is given for a job.
@@ -73,6 +74,7 @@ type scene struct {
 func (sc *scene) hide() {
 	sc.protocol.Hiding = system.Hiding{RandomCodewords: 4, Salt: 4, FoldSalt: 4}
 	sc.tables[0].LogChunks, sc.fri.LogBlowup = 3, 2
+	sc.seed = *shapetest.Seed(0)
 }
 
 func newScene(logRows int) *scene { return newSceneOver(field.KoalaBear, logRows) }
@@ -115,7 +117,7 @@ func (sc *scene) system() *system.System {
 
 func (sc *scene) blobs() blobs {
 	s := sc.system()
-	if s.Hides() {
+	if s.Hides() && s.HasPreprocessed() {
 		s.PrepSalts = system.Salts{make([]field.Elem, s.PrepSaltElements(0))}
 	}
 	must(engine.NewKey(s, device.NewCPU(1))).Release()

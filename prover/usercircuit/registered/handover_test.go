@@ -57,7 +57,7 @@ func readPanels(w *handover.Witness) []byte {
 // designTask returns a job with a table that is divided into shards and a table that is not.
 func designTask(t *testing.T, hides bool, lookups int, change func([]matrix.Matrix)) *task {
 	d := shapetest.Design{
-		Ext: field.KoalaBear4, Hash: merkle.Keccak, LogBlowup: 2, LogArity: 2, Queries: 4, Hides: hides,
+		Ext: field.KoalaBear4, Hash: merkle.Keccak, LogBlowup: 2, LogArity: 2, Queries: 4, Hides: hides, Blinded: hides && lookups > 0,
 		Tables: []shapetest.Table{
 			{LogRows: 7, Free: 9, Derived: 12, Terms: 1, Degree: 3, Lookups: lookups},
 			{LogRows: 5, Free: 2, Derived: 1, Terms: 1, Degree: 2},
@@ -71,7 +71,7 @@ func designTask(t *testing.T, hides bool, lookups int, change func([]matrix.Matr
 	if err := definition.WriteTraces(&file, traces); err != nil {
 		t.Fatal(err)
 	}
-	witness := append(EncodeWitness(definition.EncodeStatement(d.Statement()), file.Bytes()), bytes.Repeat([]byte{7}, seedBytes(s))...)
+	witness := append(EncodeWitness(definition.EncodeStatement(d.Statement()), file.Bytes()), shapetest.Seed(7)[:seedBytes(s)]...)
 	return blobs{body: definition.EncodeBody(s), witness: witness}.accept(t)
 }
 

@@ -152,6 +152,9 @@ func (k *Key) Make(sp *spec.Spec, witness Witness, o engine.Options) (*engine.Ma
 	if err != nil {
 		return nil, err
 	}
+	if err := in.checkSeed(); err != nil {
+		return nil, err
+	}
 	proof, err := job.Prove(o)
 	if err != nil {
 		return nil, err
@@ -164,8 +167,11 @@ func (k *Key) Make(sp *spec.Spec, witness Witness, o engine.Options) (*engine.Ma
 
 // Help takes part in a split proof, in the group of the options. The witness must stay as it is until the state is released.
 func (k *Key) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness Witness, o engine.Options) error {
-	job, _, err := k.job(sp, witness, o)
+	job, in, err := k.job(sp, witness, o)
 	if err != nil {
+		return err
+	}
+	if err := in.checkSeed(); err != nil {
 		return err
 	}
 	return job.Help(stream, o)
@@ -209,6 +215,9 @@ func (k *Key) job(sp *spec.Spec, w Witness, o engine.Options) (*engine.Job, *inp
 	}
 	if blake3.Sum256(in.statementFile) != sp.Statement || !slices.Equal(in.statement.LogHeights, sp.LogHeights) {
 		return nil, nil, &engine.InvalidWitness{Err: errors.New("the statement in the witness differs from the one in the spec")}
+	}
+	if err := checkBlindingWidth(s); err != nil {
+		return nil, nil, &engine.InvalidWitness{Err: err}
 	}
 	job := &engine.Job{
 		Key: k.key, Policy: engine.Tenant, Statement: in.statement, Seed: in.seed,

@@ -32,6 +32,9 @@ func Prepare(s *system.System, tenant string, witness []byte) (*spec.Spec, Job, 
 	if err != nil {
 		return nil, Job{}, err
 	}
+	if err := in.checkSeed(); err != nil {
+		return nil, Job{}, err
+	}
 	return prepare(s, &in.outline, &spec.Spec{Tenant: tenant, Witness: blake3.Sum256(witness)})
 }
 
@@ -74,6 +77,9 @@ func prepareStatement(s *system.System, statementFile []byte, sp *spec.Spec) (*s
 
 // prepare completes a spec that has its tenant, its witness digest and its kind.
 func prepare(s *system.System, in *outline, sp *spec.Spec) (*spec.Spec, Job, error) {
+	if err := checkBlindingWidth(s); err != nil {
+		return nil, Job{}, err
+	}
 	st := in.statement
 	report, err := key.Analyse(s, st.LogHeights)
 	if err != nil {

@@ -26,7 +26,9 @@ type Design struct {
 	Grinding, FoldGrinding int // bits, before the queries and before each fold
 	Queries, CapHeight     int
 	Hides                  bool
-	Tables                 []Table
+	// Blinded puts the tables into a ring of blinding messages, whose fields are zero in the traces.
+	Blinded bool
+	Tables  []Table
 }
 
 // Table has free columns, which are random, and derived columns. A derived column is a sum of products of free columns.
@@ -72,8 +74,16 @@ func (t Table) factor(column, term, place int) int {
 	return int(rand.NewPCG(uint64(column), uint64(term<<8|place)).Uint64() % uint64(t.Free))
 }
 
-func (t Table) build(f *field.Field, name string) air.Table {
-	b := air.NewBuilder(f, name, t.Free+t.Derived, 0)
+// blindingColumns is the number of columns after the derived columns: the fields of the blinding message, and its count.
+func (d Design) blindingColumns() int {
+	if !d.Blinded {
+		return 0
+	}
+	return d.Ext.D + 1
+}
+
+func (t Table) build(f *field.Field, name string, blindingColumns int) air.Table {
+	b := air.NewBuilder(f, name, t.Free+t.Derived+blindingColumns, 0)
 	b.OpenNext()
 	if t.Preprocessed {
 		b.SetPreprocessed(1, t.counter(f, 1<<t.LogRows))
@@ -101,6 +111,13 @@ func (t Table) build(f *field.Field, name string) air.Table {
 		b.Send(name, b.Const(1), 1, b.Const(uint64(i)), b.Main(first), b.Main(second))
 		b.Receive(name, b.Const(1), 1, b.Const(uint64(i)), b.Next(first), b.Next(second))
 	}
+	if blindingColumns > 0 {
+		var columns []air.Expr
+		for k := range blindingColumns {
+			columns = append(columns, b.Main(t.Free+t.Derived+k))
+		}
+		b.Provide("blinding", columns[blindingColumns-1], columns[:blindingColumns-1]...)
+	}
 	return b.Table()
 }
 
@@ -112,7 +129,7 @@ func (Table) counter(f *field.Field, n int) (column []field.Elem) {
 	return column
 }
 
-func (t Table) trace(f *field.Field, random *rand.Rand) matrix.Matrix {
+func (t Table) trace(f *field.Field, random *rand.Rand, blindingColumns int) matrix.Matrix {
 	var factors []int
 	for column := range t.Derived {
 		for term := range t.Terms {
@@ -121,13 +138,13 @@ func (t Table) trace(f *field.Field, random *rand.Rand) matrix.Matrix {
 			}
 		}
 	}
-	m := matrix.Matrix{Width: t.Free + t.Derived, Values: make([]field.Elem, (t.Free+t.Derived)<<t.LogRows)}
+	m := matrix.New(1<<t.LogRows, t.Free+t.Derived+blindingColumns)
 	for r := range 1 << t.LogRows {
 		row, next := m.Row(r), factors
 		for i := range t.Free {
 			row[i] = f.FromUint(uint64(random.Uint32()))
 		}
-		for column := t.Free; column < len(row); column++ {
+		for column := t.Free; column < t.Free+t.Derived; column++ {
 			for range t.Terms {
 				product := row[next[0]]
 				for _, i := range next[1:t.Degree] {
@@ -142,6 +159,9 @@ func (t Table) trace(f *field.Field, random *rand.Rand) matrix.Matrix {
 		if t.Period > 0 {
 			row[t.Free] = f.Add(row[t.Free], f.FromUint(uint64(r%t.Period)))
 		}
+	}
+	if blindingColumns > 0 {
+		m.Row(1)[m.Width-1], m.Row(m.Height() - 2)[m.Width-1] = f.One(), f.Neg(f.One())
 	}
 	return m
 }
@@ -161,7 +181,7 @@ func (d Design) System(tb testing.TB) *system.System {
 	c := &air.Circuit{Field: d.Ext.Base}
 	var rules []lookup.Rules
 	for i, t := range d.Tables {
-		c.Tables = append(c.Tables, t.build(c.Field, fmt.Sprint("table-", i)))
+		c.Tables = append(c.Tables, t.build(c.Field, fmt.Sprint("table-", i), d.blindingColumns()))
 		rules = append(rules, lookup.Rules{HintRaises: true, Hiding: d.Hides, LogHeight: t.LogRows, Periods: []int{t.Period}[:min(t.Period, 1)]})
 	}
 	s, err := system.NewCustom(lookup.Pack(c, rules), d.Ext, d.Hash, params, protocol)
@@ -192,7 +212,7 @@ func (d Design) Statement() *verifier.Statement {
 // Traces returns new valid traces.
 func (d Design) Traces(random *rand.Rand) (traces []matrix.Matrix) {
 	for _, t := range d.Tables {
-		traces = append(traces, t.trace(d.Ext.Base, random))
+		traces = append(traces, t.trace(d.Ext.Base, random, d.blindingColumns()))
 	}
 	return traces
 }

@@ -20,7 +20,6 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/device"
 	"rpp-node/prover/engine/handover"
-	"rpp-node/prover/engine/mask"
 	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
@@ -226,7 +225,7 @@ func (j *fitJob) witness() registered.Witness {
 	if err := definition.WriteTraces(&traces, []matrix.Matrix{matrix.New(1<<j.LogRows, j.Width)}); err != nil {
 		j.t.Fatal(err)
 	}
-	pieces, err := registered.WitnessPieces(j.Sys, j.statementFile, traces.Bytes(), new([mask.SeedBytes]byte))
+	pieces, err := registered.WitnessPieces(j.Sys, j.statementFile, traces.Bytes(), shapetest.Seed(0))
 	if err != nil {
 		j.t.Fatal(err)
 	}

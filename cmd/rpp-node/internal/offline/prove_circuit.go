@@ -187,17 +187,12 @@ func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, accep
 	if err := st.CheckTraces(source); err != nil { // before the work of the key
 		return nil, fmt.Errorf("%s: %w", c.Traces, err)
 	}
-	if !accepted.Has(weakness.RevealedBus) {
-		if err := st.CheckBlinding(source); err != nil {
-			return nil, fmt.Errorf("%s: %w", c.Traces, err)
-		}
-	}
 	key, err := s.NewKey(plan.Key, cpu)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", c.Circuit, err)
 	}
 	defer key.Release()
-	o.Device = cpu
+	o.Device, o.Accepted = cpu, accepted
 	o.Begin = NotifyAll(onStage, watch.Begin)
 	proof, err := key.Prove(plan, st.OpenTraces(source, cpu), seed, o)
 	if _, unreadable := errors.AsType[*engine.TracesError](err); unreadable {

@@ -20,6 +20,7 @@ import (
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/device"
+	"rpp-node/prover/engine/mask"
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/platform/memory"
@@ -89,6 +90,9 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 	}
 	if q.seed != nil {
 		defer clear(q.seed[:])
+		if err := mask.CheckSeed(q.seed); err != nil {
+			return 0, nil, fmt.Errorf("%w: the seed of the masks must be random, but %w", errProtocol, err)
+		}
 	}
 	q.accepted, err = weakness.Parse(slices.Concat(q.acceptWeaknesses, c.AcceptWeaknesses))
 	if err != nil {
@@ -145,9 +149,6 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 			return nil, err
 		}
 	}
-	if err := c.checkBlinding(q, key.Circuit(), st); err != nil {
-		return nil, err
-	}
 	traces, err := c.readTraces(st)
 	if err != nil {
 		return nil, err
@@ -159,7 +160,7 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	client := c.watchClient()
 	prove := func(dev shard.Accelerator, beforeStep func() error) ([]byte, error) {
 		return key.Prove(plan, traces, q.seed, engine.Options{
-			Device: c.dev, Accelerator: dev, Plan: shard.DefaultPlan(), Stop: beforeStep,
+			Device: c.dev, Accelerator: dev, Plan: shard.DefaultPlan(), Stop: beforeStep, Accepted: q.accepted,
 			Begin: func(stage stark.Stage) {
 				if stage != stark.StageDone {
 					c.report(stage)
@@ -196,20 +197,6 @@ func (c *call) askForTraces() error {
 	}
 	_, err := readHeader(c.socket, frameTraces, 0)
 	return err
-}
-
-// checkBlinding refuses traces that leave their blinding messages at zero. The client has filled the shared memory.
-// A hiding circuit has no early commitment, so its traces are still unchanged.
-func (c *call) checkBlinding(q *request, s custom.Circuit, st custom.Statement) error {
-	if !s.Scheme().Hides() || !q.refusedLeaks().Has(weakness.RevealedBus) {
-		return nil
-	}
-	file, unmap, err := c.openTraces()
-	if err != nil {
-		return err
-	}
-	defer unmap()
-	return st.CheckBlinding(file)
 }
 
 // readTraces returns the traces of the shared memory, or of the early commitment that has read them.

@@ -28,7 +28,7 @@ func TestTheSeedDecidesAHidingProof(t *testing.T) {
 
 func TestHidingCallsAreRefused(t *testing.T) {
 	c, j := start(t), newHidingJob(5)
-	for seed, want := range map[string]string{"": "no seed", seedA[:31]: "malformed"} {
+	for seed, want := range map[string]string{"": "no seed", seedA[:31]: "malformed", strings.Repeat("ab", 16): "must be random"} {
 		a := c.call(j, j.requestWith(fields{seed: seed}))
 		text := string(a.payload)
 		if a.last != frameError || class(a.payload[0]) != classInvalid || !strings.Contains(text, want) || strings.Contains(text, seedA[:8]) {

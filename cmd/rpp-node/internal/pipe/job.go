@@ -43,9 +43,6 @@ func (c *call) submit(q *request) ([]byte, error) {
 	if err := st.Weaknesses(q.refusedLeaks()).Refusal(); err != nil { // before the cluster can be found to be down
 		return nil, err
 	}
-	if err := c.checkBlinding(q, circuit.Circuit(), st); err != nil {
-		return nil, err
-	}
 	c.report(stageSubmit)
 	traces, unmap, err := c.mapTraces()
 	if err != nil {

@@ -80,7 +80,7 @@ func serveWith(t *testing.T, server *Server) *client {
 	}()
 	t.Cleanup(func() { control.Close() })
 	hello := make([]byte, 9)
-	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x0c\x0c" {
+	if must(io.ReadFull(control, hello)); string(hello) != "RPPPIPE\x0c\x0d" {
 		t.Fatalf("the greeting is %q", hello)
 	}
 	return c

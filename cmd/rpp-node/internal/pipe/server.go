@@ -22,7 +22,7 @@ import (
 // The engine speaks its own version of the protocol, and that of the previous release, which may be the same.
 const (
 	lowestVersion  = 12
-	highestVersion = 12
+	highestVersion = 13
 )
 
 // ErrNoSocket is returned when the control connection is not a Unix socket.

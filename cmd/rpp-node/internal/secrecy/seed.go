@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"rpp-node/cmd/rpp-node/internal/exit"
@@ -26,9 +25,6 @@ func NewSeed() *Seed {
 	return seed
 }
 
-// leastDistinctBytes is the number of different bytes that a seed needs. A random seed has fewer with a probability below 2^-120.
-const leastDistinctBytes = 8
-
 // ReadSeed reads a seed from a file, or from standard input if name is -. It refuses a seed that is
 // clearly not random. No error shows any part of the contents.
 func ReadSeed(name string) (*Seed, error) {
@@ -36,12 +32,8 @@ func ReadSeed(name string) (*Seed, error) {
 	if err != nil {
 		return nil, err
 	}
-	sorted := *seed
-	defer clear(sorted[:])
-	slices.Sort(sorted[:])
-	if len(slices.Compact(sorted[:])) < leastDistinctBytes {
-		return nil, fmt.Errorf("%s: %w, and they must be random, but this seed has fewer than %d different bytes; "+
-			"create a seed with 'head -c 32 /dev/urandom', or omit the flag", name, exit.ErrSeedFile, leastDistinctBytes)
+	if err := mask.CheckSeed(seed); err != nil {
+		return nil, fmt.Errorf("%s: %w, and they must be random, but %w; create a seed with 'head -c 32 /dev/urandom', or omit the flag", name, exit.ErrSeedFile, err)
 	}
 	return seed, nil
 }

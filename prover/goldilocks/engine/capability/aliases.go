@@ -21,6 +21,7 @@ const Hiding07 = shared.Hiding07
 const SHA256 = shared.SHA256
 const BLAKE3 = shared.BLAKE3
 const Goldilocks = shared.Goldilocks
+const Renewal = shared.Renewal
 
 var OfFormat = shared.OfFormat
 

@@ -8,6 +8,7 @@ import (
 	"rpp-node/prover/goldilocks/air"
 	"rpp-node/prover/goldilocks/engine/mask"
 	"rpp-node/prover/goldilocks/field"
+	"rpp-node/prover/goldilocks/lookup"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/merkle"
 	"rpp-node/prover/goldilocks/system"
@@ -42,6 +43,8 @@ type Job struct {
 	Periodic air.Periodic
 	// Masks is set by the job's creator if the proof is hiding (zero-knowledge).
 	Masks mask.Generator
+	// Renewal is set with Masks. Whatever reads a trace for the proof must apply its changes.
+	Renewal lookup.Renewal
 	// Deferred is set by the job's creator if some traces have not been written yet. It is indexed
 	// by table, and has nil for a complete trace.
 	Deferred []*matrix.Deferred

@@ -7,6 +7,7 @@ import (
 	"rpp-node/prover/goldilocks/engine/mask"
 	"rpp-node/prover/goldilocks/engine/ntt"
 	"rpp-node/prover/goldilocks/field"
+	"rpp-node/prover/goldilocks/lookup"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/internal/parallel"
@@ -61,6 +62,10 @@ func (k masker) randomMatrix(height, width int, s mask.Stream) matrix.Matrix {
 //
 // The even rows are the points of the trace domain, so the polynomials through dst agree with the trace there.
 func (k masker) maskTrace(dst, trace matrix.Matrix, kind system.RoundKind, mat int) {
+	var changes lookup.Changes
+	if kind == system.Main {
+		changes = k.Renewal.Of(mat)
+	}
 	extra := dst.Width - trace.Width
 	columns := k.randomMatrix(trace.Height(), extra, maskStream(mask.Columns, kind, mat))
 	defer columns.Put()
@@ -75,7 +80,7 @@ func (k masker) maskTrace(dst, trace matrix.Matrix, kind system.RoundKind, mat i
 			k.Masks.Fill(rows.Rows(0, n).Values, maskStream(mask.Rows, kind, mat), from*dst.Width)
 			for i := range n {
 				r := from + i
-				copy(dst.Row(2*r), trace.Row(r))
+				copy(dst.Row(2*r), changes.Applied(trace.Row(r), r*trace.Width))
 				copy(dst.Row(2 * r)[trace.Width:], columns.Row(r))
 				copy(dst.Row(2*r+1), rows.Row(i))
 			}

@@ -118,6 +118,7 @@ func (p *participant[T]) TraceColumns(table, first, width int) (columns matrix.M
 	if form.order == ntt.Natural {
 		columns = matrix.Get(height, width)
 		copyTraceRows(tree.Sequential, columns, form.values, ntt.Natural, first)
+		p.undoRenewal(columns, table, first)
 		return columns, true
 	}
 	// Copy the columns from the coset, and move them to H in place. Passing Natural copies the rows without reordering
@@ -127,7 +128,18 @@ func (p *participant[T]) TraceColumns(table, first, width int) (columns matrix.M
 	ntt.ExtendTo(f, tree.Sequential, columns.Values, columns.Values, width, ntt.Log(columns.Height()), 0, ntt.Reversed, form.shift, f.One())
 	columns = columns.Rows(0, height) // in bit-reversed order, the masks follow all rows of the trace
 	unreverseRows(tree.Sequential, columns)
+	p.undoRenewal(columns, table, first)
 	return columns, true
+}
+
+// undoRenewal gives some recovered columns of a table, from column first on, the blinding messages of the witness back.
+func (p *participant[T]) undoRenewal(columns matrix.Matrix, table, first int) {
+	width := p.job.Sys.Circuit.Tables[table].Width
+	for _, change := range p.job.Renewal.Of(table) {
+		if column := change.Cell%width - first; 0 <= column && column < columns.Width {
+			columns.Row(change.Cell / width)[column] = change.Old
+		}
+	}
 }
 
 // ReleaseToTraces is Release for a participant that consumes its traces, and returns those traces to the caller. It recovers
@@ -167,6 +179,7 @@ func (p *participant[T]) recoverTrace(table int, form traceForm) matrix.Matrix {
 		defer values.Put()
 		trace := matrix.Get(height, j.Sys.Circuit.Tables[table].Width)
 		copyTraceRows(p.dev.For, trace, values, form.order, 0 /* first */)
+		p.undoRenewal(trace, table, 0 /* first */)
 		return trace
 	}
 	if form.order == ntt.Reversed {

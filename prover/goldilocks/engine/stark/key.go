@@ -10,6 +10,7 @@ import (
 	"rpp-node/prover/goldilocks/engine/mask"
 	"rpp-node/prover/goldilocks/engine/shard"
 	"rpp-node/prover/goldilocks/field"
+	"rpp-node/prover/goldilocks/lookup"
 	"rpp-node/prover/goldilocks/matrix"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/goldilocks/system/challenger"
@@ -54,6 +55,8 @@ type Witness struct {
 	Start    challenger.State
 	// Masks are required if the system hides. They must have been derived for this very witness.
 	Masks mask.Generator
+	// Renewal has the blinding messages that belong to the masks.
+	Renewal lookup.Renewal
 	// Deferred is nil, or says by table which traces have not been written yet. They are completed
 	// where the processor needs them. It stays the caller's, even with Options.Consume.
 	Deferred []*matrix.Deferred

@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/goldilocks/engine/capability"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/key"
+	"rpp-node/prover/goldilocks/lookup"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/goldilocks/system/verifier"
 	"rpp-node/prover/goldilocks/usercircuit/registered"
@@ -56,6 +57,8 @@ func (c circuit) Degrees(table int) (degree int, lookups []Lookup) {
 }
 
 func (c circuit) Needs() capability.Set { return capability.Needs(c.s) }
+
+func (c circuit) SharesBus() bool { return lookup.SharesBus(c.s.Circuit) }
 
 func (c circuit) Accept(names weakness.Set) { c.s.Accepted |= names }
 

@@ -8,7 +8,7 @@ import (
 )
 
 func (c circuit) Findings(k Knowledge) lint.Report {
-	o := lint.Options{Author: k.Author, Periodic: definition.FixedPeriodic(c.s.Circuit), Preprocessed: k.Values, LogHeights: k.LogHeights, Hiding: c.s.Hides()}
+	o := lint.Options{Author: k.Author, Periodic: definition.FixedPeriodic(c.s.Circuit), Preprocessed: k.Values, LogHeights: k.LogHeights, Hiding: c.s.Hides(), ExtensionDegree: c.s.Ext.D}
 	if own, given := k.Statement.(*statement); given {
 		o.Periodic = own.st.Periodic
 	}

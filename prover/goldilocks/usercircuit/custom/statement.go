@@ -68,14 +68,6 @@ func (t *statement) CheckTraces(file TraceFile) error {
 	return definition.TraceFile(file).CheckHeader(t.s, t.st.LogHeights)
 }
 
-func (t *statement) CheckBlinding(file TraceFile) error {
-	tables, err := definition.TraceFile(file).Tables(t.s, t.st.LogHeights)
-	if err != nil {
-		return err
-	}
-	return key.CheckBlinding(t.s, tables)
-}
-
 func (t *statement) ReadTraces(file TraceFile, cpu *CPU) (Traces, error) {
 	tables, err := definition.TraceFile(file).Read(t.s, t.st.LogHeights, cpu.For)
 	if err != nil {

@@ -7,7 +7,6 @@ import (
 
 	"rpp-node/prover/goldilocks/air"
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/goldilocks/lookup"
 )
 
 var unfinishedAdvice = mistake{
@@ -16,18 +15,18 @@ var unfinishedAdvice = mistake{
 
 // advise adds the warnings that concern what a prover can choose freely. It has a budget of its own, so that it
 // cannot leave another check unfinished.
-func advise(r *reporter, tables []*table) {
+func advise(r *reporter, tables []*table, o *Options) {
 	work := &budget{left: sharedWork}
 	surveys := make([]*survey, len(tables))
 	for i, t := range tables {
 		surveys[i] = newSurvey(t)
 	}
 	markReported(r, tables)
-	guessable := lookup.GuessableBuses(r.circuit)
+	blinding := blindingBuses(r.circuit, o)
 	queries := map[*message]bool{}
 	for _, b := range collectBuses(tables) {
 		sides := newSides(b, surveys)
-		sides.checkFields(r, b.local || guessable[b.name])
+		sides.checkFields(r, b.local || !blinding[b.name])
 		for _, m := range sides.queries() {
 			queries[m] = true
 		}

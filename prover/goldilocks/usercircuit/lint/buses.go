@@ -47,18 +47,28 @@ func collectBuses(tables []*table) (buses []*bus) {
 	return buses
 }
 
-func checkBuses(r *reporter, tables []*table, o *Options, work *budget) {
-	guessable := lookup.GuessableBuses(r.circuit)
-	revealed := map[string]bool{}
+// blindingBuses reports for each named bus whether its fields are meant to be random. A message that is too short for
+// the extension counts too, so that revealed-bus is its only finding.
+func blindingBuses(c *air.Circuit, o *Options) map[string]bool {
+	fields := lookup.NonceFields(c.Field)
 	if o.Hiding {
-		for _, name := range lookup.RevealedBuses(r.circuit) {
-			revealed[name] = true
+		fields = min(fields, o.ExtensionDegree)
+	}
+	return lookup.WideBuses(c, fields)
+}
+
+func checkBuses(r *reporter, tables []*table, o *Options, work *budget) {
+	blinding := blindingBuses(r.circuit, o)
+	remedies := map[string]string{} // of the revealed buses
+	if o.Hiding {
+		for _, gap := range lookup.Gaps(r.circuit, o.ExtensionDegree) {
+			remedies[gap.Bus] = gap.Remedy
 		}
 	}
 	work.grant(sharedWork)
 	for _, b := range collectBuses(tables) {
 		// The messages of a blinding bus mean nothing, so any counts will do.
-		if !b.local && !guessable[b.name] && len(b.messages) > 1 && !slices.ContainsFunc(b.messages, func(m *message) bool { return m.weight > 0 }) {
+		if !b.local && blinding[b.name] && len(b.messages) > 1 && !slices.ContainsFunc(b.messages, func(m *message) bool { return m.weight > 0 }) {
 			continue
 		}
 		if !b.local {
@@ -71,12 +81,12 @@ func checkBuses(r *reporter, tables []*table, o *Options, work *budget) {
 		} else if work.left < 0 {
 			r.skip(skippedBus, b.messages[0].place())
 		}
-		if !b.local && revealed[b.name] {
+		if !b.local && remedies[b.name] != "" {
 			r.add(mistake{
 				RevealedBus, Error, fmt.Sprintf("even a hiding proof has each table's sum over {} and the other messages on bus %q", b.name),
-				"anyone can confirm a guess of these messages", "exchange a random message between its tables; in Go, set Config.BlindBuses",
+				"anyone can confirm a guess of these messages", remedies[b.name],
 			}, b.messages[0].place())
-			clear(revealed) // One remedy serves all buses.
+			clear(remedies) // One remedy often serves all buses.
 		}
 	}
 	if !slices.ContainsFunc(tables, func(t *table) bool { return t.hasSelectorInMessage }) {

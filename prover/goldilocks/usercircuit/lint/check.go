@@ -21,6 +21,8 @@ type Options struct {
 	// LogHeights may be nil. It only decides whether the counts of a bus can add up to the modulus.
 	LogHeights []int
 	Hiding     bool
+	// ExtensionDegree is required with Hiding.
+	ExtensionDegree int
 }
 
 // Check returns the findings of a validated circuit, ordered by table.
@@ -39,7 +41,7 @@ func Check(c *air.Circuit, o Options) Report {
 		tables = append(tables, t)
 	}
 	checkBuses(r, tables, &o, work)
-	advise(r, tables)
+	advise(r, tables, &o)
 	return r.finish()
 }
 

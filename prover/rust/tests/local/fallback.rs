@@ -146,8 +146,8 @@ fn an_old_binary_is_a_mismatch_and_its_complaint_is_hidden() {
 #[test]
 fn a_newer_protocol_is_a_mismatch() {
     assert_mismatch(
-        r"printf 'RPPPIPE\015\016' >&0",
-        "it speaks versions 13 to 14",
+        r"printf 'RPPPIPE\016\017' >&0",
+        "it speaks versions 14 to 15",
     );
 }
 
@@ -158,6 +158,26 @@ fn an_older_protocol_is_a_mismatch_with_a_remedy() {
         "it speaks versions 1 to 11",
     );
     assert!(stderr.contains("Install the rpp-node that was released with this crate"));
+}
+
+#[test]
+fn an_engine_that_does_not_renew_the_blinding_gets_no_shared_bus() {
+    let binary = impostor(r"printf 'RPPPIPE\013\014' >&0; exec cat");
+    Isolated::new().env("RPP_NODE", binary).warns(&[], || {
+        let air = Power {
+            message_width: 1,
+            ..power::<true>(32)
+        };
+        let (config, airs) = (hiding::config(4, 2), [air.clone(), air]);
+        batch!(instances, data = &config, &airs);
+        for prover in [Prover::local(), Prover::cluster("me")] {
+            let error = prover
+                .unwrap()
+                .prove_batch(&config, &instances, &data)
+                .err();
+            assert!(error.unwrap().to_string().contains("renew the blinding"));
+        }
+    });
 }
 
 #[test]

@@ -1,14 +1,11 @@
 //! Hiding proofs: they are fresh, and what upstream refuses is refused in the same way.
 
-use p3_air_08::{Air, BaseAir, WindowAccess};
 use p3_batch_stark_08::{ProverData, StarkInstance, verify_batch};
 use p3_commit_08::ExtensionMmcs;
 use p3_dft_08::Radix2Bowers;
 use p3_field_08::PrimeCharacteristicRing;
 use p3_fri_08::{FriParameters, HidingFriPcs};
 use p3_keccak_08::Keccak256Hash;
-use p3_lookup_08::InteractionBuilder;
-use p3_matrix_08::dense::RowMajorMatrix;
 use p3_merkle_tree_08::MerkleTreeHidingMmcs;
 use p3_symmetric_08::{CompressionFunctionFromHasher, SerializingHasher};
 use p3_uni_stark_08::{
@@ -196,32 +193,4 @@ fn an_unsupported_configuration_gets_no_proof() {
         assert_outcomes([0, 0, 0]);
     });
     assert!(stderr.contains("no hiding proof: salts of 33"), "{stderr}");
-}
-
-/// Sends or receives its first column, and blinds that with its other columns. The guide shows the second message.
-struct Blinded(i32);
-
-impl BaseAir<F> for Blinded {
-    fn width(&self) -> usize {
-        6
-    }
-}
-
-impl<AB: InteractionBuilder<F = F>> Air<AB> for Blinded {
-    fn eval(&self, builder: &mut AB) {
-        let main = builder.main();
-        let row = main.current_slice();
-        builder.push_interaction("wire", [row[0]], self.0);
-        builder.push_interaction("blinding", row[1..].iter().copied(), self.0);
-    }
-}
-
-#[test]
-fn a_blinded_bus_is_proved() {
-    let prover = Prover::local().unwrap().with_security_floor(0);
-    let key = prover.setup(config(4, 2), [Blinded(1), Blinded(-1)], &[5, 5]);
-    let trace = RowMajorMatrix::rand(&mut StdRng::seed_from_u64(3), ROWS, 6);
-    key.unwrap()
-        .prove(&[&trace, &trace], &[Vec::new(), Vec::new()])
-        .unwrap();
 }

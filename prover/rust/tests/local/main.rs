@@ -5,6 +5,7 @@
 // The circuits are compiled once for each release of Plonky3.
 #![allow(clippy::duplicate_mod)]
 
+mod blinding;
 #[cfg(all(feature = "v08-blake3", feature = "v08-sha256"))]
 mod byte_hashes;
 mod check_08;

@@ -1,6 +1,7 @@
 //! Has `rpp-node pipe`, a child process, make proofs. `docs/formats/pipe.md` of rpp-node specifies
 //! the protocol.
 
+mod blinding;
 mod cluster;
 mod connection;
 mod error_frame;

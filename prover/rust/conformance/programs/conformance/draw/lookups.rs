@@ -1,6 +1,6 @@
 //! Adds balanced lookups: one table provides a tuple in each row, and queries ask for its rows.
 
-use rpp_p3_conformance::case::{Lookup, Message, Node};
+use rpp_p3_conformance::case::{Lookup, Message, Node, Table};
 
 use super::draft::Draft;
 use crate::random::Random;
@@ -19,6 +19,26 @@ pub fn add(random: &mut Random, drafts: &mut [Draft], log_blowup: usize) {
         }
         if !draft.table.lookups.is_empty() {
             draft.table.lookup_budget = random.sometimes(40, 2..=(1 << log_blowup.min(3)) + 1);
+        }
+    }
+}
+
+/// Negates every second field of the messages on named buses, which keeps the buses balanced.
+///
+/// Adjacent plain columns could form a blinding message. The engine would renew it, and Plonky3
+/// would not, so their proofs with the same masks would differ.
+pub fn avoid_blinding(table: &mut Table) {
+    for lookup in &mut table.lookups {
+        let messages = match lookup {
+            Lookup::Local(_) => Vec::new(),
+            Lookup::Global(_, message) => vec![message],
+            Lookup::Exclusive(_, branches) => branches.iter_mut().map(|b| &mut b.1).collect(),
+        };
+        for message in messages {
+            for field in message.fields.iter_mut().skip(1).step_by(2) {
+                table.nodes.push(Node::Neg(*field));
+                *field = table.nodes.len() - 1;
+            }
         }
     }
 }

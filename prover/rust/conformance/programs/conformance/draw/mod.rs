@@ -48,6 +48,7 @@ pub fn case(random: &mut Random, types: Types, kind: Kind, tall: bool) -> Case {
     };
     if types.hides() {
         fit_hiding(random, &mut case);
+        case.tables.iter_mut().for_each(lookups::avoid_blinding);
     }
     case
 }
