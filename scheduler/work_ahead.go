@@ -28,22 +28,27 @@ func (s *Scheduler) accountAhead(e WorkAhead, add bool) {
 	s.accountWork(e.Class, s.rates.index(e.RateKey), e.Cells, add)
 }
 
-// LevelAggregates is the flag in a level that stands for the leader's aggregation programs, which are the circuits of
-// the recursive proofs.
-//
 // Workers may run different releases, so not every worker can prove every job. A level describes the software that a
-// worker has, or that a job requires (Job.Level). Its top bit is this flag. Its lower 31 bits are a version of the Raft
+// worker has, or that a job requires (Job.Level). Its top two bits are flags. Its lower bits are a version of the Raft
 // log's format, which serves as a measure of how recent the software is.
-const LevelAggregates uint32 = 1 << 31
+const (
+	// LevelAggregates stands for the leader's aggregation programs, which are the circuits of the recursive proofs.
+	LevelAggregates uint32 = 1 << 31
+	// LevelHiding stands for the rules that keep a hiding proof from leaking its witness.
+	LevelHiding uint32 = 1 << 30
+
+	// LevelFlags has all flags.
+	LevelFlags = LevelAggregates | LevelHiding
+)
 
 // levelSupports reports whether a worker's software can prove a job. The worker needs at least the job's version, and
-// needs the flag LevelAggregates if the job has it. For example:
+// every flag that the job has. For example:
 //
 //	worker      job         result
 //	9           8           true
 //	9           8 and flag  false, because the worker lacks the programs
 //	8 and flag  9           false, because the worker is too old
 func levelSupports(workerLevel, jobLevel uint32) bool {
-	meetsFlag := jobLevel&LevelAggregates <= workerLevel&LevelAggregates
-	return meetsFlag && jobLevel&^LevelAggregates <= workerLevel&^LevelAggregates
+	hasFlags := jobLevel&LevelFlags&^workerLevel == 0
+	return hasFlags && jobLevel&^LevelFlags <= workerLevel&^LevelFlags
 }

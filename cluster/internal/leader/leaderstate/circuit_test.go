@@ -83,6 +83,26 @@ func TestRegisteredJobPassesOverDevicesThatDoNotSupportIt(t *testing.T) {
 	}
 }
 
+// A worker of 0.9.0 runs hiding proofs, but does not renew their blinding.
+func TestHidingJobWaitsForWorkersThatRenewTheBlinding(t *testing.T) {
+	r := newRig(t)
+	open := func(name string, supports capability.Set) *Session {
+		h := hello(name)
+		h.CommandVersion |= scheduler.LevelHiding // Only the features count.
+		h.Devices[0].Supports = uint64(supports)
+		return r.open(name, name, h)
+	}
+	older := open("older", capability.CPU&^capability.Renewal)
+	r.submitNeeding(capability.Keccak|capability.Hiding, 4, false)
+	if got := sent(r, older, grants); len(got) > 0 {
+		t.Errorf("the only worker is granted %v", got)
+	}
+	r.granted(open("upgraded", capability.CPU))
+	if got := sent(r, older, grants); len(got) > 0 {
+		t.Errorf("the older worker helps: %v", got)
+	}
+}
+
 func TestSchedulerAllowsForTheDownloadOfValuesInPieces(t *testing.T) {
 	for pieces, want := range map[bool]uint64{false: 0, true: 20} {
 		r := newRig(t)

@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/capability"
 	proofsplit "rpp-node/prover/engine/split"
 	"rpp-node/scheduler"
 	"rpp-node/scheduler/costmodel"
@@ -82,12 +83,19 @@ var gpuUUID = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile("^" + scheduler.UUIDPrefix + "[0-9a-f-]{36}$")
 })
 
+func renewsBlinding(d *internalv1.DeviceOffer) bool {
+	return capability.Set(d.GetSupports())&capability.Renewal != 0
+}
+
 // parseHello validates the first message of worker w, and converts it to the scheduler's event. The devices must be
 // named as deviceName names them, so that a worker cannot claim another worker's device.
 func parseHello(w scheduler.WorkerID, hello *internalv1.Hello) (scheduler.WorkerJoined, error) {
 	// Only Term.Join may set the bit LevelAggregates, after it has compared the worker's aggregation programs with the
 	// leader's.
-	level := hello.CommandVersion &^ scheduler.LevelAggregates
+	level := hello.CommandVersion &^ scheduler.LevelFlags
+	if slices.ContainsFunc(hello.Devices, renewsBlinding) { // All devices of a worker run the same software.
+		level |= scheduler.LevelHiding
+	}
 	event := scheduler.WorkerJoined{Worker: w, Build: hello.Build, Level: level, Draining: hello.Draining, Process: hello.Process}
 	// Hello lists the features that the worker has, whereas the event lists the features that it lacks.
 	event.NoSplits = !hello.Shares // Shares: it can take part in a split proof.

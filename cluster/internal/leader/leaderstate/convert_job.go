@@ -94,8 +94,14 @@ func (t *Term) variantLevel(k fsm.VariantID) (level uint32) {
 // jobLevel returns the level that a worker needs for a job. The worker must know the variant of a built-in circuit, or
 // the proof format of a registered circuit.
 func (t *Term) jobLevel(j *fsm.Job) uint32 {
+	needs := t.circuitOf(j).Needs
 	// LevelAggregates is the top bit, so the maximum keeps it.
-	return max(t.variantLevel(j.VariantID), jobspec.VersionOfNeeds(t.circuitOf(j).Needs))
+	level := max(t.variantLevel(j.VariantID), jobspec.VersionOfNeeds(needs))
+	// This holds for every hiding job, because a circuit's record does not say whether it has lookups, and any seed may be weak.
+	if capability.Set(needs)&capability.Hiding != 0 {
+		level |= scheduler.LevelHiding
+	}
+	return level
 }
 
 // tenantOf returns the tenant under which a job is scheduled: the first tenant with an active subscription to the
