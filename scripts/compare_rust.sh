@@ -3,7 +3,7 @@
 #   scripts/compare_rust.sh time [--build tuned|default|both] [--release 0.8|0.9] [--call warm|first] [--pairs 5] [CELLS]
 #   scripts/compare_rust.sh memory [--build tuned|default] [CELLS]
 #   scripts/compare_rust.sh cap [--build tuned|default]
-#   scripts/compare_rust.sh build [--build tuned|default] [--release 0.8|0.9] [--program speed|interfaces]
+#   scripts/compare_rust.sh build [--build tuned|default] [--release 0.8|0.9] [--program speed|interfaces] [--cpu native]
 # 'time' compares the duration of whole calls in alternating runs. Default: both builds. 'memory'
 # compares peak memory. 'cap' has the engine make a hiding proof in half of Plonky3's memory. These
 # commands exit with 1 if a measurement exceeds its limit. 'build' only builds the program and
@@ -14,7 +14,7 @@
 # RPP_NODE names the engine, bin/rpp-node by default. RAYON_NUM_THREADS sets the threads.
 #
 # A tuned build has -C target-cpu=native, thin LTO and one codegen unit. A default build is
-# 'cargo build --release'. Both have Plonky3's feature 'parallel'.
+# 'cargo build --release'. Both have Plonky3's feature 'parallel'. --cpu tunes for another machine, such as x86-64-v4.
 set -euo pipefail
 # shellcheck source=/dev/null
 . "$(dirname "$0")/../.ci/isolate"
@@ -26,16 +26,23 @@ target=$root/prover/rust/target
 # Builds the program in the given way and prints its path.
 build() (
   unset RUSTFLAGS CARGO_ENCODED_RUSTFLAGS
-  if [ "$1" = tuned ]; then
-    export RUSTFLAGS='-C target-cpu=native' CARGO_PROFILE_RELEASE_LTO=thin CARGO_PROFILE_RELEASE_CODEGEN_UNITS=1
+  folder=$target/$1
+  if [ "$cpu" != native ]; then
+    # With an explicit target, the build scripts are not compiled for the other CPU, so they can run here.
+    CARGO_BUILD_TARGET=$(rustc --print host-tuple)
+    export CARGO_BUILD_TARGET
+    folder+=-$cpu
   fi
-  cargo build --release --locked --manifest-path "$root/prover/rust/Cargo.toml" --target-dir "$target/$1" \
+  if [ "$1" = tuned ]; then
+    export RUSTFLAGS="-C target-cpu=$cpu" CARGO_PROFILE_RELEASE_LTO=thin CARGO_PROFILE_RELEASE_CODEGEN_UNITS=1
+  fi
+  cargo build --release --locked --manifest-path "$root/prover/rust/Cargo.toml" --target-dir "$folder" \
     -p rpp-p3-conformance --bin "$name" --no-default-features --features "$feature,parallel" >&2 &&
-    echo "$target/$1/release/$name"
+    echo "$folder/${CARGO_BUILD_TARGET:+$CARGO_BUILD_TARGET/}release/$name"
 )
 
 [ $# -gt 0 ] || usage
-command=$1 builds=tuned release=0.8 name=speed flags=()
+command=$1 builds=tuned release=0.8 name=speed cpu=native flags=()
 shift
 [ "$command" != time ] || builds=both
 while [ $# -gt 0 ]; do
@@ -44,6 +51,7 @@ while [ $# -gt 0 ]; do
     --build) builds=$2 ;;
     --release) release=$2 ;;
     --program) name=$2 ;;
+    --cpu) cpu=$2 ;;
     *) flags+=("$1" "$2") ;;
   esac
   shift 2

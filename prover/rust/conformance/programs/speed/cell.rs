@@ -5,7 +5,7 @@ use std::fmt;
 use rpp_p3_conformance::case::Suite;
 use rpp_p3_conformance::flags::Flags;
 
-use crate::projects::{KECCAK_EXAMPLE, PROJECTS, Project};
+use crate::projects::{KECCAK_EXAMPLE, KECCAK_W16, PROJECTS, Project};
 use crate::{recursion, release};
 
 #[derive(Clone, Copy)]
@@ -31,6 +31,8 @@ pub struct Shape {
     pub circuit: Circuit,
     pub log_rows: usize,
     pub log_blowup: usize,
+    /// Every table has 2^taller times its usual rows.
+    pub taller: usize,
 }
 
 impl Shape {
@@ -41,6 +43,7 @@ impl Shape {
             circuit,
             log_rows,
             log_blowup: 1,
+            taller: 0,
         }
     }
 
@@ -68,6 +71,7 @@ impl Shape {
             },
             log_rows,
             log_blowup,
+            taller: 0,
         }
     }
 
@@ -88,6 +92,7 @@ impl Shape {
             },
             log_rows,
             log_blowup,
+            taller: 0,
         }
     }
 
@@ -98,6 +103,7 @@ impl Shape {
             circuit: Circuit::Project(project),
             log_rows: 0,
             log_blowup: project.log_blowup,
+            taller: 0,
         }
     }
 
@@ -109,6 +115,14 @@ impl Shape {
             _ => {
                 release::SUITES.contains(&suite) && (!self.hides || HIDING_SUITES.contains(&suite))
             }
+        }
+    }
+
+    /// Reports whether the proof has masks. The field `hides` leaves that question to a project.
+    pub fn is_masked(&self) -> bool {
+        match self.circuit {
+            Circuit::Project(project) => project.hides,
+            _ => self.hides,
         }
     }
 
@@ -129,6 +143,13 @@ impl Shape {
     }
 
     pub fn name(&self) -> String {
+        match self.taller {
+            0 => self.usual_name(),
+            taller => format!("{}+{taller}", self.usual_name()),
+        }
+    }
+
+    fn usual_name(&self) -> String {
         match self.circuit {
             Circuit::Cubic { width, .. } if self.is_goldilocks() => {
                 let mode = if self.hides { "hiding-" } else { "" };
@@ -144,6 +165,8 @@ impl Shape {
         }
     }
 }
+
+const MOST_TALLER: usize = 16;
 
 /// The only group whose field is Goldilocks, with the extension of degree 2.
 const GOLDILOCKS: &str = "goldilocks";
@@ -224,15 +247,22 @@ impl Cell {
             group: "example",
             ..Shape::project(KECCAK_EXAMPLE)
         }];
+        let peer = [Shape {
+            group: "peer",
+            ..Shape::project(KECCAK_W16)
+        }];
         let all = [
             &SHAPES[..],
             &PROJECTS.map(Shape::project),
             &example,
+            &peer,
             &recursion,
         ]
         .concat();
-        let shapes = choose(flags, "--shapes", &all, |s| vec![s.group.into(), s.name()])?;
-        let suites = choose(flags, "--suites", &SUITES, |s| vec![s.0.into()])?;
+        let shapes = choose(flags, "--shapes", &all, |wanted| shapes_named(&all, wanted))?;
+        let suites = choose(flags, "--suites", &SUITES, |wanted| {
+            named("--suites", &SUITES, wanted, |s| vec![s.0.into()])
+        })?;
         let pow_bits = flags.take("--pow-bits")?;
         let mut cells = Vec::new();
         for shape in shapes {
@@ -276,25 +306,41 @@ fn choose<T: Copy>(
     flags: &mut Flags,
     flag: &str,
     all: &[T],
-    names: fn(&T) -> Vec<String>,
+    find: impl Fn(&str) -> Result<Vec<T>, String>,
 ) -> Result<Vec<T>, String> {
     let Some(list) = flags.take::<String>(flag)? else {
         return Ok(all.to_vec());
     };
-    let mut chosen = Vec::new();
-    for wanted in list.split(',') {
-        let before = chosen.len();
-        chosen.extend(
-            all.iter()
-                .filter(|item| names(item).iter().any(|name| name == wanted)),
-        );
-        if chosen.len() == before {
-            let known: Vec<_> = all.iter().filter_map(|item| names(item).pop()).collect();
-            return Err(format!(
-                "{flag} has no {wanted:?}; there are {}",
-                known.join(", ")
-            ));
-        }
+    let found: Result<Vec<_>, _> = list.split(',').map(find).collect();
+    Ok(found?.concat())
+}
+
+/// Returns the items that have a name. The last name of an item is its own.
+fn named<T: Copy>(
+    flag: &str,
+    all: &[T],
+    wanted: &str,
+    names: fn(&T) -> Vec<String>,
+) -> Result<Vec<T>, String> {
+    let has_name = |item: &&T| names(item).iter().any(|name| name == wanted);
+    let found = Vec::from_iter(all.iter().filter(has_name).copied());
+    if found.is_empty() {
+        let known: Vec<_> = all.iter().filter_map(|item| names(item).pop()).collect();
+        return Err(format!(
+            "{flag} has no {wanted:?}; there are {}",
+            known.join(", ")
+        ));
     }
-    Ok(chosen)
+    Ok(found)
+}
+
+/// Returns the shapes that have a name, which may end with `+N` for 2^N times as many rows.
+fn shapes_named(all: &[Shape], wanted: &str) -> Result<Vec<Shape>, String> {
+    let (name, taller) = wanted.split_once('+').unwrap_or((wanted, "0"));
+    let taller = (taller.parse().ok())
+        .filter(|&taller| taller <= MOST_TALLER)
+        .ok_or_else(|| format!("{wanted:?} must end with a number up to {MOST_TALLER}"))?;
+    let shapes = named("--shapes", all, name, |s| vec![s.group.into(), s.name()])?;
+    let enlarged = shapes.into_iter().map(|shape| Shape { taller, ..shape });
+    Ok(enlarged.collect())
 }

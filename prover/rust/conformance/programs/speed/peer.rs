@@ -54,7 +54,7 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
             time.as_secs_f64() * 1e3
         );
     }
-    println!("Proof size: {} bytes", sample.proof_bytes);
+    println!("Proof size: {} bytes", sample.proof.len());
     println!("Proof Verified Successfully");
     Ok(())
 }

@@ -12,6 +12,7 @@ use crate::{config, p3};
 pub struct Project {
     pub name: &'static str,
     pub suite: Suite,
+    pub hides: bool,
     pub log_blowup: usize,
     pub queries: usize,
     pub set_up: fn(Cell, Side) -> Run,
@@ -27,6 +28,27 @@ const fn table<const LOOKUPS: bool>(log_rows: usize, width: usize) -> RoundsAir<
     }
 }
 
+/// The tables of a project.
+trait Tables {
+    /// Returns them with 2^log times as many rows.
+    fn taller(self, log: usize) -> Self;
+}
+
+impl<const LOOKUPS: bool> Tables for RoundsAir<LOOKUPS> {
+    fn taller(self, log: usize) -> Self {
+        Self {
+            log_rows: self.log_rows + log,
+            ..self
+        }
+    }
+}
+
+impl<T: Tables, const N: usize> Tables for [T; N] {
+    fn taller(self, log: usize) -> Self {
+        self.map(|table| table.taller(log))
+    }
+}
+
 /// Expands to a project. `$airs` is one AIR for `uni`, and an array of AIRs for `batch`.
 macro_rules! project {
     (
@@ -36,11 +58,13 @@ macro_rules! project {
         Project {
             name: $name,
             suite: Suite::$suite,
+            hides: matches!(stringify!($mode).as_bytes(), b"hiding"),
             log_blowup: $log_blowup,
             queries: $queries,
             set_up: |cell, side| {
                 type F = $field;
-                let (config, airs) = (config::stark!(cell, $degree, $suite, $mode), $airs);
+                let config = config::stark!(cell, $degree, $suite, $mode);
+                let airs = $airs.taller(cell.shape.taller);
                 $kind!(config, side, airs)
             },
         }
@@ -81,22 +105,33 @@ pub const PROJECTS: [Project; 7] = [
         uni: RoundsAir { periodic: 35, ..table::<false>(7, 261) }),
 ];
 
-/// Plonky3's own example, which is the first proof of many users: its Keccak AIR over BabyBear, with 2^13 rows.
-pub const KECCAK_EXAMPLE: Project = Project {
-    name: "keccak-example",
-    suite: Suite::Poseidon2,
-    log_blowup: 1,
-    queries: 100,
-    set_up: |cell, side| {
-        type F = BabyBear;
-        let config = config::stark!(cell, 4, Poseidon2BabyBearW24, plain);
-        let (air, hashes) = (KeccakAir {}, (1 << 13) / NUM_ROUNDS);
-        let spare = cell.shape.log_blowup;
-        uni!(
-            config,
-            side,
-            air,
-            air.generate_random_trace_rows::<F>(hashes, spare)
-        )
-    },
-};
+/// Expands to Plonky3's Keccak AIR over BabyBear, with 2^13 rows.
+macro_rules! keccak {
+    ($name:literal, $suite:ident, $hashes:ident) => {
+        Project {
+            name: $name,
+            suite: Suite::$suite,
+            hides: false,
+            log_blowup: 1,
+            queries: 100,
+            set_up: |cell, side| {
+                type F = BabyBear;
+                let config = config::stark!(cell, 4, $hashes, plain);
+                let (air, hashes) = (KeccakAir {}, (1 << (13 + cell.shape.taller)) / NUM_ROUNDS);
+                let spare = cell.shape.log_blowup;
+                uni!(
+                    config,
+                    side,
+                    air,
+                    air.generate_random_trace_rows::<F>(hashes, spare)
+                )
+            },
+        }
+    };
+}
+
+/// Plonky3's own example, which is the first proof of many users.
+pub const KECCAK_EXAMPLE: Project = keccak!("keccak-example", Poseidon2, Poseidon2BabyBearW24);
+
+/// The same proof with the trees of OpenVM's GPU prover.
+pub const KECCAK_W16: Project = keccak!("keccak-w16", Poseidon2W16, Poseidon2BabyBear);

@@ -36,7 +36,7 @@ pub struct Sample {
     pub prove: Duration,
     pub verify: Duration,
     pub trace_bytes: usize,
-    pub proof_bytes: usize,
+    pub proof: Vec<u8>,
 }
 
 /// Generates a trace, proves it and verifies the proof.
@@ -59,7 +59,7 @@ macro_rules! sample {
             prove,
             verify,
             trace_bytes: sizes.iter().sum(),
-            proof_bytes: encoded.len(),
+            proof: encoded,
         }
     }};
 }
@@ -120,7 +120,7 @@ macro_rules! cubic {
         };
         let config = config::stark!($cell, $degree, $suite, $mode);
         let airs = [CubicAir {
-            log_rows: $cell.shape.log_rows,
+            log_rows: $cell.shape.log_rows + $cell.shape.taller,
             width,
             messages,
             periodic,
@@ -133,7 +133,8 @@ macro_rules! cubic {
 macro_rules! plain {
     ($cell:ident, $side:ident, $suite:ident) => {{
         // The generators reserve room for the extension, as in Plonky3's own example.
-        let (rows, spare) = (1usize << $cell.shape.log_rows, $cell.shape.log_blowup);
+        let rows = 1usize << ($cell.shape.log_rows + $cell.shape.taller);
+        let spare = $cell.shape.log_blowup;
         let new_config = || config::stark!($cell, 4, $suite, plain);
         match $cell.shape.circuit {
             Circuit::Poseidon2 => {

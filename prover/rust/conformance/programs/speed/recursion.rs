@@ -28,6 +28,7 @@ const TABLES: [(usize, usize, usize, usize); 6] = [
 const PROOF: Project = Project {
     name: "recursion-17x80",
     suite: Suite::Poseidon2W16,
+    hides: false,
     log_blowup: 3,
     queries: 34,
     set_up: |cell, side| set_up(cell, side, Timed::Proof),
@@ -39,6 +40,7 @@ const H_LOG_ROWS: usize = 13;
 pub const H: Project = Project {
     name: "h-13",
     suite: Suite::Poseidon2W8,
+    hides: true,
     log_blowup: shape_h::LOG_BLOWUP,
     queries: shape_h::QUERIES,
     set_up: |cell, side| set_up_h(cell, side, Timed::Proof),
@@ -105,7 +107,7 @@ fn set_up(cell: Cell, side: Side, what: Timed) -> Run {
     let config = config::stark!(cell, 4, Poseidon2BabyBear, plain);
     let airs = TABLES.map(
         |(log_rows, width, preprocessed, messages)| RoundsAir::<true> {
-            log_rows,
+            log_rows: log_rows + cell.shape.taller,
             width,
             periodic: 0,
             preprocessed,
@@ -119,7 +121,7 @@ fn set_up(cell: Cell, side: Side, what: Timed) -> Run {
 fn set_up_h(cell: Cell, side: Side, what: Timed) -> Run {
     let config = shape_h::config(cell.pow_bits);
     let airs = [shape_h::SboxAir {
-        log_rows: H_LOG_ROWS,
+        log_rows: H_LOG_ROWS + cell.shape.taller,
         preprocessed: shape_h::PREPROCESSED,
     }];
     let traces = airs.map(|air| air.trace());

@@ -126,7 +126,7 @@ fn misses_mean(subject: &str, ratios: &[f64], bound: Option<f64>) -> bool {
     if ratios.is_empty() {
         return false;
     }
-    let mean = (ratios.iter().product::<f64>()).powf(1.0 / ratios.len() as f64);
+    let mean = geometric_mean(ratios);
     let miss = bound.is_some_and(|bound| mean > bound);
     println!(
         "The geometric mean of {subject} is {mean:.3}. Its bound is {}{}.",
@@ -233,9 +233,13 @@ fn measure(cell: Cell, min_pairs: usize, first: bool) -> Result<Timing, String> 
     })
 }
 
-fn median(mut values: Vec<f64>) -> f64 {
+pub fn median(mut values: Vec<f64>) -> f64 {
     values.sort_by(f64::total_cmp);
     (values[(values.len() - 1) / 2] + values[values.len() / 2]) / 2.0
+}
+
+pub fn geometric_mean(ratios: &[f64]) -> f64 {
+    (ratios.iter().product::<f64>()).powf(1.0 / ratios.len() as f64)
 }
 
 /// Reads the recorded times. A missing file holds none.
