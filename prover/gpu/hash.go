@@ -31,7 +31,7 @@ func anyPoseidon2(x *field.Ext, width int, perm *poseidon2.Perm) hasher {
 	if width == merkle.NodeWidth {
 		module = source.Poseidon2W16
 	}
-	return hasher{module.For(x), constantsOf(source.RoundConstants(cmp.Or(perm, poseidon2.New(x.Base, width))))}
+	return hasher{module.For(x), constantsOf(source.RoundConstants(x.Base, cmp.Or(perm, poseidon2.New(x.Base, width))))}
 }
 
 // treeHashers returns the hashers of a system's trees over traces, or of FRI's own trees.

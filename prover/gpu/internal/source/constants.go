@@ -30,10 +30,10 @@ func (t *text) define(pairs ...any) {
 	}
 }
 
-func table[T int | uint64 | field.Elem](t *text, declaration string, values []T) {
-	fmt.Fprintf(t, "static CONSTANT %s[] = {", declaration)
+func table[T int | uint32 | uint64 | field.Elem](t *text, declaration string, values []T) {
+	fmt.Fprintf(t, "static CONSTANT %s[] __attribute__((aligned(16))) = {", declaration)
 	for _, v := range values {
-		fmt.Fprintf(t, "%#x,", uint64(v))
+		fmt.Fprintf(t, "%#x,", v)
 	}
 	t.WriteString("};\n")
 }
@@ -70,34 +70,63 @@ func (t *text) poseidon2(f *field.Field) {
 	t.define("SBOX", f.SBoxDegree())
 	for _, width := range []int{16, 24} {
 		p, w := poseidon2.New(f, width), strconv.Itoa(width)
-		var external, internal []field.Elem
-		for half := range 2 {
-			for r := range p.FullRoundsHalf() {
-				external = append(external, p.ExternalConstants(half, r)...)
+		c := p.Constants()
+		t.define("FULL"+w, 2*p.FullRoundsHalf(), "PARTIAL"+w, p.PartialRounds())
+		table(t, "uint EXTERNAL"+w, lowered(f, c.Initial, c.Terminal))
+		table(t, "uint INTERNAL"+w, lowered(f, c.Internal))
+		t.diagonal(f, p, w)
+	}
+}
+
+// lowered returns round constants less the modulus, as the kernels' S-box takes them.
+func lowered(f *field.Field, constants ...[]field.Elem) []uint32 {
+	words := field.Words(slices.Concat(constants...))
+	for i := range words {
+		words[i] -= f.Modulus()
+	}
+	return words
+}
+
+// diagonal defines the entries of a permutation's diagonal, each of which is a small numerator over a power of two.
+func (t *text) diagonal(f *field.Field, p *poseidon2.Perm, suffix string) {
+	var numerators, shifts []int
+	for _, entry := range p.InternalDiagonal() {
+		numerator, shift := ratioOf(f, entry)
+		numerators, shifts = append(numerators, numerator), append(shifts, shift)
+	}
+	table(t, "int NUMERATORS"+suffix, numerators)
+	table(t, "uint SHIFTS"+suffix, shifts)
+}
+
+// ratioOf writes an entry of a diagonal in one of the forms that the kernel function scaled supports.
+func ratioOf(f *field.Field, entry field.Elem) (numerator, shift int) {
+	largest := 4
+	for shift := range bits.TrailingZeros32(f.Modulus()-1) + 1 {
+		for size := 1; size <= largest; size++ {
+			switch entry {
+			case f.FromUint(uint64(size)):
+				return size, shift
+			case f.Neg(f.FromUint(uint64(size))):
+				return -size, shift
 			}
 		}
-		for r := range p.PartialRounds() {
-			internal = append(internal, p.InternalConstant(r))
-		}
-		t.define("FULL"+w, 2*p.FullRoundsHalf(), "PARTIAL"+w, p.PartialRounds())
-		table(t, "uint EXTERNAL"+w, external)
-		table(t, "uint INTERNAL"+w, internal)
-		table(t, "uint DIAGONAL"+w, p.InternalDiagonal())
+		entry, largest = f.Double(entry), 1
 	}
+	panic("source: an entry of a diagonal has no supported form") // The diagonals are constants.
 }
 
 // anyPoseidon2 defines the parts of a permutation that do not depend on its round constants.
 func (t *text) anyPoseidon2(f *field.Field, width int) {
 	t.define("SBOX", f.SBoxDegree(), "WIDTH", width)
-	table(t, "uint DIAGONAL", poseidon2.New(f, width).InternalDiagonal())
+	t.diagonal(f, poseidon2.New(f, width), "")
 }
 
 // RoundConstants is the argument `constants` of the kernels of Poseidon2W16 and Poseidon2W24: the numbers
-// of full and of partial rounds, the constants of the full rounds, and those of the partial rounds.
-func RoundConstants(p *poseidon2.Perm) []uint32 {
+// of full and of partial rounds, two words of padding, and the lowered constants of the full and of the partial rounds.
+func RoundConstants(f *field.Field, p *poseidon2.Perm) []uint32 {
 	c := p.Constants()
-	rounds := []uint32{uint32(2 * p.FullRoundsHalf()), uint32(p.PartialRounds())}
-	return append(rounds, field.Words(slices.Concat(c.Initial, c.Terminal, c.Internal))...)
+	rounds := []uint32{uint32(2 * p.FullRoundsHalf()), uint32(p.PartialRounds()), 0, 0}
+	return append(rounds, lowered(f, c.Initial, c.Terminal, c.Internal)...)
 }
 
 func (t *text) keccak() {

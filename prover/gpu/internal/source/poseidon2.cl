@@ -1,17 +1,57 @@
 // Poseidon2 (Grassi, Khovratovich, Schofnegger 2023, §5 and §6), for tree.cl.
 
-INLINE uint sbox(uint x) {
-  uint square = mul(x, x), cube = mul(square, x);
-  return SBOX == 3 ? cube : mul(cube, mul(square, square));
+// signedMul is mul for numbers from -P to P. The size of its result is at most P²/2^32 + P/2, which is below P, so a
+// chain of products needs no correction.
+#ifdef NV
+INLINE int signedMul(int a, int b) {
+  int low, high, q;
+  __asm__("mul.lo.s32 %0, %3, %4;\n\t"
+          "mul.hi.s32 %1, %3, %4;\n\t"
+          "mul.lo.s32 %2, %0, %5;\n\t"
+          "mad.lo.cc.s32 %0, %2, %6, %0;\n\t"
+          "madc.hi.s32 %1, %2, %6, %1;"
+          : "=&r"(low), "=&r"(high), "=&r"(q)
+          : "r"(a), "r"(b), "n"((int)-NEG_MU), "n"(-(int)P));
+  return high;
+}
+#else
+INLINE int signedMul(int a, int b) {
+  const long t = (long)a * b;
+  return (t - (long)(int)((uint)t * -NEG_MU) * P) >> 32;
+}
+#endif
+
+// sbox returns the power of x plus a round constant. The constant is given less P.
+INLINE uint sbox(uint x, uint lowered) {
+  const int base = x + lowered, square = signedMul(base, base), cube = signedMul(square, base);
+  const uint result = SBOX == 3 ? cube : signedMul(cube, signedMul(square, square));
+  return least(result, result + P);
 }
 
-// shifted returns sum + d·x for a constant d. Small constants need no product.
-INLINE uint shifted(uint sum, uint x, uint d) {
-  if (d == ONE) return add(sum, x);
-  if (d == add(ONE, ONE)) return add(sum, add(x, x));
-  if (d == P - add(ONE, ONE)) return sub(sum, add(x, x));
-  return add(sum, mul(x, d));
+// sumOf adds up an even number of elements, but at most 16. Their sum s is then so small that s - P·floor(s/2^31) is below 2P.
+INLINE uint sumOf(const uint *s, uint count) {
+  ulong wide = 0;
+  EACH(i, 8) if (2 * i < count) wide += s[count - 2 - 2 * i] + s[count - 1 - 2 * i];
+  const uint sum = (uint)wide - (uint)(wide >> 31) * P;
+  return least(sum, sum - P);
 }
+
+// scaled returns sum + x·numerator/2^shift for an entry of the diagonal. The size of the numerator is at most 4, and is 1 if there is a shift.
+INLINE uint scaled(uint sum, uint x, int numerator, uint shift) {
+  const int size = numerator < 0 ? -numerator : numerator;
+  const uint twice = add(x, x);
+  uint part = size == 1 ? x : size == 2 ? twice : add(twice, size == 3 ? x : twice);
+  // x/2^k is (x + m·P)/2^k for m = -x mod 2^k. That is below P, and equals ceil(x/2^k)·P - x·(P - 1)/2^k.
+  if (shift > 0) part = ((x + ((1u << shift) - 1)) >> shift) * P - x * (P >> shift);
+  return numerator > 0 ? add(sum, part) : sub(sum, part);
+}
+
+// MIX_PARTIAL applies the linear layer of the partial rounds to the state s.
+#define MIX_PARTIAL(W, numerators, shifts)                                     \
+  {                                                                            \
+    const uint sum = W == 16 ? sumOf(s, 16) : add(sumOf(s, 8), sumOf(s + 8, 16)); \
+    EACH(i, W) s[i] = scaled(sum, s[i], numerators[i], shifts[i]);             \
+  }
 
 // MIX defines the linear layer of the full rounds for a width.
 #define MIX(name, W)                                                           \
@@ -29,16 +69,20 @@ INLINE uint shifted(uint sum, uint x, uint d) {
     EACH(i, W) s[i] = add(s[i], sums[i % 4]);                                  \
   }
 
-// ROUNDS permutes the state s.
-#define ROUNDS(W, mix, full, partial, external, internal, diagonal)            \
+// ROUNDS permutes the state s. The round constants are less P, and those of the full rounds are read four at a time.
+#define ROUNDS(W, mix, full, partial, external, internal, numerators, shifts)  \
   mix(s);                                                                      \
   LOOP(r, full) {                                                              \
     if (r == full / 2) LOOP(k, partial) {                                      \
-      uint sum = s[0] = sbox(add(s[0], internal[k]));                          \
-      EACH(i, W - 1) sum = add(sum, s[i + 1]);                                 \
-      EACH(i, W) s[i] = shifted(sum, s[i], diagonal[i]);                       \
+      s[0] = sbox(s[0], internal[k]);                                          \
+      MIX_PARTIAL(W, numerators, shifts)                                       \
     }                                                                          \
-    EACH(i, W) s[i] = sbox(add(s[i], external[r * W + i]));                    \
+    EACH(b, W / 4) {                                                           \
+      const uint4 c = external[r * (W / 4) + b];                               \
+      uint *x = s + 4 * b;                                                     \
+      x[0] = sbox(x[0], c.s0), x[1] = sbox(x[1], c.s1);                        \
+      x[2] = sbox(x[2], c.s2), x[3] = sbox(x[3], c.s3);                        \
+    }                                                                          \
     mix(s);                                                                    \
   }
 
@@ -51,9 +95,9 @@ MIX(mixAny, WIDTH)
 
 INLINE void permuteWith(uint *s, IN constants) {
   const uint full = constants[0], partial = constants[1];
-  IN external = constants + 2;
-  IN internal = external + full * WIDTH;
-  ROUNDS(WIDTH, mixAny, full, partial, external, internal, DIAGONAL)
+  GLOBAL const uint4 *external = (GLOBAL const uint4 *)constants + 1;
+  IN internal = constants + 4 + full * WIDTH;
+  ROUNDS(WIDTH, mixAny, full, partial, external, internal, NUMERATORS, SHIFTS)
 }
 
 #define permute(s) permuteWith(s, constants + constantsAt)
@@ -63,11 +107,12 @@ INLINE void permuteWith(uint *s, IN constants) {
 #else
 // The default constants are compiled in. Leaves and the transcript have width 24, and nodes have width 16.
 #define STATE 24
+#define BY_FOUR(table) ((CONSTANT const uint4 *)table)
 MIX(mix16, 16)
 MIX(mix24, 24)
 
-INLINE void permute16(uint *s) { ROUNDS(16, mix16, FULL16, PARTIAL16, EXTERNAL16, INTERNAL16, DIAGONAL16) }
-INLINE void permute24(uint *s) { ROUNDS(24, mix24, FULL24, PARTIAL24, EXTERNAL24, INTERNAL24, DIAGONAL24) }
+INLINE void permute16(uint *s) { ROUNDS(16, mix16, FULL16, PARTIAL16, BY_FOUR(EXTERNAL16), INTERNAL16, NUMERATORS16, SHIFTS16) }
+INLINE void permute24(uint *s) { ROUNDS(24, mix24, FULL24, PARTIAL24, BY_FOUR(EXTERNAL24), INTERNAL24, NUMERATORS24, SHIFTS24) }
 
 #define permute(s) permute24(s)
 #define compress(s) permute16(s)

@@ -3,10 +3,10 @@
 // PUT writes the next column of the item's row.
 #define PUT(value) AT(m, r, column++) = (value)
 
-// SUBSTITUTE adds a constant to x and applies the S-box. The S-box x^7 also has a column for x^3.
+// SUBSTITUTE adds a constant, which is given less P, to x and applies the S-box. The S-box x^7 also has a column for x^3.
 #define SUBSTITUTE(x, constant)                                                \
   {                                                                            \
-    const uint base = add(x, constant), cube = mul(mul(base, base), base);     \
+    const uint base = add(x, constant + P), cube = mul(mul(base, base), base); \
     if (SBOX == 7) PUT(cube);                                                  \
     x = SBOX == 7 ? mul(mul(cube, cube), base) : cube;                         \
   }
@@ -21,9 +21,8 @@ KERNEL permutations(uint items, VIEW(m), uint width) {
   LOOP(round, FULL16) {
     if (round == FULL16 / 2) LOOP(k, PARTIAL16) {
       SUBSTITUTE(s[0], INTERNAL16[k])
-      uint sum = PUT(s[0]);
-      EACH(i, 15) sum = add(sum, s[i + 1]);
-      EACH(i, 16) s[i] = shifted(sum, s[i], DIAGONAL16[i]);
+      PUT(s[0]);
+      MIX_PARTIAL(16, NUMERATORS16, SHIFTS16)
     }
     EACH(i, 16) SUBSTITUTE(s[i], EXTERNAL16[round * 16 + i])
     mix16(s);
