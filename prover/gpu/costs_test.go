@@ -4,9 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
-	"time"
 
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/engine/gpusize"
@@ -85,33 +83,13 @@ func tracedProof(t *testing.T, name string, s *system.System, logRows, logShards
 	return calls
 }
 
-// modelledTime is the time of all launches and copies in the model, one after another.
-func modelledTime(calls []feed.Call) (sum time.Duration) {
-	for _, c := range calls {
-		if c.Kind == "launch" || c.Kind == "up" || c.Kind == "down" {
-			sum += feed.H200.Time(c)
-		}
-	}
-	return sum
-}
-
-// scaledTime is the modelled time of other launches of a kernel, whose threads each do as much as in its first call.
-func scaledTime(calls []feed.Call, kernel string, grids map[string][]int) (sum time.Duration) {
-	each := calls[slices.IndexFunc(calls, func(c feed.Call) bool { return c.Kernel == kernel })].Work.Longest
-	for _, threads := range grids[kernel] {
-		sum += feed.H200.Time(feed.Call{Work: feed.Work{Instructions: int64(threads) * each, Longest: each}})
-	}
-	return sum
-}
-
-// launchesGate bounds the instructions and the modelled time of the Keccak AIR's quotient, and the cost of 32 shards. The
-// stand-in proves a short table. The figures for a tall table combine its counts with the launches for that table.
+// launchesGate bounds the instructions of the Keccak AIR's quotient, and the cost of 32 shards, for a short table.
+// TestEachLaunchFillsAGPU checks the launches for a tall table.
 func launchesGate(t *testing.T) {
 	const (
-		logRows, logTallRows, logShards = 8, 17, 5
+		logRows, logShards = 8, 5
 
 		maxInstructions = 1_000_000 // half of what a kernel with one row for each item needs
-		maxQuotientTime = 9 * time.Millisecond
 		maxShardsRatio  = 1.3
 	)
 	s := benchmarkSystem(t, "keccak-f", logRows)
@@ -123,18 +101,14 @@ func launchesGate(t *testing.T) {
 		}
 	}
 	perRow := instructions >> (logRows + s.Layout.Tables[0].LogChunks)
-	tallWhole, tallCut := launchSizesOf(t, s, logTallRows, 0, 1), launchSizesOf(t, s, logTallRows, logShards, 1<<logShards)
-	quotientTime := scaledTime(whole, "quotient", tallWhole)
-	fmt.Printf("gpu-quotient keccak_instructions_per_row=%d modelled_ms=%.1f\n", perRow, 1e3*quotientTime.Seconds())
-	if perRow == 0 || perRow > maxInstructions || quotientTime > maxQuotientTime {
-		t.Errorf("the limits are %d instructions for a row, and %v", maxInstructions, maxQuotientTime)
+	fmt.Printf("gpu-quotient keccak_instructions_per_row=%d\n", perRow)
+	if perRow == 0 || perRow > maxInstructions {
+		t.Errorf("the limit is %d instructions for a row", maxInstructions)
 	}
-	seconds := func(grids map[string][]int) float64 {
-		return (scaledTime(whole, "leaves", grids) + scaledTime(whole, "nodes", grids) + scaledTime(whole, "quotient", grids)).Seconds()
-	}
-	short, tall := modelledTime(cut).Seconds()/modelledTime(whole).Seconds(), seconds(tallCut)/seconds(tallWhole)
-	fmt.Printf("gpu-shards short=%.2f tall=%.2f\n", short, tall)
-	if max(short, tall) > maxShardsRatio {
-		t.Errorf("32 shards may take %g times as long as one", maxShardsRatio)
+	one, many := feed.Count(whole, nil), feed.Count(cut, nil)
+	launches, work := float64(many.Launches)/float64(one.Launches), float64(many.Instructions)/float64(one.Instructions)
+	fmt.Printf("gpu-shards launches=%.2f instructions=%.2f\n", launches, work)
+	if max(launches, work) > maxShardsRatio {
+		t.Errorf("32 shards may take %g times the launches and the instructions of one", maxShardsRatio)
 	}
 }

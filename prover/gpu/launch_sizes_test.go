@@ -8,7 +8,6 @@ import (
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
-	"rpp-node/prover/gpu/internal/feed"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/system"
 )
@@ -72,7 +71,7 @@ func launchSizesOf(t *testing.T, s *system.System, logRows, logShards, owned int
 
 func TestEachLaunchFillsAGPU(t *testing.T) {
 	const logRows = 17
-	leastThreads := int(feed.H200.Instructions / feed.H200.ThreadInstructions)
+	const leastThreads = 132 * 96 * 4 // An H200 has 132 multiprocessors with 96 integer lanes, and an instruction takes four cycles.
 	for _, name := range []string{"poseidon2", "keccak-f"} {
 		s := benchmarkSystem(t, name, logRows)
 		for _, c := range []struct{ logRows, logShards, owned int }{{logRows, 0, 1}, {logRows, 5, 32}, {logRows + 2, 5, 32}, {logRows + 2, 5, 8}} {

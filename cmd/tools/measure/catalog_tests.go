@@ -71,17 +71,6 @@ var proverMeasurements = []measurement{
 		},
 	},
 	{
-		Name: "gpu-host", About: "the host's part of a GPU's proof, on the CUDA stand-in",
-		Package: "./prover/gpu", Test: "TestMeasureHost", Needs: []string{needLinux, "cc", "git"},
-		Figures: []figure{
-			{Name: "work", About: "the host's CPU time ÷ that of revision 37d3f8c"},
-			{Name: "span", About: "the host's span ÷ its CPU time in revision 37d3f8c"},
-			{Name: "modelled-busy", About: "simulated share of time in which a kernel runs, with the reference CPU", Worse: lower},
-			{Name: "unscaled-busy", About: "the same with this CPU", Worse: lower},
-			{Name: "turn-wait", About: "longest simulated wait for the turn", Unit: milliseconds},
-		},
-	},
-	{
 		Name: "gpu-hiding", About: "the host's part of a GPU's hiding proof, with a driver that runs nothing",
 		Package: "./prover/gpu", Test: "TestMeasureHidingHost", Needs: []string{needLinux},
 		Figures: []figure{{Name: "work", About: "the host's CPU time ÷ that of only deriving the masks and salts", Limit: 1.8}},

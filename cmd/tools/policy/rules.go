@@ -188,7 +188,6 @@ var purityExceptions = []exception{
 // package time, each with its reason. scheduler may anywhere: its step
 // function is handed the time.
 var timeImporters = []exception{
-	{"prover/gpu/internal/feed", "time", "simulates with durations that a test has measured; testOnly keeps it out of the product"},
 	{"prover/gpu", "time", "reports the times of the driver's events, and uses the caller's clock for the start-up; neither changes a proof"},
 	{"prover/gpu/internal/cuda", "time", "returns the times between the events of the driver"},
 	{"prover/gpu/internal/driver", "time", "declares the times of the events of a driver"},

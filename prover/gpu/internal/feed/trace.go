@@ -3,17 +3,12 @@ package feed
 import (
 	"fmt"
 	"strings"
-	"time"
 )
 
-// These kinds of calls are not in the stand-in's trace. They take and give the turn that the processes of a GPU share.
-const TakeTurn, GiveTurn = "take", "give"
-
-// Call is a call of the driver, or a call for the turn.
+// Call is a call of the driver.
 type Call struct {
-	At     time.Duration // the host's CPU time
-	Kind   string        // the word in the trace, such as "launch" or "wait"
-	ID     int           // of the operation that the call queues; 0 if it queues none
+	Kind   string // the word in the trace, such as "launch" or "wait"
+	ID     int    // of the operation that the call queues; 0 if it queues none
 	Stream int
 	Awaits int // the operation for which the stream or the host waits
 	Bytes  int64
@@ -24,14 +19,13 @@ type Call struct {
 // Work is what the threads of a launch have done.
 type Work struct {
 	Instructions int64
-	Longest      int64 // instructions of the thread that ran the most
 	// Loaded and Stored are bytes of global memory. A load from an address that is the same for every
 	// column, such as that of a twiddle factor, counts for only one column.
 	Loaded, Stored int64
 }
 
 // Blocks reports whether the host may wait during the call. That is so for every call of the driver that queues nothing.
-func (c Call) Blocks() bool { return c.ID == 0 && c.Kind != GiveTurn }
+func (c Call) Blocks() bool { return c.ID == 0 }
 
 // Parse reads a trace, in which every launch must have run.
 func Parse(trace string) ([]Call, error) {
@@ -39,15 +33,15 @@ func Parse(trace string) ([]Call, error) {
 	launches := map[int]int{} // indexes of the launches that have not run, by ID
 	for line := range strings.Lines(trace) {
 		var c Call
-		var columns, common int64
+		var hostTime, columns, longest, common int64
 		r := strings.NewReader(line)
-		_, err := fmt.Fscan(r, &c.At, &c.Kind)
+		_, err := fmt.Fscan(r, &hostTime, &c.Kind)
 		fields, known := map[string][]any{
 			"launch": {&c.ID, &c.Stream, &c.Kernel},
 			"up":     {&c.ID, &c.Stream, &c.Bytes},
 			"down":   {&c.ID, &c.Stream, &c.Bytes},
 			"await":  {&c.ID, &c.Stream, &c.Awaits},
-			"ran":    {&c.ID, &columns, &c.Work.Instructions, &c.Work.Longest, &c.Work.Loaded, &common, &c.Work.Stored},
+			"ran":    {&c.ID, &columns, &c.Work.Instructions, &longest, &c.Work.Loaded, &common, &c.Work.Stored},
 			"wait":   {&c.Awaits},
 			"sync":   {}, "alloc": {&c.Bytes}, "free": {&c.Bytes}, "pin": {&c.Bytes}, "unpin": {&c.Bytes}, "module": {&c.Bytes},
 		}[c.Kind]
@@ -77,12 +71,13 @@ func Parse(trace string) ([]Call, error) {
 // Counts are the totals of a trace.
 type Counts struct {
 	Blocking, Allocations, Launches int
+	Instructions                    int64
 	UpBytes, DownBytes              int64
-	NTTBytes                        int64 // loaded and stored
+	KernelBytes                     int64 // loaded and stored by the chosen kernels
 }
 
-// Count adds up a trace. ntt has the names of the NTT kernels.
-func Count(calls []Call, ntt map[string]bool) (n Counts) {
+// Count adds up a trace. chosen has the names of the kernels whose traffic counts.
+func Count(calls []Call, chosen map[string]bool) (n Counts) {
 	for _, c := range calls {
 		if c.Blocks() {
 			n.Blocking++
@@ -95,8 +90,9 @@ func Count(calls []Call, ntt map[string]bool) (n Counts) {
 		case "down":
 			n.DownBytes += c.Bytes
 		case "launch":
-			if n.Launches++; ntt[c.Kernel] {
-				n.NTTBytes += c.Work.Loaded + c.Work.Stored
+			n.Instructions += c.Work.Instructions
+			if n.Launches++; chosen[c.Kernel] {
+				n.KernelBytes += c.Work.Loaded + c.Work.Stored
 			}
 		}
 	}
