@@ -34,6 +34,7 @@ import (
 	"rpp-node/prover/system"
 	"rpp-node/prover/system/fri"
 	"rpp-node/prover/system/verifier"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 const (
@@ -137,10 +138,10 @@ func (g *crashGate) writeCircuit() {
 	}
 
 	// This is a request of version 12 in docs/formats/pipe.md.
-	const requestFrame, proveAction, threads, seedBytes = 1, 0, 1, 32
+	const requestFrame, proveAction, threads = 1, 0, 1
 	le := binary.LittleEndian
 	body := le.AppendUint32(le.AppendUint32(nil, proveAction), threads)
-	for _, b := range [][]byte{definition.EncodeBody(s), statement, bytes.Repeat([]byte{7}, seedBytes)} {
+	for _, b := range [][]byte{definition.EncodeBody(s), statement, shapetest.Seed(7)[:]} {
 		body = append(le.AppendUint32(body, uint32(len(b))), b...)
 	}
 	body = append(body, make([]byte, 4+4+16+4+8+4+4+4)...) // the fields after the seed are empty or zero

@@ -69,8 +69,10 @@ func TestUpgradeOfPlansGate(t *testing.T) {
 // voter of the other program.
 func (r *roll) storeHidingTraces(old, today string) {
 	r.run(today, "circuits", "sample", "secret", "--hiding")
-	r.stop("b")
-	r.start(today, "b")
+	for _, name := range []string{"b", "w"} { // Today's leader gives a hiding job only to today's worker.
+		r.stop(name)
+		r.start(today, name)
+	}
 	r.whole(old)
 	for _, route := range []struct{ leader, through string }{{"b", "a"}, {"a", "b"}} {
 		poll.Until(r.t.Context(), r.t, route.leader+" leads", poll.DefaultLimit, func() error {
@@ -78,6 +80,9 @@ func (r *roll) storeHidingTraces(old, today string) {
 		})
 		r.run(today, "submit", "secret", "--store", "--as", "me", "--api", hostOf(route.through)+":7400", "--retry", "--timeout", "2m", "-o", route.leader+".proof")
 	}
+	r.stop("w")
+	r.start(old, "w")
+	r.whole(old)
 }
 
 func (r *roll) must(err error) {
