@@ -26,13 +26,20 @@ func TestTutorial(t *testing.T) {
 	}.check(t)
 }
 
+// developmentCluster is a script that starts a development cluster, and writes the sample circuit mine.
+const developmentCluster = `
+rpp-node dev --voters 1 --workers 1 --data d >dev.log 2>&1 &
+until grep -qs 'the cluster is running' dev.log; do sleep 0.2; done
+rpp-node circuits sample mine
+`
+
 // The guide's commands have a cluster prove a user's circuit.
 func TestClusterCircuitsGuide(t *testing.T) {
 	t.Parallel()
 	testenv.FullOnly(t, "starts a cluster")
 	transcript{
 		pages:        []string{"use/cluster-jobs.md"},
-		setup:        rememberIdentities,
+		setup:        rememberIdentities + developmentCluster,
 		placeholders: machinePlaceholders,
 	}.check(t)
 }
@@ -97,7 +104,7 @@ func TestOperatorGuides(t *testing.T) {
 	transcript{
 		pages: []string{
 			"use/follow-jobs.md", "operate/operating.md", "operate/tenants.md", "operate/certificates.md",
-			"operate/audit.md", "operate/troubleshooting.md", "operate/backup.md",
+			"operate/audit.md", "operate/monitoring.md", "operate/backup.md",
 		},
 		setup:        productionCluster,
 		placeholders: []placeholder{versionPlaceholder, tokenPlaceholder},
