@@ -17,7 +17,7 @@ const referenceIntroduction = `# Command reference
 
 <!-- Generated from the program's help by 'make generate'. Do not edit. -->
 
-Each command prints its section with the flag --help, and a summary with -h. A command without a usage line needs no argument or flag.
+With the flag --help, each command prints its section and examples. With -h, it prints a summary. A command without a usage line needs no argument or flag.
 Every command accepts "ls" for "list", "view" for "show", and "rm" for "delete" or "remove".
 [Errors](errors.md) explains the exit codes and the error codes.
 An output file must differ from the other outputs and from the inputs. An unsealed aggregate may replace the aggregate that it extends.
@@ -193,8 +193,10 @@ func valueItem(name string, v *kong.Value) string {
 	return item + "\n"
 }
 
-// writeDetail writes the long help of a command. Indented lines become a block of code.
+// writeDetail writes the long help of a command. Indented lines become a block of code. The examples are
+// left out, because the guides show how to use the commands.
 func writeDetail(w io.Writer, text string) {
+	text = examples().ReplaceAllString(text, "")
 	var block []string
 	indented := false
 	flush := func() {
@@ -220,6 +222,9 @@ func writeDetail(w io.Writer, text string) {
 }
 
 var (
+	examples = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`(?m)^Examples?:\n+(?:  .*\n?)+`)
+	})
 	quotedCommand = sync.OnceValue(func() *regexp.Regexp {
 		return regexp.MustCompile(`'rpp-node [^']*'`)
 	})

@@ -18,7 +18,9 @@ type copyCmd struct {
 	Secret bool   `hidden:""`
 }
 
-func (copyCmd) Help() string { return "It keeps the mode.\n\nExample:\n  tool copy a -o b" }
+func (copyCmd) Help() string {
+	return "It keeps the mode:\n  mode = 1\n\nExample:\n  tool copy a -o b"
+}
 
 func TestReference(t *testing.T) {
 	type listCmd struct {
@@ -55,7 +57,7 @@ func TestReference(t *testing.T) {
 		"- `<from>`: File to copy, such as \\<a>\\*.\n": 1,
 		"- `--mode=MODE`: See `rpp-node man <command>`. Values: `fast`, `safe`. Default: `safe`. Environment: `MODE`.\n": 1,
 		"- `-o, --to=FILE`: Copy to write. Required.\n":                                                                  1,
-		"\nIt keeps the mode.\n\nExample:\n\n```text\ntool copy a -o b\n```\n":                                           1,
+		"\nIt keeps the mode:\n\n```text\nmode = 1\n```\n\n## tool move\n":                                               1,
 		"- `--json`: Print what was copied.\n":                                                                           1,
 		"- `--json`: Print as JSON.\n":                                                                                   1,
 		"(#shared-flags): `--json`.\n":                                                                                   1,
