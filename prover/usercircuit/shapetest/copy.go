@@ -55,6 +55,7 @@ func (c Copy) Builder() *air.Builder { return c.builder(c.cells(c.PrepWidth).Val
 
 func (c Copy) builder(values []field.Elem) *air.Builder {
 	b := air.NewBuilder(field.KoalaBear, "copy", c.Width, 0)
+	b.Allow("unread-column", nil) // The two widths are independent, so columns may be left over.
 	if c.PrepWidth == 0 {
 		b.AssertZero(b.Main(0))
 		return b

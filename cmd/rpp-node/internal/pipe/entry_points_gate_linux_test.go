@@ -90,7 +90,6 @@ func growthWithP3(t *testing.T) int64 {
 	builder, trace := shape.Builder(), shape.Trace()
 	debug.FreeOSMemory()
 	before := self.status("VmRSS")
-	builder.Allow("unread-column", nil) // The key is wider than the trace.
 	circuit := must(p3.Compile(p3.Config{Hash: merkle.Keccak, FRI: shape.FRI(), Floor: -1, Threads: 2, MemoryLimit: shapetest.WideKeyLimit}, builder))
 	defer circuit.Close()
 	must(circuit.Prove(t.Context(), *shape.Statement(), trace))
