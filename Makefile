@@ -72,8 +72,8 @@ compare-rust: build ## time the Rust crate against tuned and default builds of P
 	scripts/compare_rust.sh time --pairs $(PAIRS) $(CELLS)
 
 .PHONY: compare-shards
-compare-shards: ## time split proofs, bundles and work stealing, and model splits on up to 16 workers (needs root and cargo)
-	go run ./cmd/tools/measure sharing four-participants bundle heavy-split late-join servers servers-heavy servers-unjoined $(MEASURE)
+compare-shards: ## time split proofs on up to 16 slowed workers
+	go run ./cmd/tools/measure split $(MEASURE)
 
 ##### Check
 
@@ -340,8 +340,3 @@ gate-gpu-races: ## check the GPU kernels for data races, and that a removed barr
 
 gate-aggregate: ## aggregate 1 to 64 proofs, and refuse a bad child in every place
 	@.ci/gate $@ aggregate ./prover/aggregate 'Test(LeavesGate|TrapUnconstrainedAdvice)'
-
-# These targets are other names for measurements.
-.PHONY: gate-throughput gate-span
-gate-throughput gate-span:
-	go run ./cmd/tools/measure $(@:gate-%=%) $(MEASURE)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"runtime"
 	"strings"
-	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -18,7 +17,6 @@ import (
 	"rpp-node/cluster/state/keys"
 	"rpp-node/cluster/test/extremes"
 	"rpp-node/prover/platform/testenv"
-	"rpp-node/prover/platform/testenv/paired"
 	"rpp-node/prover/system/weakness"
 )
 
@@ -96,12 +94,6 @@ func (a *admissions) refused(what string, err error) string {
 	return fmt.Sprintf("%s_%.4s", what, fault.Of(err).Code)
 }
 
-func cpuSeconds(t *testing.T) float64 {
-	var usage syscall.Rusage
-	check(t, syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
-	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano()).Seconds()
-}
-
 // tryExtremes tries the corner cases and some random definitions. A quarter of the jobs must be accepted.
 func (a *admissions) tryExtremes(count uint64) (outcomes map[string]int) {
 	outcomes = map[string]int{}
@@ -156,28 +148,6 @@ func TestAdmissionGate(t *testing.T) {
 		fmt.Printf("admission definitions=%d register_max_mib=%d submit_max_mib=%d outcomes=%v\n", count, most["register"]>>20, most["submit"]>>20, outcomes)
 		fmt.Printf("admission costliest to register: %s\nadmission costliest to submit: %s\n", shapes["register"], shapes["submit"])
 	})
-}
-
-// TestMeasureAdmission records the CPU time of the costliest call among the corner cases and 100 random definitions.
-// It is the time of the whole process, which includes the garbage collector and the store.
-func TestMeasureAdmission(t *testing.T) {
-	paired.Only(t)
-	for range paired.Count(t) {
-		synctest.Test(t, func(t *testing.T) {
-			a, most := startAdmissions(t), map[string]float64{}
-			a.measure = func(call string, _ extremes.Case, run func() error) error {
-				runtime.GC() // The generator's garbage is not the leader's.
-				began := cpuSeconds(t)
-				err := run()
-				most[call] = max(most[call], cpuSeconds(t)-began)
-				return err
-			}
-			a.tryExtremes(100)
-			for call, seconds := range most {
-				paired.Record(t, call, seconds)
-			}
-		})
-	}
 }
 
 // The work of admission must not be the product of the chunks, the cosets and the numbers of threads.

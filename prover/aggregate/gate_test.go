@@ -3,18 +3,12 @@ package aggregate
 import (
 	"fmt"
 	"slices"
-	"syscall"
 	"testing"
-	"time"
 
-	"rpp-node/prover/circuit"
 	"rpp-node/prover/circuit/bundle"
 	"rpp-node/prover/definition/container"
-	"rpp-node/prover/engine/device"
-	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/platform/testenv"
-	"rpp-node/prover/platform/testenv/paired"
 	"rpp-node/prover/system/soundness"
 )
 
@@ -80,80 +74,4 @@ func refuseBadChildren(t *testing.T, p *Prover, w Witness, children [][]byte) {
 			t.Errorf("%s accepts a damaged child %d", task.program.Name, i+1)
 		}
 	}
-}
-
-// cpuTime is the user and system time of the process so far.
-func cpuTime() time.Duration {
-	var usage syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
-		panic(err)
-	}
-	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
-}
-
-// withoutGrinding returns the CPU time of a proof on one thread, less the time of its grinding.
-func withoutGrinding(prove func(stark.Options)) time.Duration {
-	o, total := onCPU, -cpuTime()
-	o.Device = device.NewCPU(1)
-	o.Begin = func(s stark.Stage) {
-		switch s {
-		case stark.StageGrind:
-			total += cpuTime()
-		case stark.StageQuery:
-			total -= cpuTime()
-		}
-	}
-	prove(o)
-	return total + cpuTime()
-}
-
-// TestMeasureNodes compares each kind of node with state/block-512. The time of a node includes the
-// verification of its children, the run and the trace, and the time of the block includes its traces.
-func TestMeasureNodes(t *testing.T) {
-	paired.Only(t)
-	set := NewSet(testChain)
-	p := NewProver(set)
-	defer p.Release()
-	sample := must(must(circuit.ByName("state")).SampleOf(circuit.SampleOptions{Variant: "block-512", Size: 512, Seed: 1, Chain: new(uint64(testChain))}))
-	leaf := proveLeaf(set, "state", sample, nil).Encode()
-	lift := must(p.Prove(Witness{Kind: Lift, Loose: true}, [][]byte{leaf}, onCPU)).Encode()
-	system := *must(set.scheme.leafKey(set.named("lift/state/block-512"))).system
-	key := stark.NewKey(&system, cpu)
-	defer key.Release()
-	nodes := []struct {
-		name     string
-		witness  Witness
-		children [][]byte
-	}{
-		{"lift", Witness{Kind: Lift}, [][]byte{leaf}},
-		{"join", Witness{Kind: Join}, [][]byte{lift, lift}},
-		{"seal-poseidon2", Witness{Kind: Seal, Hash: merkle.Poseidon2}, [][]byte{lift}},
-		{"seal-keccak", Witness{Kind: Seal, Hash: merkle.Keccak}, [][]byte{lift}},
-	}
-	proveNodes := func() paired.Times {
-		times := paired.Times{}
-		for _, n := range nodes {
-			var node *File
-			times[n.name] = withoutGrinding(func(o stark.Options) { node = must(p.Prove(n.witness, n.children, o)) })
-			must(set.VerifyNode(node.Encode()))
-		}
-		return times
-	}
-	proveBlock := func() paired.Times {
-		took := withoutGrinding(func(o stark.Options) {
-			traces, publics, err := sample.Traces()
-			if o.Consume = true; err != nil {
-				t.Fatal(err)
-			}
-			system.Codec().Encode(nil, must(stark.Prove(key, &stark.Witness{Traces: traces, Publics: publics}, o)))
-		})
-		times := paired.Times{}
-		for _, n := range nodes {
-			times[n.name] = took
-		}
-		return times
-	}
-	proveNodes() // The first round makes the keys.
-	proveBlock()
-	paired.Run(t, proveNodes, proveBlock)
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"compress/gzip"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -12,11 +11,9 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
-	"time"
 
 	"rpp-node/cluster/test/nodelog"
 	"rpp-node/prover/platform/testenv"
-	"rpp-node/prover/platform/testenv/paired"
 )
 
 func compressedKB(t *testing.T) int {
@@ -96,41 +93,6 @@ func TestConsoleGate(t *testing.T) {
 	fmt.Printf("console views=%d faults=%d kb=%d\n", views, faults, size)
 	if views != 14 || faults > 0 || size >= sizeLimitKB {
 		t.Errorf("want 14 views, no fault, and less than %d KB", sizeLimitKB)
-	}
-}
-
-// TestMeasureConsole compares the console's costs with those of a plain table of 1,000 cells, and with idle nodes that
-// no page watches. It then times how soon the page shows the successor of a killed leader. web/gate/costs.mts takes the times.
-func TestMeasureConsole(t *testing.T) {
-	paired.Only(t)
-	env := append(browserEnv(t, t.TempDir()), clusterEnv(t, t.TempDir())...)
-	run(t, nil, "npm", "ci", "--loglevel=error", "--prefix", "web")
-	script := testenv.Command(t, "npm", "run", "--silent", "--prefix", "web", "costs")
-	script.Env, script.Stderr = append(os.Environ(), env...), os.Stderr
-	requests, inErr := script.StdinPipe()
-	out, outErr := script.StdoutPipe()
-	if err := cmp.Or(inErr, outErr, script.Start()); err != nil {
-		t.Fatal(err)
-	}
-	answers := json.NewDecoder(out)
-	ask := func(request string) paired.Times {
-		var milliseconds map[string]float64
-		fmt.Fprintln(requests, request) // If the script has ended, the answer is missing too.
-		if err := answers.Decode(&milliseconds); err != nil {
-			t.Fatalf("%s: %v", request, err)
-		}
-		times := paired.Times{}
-		for name, ms := range milliseconds {
-			times[name] = time.Duration(ms * float64(time.Millisecond))
-		}
-		return times
-	}
-	paired.Run(t, func() paired.Times { return ask("page") }, func() paired.Times { return ask("reference") })
-	for range paired.Count(t) {
-		paired.Record(t, "failover", ask("failover")["failover"].Seconds())
-	}
-	if err := cmp.Or(requests.Close(), script.Wait()); err != nil {
-		t.Error(err)
 	}
 }
 

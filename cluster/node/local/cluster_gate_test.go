@@ -34,7 +34,7 @@ func TestClusterGate(t *testing.T) {
 	var heap uint64
 	t.Run("overload", func(t *testing.T) {
 		c := newCrowd(t)
-		heap = peakHeap(func() { _, refused = c.overfull() })
+		heap = peakHeap(func() { refused = c.overfull() })
 		if refused == 0 {
 			t.Error("nobody was refused")
 		}

@@ -42,27 +42,12 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(0)
 	}
-	if what := os.Getenv(workerEnv); what != "" {
-		if err := serveWorker(what, os.Stdin); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1)
-		}
-		os.Exit(0)
-	}
 	code := m.Run()
 	closeShared()
 	os.Exit(code)
 }
 
 func testDevice(ctx context.Context, name string, env ...string) (worker.Device, error) {
-	return startDevice(ctx, name, nil, env...)
-}
-
-func pinnedDevice(ctx context.Context, name string, cpu int) (worker.Device, error) {
-	return startDevice(ctx, name, []int{cpu})
-}
-
-func startDevice(ctx context.Context, name string, cpus []int, env ...string) (worker.Device, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -72,7 +57,7 @@ func startDevice(ctx context.Context, name string, cpus []int, env ...string) (w
 		nice = child.DefaultNice
 	}
 	return child.Open(ctx, child.Options{
-		Name: name, Kind: "cpu", Command: []string{self}, Env: append(os.Environ(), append(env, deviceEnv+"=1", "GOGC=20", "GOMAXPROCS=1")...), Threads: 1, CPUs: cpus, Nice: nice, Now: time.Now,
+		Name: name, Kind: "cpu", Command: []string{self}, Env: append(os.Environ(), append(env, deviceEnv+"=1", "GOGC=20", "GOMAXPROCS=1")...), Threads: 1, Nice: nice, Now: time.Now,
 		Log: slog.New(slog.DiscardHandler),
 	})
 }

@@ -4,14 +4,12 @@ import (
 	"context"
 	"fmt"
 	"runtime"
-	"slices"
 	"sync"
 	"testing"
 	"time"
 
 	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/fault"
-	"rpp-node/prover/platform/testenv/paired"
 )
 
 // excessClients is the number of clients for which a crowded cluster has no place.
@@ -33,64 +31,60 @@ func newCrowd(t *testing.T) *crowd {
 	return c
 }
 
-// full has as many clients as the cluster has places.
-func (c *crowd) full() (longest time.Duration, refused int) { return c.run(narrowJobs, 64) }
-
-func (c *crowd) overfull() (longest time.Duration, refused int) {
+func (c *crowd) overfull() (refused int) {
 	return c.run(narrowJobs+excessClients, excessClients+2*narrowJobs)
 }
 
-// run has all jobs released. It returns the longest time of an accepted job, and the number of refusals.
-func (c *crowd) run(clients, jobs int) (longest time.Duration, refused int) {
+// run has all jobs released. It returns the number of refusals.
+func (c *crowd) run(clients, jobs int) (refused int) {
 	next := make(chan []byte, jobs)
 	for range jobs {
 		next <- c.witness(c.t)
 	}
 	close(next)
 	var mu sync.Mutex
-	var took []time.Duration
+	released := 0
 	var all sync.WaitGroup
 	for range clients {
 		all.Go(func() {
 			for b := range next {
-				d, refusals, err := persist(c.ctx, c.caller, b)
+				refusals, err := persist(c.ctx, c.caller, b)
 				if err != nil {
 					c.t.Error(err)
 					return
 				}
 				mu.Lock()
-				took, refused = append(took, d), refused+refusals
+				released++
+				refused += refusals
 				mu.Unlock()
 			}
 		})
 	}
 	all.Wait()
-	if len(took) != jobs {
-		c.t.Fatalf("%d of %d jobs were released", len(took), jobs)
+	if released != jobs {
+		c.t.Fatalf("%d of %d jobs were released", released, jobs)
 	}
-	return slices.Max(took), refused
+	return refused
 }
 
-// persist submits until the cluster takes the job, and waits for its release. The time is
-// that of the job, from the call that was answered well.
-func persist(ctx context.Context, c *caller.Caller, b []byte) (took time.Duration, refused int, err error) {
+// persist submits until the cluster takes the job, and waits for its release.
+func persist(ctx context.Context, c *caller.Caller, b []byte) (refused int, err error) {
 	for {
-		began := time.Now()
 		resp, err := submit(ctx, c, b, "")
 		if err == nil {
 			_, _, err := finish(ctx, c, resp.Job.Id)
-			return time.Since(began), refused, err
+			return refused, err
 		}
 		f := fault.Of(err)
 		switch {
 		case f.Kind == fault.Exhausted && f.RetryAfter > 0:
 			refused++
 		case f.Kind != fault.Unavailable: // A busy machine can cause an election.
-			return 0, refused, fmt.Errorf("refused without a time to retry: %w", err)
+			return refused, fmt.Errorf("refused without a time to retry: %w", err)
 		}
 		select {
 		case <-ctx.Done():
-			return 0, refused, ctx.Err()
+			return refused, ctx.Err()
 		case <-time.After(max(f.RetryAfter, 50*time.Millisecond)):
 		}
 	}
@@ -116,18 +110,4 @@ func peakHeap(call func()) (heap uint64) {
 	defer close(stop)
 	call()
 	return
-}
-
-// TestMeasureOverload compares the longest time of an accepted job with and without the excess clients.
-func TestMeasureOverload(t *testing.T) {
-	paired.Only(t)
-	c := newCrowd(t)
-	c.ctx = t.Context() // The number of pairs has no limit.
-	timed := func(run func() (time.Duration, int)) func() paired.Times {
-		return func() paired.Times {
-			longest, _ := run()
-			return paired.Times{"longest": longest}
-		}
-	}
-	paired.Run(t, timed(c.overfull), timed(c.full))
 }

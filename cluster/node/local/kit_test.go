@@ -277,7 +277,7 @@ func (w *world) validator(ctx context.Context, t *testing.T, tenant string) *cal
 // witness makes a sample that this world has not seen.
 func (w *world) witness(t *testing.T) []byte {
 	t.Helper()
-	return witnesses(t, []uint64{w.nonce.Add(1)})[0]
+	return sampleWitness(t, w.nonce.Add(1))
 }
 
 func submit(ctx context.Context, c *caller.Caller, witness []byte, key string) (*rppv1.SubmitResponse, error) {
@@ -334,7 +334,7 @@ func aloneProof(t *testing.T, witness []byte) []byte {
 	}
 	single.mu.Lock()
 	defer single.mu.Unlock()
-	_, _, file, err := single.p.prove(witness)
+	file, err := single.p.prove(witness)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,15 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
 	"rpp-node/prover/platform/testenv"
-	"rpp-node/prover/platform/testenv/paired"
 )
 
 // slowed is a device that takes ten times as long while a switch is on.
@@ -60,11 +62,40 @@ func newSlowCluster(t *testing.T) *slowCluster {
 	return c
 }
 
-// prove returns the time that a batch of new jobs takes.
-func (c *slowCluster) prove(jobs int) time.Duration {
-	all := witnesses(c.t, seedsFrom(c.seed, jobs))
-	c.seed += uint64(jobs)
-	return throughput(c.ctx, c.t, c.validator(c.ctx, c.t, "acme"), all)
+// prove submits a batch of new jobs, 16 at a time, and returns when all are released.
+func (c *slowCluster) prove(jobs int) {
+	next := make(chan []byte, jobs)
+	for range jobs {
+		next <- sampleWitness(c.t, c.seed)
+		c.seed++
+	}
+	close(next)
+	validator := c.validator(c.ctx, c.t, "acme")
+	var clients sync.WaitGroup
+	for range 16 {
+		clients.Go(func() {
+			for witness := range next {
+				if err := release(c.ctx, validator, witness); err != nil {
+					c.t.Error(err)
+					return
+				}
+			}
+		})
+	}
+	clients.Wait()
+}
+
+// release submits a witness and waits for its release.
+func release(ctx context.Context, v *caller.Caller, witness []byte) error {
+	resp, err := v.Jobs.Submit(ctx, &rppv1.SubmitRequest{Family: sampleFamily, Witness: witness})
+	if err != nil {
+		return api.FromError(err)
+	}
+	j, err := v.Watch(ctx, [32]byte(resp.Job.Id), func(*rppv1.Job) error { return nil })
+	if err == nil && j.State != rppv1.JobState_JOB_STATE_RELEASED {
+		err = fmt.Errorf("job %x is %s: %s %s", j.Id, j.State, j.Code, j.Reason)
+	}
+	return err
 }
 
 // TestSlowWorkerGate makes one of four real workers ten times slower. All jobs must be released, and some must be stolen.
@@ -86,21 +117,6 @@ func TestSlowWorkerGate(t *testing.T) {
 			return
 		}
 	}
-}
-
-// TestMeasureSlowWorker compares a batch in which a worker becomes slow after a quarter of the time with an even batch.
-func TestMeasureSlowWorker(t *testing.T) {
-	paired.Only(t)
-	const jobs = 200
-	c := newSlowCluster(t)
-	c.ctx = t.Context() // The number of pairs has no limit.
-	quarter := c.prove(jobs / 4)
-	slow := func() paired.Times {
-		defer c.slow.Store(false)
-		defer time.AfterFunc(quarter, func() { c.slow.Store(true) }).Stop()
-		return paired.Times{"batch": c.prove(jobs)}
-	}
-	paired.Run(t, slow, func() paired.Times { return paired.Times{"batch": c.prove(jobs)} })
 }
 
 // steals counts those of the leader's term in the cluster's status, where each must have

@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -33,14 +32,13 @@ type cluster struct {
 	voters  []*exec.Cmd
 	worker  *exec.Cmd
 	started int
-	config  string // of each node
 }
 
 // calm is a configuration in which a busy machine causes no election and ends no lease, so no transfer is repeated.
 const calm = "[advanced]\nraft_election_timeout = '5s'\nlease = '2m'\n"
 
-func newCluster(t *testing.T, config string) *cluster {
-	c := &cluster{t: t, dir: t.TempDir(), config: config}
+func newCluster(t *testing.T) *cluster {
+	c := &cluster{t: t, dir: t.TempDir()}
 	nodelog.PrintOnFailure(t, filepath.Join(c.dir, "*.log"))
 	if out, err := exec.Command("go", "build", "-o", c.dir, "rpp-node/cmd/rpp-node").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -74,8 +72,8 @@ func (c *cluster) command(args ...string) *exec.Cmd {
 	return cmd
 }
 
-// run returns the output of a command, and its CPU time.
-func (c *cluster) run(args ...string) (string, time.Duration) {
+// run returns the output of a command.
+func (c *cluster) run(args ...string) string {
 	c.t.Helper()
 	var stderr bytes.Buffer
 	cmd := c.command(args...)
@@ -84,20 +82,19 @@ func (c *cluster) run(args ...string) (string, time.Duration) {
 	if err != nil {
 		c.t.Fatalf("rpp-node %s: %v\n%s%s", strings.Join(args, " "), err, out, &stderr)
 	}
-	return strings.TrimSpace(string(out)), cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	return strings.TrimSpace(string(out))
 }
 
 func (c *cluster) operator(args ...string) string {
 	c.t.Helper()
-	out, _ := c.run(append(args, "--data", "voter-1")...)
-	return out
+	return c.run(append(args, "--data", "voter-1")...)
 }
 
 func (c *cluster) nodeFlags(role string) []string {
 	c.started++
 	name := fmt.Sprint(role, "-", c.started)
 	data := filepath.Join(c.dir, name)
-	if err := cmp.Or(os.Mkdir(data, 0o700), os.WriteFile(filepath.Join(data, "config.toml"), []byte(c.config), 0o600)); err != nil {
+	if err := cmp.Or(os.Mkdir(data, 0o700), os.WriteFile(filepath.Join(data, "config.toml"), []byte(calm), 0o600)); err != nil {
 		c.t.Fatal(err)
 	}
 	return []string{"--data", name, "--name", name, "--listen", fmt.Sprintf("127.75.%d.%d:7400", os.Getpid()%250, c.started)}
@@ -158,11 +155,10 @@ func (c *cluster) awaitStatus(what string, wanted func(status []byte) bool) {
 	}
 }
 
-// prove submits a job, and returns the CPU time of the command, which also fetches and verifies the proof.
-func (c *cluster) prove(key string, flags ...string) time.Duration {
+// prove submits a job, and fetches and verifies its proof.
+func (c *cluster) prove(key string, flags ...string) {
 	c.t.Helper()
-	_, cpu := c.run(append([]string{"submit", "--as", tenant, "--idempotency-key", key, "--retry", "--timeout", waitTimeout.String(), "-o", "cluster.proof"}, flags...)...)
-	return cpu
+	c.run(append([]string{"submit", "--as", tenant, "--idempotency-key", key, "--retry", "--timeout", waitTimeout.String(), "-o", "cluster.proof"}, flags...)...)
 }
 
 // moved returns the bytes that the nodes have read and written so far, on files, pipes and sockets together.
@@ -177,33 +173,6 @@ func (c *cluster) moved(nodes ...*exec.Cmd) (total int64) {
 			c.t.Fatal(err)
 		}
 		total += read + written
-	}
-	return total
-}
-
-// cpuTime is the CPU time that the nodes and their child processes have used so far.
-func (c *cluster) cpuTime(nodes ...*exec.Cmd) (total time.Duration) {
-	const tick = 10 * time.Millisecond
-	files, _ := filepath.Glob("/proc/[0-9]*/stat")
-	for _, file := range files {
-		b, err := os.ReadFile(file)
-		if err != nil {
-			continue // the process has ended
-		}
-		// The fields after the name are the state and the parent. The four times include those of ended children.
-		fields := strings.Fields(string(b[bytes.LastIndexByte(b, ')')+1:]))
-		for _, node := range nodes {
-			if pid := strconv.Itoa(node.Process.Pid); pid != fields[1] && pid != filepath.Base(filepath.Dir(file)) {
-				continue
-			}
-			for _, text := range fields[11:15] {
-				ticks, err := strconv.Atoi(text)
-				if err != nil {
-					c.t.Fatal(err)
-				}
-				total += time.Duration(ticks) * tick
-			}
-		}
 	}
 	return total
 }

@@ -20,7 +20,6 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/platform/testenv"
-	"rpp-node/prover/platform/testenv/paired"
 	"rpp-node/prover/usercircuit/shapetest"
 )
 
@@ -61,7 +60,7 @@ var (
 // TestOverheadGate counts how often the nodes read or write a job's traces, which causes most of a cluster's overhead.
 func TestOverheadGate(t *testing.T) {
 	testenv.Gate(t, "gate-prediction")
-	c := newCluster(t, calm)
+	c := newCluster(t)
 	c.startWorker()
 	for _, o := range overheadCases {
 		c.part(o.name, func() {
@@ -84,41 +83,10 @@ func TestOverheadGate(t *testing.T) {
 	}
 }
 
-// TestMeasureOverhead compares the CPU time of an idle cluster and its client with that of local mode.
-func TestMeasureOverhead(t *testing.T) {
-	paired.Only(t)
-	c := newCluster(t, "")
-	c.startWorker()
-	for _, o := range overheadCases {
-		c.part(o.name, func() { o.measure(c) })
-	}
-}
-
-func (o overheadCase) measure(c *cluster) {
-	random, jobs := rand.New(rand.NewPCG(1, 0)), 0
-	newJob := func() []string {
-		jobs++
-		return write(o.Design, c.t, filepath.Join(c.dir, "job"), random)
-	}
-	local := func() paired.Times {
-		_, cpu := c.run(append([]string{"prove", "--threads", "1", "-o", "local.proof"}, newJob()...)...)
-		return paired.Times{o.name: cpu}
-	}
-	inCluster := func() paired.Times {
-		files := newJob()
-		votersBefore, workerBefore := c.cpuTime(c.voters...), c.cpuTime(c.worker)
-		client := c.prove(fmt.Sprint(o.name, "-", jobs), append(files, o.flags...)...)
-		voters, worker := c.cpuTime(c.voters...)-votersBefore, c.cpuTime(c.worker)-workerBefore
-		return paired.Times{o.name: client + voters + worker, o.name + "-client": client, o.name + "-voters": voters, o.name + "-worker": worker}
-	}
-	inCluster() // The first job registers the circuit.
-	paired.Run(c.t, inCluster, local)
-}
-
 // proveUnseen gives each of some random circuits to a new worker, of which the scheduler knows only the calibration. No
-// device may use more memory than predicted. It returns the times and the peaks as multiples of their predictions.
+// device may use more memory than predicted. It returns the peaks as multiples of their predictions.
 // SEED chooses other circuits.
-func proveUnseen(c *cluster, circuits int) (times, memories []float64) {
+func proveUnseen(c *cluster, circuits int) (memories []float64) {
 	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("SEED"), "1"), 10, 64)
 	if err != nil {
 		c.t.Fatalf("SEED: %v", err)
@@ -137,7 +105,7 @@ func proveUnseen(c *cluster, circuits int) (times, memories []float64) {
 			defer stop(c.worker, syscall.SIGTERM)
 			c.prove(key, files...)
 			l := c.lease(key)
-			times, memories = append(times, float64(l.took)/float64(l.predicted)), append(memories, float64(l.peakBytes)/float64(job.Cost.PeakBytes))
+			memories = append(memories, float64(l.peakBytes)/float64(job.Cost.PeakBytes))
 			c.t.Logf("%v: predicted %v and %d MiB; took %v and %d MiB, and %v of CPU time for each cell",
 				d, l.predicted, job.Cost.PeakBytes>>20, l.took, l.peakBytes>>20, l.cpu/time.Duration(job.Cost.Cells))
 			if l.peakBytes > job.Cost.PeakBytes {
@@ -145,29 +113,17 @@ func proveUnseen(c *cluster, circuits int) (times, memories []float64) {
 			}
 		})
 	}
-	if len(times) == 0 {
+	if len(memories) == 0 {
 		c.t.Fatal("no circuit was proved")
 	}
-	return times, memories
+	return memories
 }
 
 // TestPredictionGate checks the predicted memory of unseen circuits.
 func TestPredictionGate(t *testing.T) {
 	testenv.Gate(t, "gate-prediction")
-	_, memories := proveUnseen(newCluster(t, calm), testenv.Scaled(t, 10))
+	memories := proveUnseen(newCluster(t), testenv.Scaled(t, 10))
 	fmt.Printf("prediction circuits=%d memory_least=%.2f memory_most=%.2f\n", len(memories), slices.Min(memories), slices.Max(memories))
-}
-
-// TestMeasurePrediction records the extremes of the times of ten unseen circuits, as multiples of their predictions.
-func TestMeasurePrediction(t *testing.T) {
-	paired.Only(t)
-	for range paired.Count(t) {
-		t.Run("circuits", func(t *testing.T) {
-			times, _ := proveUnseen(newCluster(t, ""), 10)
-			paired.Record(t, "least", slices.Min(times))
-			paired.Record(t, "most", slices.Max(times))
-		})
-	}
 }
 
 // lease is what a job's timeline says about its proof.
@@ -180,7 +136,7 @@ type lease struct {
 var predictedTime = regexp.MustCompile(`predicted to finish the job first, in ([\d.]+\pL+)`)
 
 func (c *cluster) lease(key string) (l lease) {
-	out, _ := c.run("jobs", "show", "--idempotency-key", key, "--timeline", "--json", "--as", tenant)
+	out := c.run("jobs", "show", "--idempotency-key", key, "--timeline", "--json", "--as", tenant)
 	var got struct {
 		Timeline struct {
 			Spans []struct {

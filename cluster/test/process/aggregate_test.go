@@ -23,7 +23,6 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/platform/testenv"
-	"rpp-node/prover/platform/testenv/paired"
 )
 
 // What the gate of aggregation requires.
@@ -259,25 +258,16 @@ func (g *aggregateGate) compareWithLocal(leaves [][]byte, a *rppv1.Aggregation) 
 	fmt.Printf("aggregate-cluster leaves=%d bytes=%d same_as_local=%t\n", len(leaves), len(made), bytes.Equal(made, local))
 }
 
-// cpuSeconds is the CPU time that all nodes and their devices have used.
-func (g *aggregateGate) cpuSeconds() (sum float64) {
-	for _, p := range append([]*instance{g.worker}, g.voters...) {
-		sum += g.total(p, "rpp_cluster_cpu_seconds_total{")
-	}
-	return sum
-}
-
 // appendBlock proves a block and appends it to a history, whose number of blocks must then be length. That must cost
-// one lift and one join, however long the history is. It returns the cluster's CPU time for all three proofs.
-func (g *aggregateGate) appendBlock(history string, length int, witness []byte) time.Duration {
-	provedBefore, secondsBefore := g.nodesProved(), g.cpuSeconds()
+// one lift and one join, however long the history is.
+func (g *aggregateGate) appendBlock(history string, length int, witness []byte) {
+	provedBefore := g.nodesProved()
 	a := g.aggregate(history, g.submitBlock(witness))
 	g.awaitRelease(a)
-	seconds, proved := g.cpuSeconds()-secondsBefore, g.nodesProved()-provedBefore
+	proved := g.nodesProved() - provedBefore
 	if int(a.Leaves) != length || int(a.Nodes) != min(length, 2) || proved != int(a.Nodes) {
 		g.t.Fatalf("block %d of a history gives %d leaves and needs %d nodes, and %d nodes were proved", length, a.Leaves, a.Nodes, proved)
 	}
-	return time.Duration(seconds * float64(time.Second))
 }
 
 func (g *aggregateGate) checkHistory() {
@@ -292,26 +282,4 @@ func (g *aggregateGate) checkHistory() {
 		g.t.Errorf("the history has %d blocks", head.Leaves)
 	}
 	fmt.Printf("aggregate-cluster history=%d bytes=%d\n", head.Leaves, len(file))
-}
-
-// TestMeasureHistory compares the cluster's CPU time for the late blocks of one history with that for the second
-// blocks of new histories.
-func TestMeasureHistory(t *testing.T) {
-	paired.Only(t)
-	g := newAggregateGate(t)
-	blocks, length, histories := g.blocks(2, lateBlock-1+paired.Count(t)), 0, 0
-	late := func() paired.Times {
-		length++
-		return paired.Times{"cpu": g.appendBlock("long", length, blocks[length-1])}
-	}
-	second := func() paired.Times {
-		histories++
-		name, short := fmt.Sprint("short-", histories), g.blocks(2+histories, 2)
-		g.appendBlock(name, 1, short[0])
-		return paired.Times{"cpu": g.appendBlock(name, 2, short[1])}
-	}
-	for range lateBlock - 1 {
-		late()
-	}
-	paired.Run(t, late, second)
 }

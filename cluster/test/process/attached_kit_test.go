@@ -26,13 +26,7 @@ type pacedLink struct {
 	carried atomic.Int64 // bytes towards the address
 
 	mu    sync.Mutex
-	ended []transfer // guarded by mu
-}
-
-// transfer is what one connection has sent, from its opening to its end.
-type transfer struct {
-	bytes int64
-	took  time.Duration
+	ended []int64 // the bytes that each closed connection has sent; guarded by mu
 }
 
 // newLink opens a link. Without a target, it closes every connection, as a NAT gateway would.
@@ -80,14 +74,14 @@ func (l *pacedLink) forward(from net.Conn, target string) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.ended = append(l.ended, transfer{total, time.Since(began)})
+	l.ended = append(l.ended, total)
 }
 
-// transfers lists the connections that have ended after at least so many bytes.
-func (l *pacedLink) transfers(least int64) []transfer {
+// transfers lists the sizes of the connections that have ended after at least so many bytes.
+func (l *pacedLink) transfers(least int64) []int64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(l.ended), func(t transfer) bool { return t.bytes < least })
+	return slices.DeleteFunc(slices.Clone(l.ended), func(sent int64) bool { return sent < least })
 }
 
 func (p *instance) proc(name string) string {

@@ -22,7 +22,6 @@ import (
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/platform/testenv"
-	"rpp-node/prover/platform/testenv/paired"
 )
 
 // What the gate of attached traces requires.
@@ -96,24 +95,6 @@ func TestAttachedGate(t *testing.T) {
 		t.Errorf("a voter wrote %d KiB, and these files contain rows of the trace: %v", written>>10, files)
 	}
 	fmt.Printf("attached trace_gb=%.2f routes=%d voter_growth_mib=%d voter_written_kib=%d\n", float64(g.circuit.size)/1e9, len(routeNames), grown>>20, written>>10)
-}
-
-// TestMeasureFeed records the share of the link's rate that a feed reaches, from connecting to the worker's answer.
-func TestMeasureFeed(t *testing.T) {
-	paired.Only(t)
-	g := newAttachedGate(t)
-	for _, name := range routeNames {
-		g.part(name, func() {
-			r := g.newRoute(name)
-			for range paired.Count(g.t) {
-				g.awaitProof(r, g.submit(r))
-			}
-			r.worker.end(syscall.SIGTERM)
-			for _, feed := range r.link.transfers(g.circuit.size) {
-				paired.Record(g.t, name, float64(g.circuit.size)/feed.took.Seconds()/linkRate)
-			}
-		})
-	}
 }
 
 // newRoute starts a worker. The direct worker is behind a paced link. The relayed worker accepts no connection, and

@@ -5,36 +5,11 @@ package process
 import (
 	"encoding/json"
 	"fmt"
-	"testing"
 	"time"
-
-	"rpp-node/prover/platform/testenv/paired"
 )
 
-// containment has the times of one drill.
-type containment struct {
-	took     time.Duration // from typing 'incident contain' until the family was frozen
-	ordinary time.Duration // of a command that lists one job, under the same load
-}
-
-// TestMeasureContainment records how long 'incident contain' needs to freeze a family under load.
-func TestMeasureContainment(t *testing.T) {
-	paired.Only(t)
-	needSandbox(t)
-	o := newOperator(t)
-	o.found()
-	for drill := range paired.Count(t) {
-		c, err := o.contain(fmt.Sprint("drill-", drill))
-		if err != nil {
-			t.Fatal(err)
-		}
-		paired.Record(t, "frozen", c.took.Seconds())
-		paired.Record(t, "over-command", float64(c.took)/float64(c.ordinary))
-	}
-}
-
 // contain freezes a family while a client submits, and lifts the freeze. No proof may be released in between.
-func (o *operator) contain(id string) (c containment, err error) {
+func (o *operator) contain(id string) error {
 	began := time.Now().UnixMilli()
 	submit := fmt.Sprintf("rpp-node witness sample --family pruning --size 2048 --seed $((%d+i++)) -o drill.json --overwrite && "+
 		"rpp-node submit --family pruning --witness drill.json --as me", began)
@@ -44,40 +19,34 @@ func (o *operator) contain(id string) (c containment, err error) {
 		over <- o.does("i=0; until "+submit+"; do sleep 0.1; done; while "+submit+"; do :; done", nil)
 	}()
 	if _, err := o.released(began, false); err != nil {
-		return c, err
+		return err
 	}
-	asked := time.Now()
-	if err := o.does("rpp-node jobs list --family pruning --limit 1 --json --as me", nil); err != nil {
-		return c, err
-	}
-	c.ordinary = time.Since(asked)
 	var contained struct {
 		Incident struct {
 			AtMS int64 `json:"at_ms"`
 		}
 	}
-	since, typed := time.UnixMilli(began).UTC().Format(time.RFC3339), time.Now().UnixMilli()
+	since := time.UnixMilli(began).UTC().Format(time.RFC3339)
 	if err := o.does("rpp-node incident contain --family pruning --since "+since+" --id "+id+" --json --data /var/lib/rpp", &contained); err != nil {
-		return c, err
+		return err
 	}
 	if err := <-over; err != nil {
-		return c, err
+		return err
 	}
 	lifted := time.Now().UnixMilli()
 	if err := o.does("rpp-node incident lift "+id+" --data /var/lib/rpp", nil); err != nil {
-		return c, err
+		return err
 	}
 	all, err := o.released(began, true) // what waited goes on
 	if err != nil {
-		return c, err
+		return err
 	}
 	for _, at := range all {
 		if at > contained.Incident.AtMS && at < lifted {
-			return c, fmt.Errorf("a proof was released %d ms after its family was frozen", at-contained.Incident.AtMS)
+			return fmt.Errorf("a proof was released %d ms after its family was frozen", at-contained.Incident.AtMS)
 		}
 	}
-	c.took = time.Duration(contained.Incident.AtMS-typed) * time.Millisecond
-	return c, nil
+	return nil
 }
 
 // released waits until a pruning job that was accepted from then on is released, or all of them,

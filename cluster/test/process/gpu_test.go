@@ -14,14 +14,12 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/monitor/health"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/platform/testenv"
-	"rpp-node/prover/platform/testenv/paired"
 )
 
 // failing makes a release whose GPU fails, pauses or is killed halfway through a proof when the test says so. Its Keccak
@@ -155,20 +153,17 @@ func (s *sharing) useBusyGPU(p *process) {
 	s.awaitAside(p, true)
 }
 
-// proveOn has one worker make proofs without replacing its device process, and returns the worker's CPU time.
-func (s *sharing) proveOn(p *process, jobs int) time.Duration {
-	const tick = 10 * time.Millisecond
+// proveOn has one worker make proofs without replacing its device process.
+func (s *sharing) proveOn(p *process, jobs int) {
 	s.only(0)
 	s.drain(p, true)
-	pid, devices := p.life().cmd.Process.Pid, p.children()
-	before := cpuTicks(pid)
+	devices := p.children()
 	for range jobs {
 		s.prove("pruning", nil)
 	}
 	if now := p.children(); !slices.Equal(now, devices) {
 		s.t.Errorf("the worker's processes were %v, and are now %v", devices, now)
 	}
-	return time.Duration(cpuTicks(pid)-before) * tick
 }
 
 // checkBusyGPU checks that a GPU which is set aside costs a job nothing: no job tries the GPU, or restarts the device.
@@ -177,23 +172,6 @@ func (s *sharing) checkBusyGPU(p *process) {
 	s.proveOn(p, testenv.Scaled(s.t, 100))
 	if d := s.gpuOf(p).Devices[0]; d.UUID == "" || d.PCI == "" || d.SetAside == "" || d.Fallbacks > 0 {
 		s.t.Errorf("a busy GPU: %+v", d)
-	}
-}
-
-// TestMeasureBusyGPU compares the CPU time of a worker whose GPU is set aside with that of a CPU worker.
-func TestMeasureBusyGPU(t *testing.T) {
-	paired.Only(t)
-	const jobs = 20 // Grinding takes a random time.
-	s := newSharing(t, &shardTally{})
-	gpuWorker, cpu := s.workers()[0], s.workers()[1]
-	s.useBusyGPU(gpuWorker)
-	s.proveOn(gpuWorker, 1)
-	s.proveOn(cpu, 1)
-	paired.Run(t,
-		func() paired.Times { return paired.Times{"cpu": s.proveOn(gpuWorker, jobs)} },
-		func() paired.Times { return paired.Times{"cpu": s.proveOn(cpu, jobs)} })
-	if s.n.wrong > 0 {
-		t.Errorf("%d proofs differ from local proofs", s.n.wrong)
 	}
 }
 

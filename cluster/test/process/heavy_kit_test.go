@@ -184,17 +184,6 @@ func named(leases []*rppv1.Span, role string) []*rppv1.Span {
 	return slices.DeleteFunc(slices.Clone(leases), func(l *rppv1.Span) bool { return l.Name != role })
 }
 
-// timeOf returns the duration of a run's only lease with a role. It waits until the idle devices have freed their
-// buffers, so that each timed proof starts as cold as a new process.
-func (h *heavyFleet) timeOf(r heavyRun, role string) time.Duration {
-	leases := named(r.leases, role)
-	if len(leases) != 1 {
-		h.t.Fatalf("want one lease to %s, got %v", role, r.leases)
-	}
-	time.Sleep(3 * time.Second)
-	return time.Duration(leases[0].DurationUs) * time.Microsecond
-}
-
 func (h *heavyFleet) workerOf(l *rppv1.Span) *instance { return h.workers[path.Dir(l.Device)] }
 
 // peakBytes is the most that any worker has used in a run, in its device's process and in its own.

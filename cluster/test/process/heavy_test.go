@@ -16,21 +16,13 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/test/poll"
-	"rpp-node/cluster/test/servers"
+	"rpp-node/cluster/test/splitmemory"
 	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/platform/testenv"
-	"rpp-node/prover/platform/testenv/paired"
 	"rpp-node/prover/usercircuit/shapetest"
 )
 
-func TestParticipant(t *testing.T) { servers.Participate(t) }
-
-const heavyShards = 16
-
-func shapeAJob(t *testing.T) *servers.Job {
-	circuit, statement, traces := shapetest.A.Files(t)
-	return servers.NewJob(t, circuit, statement, traces)
-}
+func TestParticipant(t *testing.T) { splitmemory.Participate(t) }
 
 // splitAlways lets the scheduler split a job of any size, and assume a fast network. The scheduler still leaves out
 // workers that are too slow to help.
@@ -40,8 +32,9 @@ func splitAlways(c *config.Config) { c.Limits.SplitCells, c.Limits.SplitMbit = 0
 func TestHeavySplitGate(t *testing.T) {
 	testenv.Gate(t, "gate-heavy")
 	const mostMemory, mostSent = 0.3, 1.1
-	a := shapeAJob(t)
-	checkReservedMemory(t, a, a.Run(servers.Group{Cores: 1, Shares: servers.Even(16, heavyShards)}))
+	circuit, statement, traces := shapetest.A.Files(t)
+	a := splitmemory.NewJob(t, circuit, statement, traces)
+	checkReservedMemory(t, a, a.Peaks(16))
 
 	bin, err := faultyProgram(t.TempDir(), equalRates)
 	if err != nil {
@@ -65,46 +58,13 @@ func TestHeavySplitGate(t *testing.T) {
 	}
 }
 
-// TestMeasureHeavySplit compares the CPU time of 16 participants with that of a whole proof of shape A. It also compares
-// the latency that package servers computes with that of two real workers.
-func TestMeasureHeavySplit(t *testing.T) {
-	paired.Only(t)
-	const linkBits = 10e9
-	a := shapeAJob(t)
-	cpuOf := func(shares []int) func() paired.Times {
-		return func() paired.Times {
-			return paired.Times{"cpu16": summedCPU(a.Run(servers.Group{Cores: 1, Shares: shares}))}
-		}
-	}
-	paired.Run(t, cpuOf(servers.Even(16, heavyShards)), cpuOf(nil))
-
-	h := newHeavyFleet(t, program(t))
-	h.useRust()
-	h.addWorkers(2, 5<<30)
-	h.prove(nil) // The first job registers the circuit.
-	computed := func() paired.Times {
-		pair := a.Run(servers.Group{Cores: 1, Shares: servers.Even(2, heavyShards)})
-		computing := servers.TermsOf(pair[0], pair[1]).Sum()
-		return paired.Times{"model": computing + a.Transfers(2, 1, linkBits)}
-	}
-	measured := func() paired.Times { return paired.Times{"model": h.timeOf(h.prove(nil), "conduct")} }
-	paired.Run(t, computed, measured)
-}
-
-func summedCPU(runs []servers.Measurement) (sum time.Duration) {
-	for _, run := range runs {
-		sum += run.CPU
-	}
-	return sum
-}
-
 // checkReservedMemory compares the peaks of a run with what the scheduler reserves.
-func checkReservedMemory(t *testing.T, job *servers.Job, runs []servers.Measurement) {
+func checkReservedMemory(t *testing.T, job *splitmemory.Job, peaks []int64) {
 	m := job.Split
-	reserved := m.SeatBytes + int64((m.Blocks+len(runs)-1)/len(runs))*m.BlockBytes
-	for i, run := range runs {
-		if run.PeakBytes > reserved {
-			t.Errorf("participant %d has used %d MiB, but %d MiB are reserved", i, run.PeakBytes>>20, reserved>>20)
+	reserved := m.SeatBytes + int64((m.Blocks+len(peaks)-1)/len(peaks))*m.BlockBytes
+	for i, peak := range peaks {
+		if peak > reserved {
+			t.Errorf("participant %d has used %d MiB, but %d MiB are reserved", i, peak>>20, reserved>>20)
 		}
 	}
 }

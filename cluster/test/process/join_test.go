@@ -16,60 +16,12 @@ import (
 	"rpp-node/cluster/test/poll"
 	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/platform/testenv"
-	"rpp-node/prover/platform/testenv/paired"
 	"rpp-node/prover/usercircuit/shapetest"
 )
 
 func (h *heavyFleet) drain(worker string, on bool) {
 	_, err := h.operator.Cluster.Drain(h.ctx, &rppv1.DrainRequest{Node: worker, Undo: !on})
 	h.must(err)
-}
-
-// awaitProving waits until the job's first device has its traces, and returns when that was.
-func (h *heavyFleet) awaitProving(id []byte) time.Time {
-	poll.True(h.t, "a worker proves the job", func() bool {
-		resp, err := h.operator.Jobs.Get(h.ctx, &rppv1.GetRequest{Id: id})
-		h.must(err)
-		return resp.Job.State == rppv1.JobState_JOB_STATE_RUNNING
-	})
-	return time.Now()
-}
-
-// TestMeasureLateJoin times a proof of shape A that begins on the only worker. A second worker becomes ready just before a
-// tenth of the time on one worker has passed, or never. The base may not be split, so it pays nothing for being open to helpers.
-func TestMeasureLateJoin(t *testing.T) {
-	paired.Only(t)
-	h := newHeavyFleet(t, program(t))
-	h.useCommand(shapetest.A)
-	h.addWorkers(2, 5<<30)
-	submit := h.program
-	beginAlone := func(meanwhile func(id []byte), flags ...string) heavyRun {
-		h.drain("worker-2", true)
-		h.program = func() *exec.Cmd {
-			cmd := submit()
-			cmd.Args = append(cmd.Args, flags...)
-			return cmd
-		}
-		return h.prove(meanwhile)
-	}
-	var alone time.Duration
-	closed := func() paired.Times {
-		alone = h.timeOf(beginAlone(nil, "--max-workers", "1"), "prove")
-		return paired.Times{"joined": alone, "unjoined": alone}
-	}
-	open := func() paired.Times {
-		unjoined := h.timeOf(beginAlone(nil), "prove")
-		r := beginAlone(func(id []byte) {
-			time.Sleep(time.Until(h.awaitProving(id).Add(alone * 9 / 100)))
-			h.drain("worker-2", false)
-		})
-		if !slices.ContainsFunc(named(r.leases, "help"), func(l *rppv1.Span) bool { return l.Outcome == "helped" }) {
-			t.Fatalf("the second worker has not helped: %v", r.leases)
-		}
-		return paired.Times{"joined": h.timeOf(r, "conduct"), "unjoined": unjoined}
-	}
-	closed()
-	paired.Run(t, open, closed)
 }
 
 // TestJoinGate has a worker join a running proof, with attached traces and with stored traces. The coordinator waits at

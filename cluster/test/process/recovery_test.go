@@ -22,7 +22,6 @@ type tally struct {
 	scenarios, kills, partitions, pauses int
 	diskFull, bitFlips                   int
 	lost, wrong                          int
-	recoveries                           []time.Duration
 }
 
 func (t *tally) count(n *int) {
@@ -48,9 +47,6 @@ func (r *rig) recoveredSince(since time.Time, what string, args ...any) time.Dur
 		cancel()
 		if err == nil {
 			took := time.Since(since)
-			r.tally.mu.Lock()
-			r.tally.recoveries = append(r.tally.recoveries, took)
-			r.tally.mu.Unlock()
 			r.t.Logf("%s: accepted again after %v", fmt.Sprintf(what, args...), took.Round(time.Millisecond))
 			return took
 		}

@@ -62,7 +62,7 @@ func TestRunbookGate(t *testing.T) {
 		t.Logf("%s, on %s: %v: %s", s.section, s.machine, time.Since(start).Round(time.Millisecond), s.command)
 	}
 	closeOne()
-	if _, err := o.contain("drill"); err != nil {
+	if err := o.contain("drill"); err != nil {
 		t.Errorf("'incident contain' under load: %v", err)
 	}
 	fmt.Printf("runbook commands=%d failed=%d incidents=%d resolved=%d\n", o.commands, o.failed, began, resolved)

@@ -10,29 +10,26 @@ import (
 	"regexp"
 	"strconv"
 	"testing"
-	"time"
 
 	"rpp-node/prover/platform/testenv"
-	"rpp-node/prover/platform/testenv/paired"
 )
 
 // callerRun is what one process of the program shape-h has cost, together with its engine.
 type callerRun struct {
-	cpu     time.Duration
 	peakMiB int
 	key     string
 }
 
 var printedKey, printedPeak = regexp.MustCompile(`(?m)^key \w+$`), regexp.MustCompile(`(?m)^peak (\d+) MiB`)
 
-func (h *heavyFleet) callerRunOf(cmd *exec.Cmd, output string) callerRun {
+func (h *heavyFleet) callerRunOf(output string) callerRun {
 	peak := printedPeak.FindStringSubmatch(output)
 	if peak == nil {
 		h.t.Fatalf("the program has printed no peak: %s", output)
 	}
 	mib, err := strconv.Atoi(peak[1])
 	h.must(err)
-	return callerRun{cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), mib, printedKey.FindString(output)}
+	return callerRun{mib, printedKey.FindString(output)}
 }
 
 // keyFleet has a Rust program set up and prove a hiding shape H. Plonky3 is compiled for this CPU.
@@ -72,7 +69,7 @@ func (h *keyFleet) setUp(args ...string) callerRun {
 	if err != nil {
 		h.t.Fatalf("%v: %s", err, output)
 	}
-	return h.callerRunOf(cmd, string(output))
+	return h.callerRunOf(string(output))
 }
 
 // saveKey writes a new key, and requires the commitment of another set-up.
@@ -85,20 +82,10 @@ func (h *keyFleet) saveKey(other callerRun) callerRun {
 	return run
 }
 
-func (h *keyFleet) call(args ...string) callerRun {
-	cmd := h.command(args...)
-	h.program = func() *exec.Cmd { return cmd }
-	return h.callerRunOf(cmd, h.prove(nil).output)
-}
-
 func (h *keyFleet) callWithKey() callerRun {
-	return h.call("--preprocessed", preprocessedColumns, "--key", h.keyFile())
-}
-
-// sample records the memory of a run, and returns its time.
-func (h *keyFleet) sample(name, side string, run callerRun) paired.Times {
-	paired.Record(h.t, side+"-peak", float64(run.peakMiB<<20))
-	return paired.Times{name: run.cpu}
+	cmd := h.command("--preprocessed", preprocessedColumns, "--key", h.keyFile())
+	h.program = func() *exec.Cmd { return cmd }
+	return h.callerRunOf(h.prove(nil).output)
 }
 
 // TestRustKeyGate compares the commitment and the memory of a key with those of Plonky3's set-up, and has
@@ -119,25 +106,4 @@ func TestRustKeyGate(t *testing.T) {
 	if testenv.FullSize(t) && memory > mostMemory {
 		t.Errorf("the limit is %v of Plonky3's memory", mostMemory)
 	}
-}
-
-// TestMeasureKey compares the CPU time of the light set-up with that of Plonky3's set-up, and the CPU time of a later
-// process with that of the same call without preprocessed columns.
-func TestMeasureKey(t *testing.T) {
-	paired.Only(t)
-	h := newKeyFleet(t)
-	plonky3 := h.setUp()
-	paired.Run(t,
-		func() paired.Times { return h.sample("set-up", "light", h.saveKey(plonky3)) },
-		func() paired.Times { return h.sample("set-up", "plonky3", h.setUp()) })
-
-	h.addWorkers(2, 4<<30)
-	first := h.callWithKey()
-	paired.Record(t, "first", first.cpu.Seconds())
-	paired.Record(t, "first-peak", float64(first.peakMiB<<20))
-	plain := func() callerRun { return h.call("--preprocessed", "0") }
-	plain() // The first call registers the circuit.
-	paired.Run(t,
-		func() paired.Times { return h.sample("call", "later", h.callWithKey()) },
-		func() paired.Times { return h.sample("call", "plain", plain()) })
 }

@@ -13,7 +13,6 @@ import (
 
 	"rpp-node/cluster/test/process/netlab"
 	"rpp-node/prover/platform/testenv"
-	"rpp-node/prover/platform/testenv/paired"
 )
 
 var noWeather netlab.Conditions
@@ -126,23 +125,6 @@ func TestProcessGate(t *testing.T) {
 	} {
 		if scale == 1 && n[0] < n[1] {
 			t.Errorf("%d %s, want %d", n[0], name, n[1])
-		}
-	}
-}
-
-// TestMeasureRecovery records the times from faults, or from their ends, to the next accepted job. Each scenario has
-// a fixed number of faults.
-func TestMeasureRecovery(t *testing.T) {
-	paired.Only(t)
-	for i, s := range scenarios {
-		if slices.Contains([]string{"kill-leader", "partition-leader", "power-loss", "disk-full"}, s.name) {
-			t.Run(s.name, func(t *testing.T) {
-				k := &tally{}
-				play(t, s, seed(t)+uint64(i), k)
-				for _, took := range k.recoveries {
-					paired.Record(t, s.name, took.Seconds())
-				}
-			})
 		}
 	}
 }

@@ -16,18 +16,18 @@ type measurement struct {
 	Name  string // selects the measurement on the command line
 	About string // a phrase for the list of measurements
 
-	// Package and Test name a Go test that uses prover/platform/testenv/paired, such as "./cluster/node/local" and
-	// "TestMeasureSharing". The test runs in its package's folder, with GATE=1 and the variables of Env.
+	// Package and Test name a Go test that uses prover/platform/testenv/paired, such as "./cmd/simnet" and
+	// "TestMeasureStress". The test runs in its package's folder, with GATE=1 and the variables of Env.
 	Package, Test string
 	Env           []string
 
 	// Needs lists what the machine must have: needRoot, needLinux, or the name of a program such as "cargo".
 	Needs []string
 	// Default puts the measurement into the selection of a plain 'make measure'. It must then need no more than
-	// this operating system, and the whole selection must take less than half an hour on two cores.
+	// this operating system, and the whole selection should take about an hour on two cores.
 	Default bool
-	// Pairs is the number of pairs of the first run; zero means defaultPairs. While a figure is undecided, further runs
-	// double the total, up to MaxPairs; zero means four times Pairs. A test may record more samples than Pairs.
+	// Pairs is the number of pairs of the first run; zero means defaultPairs. It is at least minSamples. While a figure is
+	// undecided, further runs double the total, up to MaxPairs; zero means four times Pairs.
 	Pairs, MaxPairs int
 
 	Figures []figure
@@ -89,17 +89,17 @@ type cell struct {
 	Table  string // the name in the table's marker
 	Row    string // the text of the row's first cell, or of its first cells joined by " | "
 	Column string // the text of the column's heading
-	// Part selects a number of a cell such as "0.58 / 0.59" or "7.6 and 14.4", counted from 1. Zero means the whole cell.
-	Part int
 	// Range shows the smallest and the largest sample instead of the median.
 	Range bool
 }
+
+func cellOf(table, row, column string) cell { return cell{Table: table, Row: row, Column: column} }
 
 // catalog returns all measurements in the order in which they run.
 func catalog(split splitOptions) []measurement {
 	shapes := split.shapes()
 	return slices.Concat(split.measurements(shapes), releaseMeasurements(), split.releaseMeasurements(shapes), familyMeasurements(), testMeasurements, rustMeasurements(),
-		[]measurement{frugalMeasurement(), interfacesMeasurement()})
+		[]measurement{interfacesMeasurement()})
 }
 
 // named returns the measurements that have one of the names, or that are in a group with one of the names.

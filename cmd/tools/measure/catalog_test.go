@@ -57,6 +57,14 @@ func TestCatalogAgreesWithTheManual(t *testing.T) {
 	}
 }
 
+func TestEveryMeasurementTakesEnoughSamples(t *testing.T) {
+	for _, m := range catalog(splitOptions{}) {
+		if pairs := looksOf(m, 0, 0)[0]; pairs < minSamples {
+			t.Errorf("%s begins with %d pairs, want at least %d", m.Name, pairs, minSamples)
+		}
+	}
+}
+
 // No other command runs a test that is named as a measurement.
 func TestCatalogHasEveryMeasuringTest(t *testing.T) {
 	declaration := regexp.MustCompile(`(?m)^func (TestMeasure[A-Z]\w*)\(`)

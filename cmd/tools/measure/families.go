@@ -34,7 +34,7 @@ func familyMeasurement(family, variant string, proofs int) measurement {
 		p95.Limit, verify.Limit = consensusProveLimit, consensusVerifyLimit
 	}
 	return measurement{
-		Name: "families-" + family, About: row + " in a process that keeps its buffers, on two threads", Pairs: 5, MaxPairs: 10,
+		Name: "families-" + family, About: row + " in a process that keeps its buffers, on two threads", Pairs: minSamples, MaxPairs: 10,
 		Default: family != "state", // Its proofs take minutes.
 		Figures: []figure{
 			{Name: "prove-p50", About: "proving time, median", Unit: milliseconds, Cell: column("prove p50, ms")},

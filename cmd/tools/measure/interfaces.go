@@ -79,7 +79,7 @@ func sampleName(f feature, size, call string, r route) string {
 func interfacesMeasurement() measurement {
 	m := measurement{
 		Name: "interfaces", About: "first and later proofs through the crate, a key, the Go package, 'prove' and a cluster, beside Plonky3",
-		Needs: []string{needLinux, "cargo"}, Pairs: 3, MaxPairs: 4, sample: sampleInterfaces,
+		Needs: []string{needLinux, "cargo"}, Pairs: defaultPairs, MaxPairs: defaultPairs, sample: sampleInterfaces,
 	}
 	for _, f := range features {
 		for _, size := range inputSizes {

@@ -34,9 +34,9 @@ const (
 
 const description = `Time the working tree, and print the median of each figure with its interval.
 
-A figure is missed if its whole interval is over 5 % worse than the last release, if it contradicts docs/reference/benchmarks.md, or if it exceeds a limit of the runbook or its own aim. An undecided figure gets more pairs. A figure without any of these bounds is not judged. The default selection needs only Go, git and make, and takes under half an hour on two cores. Run it on an idle machine.
+A figure is missed if its whole interval is over 5 % worse than the last release, if it contradicts docs/reference/benchmarks.md, or if it exceeds a limit of the runbook or its own aim. An undecided figure gets more pairs. A figure without any of these bounds is not judged. The default selection needs only Go, git and make, and takes about an hour on two cores. Run it on an idle machine.
 
-The measurements split-* and release-split-* need Linux and 12 GiB of memory, and the default selection omits them on other systems. They print a line for each proof, and keep the nodes' logs and the jobs' timelines in logs/measure. For them, --pairs is the number of proofs.
+The measurements split-* and release-split-* need Linux and 12 GiB of memory, and the default selection omits them on other systems. They print a line for each proof, and keep the nodes' logs and the jobs' timelines in logs/measure. For them, --pairs is the number of proofs of each kind.
 
 The exit code is 1 if a figure is missed, 2 for wrong arguments, and 3 if a measurement failed or could not run.
 
@@ -59,7 +59,7 @@ type options struct {
 	Subject  string   `placeholder:"COMMIT|FILE" help:"Commit or program to measure, which leaves out the measurements that are Go tests. Default: the working tree."`
 	Pairs    int      `placeholder:"N" help:"Number of pairs before the first verdict. Default: each measurement's own number."`
 	MaxPairs int      `placeholder:"N" help:"Number of pairs after which a figure stays undecided, unless all its samples are beyond its bound. Default: each measurement's own number."`
-	Write    bool     `help:"Replace the tables of docs/reference/benchmarks.md instead of comparing with them. Without names, run every measurement that has a table."`
+	Write    bool     `help:"Replace the tables of docs/reference/benchmarks.md instead of comparing with them. Each figure needs at least five samples. Without names, run every measurement that has a table."`
 	JSON     bool     `help:"Print the result as JSON, with every sample."`
 
 	Split splitOptions `embed:"" group:"Flags of the measurements split-* and release-split-*"`
@@ -67,6 +67,7 @@ type options struct {
 
 // Validate is called by the parser.
 func (o *options) Validate() error {
+	tooFew := func(pairs int) bool { return pairs != 0 && pairs < minSamples }
 	switch {
 	case o.Pairs < 0 || o.MaxPairs < 0:
 		return errors.New("--pairs and --max-pairs must be at least 1")
@@ -76,6 +77,8 @@ func (o *options) Validate() error {
 		return errors.New("pass either --all or names")
 	case o.Write && o.Subject != "":
 		return errors.New("--write publishes the figures of the working tree, so it cannot be used with --subject")
+	case o.Write && (tooFew(o.Pairs) || tooFew(o.MaxPairs)):
+		return fmt.Errorf("--write publishes only figures with at least %d samples, so --pairs and --max-pairs must be at least %[1]d", minSamples)
 	case o.Write && !o.Split.isStandard():
 		return errors.New("--write publishes the figures of the default settings, so it cannot be used with the flags of split-*")
 	}

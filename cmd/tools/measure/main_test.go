@@ -152,6 +152,24 @@ func TestWriteReplacesOnlyWholeTablesOfACommit(t *testing.T) {
 	}
 }
 
+func TestWriteRefusesTooFewSamples(t *testing.T) {
+	for _, o := range []options{{Write: true, Pairs: 4}, {Write: true, MaxPairs: 4}} {
+		if o.Validate() == nil {
+			t.Errorf("%+v is accepted", o)
+		}
+	}
+	c := newCheckout(t)
+	m := constant("one", 0.9, figure{Cell: at("A | 1", "ratio")})
+	for _, want := range []struct{ pairs, code int }{{4, exitIncomplete}, {5, 0}} {
+		m.Pairs = want.pairs
+		code, _ := c.measure(options{Write: true}, m)
+		written := read(t, filepath.Join(c.root, manualPage)) != string(samplePage)
+		if code != want.code || written != (want.code == 0) {
+			t.Errorf("%d samples give the exit code %d; the page was written: %t", want.pairs, code, written)
+		}
+	}
+}
+
 func TestBusyMachineExcusesOnlyTimes(t *testing.T) {
 	c := newCheckout(t)
 	c.write(manualPage, strings.Replace(string(samplePage), "small", thisMachine(), 1))

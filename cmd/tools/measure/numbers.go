@@ -45,18 +45,7 @@ func (u unit) format(sample float64) string {
 	return strings.TrimSuffix(whole+"."+fraction, ".")
 }
 
-var (
-	number        = regexp.MustCompile(`\d[\d,]*(?:\.(\d+))?`)
-	partSeparator = regexp.MustCompile(` / | and `)
-)
-
-// part returns a part of a cell's text, counted from 1, or the whole text for 0.
-func part(text string, index int) string {
-	if index == 0 {
-		return text
-	}
-	return partSeparator.Split(text, -1)[index-1]
-}
+var number = regexp.MustCompile(`\d[\d,]*(?:\.(\d+))?`)
 
 // worstAgreeing returns the worst sample that agrees with a text such as "0.53", "72.3 ms", "2.7–4.0" or
 // "0.53 (0.50–0.56)". It allows for the rounding of the text, and for a margin.
@@ -87,28 +76,19 @@ func worstAgreeing(text string, f figure) (float64, error) {
 	return high * (1 + margin) / f.Unit.scale(), nil
 }
 
-// minPublishedSamples is the fewest samples whose range the page shows as an interval. The range of fewer samples misses
-// the median too often to justify the narrow margin.
-const minPublishedSamples = 5
-
 // rewrite returns the text of a cell with a new figure. It repeats the unit if the old text has it.
 func rewrite(old string, f finding) string {
 	u, place := f.figure.Unit, f.figure.Cell
 	suffix := ""
-	if strings.Contains(part(old, place.Part), u.suffix()) {
+	if strings.Contains(old, u.suffix()) {
 		suffix = u.suffix()
 	}
 	text := u.format(f.Median) + suffix
 	if place.Range {
 		all := estimateOf(f.Samples, 0)
 		text = u.format(all.Low) + "–" + u.format(all.High) + suffix
-	} else if low, high := u.format(f.Low), u.format(f.High); place.Part == 0 && f.Count >= minPublishedSamples && low != high {
+	} else if low, high := u.format(f.Low), u.format(f.High); low != high {
 		text += " (" + low + "–" + high + ")"
 	}
-	if place.Part == 0 {
-		return text
-	}
-	parts := partSeparator.Split(old, -1)
-	parts[place.Part-1] = text
-	return strings.Join(parts, partSeparator.FindString(old))
+	return text
 }

@@ -84,9 +84,6 @@ func (t *table) find(c cell) (*string, error) {
 	if len(found) != 1 {
 		return nil, fmt.Errorf("the table %s of %s has %d cells in the row %q and the column %q", c.Table, manualPage, len(found), c.Row, c.Column)
 	}
-	if c.Part > len(partSeparator.Split(*found[0], -1)) {
-		return nil, fmt.Errorf("the cell %q of the table %s has no part %d", *found[0], c.Table, c.Part)
-	}
 	return found[0], nil
 }
 
@@ -104,9 +101,8 @@ func (p page) bound(f figure, machine string) (bound, bool, error) {
 	if err != nil || f.Worse == neither || (!f.holdsAnywhere() && t.machine != machine) {
 		return bound{}, false, err
 	}
-	shown := part(*text, f.Cell.Part)
-	value, err := worstAgreeing(shown, f)
-	return bound{ofManual, value, shown}, err == nil, err
+	value, err := worstAgreeing(*text, f)
+	return bound{ofManual, value, *text}, err == nil, err
 }
 
 // withTable returns the page with new figures in a table, and with the line that gives their origin.
@@ -117,6 +113,9 @@ func (p page) withTable(name string, findings []finding, revision, machine strin
 	}
 	var counts []int
 	for _, f := range findings {
+		if f.Count < minSamples {
+			return p, fmt.Errorf("the figure %s of the table %s has %d samples, but a published figure needs at least %d", f.Name, name, f.Count, minSamples)
+		}
 		text, err := t.find(f.figure.Cell)
 		if err != nil {
 			return p, err

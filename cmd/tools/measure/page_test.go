@@ -7,10 +7,10 @@ import (
 )
 
 const samplePage page = "Machine: `small`.\n\n<!-- measure: t -->\n" + `
-| shape | threads | ratio | time | model | spread | note |
-|---|---|---:|---|---|---|---|
-| A | 1 | 0.50 | 1,200 ms | 1 / 1.05 | 2.7–4.0 | |
-| A | 2 | 0.5 (0.4–0.6) | 9 ms | 7.6 and 14.4 | 1–2 | kept |
+| shape | threads | ratio | time | spread | note |
+|---|---|---:|---|---|---|
+| A | 1 | 0.50 | 1,200 ms | 2.7–4.0 | |
+| A | 2 | 0.5 (0.4–0.6) | 9 ms | 1–2 | kept |
 
 Revision: ` + "`old`.\n\n<!-- /measure -->\n\nText after the table.\n"
 
@@ -29,7 +29,6 @@ func TestBoundAllowsForRoundingAndMargin(t *testing.T) {
 		"a time on another machine": {figure{Cell: at("A | 1", "time"), Unit: milliseconds}, "large", 0},
 		"memory on another machine": {figure{Cell: at("A | 1", "time"), Unit: mebibytes}, "large", 0},
 		"a figure that informs":     {figure{Cell: at("A | 1", "ratio"), Worse: neither}, "small", 0},
-		"a part of a cell":          {figure{Cell: cell{Table: "t", Row: "A | 2", Column: "model", Part: 2}, Worse: lower}, "small", 14.35 / 1.15},
 	} {
 		b, comparable, err := samplePage.bound(c.figure, c.machine)
 		if err != nil || comparable != (c.want != 0) || math.Abs(b.Value-c.want) > 1e-9 {
@@ -40,7 +39,7 @@ func TestBoundAllowsForRoundingAndMargin(t *testing.T) {
 
 func TestUnknownCellIsAnError(t *testing.T) {
 	for _, c := range []cell{
-		{Table: "other", Row: "A | 1", Column: "ratio"}, {Table: "t", Row: "A | 1", Column: "model", Part: 3},
+		{Table: "other", Row: "A | 1", Column: "ratio"},
 		at("B", "ratio"), at("A", "ratio"), at("A | 1", "other"), at("A | 2", "note"),
 	} {
 		if b, _, err := samplePage.bound(figure{Cell: c}, "small"); err == nil {
@@ -56,15 +55,14 @@ func TestWrittenTableIsReadBack(t *testing.T) {
 	latency := figure{Cell: at("A | 1", "time"), Unit: milliseconds}
 	got, err := samplePage.withTable("t", []finding{
 		found(figure{Cell: at("A | 1", "ratio")}, 0.7, 0.71, 0.72, 0.73, 0.8),
-		found(figure{Cell: at("A | 2", "ratio")}, 0.3, 0.31, 0.9),
+		found(figure{Cell: at("A | 2", "ratio")}, 0.31, 0.31, 0.31, 0.31, 0.31, 0.31),
 		found(latency, 2.5, 2.5, 2.5, 2.5, 3),
-		found(figure{Cell: cell{Table: "t", Row: "A | 1", Column: "model", Part: 2}}, 1.1, 1.2, 1.2, 1.2, 1.3),
-		found(figure{Cell: cell{Table: "t", Row: "A | 1", Column: "spread", Range: true}, Unit: seconds}, 0.0123, 5, 12.34),
+		found(figure{Cell: cell{Table: "t", Row: "A | 1", Column: "spread", Range: true}, Unit: seconds}, 0.0123, 4, 5, 6, 12.34),
 	}, "new", "large")
 	want := page(strings.NewReplacer(
-		"| 0.50 | 1,200 ms | 1 / 1.05 | 2.7–4.0 |", "| 0.72 (0.70–0.80) | 2,500 ms (2,500–3,000) | 1 / 1.20 | 0.0123–12.3 |",
+		"| 0.50 | 1,200 ms | 2.7–4.0 |", "| 0.72 (0.70–0.80) | 2,500 ms (2,500–3,000) | 0.0123–12.3 |",
 		"0.5 (0.4–0.6)", "0.31",
-		"`old`.", "`new`. Machine: `large`. Samples of each figure: at least 3.",
+		"`old`.", "`new`. Machine: `large`. Samples of each figure: at least 5.",
 	).Replace(string(samplePage)))
 	if err != nil || got != want {
 		t.Fatalf("got the error %v and this page:\n%s", err, got)

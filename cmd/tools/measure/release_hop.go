@@ -16,7 +16,7 @@ const hopWorkers, hopLogRows, hopColumns = 4, 20, 64
 func hopMeasurement() measurement {
 	return measurement{
 		Name: "release-hop", About: fmt.Sprintf("the traces of a split on %d workers at full speed", hopWorkers),
-		Needs: []string{needLinux}, Pairs: 4, MaxPairs: 8, ofBase: true, sample: sampleHops,
+		Needs: []string{needLinux}, Pairs: defaultPairs, MaxPairs: 8, ofBase: true, sample: sampleHops,
 		Figures: []figure{
 			{Name: "cpu", About: "CPU time of the median worker's own process"},
 			{Name: "cpu" + paired.SubjectSuffix, About: "that time for 10^9 bytes of traces", Unit: seconds, Worse: neither},

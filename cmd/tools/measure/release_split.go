@@ -7,7 +7,7 @@ import (
 )
 
 // releaseSplitPairs is small, because a pair takes up to three minutes.
-const releaseSplitPairs = 4
+const releaseSplitPairs = 6
 
 // releaseMeasurements compare splits with those of the last release. They take too long for the default selection.
 func (o splitOptions) releaseMeasurements(shapes []*splitShape) []measurement {

@@ -141,7 +141,7 @@ func (r *report) printSummary(w io.Writer) {
 		}
 	}
 	if len(r.Written) > 0 {
-		fmt.Fprintf(w, "wrote these tables of %s: %s; 'go test ./cmd/tools/policy ./cmd/rpp-node/internal/callercost' names the figures that must follow\n",
+		fmt.Fprintf(w, "wrote these tables of %s: %s; 'go test ./cmd/tools/policy' names the figures that must follow\n",
 			manualPage, strings.Join(r.Written, " "))
 	}
 	fmt.Fprintf(w, "measure: %d met, %d not judged, %d undecided, %d missed, %d failed, %d not run\n",

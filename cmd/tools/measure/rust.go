@@ -103,7 +103,7 @@ func rustMeasurement(name, about string, runs []rustRun, figures []figure) measu
 			return samples, errors.Join(failures...)
 		})
 	}
-	return measurement{Name: name, About: about, Needs: []string{needLinux, "cargo", "taskset"}, Pairs: 3, MaxPairs: 6, Figures: figures, sample: sample}
+	return measurement{Name: name, About: about, Needs: []string{needLinux, "cargo", "taskset"}, Pairs: minSamples, MaxPairs: 6, Figures: figures, sample: sample}
 }
 
 func (s *session) rustScript() string { return filepath.Join(s.root, "scripts", "compare_rust.sh") }

@@ -8,6 +8,10 @@ import (
 	"rpp-node/prover/platform/testenv/paired"
 )
 
+// minSamples is the fewest samples of a published figure. The range of fewer samples misses the median too often to serve as
+// its interval.
+const minSamples = 5
+
 // defaultPairs is even, so that each side runs first equally often.
 const defaultPairs = 6
 

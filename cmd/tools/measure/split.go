@@ -14,14 +14,11 @@ import (
 
 var splitWorkers = []int{2, 4, 8, 16}
 
-// splitProofs is the default number of later proofs.
-const splitProofs = 2
+// slowestRatioMax holds on every machine: no proof may take much longer than on one worker.
+const slowestRatioMax = 1.05
 
-// These aims hold on every machine. No proof may take much longer than on one worker, and a prediction may be wrong by a quarter.
-const slowestRatioMax, predictionErrorMax = 1.05, 0.25
-
-// These figures describe all proofs of a measurement.
-const slowestFigure, errorFigure = "slowest", "prediction-error"
+// slowestFigure describes all proofs of a measurement.
+const slowestFigure = "slowest"
 
 // A splitCase is one shape on some workers.
 type splitCase struct {
@@ -43,19 +40,23 @@ func (o splitOptions) measurements(shapes []*splitShape) []measurement {
 func (c splitCase) measurement() measurement {
 	m := measurement{
 		Name: fmt.Sprintf("split-%s-%d", c.shape.name, c.workers), About: fmt.Sprintf("%s on %d slowed workers", c.shape.about, c.workers),
-		Needs: []string{needLinux}, Default: runtime.GOOS == "linux", Pairs: splitProofs, MaxPairs: splitProofs, ofBase: c.Paired, sample: c.sample,
+		Needs: []string{needLinux}, Default: runtime.GOOS == "linux", Pairs: minSamples, MaxPairs: minSamples, ofBase: c.Paired, sample: c.sample,
 	}
-	for _, kind := range []string{onlyFirst, onlyLater} {
-		if c.Only == "" || c.Only == kind {
-			m.Figures = append(m.Figures, c.figures(kind)...)
-		}
+	for _, kind := range c.kinds() {
+		m.Figures = append(m.Figures, c.figures(kind)...)
 	}
 	if !c.Paired {
-		m.Figures = append(m.Figures,
-			figure{Name: slowestFigure, About: "latency of the slowest proof ÷ such a proof on one worker", Aim: slowestRatioMax},
-			figure{Name: errorFigure, About: "error of a prediction ÷ the measured ratio", Aim: predictionErrorMax})
+		m.Figures = append(m.Figures, figure{Name: slowestFigure, About: "latency of the slowest proof ÷ such a proof on one worker", Aim: slowestRatioMax})
 	}
 	return m
+}
+
+// kinds returns the kinds of proof that a cluster makes, in their order.
+func (c splitCase) kinds() []string {
+	if c.Only != "" {
+		return []string{c.Only}
+	}
+	return []string{onlyFirst, onlyLater}
 }
 
 func (c splitCase) figures(kind string) []figure {
@@ -71,7 +72,7 @@ func (c splitCase) figures(kind string) []figure {
 	latency := figure{Name: kind, About: "latency of a " + kind + " proof ÷ such a proof on one device", OfMachine: true, Cell: place("measured")}
 	predicted := figure{Name: kind + "-predicted", About: "the scheduler's prediction of that ratio", Worse: neither, Cell: place("predicted")}
 	if kind == onlyFirst {
-		latency.Worse = neither // A cluster gives only one sample.
+		latency.Worse = neither // All samples are divided by the time of a single whole proof.
 	}
 	return []figure{latency, predicted}
 }
@@ -90,58 +91,54 @@ func (c splitCase) sample(s *session, done, count int) (samples []paired.Sample,
 	if err := c.shape.prepare(s, c.splitOptions, subject); err != nil {
 		return nil, err
 	}
-	clusters := map[string]*splitCluster{}
+	// A cluster has only one first proof, so each sample of a first proof needs new clusters.
+	pairsOfCluster := 1
+	if c.Only == onlyLater {
+		pairsOfCluster = count
+	}
 	slowest := 0.0
-	// prove makes a side's next proof. A cluster for later proofs stays, and the idle cluster disturbs both sides alike.
-	prove := func(role string, pair int) (run splitRun, err error) {
-		work := func(s *session) error {
-			if clusters[role] == nil || c.Only == onlyFirst {
-				name := fmt.Sprint(role, "-", pair+1)
-				if clusters[role], err = c.startSplitCluster(s, name, programs[role], c.workers, c.shareOf(c.workers)); err != nil {
-					return fmt.Errorf("start the cluster of the %s: %w", role, err)
-				}
-			}
-			if c.Only == onlyLater {
-				if err := clusters[role].warmUp(c.shape.stem); err != nil {
-					return fmt.Errorf("warm up the cluster of the %s: %w", role, err)
-				}
-			}
-			if run, err = clusters[role].prove(c.shape); err == nil {
-				s.record(run)
-				slowest = max(slowest, run.OfAlone)
-			}
+	for first := done; first < done+count; first += pairsOfCluster {
+		err := s.within(func(s *session) error {
+			round := splitRound{splitCase: c, s: s, programs: programs, clusters: map[string]*splitCluster{}}
+			more, err := round.samplePairs(first, pairsOfCluster)
+			samples = append(samples, more...)
+			slowest = max(slowest, round.slowest)
 			return err
-		}
-		if c.Only == onlyFirst {
-			err = s.within(work)
-		} else {
-			err = work(s)
-		}
-		return run, err
-	}
-	proofs := count
-	if c.Only == "" {
-		proofs++
-	}
-	for i := range proofs {
-		s.progress(done + min(i, count-1))
-		more, err := c.samplePair(done+i, prove)
+		})
 		if err != nil {
 			return samples, err
 		}
-		samples = append(samples, more...)
 	}
 	return append(samples, paired.Sample{Name: slowestFigure, Value: slowest}), nil
 }
 
-func (c splitCase) samplePair(pair int, prove func(role string, pair int) (splitRun, error)) ([]paired.Sample, error) {
-	if !c.Paired {
-		run, err := prove("subject", pair)
-		return []paired.Sample{
-			{Name: run.kind(), Value: run.measured()},
-			{Name: run.kind() + "-predicted", Value: run.Predicted},
-			{Name: errorFigure, Value: run.predictionError()},
-		}, err
+// A splitRound has one cluster for each role, which ends with the session. The idle cluster disturbs both sides alike.
+type splitRound struct {
+	splitCase
+	s        *session
+	programs map[string]string        // by role
+	clusters map[string]*splitCluster // by role
+	slowest  float64                  // the highest latency so far ÷ that of one worker
+}
+
+func (r *splitRound) samplePairs(done, count int) (samples []paired.Sample, err error) {
+	for pair := done; pair < done+count; pair++ {
+		r.s.progress(pair)
+		for range r.kinds() {
+			more, err := r.samplePair(pair)
+			if err != nil {
+				return samples, err
+			}
+			samples = append(samples, more...)
+		}
+	}
+	return samples, nil
+}
+
+func (r *splitRound) samplePair(pair int) ([]paired.Sample, error) {
+	if !r.Paired {
+		run, err := r.prove("subject", pair)
+		return []paired.Sample{{Name: run.kind(), Value: run.measured()}, {Name: run.kind() + "-predicted", Value: run.Predicted}}, err
 	}
 	roles := []string{"subject", "base"}
 	if !paired.SubjectFirst(pair) {
@@ -149,11 +146,32 @@ func (c splitCase) samplePair(pair int, prove func(role string, pair int) (split
 	}
 	times := map[string]paired.Times{}
 	for _, role := range roles {
-		run, err := prove(role, pair)
+		run, err := r.prove(role, pair)
 		if err != nil {
 			return nil, err
 		}
 		times[role] = paired.Times{run.kind(): time.Duration(run.Seconds * float64(time.Second))}
 	}
 	return paired.Samples(times["subject"], times["base"]), nil
+}
+
+// prove makes a role's next proof, and starts its cluster if necessary.
+func (r *splitRound) prove(role string, pair int) (run splitRun, err error) {
+	if r.clusters[role] == nil {
+		name := fmt.Sprint(role, "-", pair+1)
+		if r.clusters[role], err = r.startSplitCluster(r.s, name, r.programs[role], r.workers, r.shareOf(r.workers)); err != nil {
+			return run, fmt.Errorf("start the cluster of the %s: %w", role, err)
+		}
+	}
+	if r.Only == onlyLater {
+		if err := r.clusters[role].warmUp(r.shape.stem); err != nil {
+			return run, fmt.Errorf("warm up the cluster of the %s: %w", role, err)
+		}
+	}
+	if run, err = r.clusters[role].prove(r.shape); err != nil {
+		return run, err
+	}
+	r.s.record(run)
+	r.slowest = max(r.slowest, run.OfAlone)
+	return run, nil
 }

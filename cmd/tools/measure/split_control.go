@@ -22,7 +22,7 @@ func (o splitOptions) controlMeasurement() measurement {
 	}
 	return measurement{
 		Name: "split-control", About: "the cost of slowing 16 workers down", Figures: []figure{f},
-		Needs: []string{needLinux}, Default: runtime.GOOS == "linux", Pairs: splitProofs, MaxPairs: splitProofs,
+		Needs: []string{needLinux}, Default: runtime.GOOS == "linux", Pairs: minSamples, MaxPairs: minSamples,
 		sample: func(s *session, done, count int) ([]paired.Sample, error) {
 			return o.sampleControl(s, shape, done, count)
 		},

@@ -8,7 +8,7 @@ import (
 
 // splitOptions change the measurements split-*. The zero value gives the figures of the manual.
 type splitOptions struct {
-	Only      string        `enum:",first,later" default:"" placeholder:"first|later" help:"Time only first proofs, each on a new cluster, or only later proofs, which follow an untimed proof if the cluster is new or was idle for 45 s. Default: one first proof, and then the later proofs."`
+	Only      string        `enum:",first,later" default:"" placeholder:"first|later" help:"Time only first proofs, each on a new cluster, or only later proofs, which follow an untimed proof if the cluster is new or was idle for 45 s. Default: each new cluster makes one first and one later proof."`
 	Slow      string        `enum:",all,devices" default:"" placeholder:"all|devices" help:"Processes to slow down. Default: all, which means the devices, the workers' own processes and the client."`
 	Share     float64       `placeholder:"FRACTION" help:"Share of one core that each slowed process gets. Default: the devices together get 0.6 of the cores."`
 	Link      float64       `placeholder:"GBIT/S" help:"Speed of each node's link, which is slowed like the processes. Default: 10."`

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -47,14 +46,6 @@ func (r splitRun) kind() string {
 
 // measured is the ratio that the manual publishes.
 func (r splitRun) measured() float64 { return cmp.Or(r.OfFirst, r.Ratio) }
-
-// predictionError is a share of the measured ratio. A proof that began whole is predicted to take one worker's latency.
-func (r splitRun) predictionError() float64 {
-	if r.Predicted == 1 {
-		return math.Abs(1/r.OfAlone - 1)
-	}
-	return math.Abs(r.Predicted/r.measured() - 1)
-}
 
 func (r splitRun) String() string {
 	ratio := fmt.Sprintf("%.3f", r.Ratio)

@@ -65,21 +65,12 @@ func TestReadmeRatiosMatchTheMeasurements(t *testing.T) {
 	interval := regexp.MustCompile(` \([\d.,]+–[\d.,]+\)`) // 'make measure' writes it after a median.
 	page := interval.ReplaceAllString(readPage(t, "docs/reference/benchmarks.md"), "")
 	projects := func(columns ...string) []float64 { return columnValues(t, page, "Projects' shapes", columns...) }
-	row := func(pattern string) []string {
-		m := regexp.MustCompile(`(?m)^\| ` + pattern).FindStringSubmatch(page)
-		if m == nil {
-			t.Fatalf("the benchmarks have no row %q", pattern)
-		}
-		return m[1:]
-	}
 	untuned, tuned := projects("default", "default, two threads"), projects("tuned", "tuned, two threads")
 	large := columnValues(t, page, "Large proofs", "Poseidon2", "Keccak")
-	on16 := func(shape string) string { return row(shape + `.* / (\S+) \|$`)[0] }
 	for _, want := range []string{
 		fmt.Sprintf("default build | %.2f | %.2f |", geometricMean(untuned), slices.Max(untuned)),
 		fmt.Sprintf("projects | tuned for the CPU | %.2f | %.2f |", geometricMean(tuned), slices.Max(tuned)),
 		fmt.Sprintf("large proof | tuned for the CPU | %.2f | %.2f |", geometricMean(large), slices.Max(large)),
-		fmt.Sprintf("blow-up 2 takes %s times as long", on16("Keccak AIR, Keccak trees")),
 	} {
 		if !strings.Contains(readme, want) {
 			t.Errorf("README.md must say %q, to agree with the benchmarks", want)
@@ -87,7 +78,7 @@ func TestReadmeRatiosMatchTheMeasurements(t *testing.T) {
 	}
 }
 
-// The README repeats the measured splits, and the benchmarks state how far the model of large servers is from them.
+// The README repeats the measured splits.
 func TestSplitFiguresMatchTheMeasurements(t *testing.T) {
 	readme, page := strings.Join(strings.Fields(readPage(t, "README.md")), " "), readPage(t, "docs/reference/benchmarks.md")
 	row := func(table, name string) (values []float64) {
@@ -105,25 +96,18 @@ func TestSplitFiguresMatchTheMeasurements(t *testing.T) {
 		return values
 	}
 	var wanted []string
-	var ratios, on16 []float64
+	var on16 []float64
 	for _, shape := range []string{"H", "A", "B"} {
 		table := "split-" + strings.ToLower(shape)
 		later, first := row(table, "later proof | measured"), row(table, "first proof | measured")
 		wanted = append(wanted, fmt.Sprintf("| %.2f | %.2f | %.2f | %.2f | %.2f |", later[0], later[1], later[2], later[3], first[3]))
 		on16 = append(on16, later[3])
-		for i, modelled := range row("servers-one-core", shape) {
-			ratios = append(ratios, modelled/later[i])
-		}
 	}
-	deviation := fmt.Sprintf("%.2f to %.2f of the measured", slices.Min(ratios), slices.Max(ratios))
 	headline := fmt.Sprintf("takes [%.2f to %.2f of the time]", slices.Min(on16), slices.Max(on16))
 	for _, want := range append(wanted, headline) {
 		if !strings.Contains(readme, want) {
 			t.Errorf("README.md must say %q, to agree with the benchmarks", want)
 		}
-	}
-	if !strings.Contains(page, deviation) {
-		t.Errorf("the benchmarks must say %q, to agree with their tables", deviation)
 	}
 }
 

@@ -223,7 +223,7 @@ func isTestOnly(dir string) bool { return withinAny(dir, testOnly) || circuitTes
 const isolator = "prover/platform/testenv"
 
 // linuxOnly folders have no code for other systems, so the build tag "portable" has nothing to select there.
-var linuxOnly = []string{"cluster/test/servers", "cluster/test/process"}
+var linuxOnly = []string{"cluster/test/splitmemory", "cluster/test/process"}
 
 // assembler is what the generators of kernels are built on. Nothing else imports it:
 // generators are the packages in folders of that name.

@@ -2,8 +2,6 @@ package callercost
 
 import (
 	"fmt"
-	"os"
-	"strings"
 	"testing"
 
 	"rpp-node/prover/goldilocks/definition"
@@ -27,22 +25,21 @@ func shapeH(t *testing.T, logRows, columns int) Circuit {
 	return Of(s, st, must(s.Estimate(st.Encode())))
 }
 
-// The manual's table adds the caller to the modelled proof of the row above it.
-func TestBenchmarksHaveTheFiguresOfTheModel(t *testing.T) {
+// The times are relative to a proof on the caller's own machine, with whichever set-up is faster there.
+func TestPredictionsForShapeHOn16Workers(t *testing.T) {
 	const localMS, share, link = 8290, 0.12, 8e9
-	page := string(must(os.ReadFile("../../../../docs/reference/benchmarks.md")))
 	c, m := shapeH(t, 17, 70), Machine{Threads: 16, ProofMS: localMS}
 	local := c.Locally(m, 0)
 	first, later := min(local[0].First.MS, local[1].First.MS), min(local[0].Later.MS, local[1].Later.MS)
-	rows := []string{"| H, 2^17 rows, cached key | 8.29 |", " / 0.12 |"}
+	var got string
 	for _, f := range c.OnCluster(m, Cluster{Workers: 16, LatencyMS: share * localMS, LinkBits: link}) {
-		rows = append(rows, fmt.Sprintf("| %s set-up | %.2f | %.1f GiB | %.2f | %.1f GiB |", f.SetUp.Label(),
-			f.First.MS/first, float64(f.First.MemoryBytes)/(1<<30), f.Later.MS/later, float64(f.Later.MemoryBytes)/(1<<30)))
+		got += fmt.Sprintf("%s set-up: first %.2f and %.1f GiB, later %.2f and %.1f GiB\n", f.SetUp.Label(),
+			f.First.MS/first, float64(f.First.MemoryBytes)/(1<<30), f.Later.MS/later, float64(f.Later.MemoryBytes)/(1<<30))
 	}
-	for _, row := range rows {
-		if !strings.Contains(page, row) {
-			t.Errorf("the benchmarks lack %q", row)
-		}
+	const want = "Plonky3's set-up: first 0.44 and 3.2 GiB, later 0.20 and 3.0 GiB\n" +
+		"light set-up: first 0.39 and 0.9 GiB, later 0.15 and 0.2 GiB\n"
+	if got != want {
+		t.Errorf("got:\n%swant:\n%s", got, want)
 	}
 }
 

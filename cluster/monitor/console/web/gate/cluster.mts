@@ -1,6 +1,6 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, openSync, readFileSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import { join } from "node:path";
 
 export const { PROGRAM: program = "", FOLDER: folder = "" } = process.env;
@@ -56,7 +56,3 @@ export function witness(family: string, seed: number): string {
   run("witness", "sample", "--family", family, "--seed", String(seed), "-o", file);
   return file;
 }
-
-/** What all nodes have used of the processor, in hundredths of a second. */
-export const ticks = () =>
-  [...nodes.values()].flatMap(({ child }) => readFileSync(`/proc/${child.pid}/stat`, "utf8").split(" ").slice(13, 15)).reduce((sum, n) => sum + +n, 0);

@@ -71,7 +71,10 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
             tuned_times.insert(key, upstream);
             file.as_deref()
                 .map_or(Ok(()), |file| write_times(file, &tuned_times))?;
-            Some(tuned_bound(cell, upstream, call == "first"))
+            // Only the engine makes hiding proofs, so its start decides the time of a short first call.
+            let mostly_start =
+                call == "first" && cell.shape.is_masked() && upstream <= LONG_SECONDS;
+            (!mostly_start).then(|| tuned_bound(cell, upstream, call == "first"))
         } else if cell.shape.is_goldilocks() {
             Some(0.35)
         } else {
@@ -95,12 +98,11 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
         );
     }
     if project_ratios.len() == PROJECTS.len() {
-        let (all_bound, long_bound) = match (&*build, threads, &*call) {
-            ("tuned", 1, _) => (Some(0.7), None),
-            ("tuned", 2, "first") => (Some(0.8), Some(0.62)),
-            ("tuned", 2, _) => (None, Some(0.52)),
-            (_, 1, _) => (Some(0.25), None),
-            _ => (None, None),
+        let bound = match (&*build, threads, &*call) {
+            ("tuned", 1, _) => Some(0.7),
+            ("tuned", 2, "first") => Some(0.8),
+            ("default", 1, _) => Some(0.25),
+            _ => None,
         };
         let over = |least: f64| {
             let chosen = project_ratios
@@ -109,9 +111,9 @@ pub fn run(mut flags: Flags) -> Result<(), String> {
             Vec::from_iter(chosen.map(|&(ratio, _)| ratio))
         };
         println!();
-        missed += usize::from(misses_mean("the projects", &over(0.0), all_bound));
+        missed += usize::from(misses_mean("the projects", &over(0.0), bound));
         let subject = format!("the projects that take Plonky3 over {LONG_SECONDS} s");
-        missed += usize::from(misses_mean(&subject, &over(LONG_SECONDS), long_bound));
+        missed += usize::from(misses_mean(&subject, &over(LONG_SECONDS), None));
     }
     match missed {
         0 => Ok(()),

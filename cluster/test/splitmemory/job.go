@@ -1,6 +1,6 @@
 //go:build linux
 
-package servers
+package splitmemory
 
 import (
 	"bytes"
@@ -23,10 +23,8 @@ import (
 // Job is a job of a user's circuit.
 type Job struct {
 	registered.Job
-	t     *testing.T
-	hides bool
-	dir   string   // has the files body, values, spec and witness
-	proof [32]byte // the digest of the first proof, which all later proofs must have
+	t   *testing.T
+	dir string // has the files body, values, spec and witness
 }
 
 func must(t *testing.T, err error) {
@@ -47,33 +45,19 @@ func NewJob(t *testing.T, circuit, statement, traces []byte) *Job {
 	must(t, err)
 	sp, job, err := c.PrepareAttached("acme", statement, registered.Digest(pieces))
 	must(t, err)
-	j := &Job{Job: job, t: t, hides: c.Scheme().Hides(), dir: t.TempDir()}
+	j := &Job{Job: job, t: t, dir: t.TempDir()}
 	write := func(name string, data []byte) error { return os.WriteFile(filepath.Join(j.dir, name), data, 0o600) }
 	values := circuit[int64(len(circuit))-c.ValuesBytes():]
 	must(t, errors.Join(write("body", c.Body()), write("values", values), write("spec", sp.Encode()), write("witness", slices.Concat(pieces...))))
 	return j
 }
 
-// Group says how a job is proved.
-type Group struct {
-	Cores int // of each participant
-	// Shares has each participant's number of shards, whose sum is a power of two. It is nil for a whole proof.
-	Shares []int
-	// Warm measures the second proof of the same processes, which finds a divided key in their caches.
-	Warm bool
-}
-
-// Even returns the shares of so many participants in a proof with so many shards.
-func Even(participants, shards int) []int {
-	return slices.Repeat([]int{shards / participants}, participants)
-}
-
-// Run proves the job, and returns the participants' measurements, the coordinator's first. The test program must have
-// a test named TestParticipant that calls Participate.
-func (j *Job) Run(g Group) []Measurement {
-	commands := make([]*exec.Cmd, max(1, len(g.Shares)))
+// Peaks proves the job with one shard for each participant, whose number must be a power of two. It returns their peak
+// memory in bytes, the coordinator's first. The test program must have a test named TestParticipant that calls Participate.
+func (j *Job) Peaks(participants int) []int64 {
+	commands := make([]*exec.Cmd, participants)
 	for i := range commands {
-		encoded, err := json.Marshal(order{Group: g, Dir: j.dir, Place: i})
+		encoded, err := json.Marshal(order{Participants: participants, Dir: j.dir, Place: i})
 		must(j.t, err)
 		commands[i] = exec.CommandContext(j.t.Context(), "/proc/self/exe", "-test.short", "-test.run", "^TestParticipant$")
 		commands[i].Env = append(os.Environ(), "GOMAXPROCS=1", "GOGC=20", fmt.Sprintf("%s=%s", orderEnv, encoded))
@@ -92,17 +76,13 @@ func (j *Job) Run(g Group) []Measurement {
 			must(j.t, f.Close())
 		}
 	}
-	runs := make([]Measurement, len(commands))
+	peaks := make([]int64, len(commands))
 	for i, c := range commands {
 		err := c.Wait()
 		out := c.Stdout.(*bytes.Buffer).Bytes()
-		if err = cmp.Or(err, json.NewDecoder(bytes.NewReader(out)).Decode(&runs[i])); err != nil {
-			j.t.Fatalf("participant %d of %+v: %v\n%s", i, g, err, out)
+		if err = cmp.Or(err, json.NewDecoder(bytes.NewReader(out)).Decode(&peaks[i])); err != nil {
+			j.t.Fatalf("participant %d of %d: %v\n%s", i, participants, err, out)
 		}
 	}
-	j.proof = cmp.Or(j.proof, runs[0].Proof)
-	if runs[0].Proof != j.proof {
-		j.t.Errorf("%+v makes another proof", g)
-	}
-	return runs
+	return peaks
 }
