@@ -5,7 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/artifact"
 )
@@ -47,7 +47,7 @@ func (n *Node) ReleaseAlone(ctx context.Context, id fsm.JobID, file []byte) erro
 	n.machine.View(func(s *fsm.State) { j, _ = s.Job(id) })
 	return n.Say(ctx, &fsm.ReleaseJob{
 		Job: id, ProofDigest: d, ProofBytes: uint64(len(file)), Assembler: n.self.ID,
-		Receipts: []fsm.Receipt{fsm.SignReceipt(n.self.Key, n.self.ID, release.Claim(n.self.Cluster, j, d, n.self.Build))},
+		Receipts: []fsm.Receipt{fsm.SignReceipt(n.self.Key, n.self.ID, majority.Claim(n.self.Cluster, j, d, n.self.Build))},
 	}, n.self.Now().UnixMilli())
 }
 

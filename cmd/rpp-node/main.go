@@ -27,6 +27,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/help"
 	"rpp-node/cmd/rpp-node/internal/incident"
+	"rpp-node/cmd/rpp-node/internal/jobs"
 	"rpp-node/cmd/rpp-node/internal/keycmd"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/pipe"
@@ -63,12 +64,12 @@ type commands struct {
 	Worker    serve.WorkerCmd    `cmd:"" group:"run" help:"Run a worker, which makes proofs."`
 	Dev       serve.DevCmd       `cmd:"" group:"run" help:"Run a development cluster in one process on loopback."`
 
-	Submit    validator.ProofsSubmitCmd `cmd:"" group:"use" help:"Have a cluster prove your circuit or a witness."`
-	Jobs      validator.JobsCmd         `cmd:"" group:"use" help:"List, show, watch, fetch, cancel and delete jobs."`
-	Status    admin.ClusterStatusCmd    `cmd:"" group:"use" help:"Show the health of a cluster."`
-	Validator validator.Cmd             `cmd:"" group:"use" help:"Aggregate proofs; manage voting keys; check health."`
-	Identity  admin.IdentityCmd         `cmd:"" group:"use" help:"Show or change the identity that commands use."`
-	Renew     admin.RenewCmd            `cmd:"" group:"use" help:"Renew a user's certificate."`
+	Submit    jobs.SubmitCmd         `cmd:"" group:"use" help:"Have a cluster prove your circuit or a witness."`
+	Jobs      jobs.Cmd               `cmd:"" group:"use" help:"List, show, watch, fetch, cancel and delete jobs."`
+	Status    admin.ClusterStatusCmd `cmd:"" group:"use" help:"Show the health of a cluster."`
+	Validator validator.Cmd          `cmd:"" group:"use" help:"Aggregate proofs; manage voting keys; check health."`
+	Identity  admin.IdentityCmd      `cmd:"" group:"use" help:"Show or change the identity that commands use."`
+	Renew     admin.RenewCmd         `cmd:"" group:"use" help:"Renew a user's certificate."`
 
 	Cluster  admin.ClusterCmd      `cmd:"" group:"operate" help:"Manage members, settings, upgrades and backups."`
 	Tenants  admin.TenantsCmd      `cmd:"" group:"operate" help:"List, limit and suspend tenants; report their usage."`
@@ -109,9 +110,9 @@ type commands struct {
 
 // circuitsCmd has all commands about circuits: those that work on files, and those that call a cluster.
 type circuitsCmd struct {
-	List validator.AllCircuitsCmd `cmd:"" help:"List your circuits in the cluster, and the built-in circuits."`
+	List jobs.AllCircuitsCmd `cmd:"" help:"List your circuits in the cluster, and the built-in circuits."`
 	offline.CircuitsCmd
-	validator.RegistrationCmds
+	jobs.RegistrationCmds
 	admin.CircuitSettingsCmds
 }
 

@@ -14,4 +14,4 @@ type Arrival interface {
 }
 
 // ErrNotPrepared says that a participant cannot begin its work before the witness is complete.
-var ErrNotPrepared = errors.New("proving: this job cannot be prepared")
+var ErrNotPrepared = errors.New("engine: this job cannot be prepared")

@@ -12,10 +12,10 @@ import (
 // The ways in which a request can be wrong, besides its witness.
 var (
 	// ErrSpec says that a spec asks for what its own key rules out.
-	ErrSpec = errors.New("proving: the spec contradicts its key")
+	ErrSpec = errors.New("engine: the spec contradicts its key")
 	// ErrDigest says that the witness differs from the witness that the spec names. The fault lies
 	// with its delivery, not with the job.
-	ErrDigest = errors.New("proving: the witness does not match the digest in the spec")
+	ErrDigest = errors.New("engine: the witness does not match the digest in the spec")
 )
 
 // InvalidWitness says that a witness proves nothing: it cannot be read, it breaks the

@@ -161,7 +161,7 @@ func (e *execution) planShards(o *stark.Options) error {
 	helpers := len(e.group.Helpers)
 	// Only the coordinator itself may choose frugal mode, which it does after this call (shouldStartFrugal).
 	if o.Frugal {
-		return errors.New("proving: Frugal cannot be combined with a Group")
+		return errors.New("engine: Frugal cannot be combined with a Group")
 	}
 	if o.Plan.LogShards == 0 {
 		o.Plan.LogShards = max(min(e.Key.Sys.FRI.LogBlowup, MaxLogShards), bits.Len(uint(helpers)))

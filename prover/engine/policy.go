@@ -47,11 +47,11 @@ const (
 
 var (
 	// ErrFault says that a proof of a valid witness went wrong.
-	ErrFault = errors.New("proving: hardware fault or software bug")
+	ErrFault = errors.New("engine: hardware fault or software bug")
 	// ErrUnprovable says that a tenant's circuit has no valid proof, although the witness satisfies it.
 	ErrUnprovable = errors.New("every row satisfies the circuit, but two attempts gave no valid proof")
 	// ErrKey says that a key differs from the key that a spec or a coordinator names.
-	ErrKey = errors.New("proving: the key does not match the spec")
+	ErrKey = errors.New("engine: the key does not match the spec")
 	// ErrTooFew ends a split proof whose remaining participants lack the memory for the shards of the lost helpers.
 	ErrTooFew = split.ErrTooFew
 )

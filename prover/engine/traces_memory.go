@@ -37,7 +37,7 @@ type TraceMemory struct {
 func (t TraceMemory) TakenOver(m Mode) bool { return t.HeldBytes > 0 && m.HoldsPartialLDE() }
 
 // ErrTracesConsumed says that the traces cannot be supplied again, because an earlier attempt has used up the only copy.
-var ErrTracesConsumed = errors.New("proving: an earlier attempt has used the traces up")
+var ErrTracesConsumed = errors.New("engine: an earlier attempt has used the traces up")
 
 // TracesError says that a file of traces is malformed, or does not fit its circuit and its statement.
 type TracesError struct{ Err error }

@@ -10,11 +10,11 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition/interop"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/tape"
 	"rpp-node/prover/internal/vectors"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/system"
 	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/tape"
 )
 
 // vectorJSON is what upstream said about one circuit: what it derived from it, and what

@@ -8,11 +8,11 @@ import (
 
 	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/tape"
 	"rpp-node/prover/internal/vectors"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/merkle/tree"
+	"rpp-node/prover/system/tape"
 )
 
 // batch is a committed batch of a vector: its tree up to the cap, and what a verifier

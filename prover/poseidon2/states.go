@@ -4,7 +4,7 @@ package poseidon2
 
 import (
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/scratch"
+	"rpp-node/prover/platform/scratch"
 	"rpp-node/prover/poseidon2/internal/plan"
 )
 

@@ -8,7 +8,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/internal/leader/leaderstate"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 	"rpp-node/scheduler/costmodel"
@@ -34,7 +34,7 @@ type Config struct {
 	OutboundOnly   func(fsm.NodeID) bool      // as in leaderstate.Config
 	Quota          Quota
 	// StoreProof stores a proof on this voter, from where Voters reads it for a request without a file.
-	StoreProof func(release.ReceiptRequest) error
+	StoreProof func(majority.ReceiptRequest) error
 	// StoreTimeline stores the timeline of a job that has ended.
 	StoreTimeline func(*fsm.Job, *rppv1.Timeline)
 	// ListPlans computes the plans of a job from its circuit and its record.
@@ -72,8 +72,8 @@ type Raft interface {
 // Voters asks voters, this one included, for receipts. It checks signatures, and that the
 // answer is about what was asked.
 type Voters interface {
-	// Receipt returns a *release.Rejection if the voter's verifier refuses the proof.
-	Receipt(ctx context.Context, voter fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error)
+	// Receipt returns a *majority.Rejection if the voter's verifier refuses the proof.
+	Receipt(ctx context.Context, voter fsm.NodeID, request majority.ReceiptRequest) (fsm.Receipt, error)
 }
 
 // Witnesses reads a witness, from this node's store or another voter's.

@@ -21,7 +21,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/leader"
 	"rpp-node/cluster/internal/leader/leaderstate"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
@@ -120,11 +120,11 @@ func (l *lab) Term() uint64                  { return 1 }
 func (l *lab) Leadership() <-chan bool       { return l.leads }
 func (l *lab) Voters() []fsm.NodeID          { return []fsm.NodeID{voter} }
 
-func (l *lab) Receipt(_ context.Context, _ fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error) {
+func (l *lab) Receipt(_ context.Context, _ fsm.NodeID, request majority.ReceiptRequest) (fsm.Receipt, error) {
 	if request.File == nil {
 		file, stored := l.disk.Load(request.Digest)
 		if !stored {
-			return fsm.Receipt{}, release.ErrProofLost
+			return fsm.Receipt{}, majority.ErrProofLost
 		}
 		request.File = file.([]byte)
 	}
@@ -134,7 +134,7 @@ func (l *lab) Receipt(_ context.Context, _ fsm.NodeID, request release.ReceiptRe
 	return fsm.SignReceipt(key, voter, fsm.ReceiptClaim{Cluster: cluster, Job: request.Job, Spec: fsm.Digest(request.Job), Proof: request.Digest, Build: "b"}), nil
 }
 
-func (l *lab) storeProof(request release.ReceiptRequest) error {
+func (l *lab) storeProof(request majority.ReceiptRequest) error {
 	l.disk.Store(request.Digest, request.File)
 	return nil
 }
@@ -397,7 +397,7 @@ func TestRejectedProofIsMadeAnew(t *testing.T) {
 	within(t, func(t *testing.T, l *lab) {
 		l.verify = func(file []byte) error {
 			if string(file) != "proof" {
-				return &release.Rejection{Code: "V001", Reason: "false"}
+				return &majority.Rejection{Code: "V001", Reason: "false"}
 			}
 			return nil
 		}

@@ -13,7 +13,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
@@ -22,7 +22,7 @@ import (
 type log struct {
 	machine *fsm.Machine
 	changes chan bool
-	asked   chan release.ReceiptRequest
+	asked   chan majority.ReceiptRequest
 	voter   fsm.NodeID
 
 	mu    sync.Mutex // guards the rest
@@ -42,9 +42,11 @@ func (r *log) Leadership() <-chan bool       { return r.changes }
 func (r *log) Voters() []fsm.NodeID          { return []fsm.NodeID{r.voter} }
 
 // silence answers no question.
-type silence struct{ asked chan<- release.ReceiptRequest }
+type silence struct {
+	asked chan<- majority.ReceiptRequest
+}
 
-func (s silence) Receipt(ctx context.Context, _ fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error) {
+func (s silence) Receipt(ctx context.Context, _ fsm.NodeID, request majority.ReceiptRequest) (fsm.Receipt, error) {
 	s.asked <- request
 	<-ctx.Done()
 	return fsm.Receipt{}, ctx.Err()
@@ -84,7 +86,7 @@ func leading(t *testing.T) (*Leader, *log) {
 	t.Helper()
 	key := ed25519.NewKeyFromSeed(make([]byte, 32))
 	r := &log{machine: fsm.NewMachine("test", func(error) {}), changes: make(chan bool, 1), voter: fsm.NodeIDOf(fsm.SPKI(key.Public().(ed25519.PublicKey)))}
-	r.asked = make(chan release.ReceiptRequest, 1)
+	r.asked = make(chan majority.ReceiptRequest, 1)
 	c := scheduler.DefaultConfig()
 	c.HoldOff = 0
 	l := New(Config{

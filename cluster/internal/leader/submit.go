@@ -3,7 +3,7 @@ package leader
 import (
 	"context"
 
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/state/jobspec"
 	"rpp-node/scheduler/costmodel"
@@ -25,7 +25,7 @@ type Submission struct {
 	Propose func() (*fsm.Result, error)
 }
 
-// Submit takes a job through the steps of release.Submit. A job that is already released needs neither
+// Submit takes a job through the steps of majority.Submit. A job that is already released needs neither
 // its witness nor disk space.
 func (l *Leader) Submit(ctx context.Context, job Submission) (*fsm.Result, error) {
 	var released bool
@@ -45,35 +45,35 @@ func (l *Leader) submit(ctx context.Context, job Submission, released bool) (*fs
 	leading, done := l.While(ctx)
 	defer done()
 	c, voters := job.Command, l.cfg.Raft.Voters()
-	s, stored := release.NewSubmit(len(voters)), make(chan error, len(voters))
+	s, stored := majority.NewSubmit(len(voters)), make(chan error, len(voters))
 	if released || jobspec.KindOfJob(&c.Statement).Witness == jobspec.FromCaller {
-		s = release.NewAttachedSubmit()
+		s = majority.NewAttachedSubmit()
 	}
-	for next := release.Admit; next != release.Answer; {
+	for next := majority.Admit; next != majority.Answer; {
 		switch next {
-		case release.Admit:
+		case majority.Admit:
 			unreserve, err := l.admit(ctx, job, released)
 			if err == nil {
 				defer unreserve()
 			}
 			next = s.Admitted(err)
-		case release.Store:
+		case majority.Store:
 			for _, v := range voters {
 				job.Store(v, func(err error) { stored <- err })
 			}
-			next = release.Wait
-		case release.Wait:
+			next = majority.Wait
+		case majority.Wait:
 			select {
 			case err := <-stored:
 				next = s.Stored(err)
 			case <-leading.Done():
 				next = s.Abandon(context.Cause(leading))
 			}
-		case release.Propose:
+		case majority.Propose:
 			next = s.Proposed(job.Propose())
-		case release.Forget:
+		case majority.Forget:
 			l.forget(ctx, c)
-			next = release.Answer
+			next = majority.Answer
 		}
 	}
 	return s.Outcome()

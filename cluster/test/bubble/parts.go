@@ -9,7 +9,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/internal/leader"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/internal/replication/commit"
 	"rpp-node/cluster/internal/replication/replica"
 	pki "rpp-node/cluster/network/identity"
@@ -57,7 +57,7 @@ type ownReceipts struct {
 	leader.Voters
 }
 
-func (v ownReceipts) Receipt(ctx context.Context, voter fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error) {
+func (v ownReceipts) Receipt(ctx context.Context, voter fsm.NodeID, request majority.ReceiptRequest) (fsm.Receipt, error) {
 	r, err := v.Voters.Receipt(ctx, voter, request)
 	if err == nil && voter == v.l.id {
 		v.l.c.oracle.signed(v.l.name, request.Job, request.File, r)
@@ -74,7 +74,7 @@ func (v verifier) VerifyProof(_ context.Context, j *fsm.Job, _ fsm.Digest, file 
 		check = plant(v.l.name, check)
 	}
 	if err := check(j.ID, file); err != nil {
-		return &release.Rejection{Code: "V1-bubble", Reason: err.Error()}
+		return &majority.Rejection{Code: "V1-bubble", Reason: err.Error()}
 	}
 	return nil
 }

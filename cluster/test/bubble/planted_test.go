@@ -14,7 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"rpp-node/cluster/internal/leader"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/test/fakenet"
 	"rpp-node/prover/platform/testenv"
@@ -115,9 +115,9 @@ type forger struct {
 	leader.Voters
 }
 
-func (f forger) Receipt(_ context.Context, voter fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error) {
+func (f forger) Receipt(_ context.Context, voter fsm.NodeID, request majority.ReceiptRequest) (fsm.Receipt, error) {
 	who := f.c.voterByID(voter)
-	return fsm.SignReceipt(who.key, who.id, release.Claim(clusterID, &fsm.Job{ID: request.Job, Statement: fsm.Statement{Fingerprint: fingerprint}}, request.Digest, buildName)), nil
+	return fsm.SignReceipt(who.key, who.id, majority.Claim(clusterID, &fsm.Job{ID: request.Job, Statement: fsm.Statement{Fingerprint: fingerprint}}, request.Digest, buildName)), nil
 }
 
 // A vote whose writing a crash has torn: a candidate whose log is behind, and which the

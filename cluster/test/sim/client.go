@@ -6,7 +6,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/leader/leaderstate"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/prover/usercircuit/registered"
 )
@@ -111,7 +111,7 @@ func (w *world) heard(r *request, a answer, again func(time.Duration)) {
 	}
 }
 
-// submit takes a job through the steps of release.Submit.
+// submit takes a job through the steps of majority.Submit.
 func (v *voter) submit(sp *spec, tenant, key string, reply func(answer)) {
 	t := v.term
 	if t == nil {
@@ -119,14 +119,14 @@ func (v *voter) submit(sp *spec, tenant, key string, reply func(answer)) {
 		return
 	}
 	c := &fsm.SubmitJob{Tenant: tenant, IdempotencyKey: key, Statement: sp.statement, Demand: sp.demand, Urgency: fsm.Urgency{WorkersMax: sp.workersMax}}
-	s := release.NewSubmit(len(v.w.voters))
+	s := majority.NewSubmit(len(v.w.voters))
 	if c.Attached {
-		s = release.NewAttachedSubmit()
+		s = majority.NewAttachedSubmit()
 	}
-	var do func(release.Next)
-	do = func(next release.Next) {
+	var do func(majority.Next)
+	do = func(next majority.Next) {
 		switch next {
-		case release.Admit:
+		case majority.Admit:
 			v.w.checkAdmissible(c)
 			err := t.Admit(c, false)
 			if err != nil {
@@ -135,23 +135,23 @@ func (v *voter) submit(sp *spec, tenant, key string, reply func(answer)) {
 				reply(answer{job: sp.id})
 			}
 			do(s.Admitted(err))
-		case release.Store:
+		case majority.Store:
 			for _, o := range v.w.voters {
 				call(v.node, o.node, storeTimeout, func(reply func(any, error)) {
 					o.disk.put(sp.witness, v.w.seams.LaxStore, func(err error) { reply(nil, err) })
 				}, func(_ any, err error) { do(s.Stored(err)) })
 			}
-		case release.Propose:
+		case majority.Propose:
 			v.order(c, func(r fsm.Result, err error) { do(s.Proposed(&r, err)) })
-		case release.Forget:
+		case majority.Forget:
 			t.soon(func() { t.CancelReservation(sp.id) })
-			do(release.Answer)
-		case release.Answer:
+			do(majority.Answer)
+		case majority.Answer:
 			_, err := s.Outcome()
 			reply(answer{job: sp.id, err: err})
 		}
 	}
-	do(release.Admit)
+	do(majority.Admit)
 }
 
 // checkAdmissible says that a real voter would pass the job of a user's circuit on to the leader.

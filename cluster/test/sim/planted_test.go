@@ -8,7 +8,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/leader/leaderstate"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/prover/platform/testenv"
 	"rpp-node/scheduler"
@@ -36,10 +36,10 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 			return Seams{Verify: func(bool) bool { return true }}
 		}, unverified},
 		{"one receipt is enough, for the leader and for the state machine", 0, func() Seams {
-			return Seams{Gather: func(g *release.Gather) leaderstate.Gather { return hasty{g} }, Apply: fewReceipts}
+			return Seams{Gather: func(g *majority.Gather) leaderstate.Gather { return hasty{g} }, Apply: fewReceipts}
 		}, unverified},
 		{"one receipt is enough for the leader", 0, func() Seams {
-			return Seams{Gather: func(g *release.Gather) leaderstate.Gather { return noRecheckGather{g} }}
+			return Seams{Gather: func(g *majority.Gather) leaderstate.Gather { return noRecheckGather{g} }}
 		}, stuck},
 		{"a release counts twice", 0, func() Seams { return Seams{Apply: releasedTwice()} }, duplicated},
 		{"one voter applies by its own clock", 0, func() Seams { return Seams{Apply: ownClock} }, diverged},
@@ -145,22 +145,22 @@ func says(words string) func(*Outcome) bool {
 }
 
 // hasty releases on the first receipt.
-type hasty struct{ *release.Gather }
+type hasty struct{ *majority.Gather }
 
-func (g hasty) Signed(r fsm.Receipt) release.Verdict {
+func (g hasty) Signed(r fsm.Receipt) majority.Verdict {
 	g.Gather.Signed(r)
-	return release.Released
+	return majority.Released
 }
 
 // noRecheckGather does so once, and does not look again.
-type noRecheckGather struct{ *release.Gather }
+type noRecheckGather struct{ *majority.Gather }
 
-func (g noRecheckGather) Signed(r fsm.Receipt) release.Verdict {
+func (g noRecheckGather) Signed(r fsm.Receipt) majority.Verdict {
 	g.Gather.Signed(r)
-	return release.Released
+	return majority.Released
 }
 
-func (noRecheckGather) Verdict() release.Verdict { return release.Pending }
+func (noRecheckGather) Verdict() majority.Verdict { return majority.Pending }
 
 // fewReceipts takes the voters that signed for all that there are.
 func fewReceipts(_ int, s *fsm.State, index uint64, c fsm.Command) fsm.Result {

@@ -2,7 +2,7 @@ package sim
 
 import (
 	"rpp-node/cluster/internal/leader/leaderstate"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
@@ -11,7 +11,7 @@ import (
 // come in here, and nowhere else.
 type Seams struct {
 	Scheduler func(*scheduler.Scheduler) leaderstate.Scheduler
-	Gather    func(*release.Gather) leaderstate.Gather
+	Gather    func(*majority.Gather) leaderstate.Gather
 	// Apply is fsm.Apply on one voter.
 	Apply func(voter int, s *fsm.State, index uint64, c fsm.Command) fsm.Result
 	// Event says whether a leader hears of a change.

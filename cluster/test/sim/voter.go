@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 )
 
@@ -125,9 +125,9 @@ func (v *voter) restore(index, term uint64, snapshot []byte) {
 // View implements fsm.Viewer.
 func (v *voter) View(read func(*fsm.State)) { read(v.state) }
 
-// receipt gives a release.Ballot this voter's disk, and a verifier that knows the only proof.
-func (v *voter) receipt(req release.ReceiptRequest, reply func(fsm.Receipt, error)) {
-	b, err := release.Voter{ID: v.id, Key: v.key, Build: build}.Open(v.state, req)
+// receipt gives a majority.Ballot this voter's disk, and a verifier that knows the only proof.
+func (v *voter) receipt(req majority.ReceiptRequest, reply func(fsm.Receipt, error)) {
+	b, err := majority.Voter{ID: v.id, Key: v.key, Build: build}.Open(v.state, req)
 	err = cmp.Or(req.Check(), err)
 	if err != nil {
 		reply(fsm.Receipt{}, err)
@@ -139,7 +139,7 @@ func (v *voter) receipt(req release.ReceiptRequest, reply func(fsm.Receipt, erro
 		if stored && verified {
 			v.w.oracle.verified(v.index, req.Job)
 		}
-		if r, err := b.Receipt(); err != release.ErrPending {
+		if r, err := b.Receipt(); err != majority.ErrPending {
 			reply(r, err)
 		}
 	}
@@ -154,7 +154,7 @@ func (v *voter) receipt(req release.ReceiptRequest, reply func(fsm.Receipt, erro
 			b.Verified(nil)
 		} else {
 			v.w.hit(seenRejection)
-			b.Verified(&release.Rejection{Code: "V001", Reason: "false proof"})
+			b.Verified(&majority.Rejection{Code: "V001", Reason: "false proof"})
 		}
 		answer()
 	})

@@ -39,10 +39,10 @@ var layers = map[string][]string{
 // belongs to the entry of its source.
 var folderOrders = map[string][]string{
 	"prover": {
-		"internal", "platform",
-		"field", "matrix", "internal/hash", "poseidon2", "merkle",
-		"air", "lookup", "system", "internal/tape",
-		"definition", "internal/format06",
+		"platform", "internal",
+		"field", "matrix", "poseidon2", "merkle",
+		"air", "lookup", "system",
+		"definition",
 		"engine", "key",
 		"chain", "circuit", "aggregate",
 		"usercircuit", "goldilocks",
@@ -209,7 +209,7 @@ var testOnly = []string{
 	"cluster/network/identity/identitytest", "cluster/test/bubble", "cluster/test/fakenet", "cluster/test/poll", "prover/platform/testenv",
 	"cluster/node/nodetest", "cluster/test/extremes", "cluster/test/memorytable", "cmd/tools/measure", "cmd/tools/testreport",
 	"cmd/simnet", // a program that tests, and forges like tests do
-	"prover/gpu/internal/feed", "prover/internal/guard", "prover/internal/tape", "prover/internal/vectors", "prover/circuit/forged", "prover/usercircuit/shapetest", "prover/usercircuit/shapetest/plantest",
+	"prover/gpu/internal/feed", "prover/internal/guard", "prover/system/tape", "prover/internal/vectors", "prover/circuit/forged", "prover/usercircuit/shapetest", "prover/usercircuit/shapetest/plantest",
 	"prover/system/verifier/verifiertest",
 }
 

@@ -15,7 +15,7 @@ var promises = map[string][]string{
 	"An unverified proof is never served": {
 		"cluster/node.TestLeaderLies",
 		"cluster/state/fsm",
-		"cluster/internal/leader/release",
+		"cluster/internal/leader/majority",
 		"cluster/test/sim/planted_test.go",
 		"cluster/test/bubble/planted_test.go",
 	},
@@ -155,7 +155,7 @@ var promises = map[string][]string{
 		"cluster/state/keys.TestVoterTakesNoForgedKey",
 		"cluster/state/fsm.TestRelease",
 		"cluster/state/fsm.TestMembers",
-		"cluster/internal/leader/release.TestQuorum",
+		"cluster/internal/leader/majority.TestQuorum",
 		"cluster/state/fsm.TestLiarSendsASnapshot",
 		"cluster/internal/replication/raft.TestSnapshotIsInspected",
 		"cluster/node.TestLeaderLies",
@@ -196,7 +196,7 @@ var promises = map[string][]string{
 	"A worker": {
 		"cluster/node/local.TestWitnessWithoutLease",
 		"cluster/node.TestLeaseOpensTheProofsOfChildren",
-		"cluster/internal/leader/release.TestQuorum",
+		"cluster/internal/leader/majority.TestQuorum",
 		"cluster/test/sim.TestLiarsCostLittle",
 	},
 	"A worker in a split": {

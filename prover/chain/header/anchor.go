@@ -7,8 +7,8 @@ import (
 	"rpp-node/prover/field"
 )
 
-// Anchor ties a header to its chain and to its time. The header's digest fixes all that a
-// header holds; the position in the accumulator is the slot in which it was made.
+// Anchor ties a header to its chain and to its time. The digest covers every field of the header. An anchor needs no
+// field for the header's slot, because the slot is the index of the anchor's leaf in the accumulator.
 type Anchor struct {
 	Header native.Digest `json:"header"` // its digest
 	Chain  uint64        `json:"chain"`

@@ -90,7 +90,7 @@ func (p *Prepared) job(k *Keys, chainID uint64, o engine.Options) *engine.Job {
 // run makes the proof file of the witness's job. The witness must have the public values, unless they are nil.
 func (p *Prepared) run(job *engine.Job, k *Keys, publics [][]field.Elem, o engine.Options) (*engine.Made, error) {
 	if o.Frugal && o.Accelerator != nil {
-		return nil, errors.New("proving: Frugal cannot be combined with an Accelerator")
+		return nil, errors.New("family: Frugal cannot be combined with an Accelerator")
 	}
 	vk := k.VK
 	f := &container.File{

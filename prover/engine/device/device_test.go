@@ -9,11 +9,11 @@ import (
 	"rpp-node/prover/engine/device"
 	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/tape"
 	"rpp-node/prover/internal/vectors"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/merkle/tree"
+	"rpp-node/prover/system/tape"
 )
 
 // natural puts bit-reversed rows into natural order, or back.

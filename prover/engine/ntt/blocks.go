@@ -6,8 +6,8 @@ import (
 	"sync"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/scratch"
 	"rpp-node/prover/platform/memory"
+	"rpp-node/prover/platform/scratch"
 )
 
 const (

@@ -11,13 +11,13 @@ import (
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/tape"
 	"rpp-node/prover/internal/vectors"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/system"
 	"rpp-node/prover/system/challenger"
 	"rpp-node/prover/system/codec"
 	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/tape"
 	"rpp-node/prover/system/verifier"
 )
 

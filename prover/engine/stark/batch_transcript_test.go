@@ -7,9 +7,9 @@ import (
 	"rpp-node/prover/engine/device"
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/engine/stark"
-	"rpp-node/prover/internal/tape"
 	"rpp-node/prover/internal/vectors"
 	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/tape"
 )
 
 // TestUpstreamTranscripts proves the vectors that come with a recording, which says where

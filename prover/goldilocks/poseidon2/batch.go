@@ -5,8 +5,8 @@ import (
 
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/poseidon2/internal/plan"
-	"rpp-node/prover/internal/scratch"
 	"rpp-node/prover/platform/kernels"
+	"rpp-node/prover/platform/scratch"
 )
 
 //go:generate go run ./internal/gen

@@ -7,7 +7,7 @@ import (
 	"time"
 	"unsafe"
 
-	"rpp-node/prover/internal/misuse"
+	"rpp-node/prover/platform/misuse"
 )
 
 // readyWords is how much Ready brings in at a time: whole huge pages.

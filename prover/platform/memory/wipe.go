@@ -3,7 +3,7 @@ package memory
 import (
 	"slices"
 
-	"rpp-node/prover/internal/scratch"
+	"rpp-node/prover/platform/scratch"
 )
 
 // wipeWords is the number of words that Wipe examines at a time: one small page.

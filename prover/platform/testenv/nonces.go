@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"rpp-node/prover/internal/nonces"
+	"rpp-node/prover/platform/nonces"
 )
 
 // RecordVariable names a file to which test binaries append every nonce that they use. 'make nonces' sets it.

@@ -4,8 +4,8 @@ import (
 	"sync/atomic"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/nonces"
 	"rpp-node/prover/internal/parallel"
+	"rpp-node/prover/platform/nonces"
 )
 
 // grindChunk witnesses are tried by a worker before it asks for more.

@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/tape"
 	"rpp-node/prover/internal/vectors"
 	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/tape"
 )
 
 // TestVectors replays upstream's recordings: base and extension elements, commitments,

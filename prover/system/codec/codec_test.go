@@ -11,11 +11,11 @@ import (
 	"testing"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/tape"
 	"rpp-node/prover/internal/vectors"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/tape"
 )
 
 // sample is an upstream proof and how it is written.

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/tape"
 	"rpp-node/prover/internal/vectors"
+	"rpp-node/prover/system/tape"
 )
 
 // TestFoldVectors folds upstream's codewords, of either degree and every arity.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"rpp-node/prover/definition"
+	"rpp-node/prover/definition/format06"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/device"
-	"rpp-node/prover/internal/format06"
 	"rpp-node/prover/key"
 	"rpp-node/prover/system"
 	"rpp-node/prover/system/soundness"

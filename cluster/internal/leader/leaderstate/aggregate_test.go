@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/prover/definition/spec"
 	"rpp-node/scheduler"
@@ -64,7 +64,7 @@ func (r *rig) proved(id fsm.JobID) {
 	r.t.Helper()
 	c := &fsm.ReleaseJob{Job: id, ProofDigest: fsm.Digest(id)}
 	for _, name := range []string{"v0", "v1"} {
-		c.Receipts = append(c.Receipts, fsm.SignReceipt(keyOf(name), idOf(name), release.Claim("c", r.replicatedJob(id), c.ProofDigest, "build")))
+		c.Receipts = append(c.Receipts, fsm.SignReceipt(keyOf(name), idOf(name), majority.Claim("c", r.replicatedJob(id), c.ProofDigest, "build")))
 	}
 	r.commit(c)
 }

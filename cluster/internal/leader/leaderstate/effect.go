@@ -5,7 +5,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 )
 
@@ -33,7 +33,7 @@ type CloseSession struct {
 // verified a proof. The result goes to Term.ReceiptAnswered.
 type RequestReceipt struct {
 	Voter   fsm.NodeID
-	Request release.ReceiptRequest
+	Request majority.ReceiptRequest
 	pending *pendingRelease
 }
 

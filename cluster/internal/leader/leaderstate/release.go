@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
@@ -46,14 +46,14 @@ func (t *Term) beginRelease(a scheduler.Assembled) {
 		}
 	}
 	if proof == nil {
-		t.step(scheduler.ProofLost{Job: a.Job, ProofDigest: a.ProofDigest, Reason: release.ErrProofLost.Error()})
+		t.step(scheduler.ProofLost{Job: a.Job, ProofDigest: a.ProofDigest, Reason: majority.ErrProofLost.Error()})
 		return
 	}
 	delete(t.receivedProofs, id) // The scheduler has compared the other proofs, so they are no longer needed.
 	// Seams.gather returns its argument, unless a test has replaced the Gather.
 	t.pendingReleases[id] = &pendingRelease{
 		job: id, assembler: proof.node, file: proof.file, bytes: proof.bytes, digest: proof.digest,
-		gather: t.cfg.Seams.gather(release.NewGather(proof.node, t.cfg.Voters())), startedAt: t.cfg.Now(),
+		gather: t.cfg.Seams.gather(majority.NewGather(proof.node, t.cfg.Voters())), startedAt: t.cfg.Now(),
 	}
 }
 
@@ -68,14 +68,14 @@ func (t *Term) requestReceipts() {
 			continue
 		}
 		if !pending.retryAt.After(now) {
-			var due []release.Asking
+			var due []majority.Asking
 			due, pending.retryAt = pending.gather.Next(now)
 			if pending.proposalRefused {
 				pending.proposalRefused = false
 				t.applyVerdict(pending, pending.gather.Verdict())
 			}
 			for _, q := range due {
-				t.emit(RequestReceipt{q.Voter, release.ReceiptRequest{Job: pending.job, File: pending.file, Digest: pending.digest}, pending})
+				t.emit(RequestReceipt{q.Voter, majority.ReceiptRequest{Job: pending.job, File: pending.file, Digest: pending.digest}, pending})
 			}
 		}
 		if !pending.retryAt.IsZero() && (t.receiptRetryAt.IsZero() || pending.retryAt.Before(t.receiptRetryAt)) {
@@ -85,21 +85,21 @@ func (t *Term) requestReceipts() {
 }
 
 // ReceiptAnswered handles the result of a RequestReceipt effect. If err is nil, r is a receipt that the caller has
-// already checked. A *release.Rejection means that the voter refuses the proof. Any other error means that the voter
+// already checked. A *majority.Rejection means that the voter refuses the proof. Any other error means that the voter
 // gave no answer.
 func (t *Term) ReceiptAnswered(q RequestReceipt, r fsm.Receipt, err error) {
 	pending, voter := q.pending, q.Voter
 	if t.pendingReleases[pending.job] != pending {
 		return // The release has ended or was replaced since the request.
 	}
-	var rejection *release.Rejection
+	var rejection *majority.Rejection
 	switch {
 	case err == nil:
 		t.applyVerdict(pending, pending.gather.Signed(r))
 	case errors.As(err, &rejection):
 		t.cfg.Log.Error("proof rejected", append(t.proofLogAttrs(pending.job), "voter", voter, "code", rejection.Code, "reason", rejection.Reason)...)
 		t.applyVerdict(pending, pending.gather.Rejected(voter, rejection.Code))
-	case errors.Is(err, release.ErrProofLost) && !pending.proposing:
+	case errors.Is(err, majority.ErrProofLost) && !pending.proposing:
 		delete(t.pendingReleases, pending.job)
 		t.ackReportsOfJob(pending.job)
 		t.step(scheduler.ProofLost{Job: scheduler.JobID(pending.job), ProofDigest: pending.digest, Reason: err.Error()})
@@ -121,14 +121,14 @@ func (t *Term) proofLogAttrs(id fsm.JobID) []any {
 
 // applyVerdict proposes the release if the voters have accepted the proof, and reports the rejection to the scheduler
 // if they have refused it. It does nothing while the verdict is open or the release is being proposed.
-func (t *Term) applyVerdict(pending *pendingRelease, v release.Verdict) {
+func (t *Term) applyVerdict(pending *pendingRelease, v majority.Verdict) {
 	switch {
 	case pending.proposing: // A late answer changes nothing.
-	case v == release.Released:
+	case v == majority.Released:
 		pending.proposing = true
 		c := &fsm.ReleaseJob{Job: pending.job, ProofDigest: pending.digest, ProofBytes: uint64(pending.bytes), Assembler: pending.assembler, Receipts: pending.gather.Receipts()}
 		t.propose(c)
-	case v == release.Refused:
+	case v == majority.Refused:
 		code, reason := pending.gather.Rejection()
 		t.observeRefusedInput("worker", pending.job)
 		delete(t.pendingReleases, pending.job)

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
@@ -50,7 +50,7 @@ func TestQuorumOfReceiptsReleases(t *testing.T) {
 func TestRejectedProofIsMadeAgain(t *testing.T) {
 	r, a, questions := assembling(t)
 	for _, q := range questions {
-		r.ReceiptAnswered(q, fsm.Receipt{}, &release.Rejection{Code: "V001"})
+		r.ReceiptAnswered(q, fsm.Receipt{}, &majority.Rejection{Code: "V001"})
 	}
 	one(t, told[scheduler.ProofRejected](r))
 	one(t, sent(r, a, takens))

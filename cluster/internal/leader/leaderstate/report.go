@@ -7,7 +7,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/prover/definition/container"
 	"rpp-node/scheduler"
@@ -115,9 +115,9 @@ func (t *Term) LacksMemoryFor(s *Session, m Message) bool {
 }
 
 // Proof returns the proof of a message for which LacksMemoryFor is true.
-func (m Message) Proof() release.ReceiptRequest {
+func (m Message) Proof() majority.ReceiptRequest {
 	report := m.event.(scheduler.Report)
-	return release.ReceiptRequest{Job: fsm.JobID(report.Job), File: m.raw.GetReport().ProofFile, Digest: report.ProofDigest}
+	return majority.ReceiptRequest{Job: fsm.JobID(report.Job), File: m.raw.GetReport().ProofFile, Digest: report.ProofDigest}
 }
 
 // DropProofFile removes the file of Proof from the message. The requests for the proof's receipts then have no file.

@@ -14,7 +14,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/prover/engine/capability"
 	"rpp-node/scheduler"
@@ -351,7 +351,7 @@ func (r *rig) hand(s *Session, p *internalv1.PartReport) {
 // sign answers a question with its voter's receipt.
 func (r *rig) sign(q RequestReceipt) {
 	name := fmt.Sprint("v", slices.IndexFunc([]string{"v0", "v1", "v2"}, func(name string) bool { return idOf(name) == q.Voter }))
-	r.ReceiptAnswered(q, fsm.SignReceipt(keyOf(name), q.Voter, release.Claim("c", r.replicatedJob(q.Request.Job), q.Request.Digest, "build")), nil)
+	r.ReceiptAnswered(q, fsm.SignReceipt(keyOf(name), q.Voter, majority.Claim("c", r.replicatedJob(q.Request.Job), q.Request.Digest, "build")), nil)
 }
 
 // release has a proof reported, signed and released.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
@@ -28,14 +28,14 @@ type Scheduler interface {
 	TakeDecisions() ([]scheduler.Decision, scheduler.Counters)
 }
 
-// Gather is the subset of release.Gather, which collects the voters' receipts for a proof, that a Term uses.
+// Gather is the subset of majority.Gather, which collects the voters' receipts for a proof, that a Term uses.
 type Gather interface {
-	Next(now time.Time) ([]release.Asking, time.Time)
-	Signed(r fsm.Receipt) release.Verdict
-	Rejected(id fsm.NodeID, code string) release.Verdict
+	Next(now time.Time) ([]majority.Asking, time.Time)
+	Signed(r fsm.Receipt) majority.Verdict
+	Rejected(id fsm.NodeID, code string) majority.Verdict
 	Failed(id fsm.NodeID, now time.Time)
 	SetVoters(ids []fsm.NodeID)
-	Verdict() release.Verdict
+	Verdict() majority.Verdict
 	Receipts() []fsm.Receipt
 	Rejection() (code, reason string)
 }
@@ -44,7 +44,7 @@ type Gather interface {
 // load. The simulator uses them to check invariants and to inject bugs. A nil hook leaves its component unwrapped.
 type Seams struct {
 	Scheduler func(*scheduler.Scheduler) Scheduler
-	Gather    func(*release.Gather) Gather
+	Gather    func(*majority.Gather) Gather
 }
 
 func (s *Seams) scheduler(inner *scheduler.Scheduler) Scheduler {
@@ -54,7 +54,7 @@ func (s *Seams) scheduler(inner *scheduler.Scheduler) Scheduler {
 	return s.Scheduler(inner)
 }
 
-func (s *Seams) gather(inner *release.Gather) Gather {
+func (s *Seams) gather(inner *majority.Gather) Gather {
 	if s.Gather == nil {
 		return inner
 	}

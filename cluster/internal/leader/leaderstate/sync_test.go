@@ -8,7 +8,7 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/scheduler"
 )
@@ -196,7 +196,7 @@ func TestRefusedCommands(t *testing.T) {
 func TestTermNeedsNoObserverAndNoSeams(t *testing.T) {
 	r := newRig(t)
 	wrapped := 0
-	for _, seams := range []Seams{{}, {Gather: func(g *release.Gather) Gather { wrapped++; return g }}} {
+	for _, seams := range []Seams{{}, {Gather: func(g *majority.Gather) Gather { wrapped++; return g }}} {
 		r.Term = New(Config{
 			Now: func() time.Time { return r.clock }, Log: slog.New(slog.DiscardHandler), State: viewer{r},
 			Voters: func() []fsm.NodeID { return r.voters }, Scheduler: r.config, Seams: seams,

@@ -5,9 +5,9 @@ import (
 	"sync"
 )
 
-// events is a queue of members that changed. It holds each of them once, however often it
-// changes, so it is as long as there are members at most; a receiver gets what the member is
-// like when it takes the event.
+// events is a queue of the names of members that have changed. A name is queued only once, however often its member
+// changes, so the queue is never longer than the list of members. An event has the member's state at the time of
+// delivery, and not at the time of the change.
 type events struct {
 	mu      sync.Mutex
 	queue   []string

@@ -16,11 +16,11 @@ type Span struct {
 	Job      [32]byte
 	Name     string
 	From, To time.Time
-	// Whole says that the span is the job's whole life: all others are below it.
+	// Whole marks the root span, which covers the job's whole life. All other spans of the job are its children.
 	Whole bool
-	// Attributes are names and values in turns.
+	// Attributes has alternating names and values.
 	Attributes []string
-	// Steps followed each other, the last until To.
+	// Steps are consecutive parts of the span. The last step ends at To, so their durations give their start times.
 	Steps []Step
 }
 

@@ -7,7 +7,7 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/internal/replication/raft"
 	"rpp-node/cluster/state/fsm"
 )
@@ -20,9 +20,9 @@ type Collector struct {
 }
 
 // Receipt asks a voter to store and verify a proof, and returns the voter's checked receipt.
-func (col *Collector) Receipt(ctx context.Context, voter fsm.NodeID, request release.ReceiptRequest) (r fsm.Receipt, err error) {
+func (col *Collector) Receipt(ctx context.Context, voter fsm.NodeID, request majority.ReceiptRequest) (r fsm.Receipt, err error) {
 	defer func() {
-		var rejection *release.Rejection
+		var rejection *majority.Rejection
 		switch {
 		case err == nil:
 			col.Signer.Observer.ReceiptCame(request.Job, voter, "signed")
@@ -49,15 +49,15 @@ func (col *Collector) Receipt(ctx context.Context, voter fsm.NodeID, request rel
 }
 
 // checkReceipt converts a voter's answer to a receipt, and verifies the receipt.
-func (col *Collector) checkReceipt(voter fsm.NodeID, request release.ReceiptRequest, m *internalv1.ReceiptResponse) (fsm.Receipt, error) {
+func (col *Collector) checkReceipt(voter fsm.NodeID, request majority.ReceiptRequest, m *internalv1.ReceiptResponse) (fsm.Receipt, error) {
 	if m.Rejected != "" {
-		return fsm.Receipt{}, &release.Rejection{Code: m.Rejected, Reason: m.Reason}
+		return fsm.Receipt{}, &majority.Rejection{Code: m.Rejected, Reason: m.Reason}
 	}
 	if len(m.Signature) != 64 || len(m.Build) > receiptBuildBytes {
 		return fsm.Receipt{}, fault.New(fault.CodeReceipts, "voter %s returned an invalid receipt: the signature has %d bytes and the build name has %d bytes", voter, len(m.Signature), len(m.Build))
 	}
 	r := fsm.Receipt{Voter: voter, Signature: [64]byte(m.Signature), Build: m.Build}
 	var err error
-	col.Signer.Machine.View(func(s *fsm.State) { err = release.CheckReceipt(s, request, r) })
+	col.Signer.Machine.View(func(s *fsm.State) { err = majority.CheckReceipt(s, request, r) })
 	return r, err
 }

@@ -8,7 +8,7 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/artifact"
 )
@@ -39,13 +39,13 @@ func (sg *Signer) Receipt(ctx context.Context, caller api.Caller, req *internalv
 	if sg.Machine == nil {
 		return nil, fault.New(fault.CodeDenied, "only voters sign receipts")
 	}
-	request := release.ReceiptRequest{Job: fsm.JobID(req.Job), File: req.ProofFile, Digest: fsm.Digest(req.ProofDigest)}
+	request := majority.ReceiptRequest{Job: fsm.JobID(req.Job), File: req.ProofFile, Digest: fsm.Digest(req.ProofDigest)}
 	if err := request.Check(); err != nil {
 		sg.Observer.Refused("proof", "", "digest mismatch")
 		return nil, err
 	}
 	r, err := sg.sign(ctx, request)
-	var rejection *release.Rejection
+	var rejection *majority.Rejection
 	if errors.As(err, &rejection) {
 		return &internalv1.ReceiptResponse{Rejected: rejection.Code, Reason: rejection.Reason, Voter: sg.ID[:]}, nil
 	}
@@ -56,15 +56,15 @@ func (sg *Signer) Receipt(ctx context.Context, caller api.Caller, req *internalv
 }
 
 // sign stores and verifies the proof, and signs a receipt. The caller has checked the proof's digest.
-func (sg *Signer) sign(ctx context.Context, request release.ReceiptRequest) (fsm.Receipt, error) {
+func (sg *Signer) sign(ctx context.Context, request majority.ReceiptRequest) (fsm.Receipt, error) {
 	store := func() error { return sg.StoreProof(request) }
-	return release.Voter{ID: sg.ID, Key: sg.Key, Build: sg.Build}.Receipt(ctx, sg.Machine, request, store, func(j *fsm.Job) error {
+	return majority.Voter{ID: sg.ID, Key: sg.Key, Build: sg.Build}.Receipt(ctx, sg.Machine, request, store, func(j *fsm.Job) error {
 		return sg.Verifier.VerifyProof(ctx, j, request.Digest, request.File)
 	})
 }
 
 // StoreProof stores a proof whose digest the caller has checked, and charges it to the tenant of its job.
-func (sg *Signer) StoreProof(request release.ReceiptRequest) error {
+func (sg *Signer) StoreProof(request majority.ReceiptRequest) error {
 	f := fsm.File{Kind: fsm.ProofArtifact, Digest: request.Digest, Bytes: uint64(len(request.File)), Job: request.Job}
 	return sg.Replica.storeCharged(sg.payerOf(request.Job), f, func() error {
 		return sg.Artifacts.PutChecked(artifact.Proof, artifact.Digest(request.Digest), request.File)

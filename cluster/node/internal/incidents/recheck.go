@@ -10,7 +10,7 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 )
 
@@ -119,11 +119,11 @@ func (svc *Service) recheckJob(ctx context.Context, j *fsm.Job) verdict {
 		return v
 	}
 	for _, voter := range svc.Commit.Voters() {
-		_, err := svc.Receipts.Receipt(ctx, voter, release.ReceiptRequest{Job: j.ID, File: file, Digest: d})
+		_, err := svc.Receipts.Receipt(ctx, voter, majority.ReceiptRequest{Job: j.ID, File: file, Digest: d})
 		if fault.Is(err, fault.CodeOverload) { // A request for the stored copy waits for memory instead.
-			_, err = svc.Receipts.Receipt(ctx, voter, release.ReceiptRequest{Job: j.ID, Digest: d})
+			_, err = svc.Receipts.Receipt(ctx, voter, majority.ReceiptRequest{Job: j.ID, Digest: d})
 		}
-		var rejection *release.Rejection
+		var rejection *majority.Rejection
 		switch {
 		case err == nil:
 			v.answers++

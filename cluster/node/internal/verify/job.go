@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/internal/recording/tracing"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/telemetry"
@@ -49,7 +49,7 @@ func (ver *Verifier) CheckReleased(ctx context.Context, j *fsm.Job, file []byte)
 		return nil
 	}
 	err := ver.verifyJob(ctx, j, file)
-	var rejection *release.Rejection
+	var rejection *majority.Rejection
 	if errors.As(err, &rejection) {
 		ver.Telemetry.FalseRelease(j, rejection.Code)
 		ver.Recorder.RecordAs(ver.Self.Name, "proof.false", j.ID.String(), "proof", p.proof.String(), "code", rejection.Code)
@@ -61,7 +61,7 @@ func (ver *Verifier) CheckReleased(ctx context.Context, j *fsm.Job, file []byte)
 	return err
 }
 
-// verifyJob verifies a proof file against a job. It returns a *release.Rejection if the file is not a valid proof
+// verifyJob verifies a proof file against a job. It returns a *majority.Rejection if the file is not a valid proof
 // of that job.
 func (ver *Verifier) verifyJob(ctx context.Context, j *fsm.Job, file []byte) error {
 	s, err := spec.Decode(j.Spec)
@@ -85,7 +85,7 @@ func (ver *Verifier) verifyJob(ctx context.Context, j *fsm.Job, file []byte) err
 	ver.Recorder.RecordLater(ver.Self.Name, "proof.verify", j.ID.String(), "family", j.Family, "code", code)
 	ver.Self.Log.Debug("verified", "target", "plonky3", "job", j.ID, "family", j.Family, "epoch", j.Epoch, "ms", took.Seconds()*1000, "code", code)
 	if code != "" {
-		return &release.Rejection{Code: code, Reason: err.Error()}
+		return &majority.Rejection{Code: code, Reason: err.Error()}
 	}
 	return nil
 }

@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/base/share"
 	"rpp-node/cluster/internal/leader/leaderstate"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/artifact"
 )
@@ -33,7 +33,7 @@ const (
 
 // Voters is the part of receipts.Collector that this package uses.
 type Voters interface {
-	Receipt(ctx context.Context, voter fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error)
+	Receipt(ctx context.Context, voter fsm.NodeID, request majority.ReceiptRequest) (fsm.Receipt, error)
 }
 
 // FairReceipts asks voters for receipts. The jobs of built-in families are passed on at once. The jobs of registered
@@ -56,7 +56,7 @@ type voterQueue struct {
 }
 
 // Receipt asks a voter to store and verify a proof, and returns the voter's checked receipt.
-func (f *FairReceipts) Receipt(ctx context.Context, voter fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error) {
+func (f *FairReceipts) Receipt(ctx context.Context, voter fsm.NodeID, request majority.ReceiptRequest) (fsm.Receipt, error) {
 	tenant := ""
 	f.Machine.View(func(s *fsm.State) {
 		if j, ok := s.Job(request.Job); ok {
@@ -67,7 +67,7 @@ func (f *FairReceipts) Receipt(ctx context.Context, voter fsm.NodeID, request re
 }
 
 // inTurn asks when it is the tenant's turn. An empty tenant means a built-in family.
-func (f *FairReceipts) inTurn(ctx context.Context, tenant string, voter fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error) {
+func (f *FairReceipts) inTurn(ctx context.Context, tenant string, voter fsm.NodeID, request majority.ReceiptRequest) (fsm.Receipt, error) {
 	q := f.queueOf(voter)
 	resident := q.resident.Try(share.Privileged, int64(len(request.File)))
 	if resident == nil {
@@ -88,7 +88,7 @@ func (f *FairReceipts) inTurn(ctx context.Context, tenant string, voter fsm.Node
 	if request.File == nil {
 		loaded, err := f.load(ctx, budget, &request)
 		if errors.Is(err, artifact.ErrNotFound) || errors.Is(err, artifact.ErrCorrupt) {
-			return fsm.Receipt{}, release.ErrProofLost
+			return fsm.Receipt{}, majority.ErrProofLost
 		}
 		if err != nil {
 			return fsm.Receipt{}, err
@@ -99,7 +99,7 @@ func (f *FairReceipts) inTurn(ctx context.Context, tenant string, voter fsm.Node
 }
 
 // load waits for memory, and reads the file of a request from the disk.
-func (f *FairReceipts) load(ctx context.Context, budget *share.Budget, request *release.ReceiptRequest) (*share.Claim, error) {
+func (f *FairReceipts) load(ctx context.Context, budget *share.Budget, request *majority.ReceiptRequest) (*share.Claim, error) {
 	info, err := f.Artifacts.Stat(artifact.Digest(request.Digest))
 	if err != nil {
 		return nil, err

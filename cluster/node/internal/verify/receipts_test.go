@@ -11,7 +11,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/base/share"
-	"rpp-node/cluster/internal/leader/release"
+	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/test/memorytable"
 	"rpp-node/store"
@@ -24,7 +24,7 @@ type slowVoters struct {
 	answer chan struct{}
 }
 
-func (v slowVoters) Receipt(_ context.Context, _ fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error) {
+func (v slowVoters) Receipt(_ context.Context, _ fsm.NodeID, request majority.ReceiptRequest) (fsm.Receipt, error) {
 	v.asked <- string(request.File)
 	<-v.answer
 	return fsm.Receipt{}, nil
@@ -38,7 +38,7 @@ func TestSlowProofsOfOneTenantDoNotStopOthers(t *testing.T) {
 		fair, failed := &FairReceipts{Voters: voters}, make(chan error, 2*backlog)
 		ask := func(tenant string, voter byte) {
 			go func() {
-				if _, err := fair.inTurn(t.Context(), tenant, fsm.NodeID{voter}, release.ReceiptRequest{File: []byte(tenant)}); err != nil {
+				if _, err := fair.inTurn(t.Context(), tenant, fsm.NodeID{voter}, majority.ReceiptRequest{File: []byte(tenant)}); err != nil {
 					failed <- err
 				}
 			}()
@@ -86,7 +86,7 @@ func TestFrozenVoterKeepsFewProofsInMemory(t *testing.T) {
 		var refused atomic.Int64
 		for range count {
 			go func() {
-				if _, err := fair.inTurn(t.Context(), "", fsm.NodeID{1}, release.ReceiptRequest{File: file}); fault.Is(err, fault.CodeOverload) {
+				if _, err := fair.inTurn(t.Context(), "", fsm.NodeID{1}, majority.ReceiptRequest{File: file}); fault.Is(err, fault.CodeOverload) {
 					refused.Add(1)
 				}
 			}()
@@ -116,14 +116,14 @@ func TestProofsAreReadFromTheDiskInTurn(t *testing.T) {
 	const count = 3 * loadedCountMax
 	voters := slowVoters{make(chan string, count), make(chan struct{})}
 	fair := &FairReceipts{Voters: voters, Artifacts: artifacts}
-	if _, err := fair.inTurn(t.Context(), "", fsm.NodeID{1}, release.ReceiptRequest{Digest: fsm.Digest{1}}); !errors.Is(err, release.ErrProofLost) {
+	if _, err := fair.inTurn(t.Context(), "", fsm.NodeID{1}, majority.ReceiptRequest{Digest: fsm.Digest{1}}); !errors.Is(err, majority.ErrProofLost) {
 		t.Errorf("a missing proof: %v", err)
 	}
 	fair.queueOf(fsm.NodeID{1}).loadedRegistered.Try(share.Privileged, loadedRegisteredBytes) // Built-in families do not need it.
 	results := make(chan error)
 	for range count {
 		go func() {
-			_, err := fair.inTurn(t.Context(), "", fsm.NodeID{1}, release.ReceiptRequest{Digest: fsm.Digest(digest)})
+			_, err := fair.inTurn(t.Context(), "", fsm.NodeID{1}, majority.ReceiptRequest{Digest: fsm.Digest(digest)})
 			results <- err
 		}()
 	}

@@ -57,7 +57,7 @@ func backtest(ctx context.Context, r *load.Recording, m *measured, c Chance) *Ba
 	for _, s := range stays(r) {
 		set.lifetimes = append(set.lifetimes, deviceLifetime{model: models[s.device], from: s.from, until: s.until})
 	}
-	runs := c.extend(ctx, nil, min(c.Seeds, workMax/len(r.Jobs)), set, ofService)
+	runs := c.addRuns(ctx, nil, min(c.Seeds, workMax/len(r.Jobs)), set, ofService)
 	b.SimulatedP95, b.SimulatedRefused = p95(all).median(runs), refused(all).median(runs)
 	b.Error = ratio(b.SimulatedP95-b.Observed.P95, b.Observed.P95)
 	return b

@@ -55,7 +55,7 @@ func (s *study) curve(counts []int, kind, class int) Curve {
 		if others+n == 0 {
 			continue
 		}
-		fleet := with(counts, kind, n)
+		fleet := withCount(counts, kind, n)
 		runs := s.runs(fleet, ofService, CurveSeeds)
 		p := Point{
 			Count: n, Assumed: s.assumed(fleet), CostPerHour: s.cost(fleet),

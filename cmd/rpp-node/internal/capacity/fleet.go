@@ -76,13 +76,14 @@ type Typed struct {
 // most returns the largest number of devices of this kind that a plan may choose.
 func (k *Kind) most() int {
 	const unlessTold = 64
-	return given(k.Max, max(k.Min, unlessTold))
+	return valueOr(k.Max, max(k.Min, unlessTold))
 }
 
 // cost returns the price of count devices for one hour. It rounds the price to a millionth, as study.cost does.
 func (k *Kind) cost(count int) float64 { return math.Round(k.Price*1e6) * float64(count) / 1e6 }
 
-func given[T any](p *T, otherwise T) T {
+// valueOr returns the value of an optional setting, or its default.
+func valueOr[T any](p *T, otherwise T) T {
 	if p == nil {
 		return otherwise
 	}
@@ -100,10 +101,10 @@ func ReadFleet(b []byte) (*Fleet, error) {
 	l := f.Limits
 	if err := firstWrong("",
 		bound{"the number of [[kind]] tables", float64(len(f.Kinds)), 1, kindsMax},
-		bound{"limits.queue_jobs", float64(given(l.QueueJobs, 1)), 1, 1e6},
-		bound{"limits.tenant_jobs", float64(given(l.TenantJobs, 1)), 1, 1e6},
-		bound{"limits.queue_wait in seconds", seconds(given(l.QueueWait, config.Duration(time.Second))), 0.001, proofMax.Seconds()},
-		bound{"limits.split_max", float64(given(l.SplitMax, 1)), 1, scheduler.ParticipantsMax},
+		bound{"limits.queue_jobs", float64(valueOr(l.QueueJobs, 1)), 1, 1e6},
+		bound{"limits.tenant_jobs", float64(valueOr(l.TenantJobs, 1)), 1, 1e6},
+		bound{"limits.queue_wait in seconds", seconds(valueOr(l.QueueWait, config.Duration(time.Second))), 0.001, proofMax.Seconds()},
+		bound{"limits.split_max", float64(valueOr(l.SplitMax, 1)), 1, scheduler.ParticipantsMax},
 	); err != nil {
 		return nil, err
 	}
@@ -132,12 +133,12 @@ func (k *Kind) check(at string) error {
 		{"count", float64(k.Count), 0, devicesMax},
 		{"min", float64(k.Min), 0, devicesMax},
 		{"max", float64(k.most()), float64(k.Min), devicesMax},
-		{"threads", float64(given(k.Threads, 1)), 1, 4096},
+		{"threads", float64(valueOr(k.Threads, 1)), 1, 4096},
 		{"price", k.Price, 0, 1e9},
-		{"factor", given(k.Factor, 1), 0.001, 1e6},
+		{"factor", valueOr(k.Factor, 1), 0.001, 1e6},
 		{"ready_after in seconds", seconds(k.ReadyAfter), 0, load.MaxSpan.Seconds()},
-		{"losses_per_hour", given(k.LossRate, 0), 0, 1},
-		{"replace_after in seconds", seconds(given(k.ReplaceAfter, 0)), 0, proofMax.Seconds()},
+		{"losses_per_hour", valueOr(k.LossRate, 0), 0, 1},
+		{"replace_after in seconds", seconds(valueOr(k.ReplaceAfter, 0)), 0, proofMax.Seconds()},
 	}
 	times := map[string]Typed{}
 	for _, name := range slices.Sorted(maps.Keys(k.Time)) {
@@ -172,8 +173,8 @@ func firstWrong(at string, bounds ...bound) error {
 
 // over returns the recorded limits l, with each limit that the file states replaced by the file's value.
 func (f *Fleet) over(l load.Limits) load.Limits {
-	l.QueueJobs, l.TenantJobs = given(f.Limits.QueueJobs, l.QueueJobs), given(f.Limits.TenantJobs, l.TenantJobs)
-	if l.SplitMax = given(f.Limits.SplitMax, l.SplitMax); f.Limits.QueueWait != nil {
+	l.QueueJobs, l.TenantJobs = valueOr(f.Limits.QueueJobs, l.QueueJobs), valueOr(f.Limits.TenantJobs, l.TenantJobs)
+	if l.SplitMax = valueOr(f.Limits.SplitMax, l.SplitMax); f.Limits.QueueWait != nil {
 		l.QueueWait = load.Millis(time.Duration(*f.Limits.QueueWait))
 	}
 	return l
@@ -182,7 +183,7 @@ func (f *Fleet) over(l load.Limits) load.Limits {
 // hypothetical reports whether the kind changes the times that it borrows from a recorded device. It then describes
 // another machine, so its price does not apply to the recorded device.
 func (k *Kind) hypothetical() bool {
-	return k.Like != "" && (given(k.Factor, 1) != 1 || len(k.Time) > 0)
+	return k.Like != "" && (valueOr(k.Factor, 1) != 1 || len(k.Time) > 0)
 }
 
 // price returns the hourly price of a recorded device, or 0 if no kind names it. If several kinds name the device, the

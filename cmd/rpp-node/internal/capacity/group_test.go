@@ -71,7 +71,7 @@ func TestEveryJobOfAGroupEnds(t *testing.T) {
 		for range 16 + random.IntN(8) {
 			s.lifetimes = append(s.lifetimes, deviceLifetime{model: m})
 		}
-		if got := s.play(t.Context(), ofService, seed, 0).classes[all]; got.Released != got.Jobs {
+		if got := s.simulate(t.Context(), ofService, seed, 0).classes[all]; got.Released != got.Jobs {
 			t.Errorf("seed %d: %+v", seed, got)
 		}
 	}
@@ -84,7 +84,7 @@ func TestCallerDoesNotWaitForEver(t *testing.T) {
 		demand: must(demandOf(must(c.AddTo(nil, "5/s", time.Second, 1)))), limits: load.LimitsOf(scheduler.DefaultConfig()),
 		lifetimes: []deviceLifetime{{model: m, until: 10 * time.Second}},
 	}
-	if got := s.play(t.Context(), ofService, 1, 0).classes[all]; got.Released != 1 || got.Refused != 0.8 {
+	if got := s.simulate(t.Context(), ofService, 1, 0).classes[all]; got.Released != 1 || got.Refused != 0.8 {
 		t.Errorf("%+v", got)
 	}
 }

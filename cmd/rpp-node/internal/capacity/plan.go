@@ -148,7 +148,7 @@ func (s *search) judged(counts []int) *Simulation {
 	out := s.simulation(counts, s.class)
 	for kind, c := range out.Curves {
 		for i := range c.Points {
-			fleet := with(counts, kind, c.Points[i].Count)
+			fleet := withCount(counts, kind, c.Points[i].Count)
 			latency, refusals := s.figure(fleet, p95(s.class)), s.figure(fleet, refused(all))
 			c.Points[i].Verdict = &Verdict{latency.Interval, refusals.Interval, s.missed(latency, refusals)}
 		}
@@ -161,7 +161,7 @@ func (s *search) judged(counts []int) *Simulation {
 func (s *search) first() (best []int) {
 	for kind := range s.least {
 		for more, fleet := 0, s.least; more == 0 || fleet[kind] < s.most[kind]; more = max(2*more, 1) {
-			if fleet = with(s.least, kind, min(s.least[kind]+more, s.most[kind])); best != nil && s.cost(fleet) >= s.cost(best) {
+			if fleet = withCount(s.least, kind, min(s.least[kind]+more, s.most[kind])); best != nil && s.cost(fleet) >= s.cost(best) {
 				break
 			}
 			if s.meets(fleet) {
@@ -179,7 +179,7 @@ func (s *search) first() (best []int) {
 // shrink removes as many devices as possible from a fleet that meets the target, one kind after another.
 func (s *search) shrink(fleet []int) []int {
 	for kind, least := range s.least {
-		fleet = with(fleet, kind, least+sort.Search(fleet[kind]-least, func(n int) bool { return s.meets(with(fleet, kind, least+n)) }))
+		fleet = withCount(fleet, kind, least+sort.Search(fleet[kind]-least, func(n int) bool { return s.meets(withCount(fleet, kind, least+n)) }))
 	}
 	return fleet
 }
@@ -188,7 +188,7 @@ func (s *search) shrink(fleet []int) []int {
 // first. Every other cheaper fleet is contained in one of them, so if no rival meets the target, no cheaper fleet does.
 func (s *search) rivals(cost float64) (list [][]int, err error) {
 	grows := func(fleet []int, kind int) bool {
-		return fleet[kind] < s.most[kind] && s.cost(with(fleet, kind, fleet[kind]+1)) < cost
+		return fleet[kind] < s.most[kind] && s.cost(withCount(fleet, kind, fleet[kind]+1)) < cost
 	}
 	looks := 1000 * rivalsMax
 	var walk func(fleet []int, from int)
@@ -197,7 +197,7 @@ func (s *search) rivals(cost float64) (list [][]int, err error) {
 		for kind := 0; kind < len(fleet) && looks > 0; kind++ {
 			if looks--; grows(fleet, kind) {
 				if full = false; kind >= from {
-					walk(with(fleet, kind, fleet[kind]+1), kind)
+					walk(withCount(fleet, kind, fleet[kind]+1), kind)
 				}
 			}
 		}

@@ -76,9 +76,9 @@ type job struct {
 	begun    bool
 }
 
-// play executes one run. With the same seed and number, a job draws the same random numbers on every fleet, so the
+// simulate executes one run. With the same seed and number, a job draws the same random numbers on every fleet, so the
 // differences between fleets come from their devices and not from chance.
-func (s *setup) play(ctx context.Context, l randomness, seed, number uint64) outcome {
+func (s *setup) simulate(ctx context.Context, l randomness, seed, number uint64) outcome {
 	c := s.limits.Config()
 	// The simulated cluster has been running for a while, so its term is not new and its devices are known.
 	c.HoldOff, c.JoinGrace, c.TrustClaims = 0, 0, true

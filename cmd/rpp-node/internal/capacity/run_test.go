@@ -31,7 +31,7 @@ func TestEveryJobEnds(t *testing.T) {
 			}
 			s.lifetimes = append(s.lifetimes, st)
 		}
-		if c := s.play(t.Context(), ofBoth, seed, 0).classes[all]; c.Released != c.Jobs || c.P99 > float64(load.Millis(longTimeout)) {
+		if c := s.simulate(t.Context(), ofBoth, seed, 0).classes[all]; c.Released != c.Jobs || c.P99 > float64(load.Millis(longTimeout)) {
 			t.Errorf("seed %d: %+v", seed, c)
 		}
 	}

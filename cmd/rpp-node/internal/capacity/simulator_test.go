@@ -44,7 +44,7 @@ func compareWithSimulator(t *testing.T, readyAt []time.Duration, jobs ...sim.Arr
 	for _, at := range readyAt {
 		s.lifetimes = append(s.lifetimes, deviceLifetime{model: m, from: at})
 	}
-	planned := s.play(t.Context(), ofService, 1, 0).classes[scheduler.Transaction]
+	planned := s.simulate(t.Context(), ofService, 1, 0).classes[scheduler.Transaction]
 	median, p95 := latencies[len(jobs)/2].Seconds(), latencies[len(jobs)*95/100].Seconds()
 	t.Logf("planner and simulator: median %.0f s and %.0f s, p95 %.0f s and %.0f s", planned.P50/1000, median, planned.P95/1000, p95)
 	near(t, "the median", planned.P50/1000, median, 0.15)

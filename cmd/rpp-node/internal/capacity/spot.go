@@ -29,7 +29,7 @@ type spot struct {
 }
 
 func (q *Question) spotOf(k *Kind) spot {
-	return spot{given(k.LossRate, q.LossRate), time.Duration(given(k.ReplaceAfter, config.Duration(defaultReplaceAfter)))}
+	return spot{valueOr(k.LossRate, q.LossRate), time.Duration(valueOr(k.ReplaceAfter, config.Duration(defaultReplaceAfter)))}
 }
 
 // HasLosses reports whether the devices of some kind can be taken away.
@@ -77,6 +77,7 @@ func (d *device) planLoss(random *rand.Rand) {
 	r.at(notice+reclaimNotice, d.vanish)
 	r.at(notice+reclaimNotice+d.replaceAfter, func() {
 		d.absent = false
+		// The replacement may get a grant, whose way takes at most this long. Until then, no caller gives up.
 		r.changes = max(r.changes, r.now+longTimeout/4)
 		d.join()
 		r.review()
@@ -152,10 +153,10 @@ func (s *study) losses(counts []int) *Losses {
 	for _, o := range s.runs(counts, ofService, s.Seeds) {
 		out.Lost += float64(o.lost) / float64(s.Seeds)
 	}
-	calm := s.extend(s.ctx, nil, s.Seeds, s.setup(s.demand, counts).withoutLosses(), ofService)
-	out.P50Without = latency(all, func(s Served) float64 { return s.P50 }).median(calm)
-	out.P95Without = p95(all).median(calm)
-	out.CostPerProofWithout = ratio(s.cost(counts), gauge(perHour).median(calm))
+	lossless := s.addRuns(s.ctx, nil, s.Seeds, s.setup(s.demand, counts).withoutLosses(), ofService)
+	out.P50Without = latency(all, func(s Served) float64 { return s.P50 }).median(lossless)
+	out.P95Without = p95(all).median(lossless)
+	out.CostPerProofWithout = ratio(s.cost(counts), gauge(perHour).median(lossless))
 	return out
 }
 
@@ -192,7 +193,7 @@ func (s *study) addLosses(kind int, p *OneProof, targetMS float64) {
 	if s.lossesOf(k) == nil || p.Used == 0 || s.ctx.Err() != nil {
 		return
 	}
-	counts := with(make([]int, len(s.Fleet.Kinds)), kind, p.Workers)
+	counts := withCount(make([]int, len(s.Fleet.Kinds)), kind, p.Workers)
 	s.Trying(s.devices(counts).String())
 	job := s.Circuit.Job()
 	one := &demand{jobKinds: []jobKind{jobKindOf(job)}, arrivals: []arrival{{request: &request{job: schedulerJob(job)}}}}
@@ -201,11 +202,11 @@ func (s *study) addLosses(kind int, p *OneProof, targetMS float64) {
 	for i := range set.lifetimes {
 		set.lifetimes[i].from = 0
 	}
-	calm := set.withoutLosses().play(s.ctx, randomness{}, s.Seed, 0).classes[all].P50
+	lossless := set.withoutLosses().simulate(s.ctx, randomness{}, s.Seed, 0).classes[all].P50
 	var latencies []float64
-	for _, o := range s.extend(s.ctx, nil, s.Seeds, set, randomness{}) {
+	for _, o := range s.addRuns(s.ctx, nil, s.Seeds, set, randomness{}) {
 		if c := o.classes[all]; c.Released > 0 {
-			latencies = append(latencies, p.Latency+max(c.P50-calm, 0))
+			latencies = append(latencies, p.Latency+max(c.P50-lossless, 0))
 		}
 	}
 	const hourMS = 3600e3

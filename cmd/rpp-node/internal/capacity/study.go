@@ -33,19 +33,19 @@ func (c Chance) check(jobs int) error {
 	return nil
 }
 
-// extend adds runs until there are count of them, and executes the new runs in parallel. A run's randomness depends
+// addRuns adds runs until there are count of them, and executes the new runs in parallel. A run's randomness depends
 // only on the seed and on its index, so the result does not depend on the number of cores.
-func (c Chance) extend(ctx context.Context, runs []outcome, count int, s *setup, l randomness) []outcome {
-	var playing sync.WaitGroup
+func (c Chance) addRuns(ctx context.Context, runs []outcome, count int, s *setup, l randomness) []outcome {
+	var running sync.WaitGroup
 	more, cores := make([]outcome, max(count-len(runs), 0)), make(chan struct{}, runtime.GOMAXPROCS(0))
 	for i := range more {
 		cores <- struct{}{}
-		playing.Go(func() {
-			more[i] = s.play(ctx, l, c.Seed, uint64(len(runs)+i))
+		running.Go(func() {
+			more[i] = s.simulate(ctx, l, c.Seed, uint64(len(runs)+i))
 			<-cores
 		})
 	}
-	playing.Wait()
+	running.Wait()
 	return append(runs, more...)
 }
 
@@ -162,8 +162,8 @@ func (s *study) counts(of func(*Kind) int) (counts []int) {
 	return counts
 }
 
-// with returns a copy of a fleet in which one kind has another count.
-func with(counts []int, kind, count int) []int {
+// withCount returns a copy of a fleet in which one kind has another count.
+func withCount(counts []int, kind, count int) []int {
 	counts = slices.Clone(counts)
 	counts[kind] = count
 	return counts
@@ -188,7 +188,7 @@ func (s *study) runs(counts []int, l randomness, count int) []outcome {
 			s.fleets = append(s.fleets, slices.Clone(counts))
 		}
 		s.Trying(s.devices(counts).String())
-		s.played[key] = s.extend(s.ctx, s.played[key], count, s.setup(s.demand, counts), l)
+		s.played[key] = s.addRuns(s.ctx, s.played[key], count, s.setup(s.demand, counts), l)
 	}
 	return s.played[key][:count]
 }

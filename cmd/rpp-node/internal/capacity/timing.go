@@ -115,15 +115,15 @@ func (m *measured) model(k *Kind, jobKinds []jobKind) (*model, error) {
 
 func (d recorded) model(k *Kind, jobKinds []jobKind, others []recorded) (*model, error) {
 	o := &model{
-		memory: cmp.Or(uint64(k.Memory), d.MemoryBytes, math.MaxInt64), kernels: d.Kernels, threads: given(k.Threads, d.Threads),
-		splits: given(k.Splits, d.Splits), sharesCores: d.SharesCores,
+		memory: cmp.Or(uint64(k.Memory), d.MemoryBytes, math.MaxInt64), kernels: d.Kernels, threads: valueOr(k.Threads, d.Threads),
+		splits: valueOr(k.Splits, d.Splits), sharesCores: d.SharesCores,
 	}
 	if len(d.relayTimes) > 0 {
 		o.relayTime = quantile.Of(d.relayTimes, 0.5)
 	}
 	for _, s := range jobKinds {
 		t, known := d.timing(s, others)
-		if factor := given(k.Factor, 1); factor != 1 {
+		if factor := valueOr(k.Factor, 1); factor != 1 {
 			t.mean, t.fixed = t.mean/factor, t.fixed/factor
 			t.source = fmt.Sprintf("%g times as fast as %s; %s", factor, cmp.Or(k.Like, k.Name), t.source)
 			if t.basis == Measured || t.basis == FromSplits || t.basis == Calibrated { // A weaker basis stays visible.

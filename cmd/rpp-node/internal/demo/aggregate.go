@@ -4,8 +4,8 @@ import (
 	"context"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cmd/rpp-node/internal/jobs"
 	"rpp-node/cmd/rpp-node/internal/offline"
-	"rpp-node/cmd/rpp-node/internal/validator"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/merkle"
 )
@@ -32,7 +32,7 @@ func (d *demo) aggregate(ctx context.Context) (*offline.AggregateResult, uint64,
 	var quarters uint32
 	ended, err := d.as.WatchAggregation(ctx, accepted.Aggregation.Id, func(now *rppv1.Aggregation) error {
 		if now.Held != held && now.Held != "" {
-			d.say("%s", validator.AggregationNote(now))
+			d.say("%s", jobs.AggregationNote(now))
 		}
 		held = now.Held
 		if done := 4 * now.NodesReleased / max(now.Nodes, 1); done > quarters {
@@ -43,7 +43,7 @@ func (d *demo) aggregate(ctx context.Context) (*offline.AggregateResult, uint64,
 		return nil
 	})
 	if err == nil {
-		err = validator.AggregationError(ended)
+		err = jobs.AggregationError(ended)
 	}
 	if err != nil {
 		return nil, 0, err

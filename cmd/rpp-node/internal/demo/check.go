@@ -9,11 +9,11 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/jobs"
 	"rpp-node/cmd/rpp-node/internal/keycmd"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/cmd/rpp-node/internal/validator"
 	"rpp-node/prover/circuit/family"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/device"
@@ -122,7 +122,7 @@ func (r *demoResult) verify() {
 // compare judges a job's proof by the job, and makes the proof again.
 func (d *demo) compare(j *demoJob, fetched []byte, keys map[string]*family.Keys, judge *family.Verifier, dev *device.CPU) (*demoOutcome, error) {
 	o := &demoOutcome{
-		Job: fmt.Sprintf("%x", j.id), Family: j.family, Seed: j.seed, State: validator.StateName(j.job.State), Device: j.device,
+		Job: fmt.Sprintf("%x", j.id), Family: j.family, Seed: j.seed, State: jobs.StateName(j.job.State), Device: j.device,
 		ReleasedMS: j.job.FinishedMs - j.job.AcceptedMs, Receipts: len(j.job.Receipts), ProofBytes: len(fetched),
 	}
 	if j.own != nil {

@@ -12,9 +12,9 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/client/caller"
 	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/jobs"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
-	"rpp-node/cmd/rpp-node/internal/validator"
 	"rpp-node/prover/definition/container"
 	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
@@ -64,7 +64,7 @@ func (d *demo) proveCircuit(ctx context.Context, seed uint64) (*demoJob, error) 
 	if err != nil {
 		return nil, fmt.Errorf("job %s: %w", output.ShortHex(j.id), err)
 	}
-	return j, validator.JobError(j.job)
+	return j, jobs.JobError(j.job)
 }
 
 // ownJob is the input of a job of a user's circuit.

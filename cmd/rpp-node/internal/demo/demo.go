@@ -16,10 +16,10 @@ import (
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/jobs"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/cmd/rpp-node/internal/serve"
-	"rpp-node/cmd/rpp-node/internal/validator"
 	"rpp-node/cmd/rpp-node/internal/webconsole"
 	"rpp-node/prover/circuit"
 	"rpp-node/store/tempfile"
@@ -294,7 +294,7 @@ func (d *demo) watch(ctx context.Context, j *demoJob, changed chan<- struct{}) e
 	if err != nil {
 		return fmt.Errorf("job %s: %w", output.ShortHex(j.id), err)
 	}
-	return validator.JobError(job)
+	return jobs.JobError(job)
 }
 
 // standing says how many jobs are released, and a worker that has one which is not.

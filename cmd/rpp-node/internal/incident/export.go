@@ -18,9 +18,9 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/jobs"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
-	"rpp-node/cmd/rpp-node/internal/validator"
 )
 
 type incidentExportCmd struct {
@@ -128,13 +128,13 @@ func jobsOf(ctx context.Context, to *caller.Caller, family string, from, until i
 // maxExportedProofs bounds the proofs of an export: the table names them all.
 const maxExportedProofs = 200
 
-func addJobs(ctx context.Context, to *caller.Caller, m *Manifest, jobs []*rppv1.Job) error {
+func addJobs(ctx context.Context, to *caller.Caller, m *Manifest, list []*rppv1.Job) error {
 	var b bytes.Buffer
 	t := csv.NewWriter(&b)
 	_ = t.Write([]string{"job", "state", "accepted", "finished", "proof", "made by", "code", "reason"}) // Flush tells its error
 	proofs := 0
-	for _, j := range jobs {
-		_ = t.Write(admin.CSVCells(hex.EncodeToString(j.Id), validator.StateName(j.State), output.Timestamp(j.AcceptedMs), output.Timestamp(j.FinishedMs), hex.EncodeToString(j.ProofDigest), j.Device, j.Code, j.Reason))
+	for _, j := range list {
+		_ = t.Write(admin.CSVCells(hex.EncodeToString(j.Id), jobs.StateName(j.State), output.Timestamp(j.AcceptedMs), output.Timestamp(j.FinishedMs), hex.EncodeToString(j.ProofDigest), j.Device, j.Code, j.Reason))
 		if len(j.ProofDigest) == 0 || proofs == maxExportedProofs {
 			continue
 		}

@@ -17,9 +17,9 @@ import (
 	"rpp-node/cluster/network/identity"
 	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/cmd/rpp-node/internal/clusterjobs"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/host"
+	"rpp-node/cmd/rpp-node/internal/pipe/clusterjobs"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/cmd/rpp-node/internal/secrecy"
 )

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"rpp-node/cmd/rpp-node/internal/clusterjobs"
+	"rpp-node/cmd/rpp-node/internal/pipe/clusterjobs"
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"

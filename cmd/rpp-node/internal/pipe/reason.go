@@ -8,7 +8,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/state/jobspec"
-	"rpp-node/cmd/rpp-node/internal/clusterjobs"
+	"rpp-node/cmd/rpp-node/internal/pipe/clusterjobs"
 	"rpp-node/prover/platform/plaintext"
 )
 

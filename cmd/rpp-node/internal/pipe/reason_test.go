@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"rpp-node/cluster/fault"
-	"rpp-node/cmd/rpp-node/internal/clusterjobs"
+	"rpp-node/cmd/rpp-node/internal/pipe/clusterjobs"
 	"rpp-node/prover/engine"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"rpp-node/cluster/process/ballast"
 	"rpp-node/cmd/rpp-node/internal/cli"
-	"rpp-node/cmd/rpp-node/internal/clusterjobs"
+	"rpp-node/cmd/rpp-node/internal/pipe/clusterjobs"
 	"rpp-node/prover/platform/memory"
 )
 

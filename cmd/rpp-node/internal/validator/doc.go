@@ -1,3 +1,3 @@
-// Package validator implements 'rpp-node validator': submitting proof jobs to a cluster, fetching
-// and verifying their proofs, checking health, and managing a validator's voting keys.
+// Package validator implements 'rpp-node validator': it checks health, and manages a validator's voting keys. Package
+// jobs has the subcommands for proofs, aggregations and histories.
 package validator

@@ -12,32 +12,18 @@ import (
 	"rpp-node/cluster/network/hosts"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/jobs"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
 )
 
 // Cmd is what a validator does with a cluster.
 type Cmd struct {
-	Proofs       proofsCmd       `cmd:"" help:"Have the cluster aggregate or verify proofs, or preload keys."`
-	Aggregations aggregationsCmd `cmd:"" help:"Follow, list, cancel and download aggregations, which turn many proofs into one proof."`
-	Histories    historiesCmd    `cmd:"" help:"List, download and remove histories, which are named aggregates that grow."`
-	VRF          vrfCmd          `cmd:"" name:"vrf" help:"Manage a validator's VRF and voting keys, and sign votes."`
-	Health       healthCmd       `cmd:"" help:"Check the health of a node or of the cluster. Exit codes: 0 healthy, 20 degraded, 21 unhealthy."`
-}
-
-// JobsCmd is 'rpp-node jobs', the group of commands that manage jobs.
-type JobsCmd struct {
-	List   proofsListCmd   `cmd:"" default:"withargs" help:"List jobs, newest first."`
-	Show   proofsGetCmd    `cmd:"" help:"Show the state and details of a job."`
-	Watch  proofsWatchCmd  `cmd:"" help:"Print each change of a job's state until the job ends."`
-	Fetch  proofsFetchCmd  `cmd:"" help:"Download the released proof of a job."`
-	Cancel proofsCancelCmd `cmd:"" help:"Cancel your request for a proof."`
-	Delete proofsDeleteCmd `cmd:"" help:"Delete finished jobs with their proofs and witnesses, to free your disk space."`
-}
-
-func (c *JobsCmd) Help() string {
-	return "Without a subcommand, the command lists the jobs. With a job's ID or key instead of a subcommand, it shows that job.\n\n" +
-		"Examples:\n  rpp-node jobs\n  rpp-node jobs --circuit mine --state queued --watch\n  rpp-node jobs show 9f2c41d7\n  rpp-node jobs fetch 9f2c41d7 -o mine.proof"
+	Proofs       jobs.ProofsCmd       `cmd:"" help:"Have the cluster aggregate or verify proofs, or preload keys."`
+	Aggregations jobs.AggregationsCmd `cmd:"" help:"Follow, list, cancel and download aggregations, which turn many proofs into one proof."`
+	Histories    jobs.HistoriesCmd    `cmd:"" help:"List, download and remove histories, which are named aggregates that grow."`
+	VRF          vrfCmd               `cmd:"" name:"vrf" help:"Manage a validator's VRF and voting keys, and sign votes."`
+	Health       healthCmd            `cmd:"" help:"Check the health of a node or of the cluster. Exit codes: 0 healthy, 20 degraded, 21 unhealthy."`
 }
 
 // healthCmd is made for probes.

@@ -6,7 +6,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cmd/rpp-node/internal/validator"
+	"rpp-node/cmd/rpp-node/internal/jobs"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/definition/spec"
 )
@@ -45,7 +45,7 @@ func (v *viewer) trace(ctx context.Context, req *rppv1.GetRequest) (*consolev1.D
 	} else if resp.Timeline == nil {
 		return nil, fault.New(fault.CodeNotFound, "no reachable voter has the timeline of this job")
 	}
-	file, err := validator.ChromeTrace(resp.Timeline)
+	file, err := jobs.ChromeTrace(resp.Timeline)
 	return &consolev1.Download{Data: file}, err
 }
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/internal/scratch"
+	"rpp-node/prover/platform/scratch"
 )
 
 func TestTilesHaveProvenHeights(t *testing.T) {

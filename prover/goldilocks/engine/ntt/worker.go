@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"rpp-node/prover/goldilocks/field"
-	"rpp-node/prover/internal/scratch"
+	"rpp-node/prover/platform/scratch"
 )
 
 // planePadding follows each plane of a buffer. It takes the vectors that reach past the last row, and it keeps

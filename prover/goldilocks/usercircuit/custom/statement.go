@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"rpp-node/prover/goldilocks/definition"
+	"rpp-node/prover/goldilocks/definition/format06"
 	"rpp-node/prover/goldilocks/engine"
 	"rpp-node/prover/goldilocks/engine/device"
-	"rpp-node/prover/goldilocks/internal/format06"
 	"rpp-node/prover/goldilocks/key"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/goldilocks/system/verifier"

@@ -1,4 +1,7 @@
-//! Reads the text of a PCS at most once for each call, and remembers the readings that were slow.
+//! Reads the parameters of a PCS at most once for each call, and remembers the readings that were slow.
+//!
+//! Plonky3 keeps these parameters private, so they are parsed from the `Debug` output of the PCS,
+//! which this module calls its text.
 //!
 //! The text begins with the DFT's cached twiddle factors, which cannot be skipped and can be
 //! millions of numbers. The fields of such a PCS are remembered under its type and address. Another
@@ -54,7 +57,8 @@ struct Entry {
     uses: u32,
 }
 
-/// The reading of one call.
+/// What one call has learned about its configuration and its circuit: the fields of the PCS, or the
+/// stand-in or key that replaces them, and the quotient of each table.
 #[derive(Default)]
 pub(crate) struct Reading {
     needed: Cell<Accuracy>,

@@ -67,7 +67,8 @@ func (p *pass) carry(x element) element {
 	return element{p.scaled(-unit, qb, ra), p.scaled(unit, qa, rb)}
 }
 
-// settle multiplies the fractions by 1 = 2^32·(1 - φ), which makes them integers.
+// settle makes a and b integers again. They are floating-point numbers, and the diagonal's entries 1/2, 1/4 and 1/8 give
+// them fractional parts. Multiplying these parts by 2^32·(1 - φ), which is 1 in the field, leaves the element as it is.
 func (p *pass) settle(x element) element {
 	ta := p.biased("VADDPD", func() limit { return x.a.limit }, x.a)
 	tb := p.biased("VADDPD", func() limit { return x.b.limit }, x.b)

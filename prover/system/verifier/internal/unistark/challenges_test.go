@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/tape"
 	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/system/tape"
 )
 
 // challenges are what a proof's transcript answers.

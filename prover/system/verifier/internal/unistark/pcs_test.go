@@ -7,13 +7,13 @@ import (
 	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/tape"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/system/challenger"
 	"rpp-node/prover/system/codec"
 	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/tape"
 )
 
 // pcs is the proving side of the polynomial commitment scheme.

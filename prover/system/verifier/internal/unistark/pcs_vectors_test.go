@@ -9,13 +9,13 @@ import (
 	"testing"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/tape"
 	"rpp-node/prover/internal/vectors"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system/challenger"
 	"rpp-node/prover/system/codec"
 	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/tape"
 )
 
 type paramsJSON struct {

@@ -6,9 +6,9 @@ import (
 	"fmt"
 
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/tape"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/system/codec"
+	"rpp-node/prover/system/tape"
 )
 
 // proof is upstream's uni-stark Proof. Of opened, the permutation's lists stay empty.

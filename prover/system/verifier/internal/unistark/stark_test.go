@@ -7,7 +7,6 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/tape"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
@@ -15,6 +14,7 @@ import (
 	"rpp-node/prover/system/challenger"
 	"rpp-node/prover/system/codec"
 	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/tape"
 )
 
 // statement is one table, its height and its public values, under a configuration.

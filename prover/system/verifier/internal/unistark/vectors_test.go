@@ -8,11 +8,11 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/circuit/bench"
 	"rpp-node/prover/field"
-	"rpp-node/prover/internal/tape"
 	"rpp-node/prover/internal/vectors"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/system/challenger"
 	"rpp-node/prover/system/fri"
+	"rpp-node/prover/system/tape"
 )
 
 // proofJSON is a vector: everything that went into a proof, and what was said on the way.
