@@ -51,7 +51,6 @@ type Options struct {
 	UsesGPU bool
 	// Nice is added to the worker's nice value for the process, so that the worker's own threads have priority.
 	Nice int
-	CPUs []int // the CPUs on which the process may run, on Linux; empty for all
 	Log  *slog.Logger
 	Now  func() time.Time
 

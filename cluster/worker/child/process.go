@@ -208,7 +208,7 @@ func socketPair() (a, b *os.File, err error) {
 	return os.NewFile(uintptr(fds[0]), "socket"), os.NewFile(uintptr(fds[1]), "socket"), nil
 }
 
-// handshake limits the memory of a new process, reads its Ready message, sets its priority and CPUs, and only then
+// handshake limits the memory of a new process, reads its Ready message, sets its priority, and only then
 // sends the protocol header that precedes all requests. If ctx ends first, the process is terminated.
 func (p *process) handshake(ctx context.Context, o Options) error {
 	stop := context.AfterFunc(ctx, p.terminate)
@@ -228,10 +228,8 @@ func (p *process) handshake(ctx context.Context, o Options) error {
 		return fmt.Errorf("%w: %T before it was ready", device.ErrFrame, m)
 	}
 	p.ready = *ready
-	// The runtime of the process has started its threads by this point, and later threads inherit the settings.
-	if err := setPriorityAndAffinity(p.cmd.Process.Pid, o); err != nil {
-		return err
-	}
+	// The runtime of the process has started its threads by this point, and later threads inherit the priority.
+	setPriority(p.cmd.Process.Pid, o.Nice)
 	// stop returns false if ctx has already ended and triggered p.terminate.
 	terminating := !stop()
 	if terminating {

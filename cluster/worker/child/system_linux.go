@@ -53,14 +53,10 @@ func limitMemory(pid int, o Options) error {
 	return nil
 }
 
-// setPriorityAndAffinity lowers the priority of every thread of a process, and binds the threads to Options.CPUs. Linux
-// keeps both settings per thread, and the process may start threads meanwhile. A new thread inherits the settings of
-// its creator, so the work is done when a pass over the threads finds no new thread.
-func setPriorityAndAffinity(pid int, o Options) error {
-	set := unix.CPUSet{}
-	for _, c := range o.CPUs {
-		set.Set(c)
-	}
+// setPriority lowers the priority of every thread of a process. Linux keeps a priority for each thread, and the
+// process may start threads meanwhile. A new thread inherits the priority of its creator, so the work is done when a
+// pass over the threads finds no new thread.
+func setPriority(pid, nice int) {
 	seen := map[int]bool{}
 	for foundNew := true; foundNew; {
 		foundNew = false
@@ -69,15 +65,9 @@ func setPriorityAndAffinity(pid int, o Options) error {
 				continue
 			}
 			seen[id], foundNew = true, true
-			lowerPriority(id, o.Nice)
-			if len(o.CPUs) > 0 {
-				if err := unix.SchedSetaffinity(id, &set); err != nil && err != unix.ESRCH {
-					return fmt.Errorf("child: CPUs %v: %w", o.CPUs, err)
-				}
-			}
+			lowerPriority(id, nice)
 		}
 	}
-	return nil
 }
 
 // threadIDs lists the threads of a process; the first thread may appear twice. If /proc hides the process, the list has

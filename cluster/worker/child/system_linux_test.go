@@ -8,22 +8,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-func TestEveryThreadGetsPriorityAndAffinity(t *testing.T) {
-	var own unix.CPUSet
-	if err := unix.SchedGetaffinity(0, &own); err != nil {
-		t.Fatal(err)
-	}
-	cpu := 0
-	for !own.IsSet(cpu) {
-		cpu++
-	}
-	pid := open(t, func(o *Options) { o.Nice, o.CPUs = 7, []int{cpu} }).PID()
+func TestEveryThreadGetsThePriority(t *testing.T) {
+	pid := open(t, func(o *Options) { o.Nice = 7 }).PID()
 	for _, id := range threadIDs(pid) {
 		wantNice(t, id, 7)
-		var set unix.CPUSet
-		if err := unix.SchedGetaffinity(id, &set); err != nil || set.Count() != 1 || !set.IsSet(cpu) {
-			t.Errorf("processors %v, %v", set, err)
-		}
 	}
 }
 

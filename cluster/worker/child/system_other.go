@@ -28,11 +28,8 @@ func dataLimit() int64 {
 
 func limitMemory(int, Options) error { return nil }
 
-// setPriorityAndAffinity gives a process a low priority. Only Linux can bind it to CPUs.
-func setPriorityAndAffinity(pid int, o Options) error {
-	lowerPriority(pid, o.Nice)
-	return nil
-}
+// setPriority gives a process a low priority.
+func setPriority(pid, nice int) { lowerPriority(pid, nice) }
 
 // The remaining functions need Linux. Here they do nothing, or return 0 for an unknown value.
 
