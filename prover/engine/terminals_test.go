@@ -91,6 +91,13 @@ func (c *rangeCheck) fillTraces(f *field.Field) {
 	c.traces = []matrix.Matrix{secrets, entries}
 }
 
+// clearBlinding sets the fields of the blinding message to zero.
+func (c *rangeCheck) clearBlinding() {
+	for _, trace := range c.traces {
+		clear(trace.Row(0)[2:][:c.fields])
+	}
+}
+
 // prove returns proofs of the one witness, each with a new seed.
 func (c *rangeCheck) prove(t *testing.T, count int, renews bool) (proofs [][]byte) {
 	for range count {
@@ -145,18 +152,46 @@ func readTerminal[T field.Element](t *testing.T, c *rangeCheck, encoded []byte) 
 	return byGuess
 }
 
+// solve returns a solution, in which the undetermined fields are zero. It returns nil if there is none.
+func (e equations) solve(f *field.Field) []field.Elem {
+	rows, pivots := e.eliminate(f)
+	last := len(pivots)
+	if slices.ContainsFunc(rows, func(row []field.Elem) bool { return row[last] != 0 }) {
+		return nil
+	}
+	solution := make([]field.Elem, last)
+	for column, pivot := range slices.Backward(pivots) {
+		if pivot == nil {
+			continue
+		}
+		rest := pivot[last]
+		for k := column + 1; k < last; k++ {
+			rest = f.Sub(rest, f.Mul(pivot[k], solution[k]))
+		}
+		solution[column] = f.Mul(rest, f.Inv(pivot[column]))
+	}
+	return solution
+}
+
 func (e equations) solvable(f *field.Field) bool {
-	var rows equations
+	rows, pivots := e.eliminate(f)
+	return !slices.ContainsFunc(rows, func(row []field.Elem) bool { return row[len(pivots)] != 0 })
+}
+
+// eliminate returns the equations that have no unknown left, and for each unknown its equation of the echelon form, or nil.
+func (e equations) eliminate(f *field.Field) (rows, pivots equations) {
 	for _, row := range e {
 		rows = append(rows, slices.Clone(row))
 	}
 	last := len(rows[0]) - 1
+	pivots = make(equations, last)
 	for column := range last {
 		at := slices.IndexFunc(rows, func(row []field.Elem) bool { return row[column] != 0 })
 		if at < 0 {
 			continue
 		}
 		pivot := rows[at]
+		pivots[column] = pivot
 		rows = slices.Delete(rows, at, at+1)
 		for _, row := range rows {
 			factor := row[column]
@@ -165,20 +200,44 @@ func (e equations) solvable(f *field.Field) bool {
 			}
 		}
 	}
-	return !slices.ContainsFunc(rows, func(row []field.Elem) bool { return row[last] != 0 })
+	return rows, pivots
+}
+
+// terminals returns the result of readTerminal for each proof.
+func (c *rangeCheck) terminals(t *testing.T, proofs [][]byte) (terminals [][256]equations) {
+	read := readTerminal[field.E]
+	if c.key.Sys.Ext.Wide() {
+		read = readTerminal[field.EWide]
+	}
+	for _, proof := range proofs {
+		terminals = append(terminals, read(t, c, proof))
+	}
+	return terminals
+}
+
+// wantNewFields solves each proof for its blinding message under the true guess. With D fields, every guess has some
+// solution, so a reader looks for a guess under which a field repeats or is zero.
+func (c *rangeCheck) wantNewFields(t *testing.T, terminals [][256]equations) {
+	t.Helper()
+	seen := map[field.Elem]bool{0: true}
+	for proof := range terminals {
+		message := terminals[proof][secretByte].solve(c.key.Sys.Ext.Base)
+		if message == nil {
+			t.Fatalf("no message explains proof %d", proof)
+		}
+		for k, value := range message {
+			if seen[value] {
+				t.Fatalf("field %d of the message in proof %d is not new", k, proof)
+			}
+			seen[value] = true
+		}
+	}
 }
 
 // possibleBytes plays the reader. It returns the guesses for which one blinding message explains two successive proofs.
 // If the proofs share no message, it returns those for which each proof has some message that explains it.
-func (c *rangeCheck) possibleBytes(t *testing.T, proofs [][]byte) []int {
-	read, f := readTerminal[field.E], c.key.Sys.Ext.Base
-	if c.key.Sys.Ext.Wide() {
-		read = readTerminal[field.EWide]
-	}
-	var terminals [][256]equations
-	for _, proof := range proofs {
-		terminals = append(terminals, read(t, c, proof))
-	}
+func (c *rangeCheck) possibleBytes(terminals [][256]equations) []int {
+	f := c.key.Sys.Ext.Base
 	var shared, separate []int
 	for guess := range 256 {
 		explainsEach, explainsTwo := true, false
@@ -215,11 +274,24 @@ func TestReaderOfManyProofsExcludesNoGuess(t *testing.T) {
 		if gaps := lookup.Gaps(c.key.Sys.Circuit, x.D); len(gaps) > 0 {
 			t.Errorf("the circuit has the gaps %v", gaps)
 		}
-		if possible := c.possibleBytes(t, c.prove(t, 16, true /* renews */)); len(possible) != 256 {
-			t.Errorf("only the bytes %v are possible", possible)
+		want := slices.Clone(c.traces[0].Row(0)[2:])
+		slices.Reverse(want) // The last field is the constant coefficient.
+		unrenewed := c.terminals(t, c.prove(t, 2, false /* renews */))
+		if got := unrenewed[0][secretByte].solve(x.Base); !slices.Equal(got, want) {
+			t.Errorf("without the renewal, the reader finds the message %v, want %v", got, want)
 		}
-		if possible := c.possibleBytes(t, c.prove(t, 2, false /* renews */)); !slices.Equal(possible, []int{secretByte}) {
+		if possible := c.possibleBytes(unrenewed); !slices.Equal(possible, []int{secretByte}) {
 			t.Errorf("without the renewal, %d bytes are possible, want only the secret", len(possible))
+		}
+		for _, columns := range []string{"random", "zero"} {
+			if columns == "zero" {
+				c.clearBlinding()
+			}
+			terminals := c.terminals(t, c.prove(t, 16, true /* renews */))
+			if possible := c.possibleBytes(terminals); len(possible) != 256 {
+				t.Errorf("with %s columns, only the bytes %v are possible", columns, possible)
+			}
+			c.wantNewFields(t, terminals)
 		}
 	})
 }
@@ -228,7 +300,7 @@ func TestReaderOfManyProofsExcludesNoGuess(t *testing.T) {
 func TestShortBlindingRevealsTheByteAndIsAGap(t *testing.T) {
 	eachExtension(t, func(t *testing.T, x *field.Ext) {
 		c := newRangeCheck(t, x, x.D-1)
-		if possible := c.possibleBytes(t, c.prove(t, 1, true /* renews */)); !slices.Equal(possible, []int{secretByte}) {
+		if possible := c.possibleBytes(c.terminals(t, c.prove(t, 1, true /* renews */))); !slices.Equal(possible, []int{secretByte}) {
 			t.Errorf("%d bytes are possible, want only the secret", len(possible))
 		}
 		repair := fmt.Sprintf(`bus "blinding" from %d to %d`, x.D-1, x.D)
