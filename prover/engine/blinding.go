@@ -3,33 +3,62 @@ package engine
 import (
 	"fmt"
 
+	"rpp-node/prover/air"
 	"rpp-node/prover/engine/mask"
 	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/lookup"
+	"rpp-node/prover/matrix"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/verifier"
 	"rpp-node/prover/system/weakness"
 )
 
 // ShortBlinding is the reason for which a tenant cannot accept a revealed bus in a circuit that has blinding.
 const ShortBlinding = "a cluster requires complete blinding"
 
-// hide gives a witness its masks, and new blinding messages that follow from them.
-func hide(s *system.System, w *stark.Witness, masks *mask.Source) {
+// hide gives a witness its masks, and new blinding messages that follow from them. Its only error is that of stop, which
+// may be nil.
+func hide(s *system.System, w *stark.Witness, masks *mask.Source, stop func() error) (err error) {
 	w.Masks = masks
-	c := s.Circuit
+	values, searchable := lookupWitness(s.Circuit, w)
+	if !searchable {
+		return nil
+	}
+	fill := func(random []field.Elem) {
+		w.Masks = masks.ForRenewal()
+		w.Masks.Fill(random, mask.Stream{Purpose: mask.Blinding}, 0)
+	}
+	w.Renewal, err = lookup.Renew(s.Circuit, s.Ext.D, values, fill, stop)
+	return err
+}
+
+// lookupWitness returns the values in which links are sought. There is no search without lookups, or in a witness of the
+// wrong shape, which the prover and Diagnose refuse.
+func lookupWitness(c *air.Circuit, w *stark.Witness) (values lookup.Witness, searchable bool) {
 	height := func(table int) int { return w.Traces[table].Height() }
 	if !c.HasLookups() || c.CheckShape(w.Traces, w.Publics) != nil || c.CheckPeriodic(w.Periodic, height) != nil {
-		return // The prover refuses a witness of the wrong shape.
+		return values, false
 	}
-	values := lookup.Witness{Publics: w.Publics, Periodic: w.Periodic}
+	values = lookup.Witness{Publics: w.Publics, Periodic: w.Periodic}
 	for _, trace := range w.Traces {
 		values.Traces = append(values.Traces, trace.Values)
 	}
-	w.Renewal = lookup.Renew(c, s.Ext.D, values, func(random []field.Elem) {
-		w.Masks = masks.ForRenewal()
-		w.Masks.Fill(random, mask.Stream{Purpose: mask.Blinding}, 0)
-	})
+	return values, true
+}
+
+// CheckLinks returns the *weakness.Error with which a Job refuses traces that do not send the blinding of their circuit,
+// or nil. If stop is not nil, an error from stop ends the check.
+func CheckLinks(s *system.System, st *verifier.Statement, traces []matrix.Matrix, stop func() error) error {
+	values, searchable := lookupWitness(s.Circuit, NewWitness(s, st, traces, nil /* seed */))
+	if !s.Hides() || !searchable {
+		return nil
+	}
+	gap, err := lookup.FindGap(s.Circuit, s.Ext.D, values, stop)
+	if err != nil {
+		return err
+	}
+	return refuseGap(s, gap)
 }
 
 // refuseGap returns a *weakness.Error if the circuit has the blinding that it needs, but the traces leave a gap. A circuit

@@ -88,7 +88,9 @@ func (p *preparation) run(witnessBytes int64) error {
 			return err
 		}
 		masks := mask.FromDigest(p.options.Device.For, s.Ext.Base, p.Seed, definition.EncodeBody(s), definition.EncodeStatement(p.Statement), [32]byte(digest.Sum(nil)))
-		hide(s, w, masks)
+		if err := hide(s, w, masks, p.options.Stop); err != nil {
+			return err
+		}
 		if refuseGap(s, w.Renewal.Gap) != nil {
 			return ErrNotPrepared // The task itself reports the gap.
 		}

@@ -26,20 +26,22 @@ type Change struct {
 }
 
 // Renew finds the links in the traces, and gives each a message of its own. degree is that of the extension. fill must
-// set its argument to secret and uniform elements, and is called at most once.
-func Renew(c *air.Circuit, degree int, w Witness, fill func([]field.Elem)) Renewal {
-	links, gap := findLinks(c, degree, w)
+// set its argument to secret and uniform elements, and is called at most once. If stop is not nil, an error from stop ends
+// the search.
+func Renew(c *air.Circuit, degree int, w Witness, fill func([]field.Elem), stop func() error) (Renewal, error) {
+	links, gap, err := findLinks(c, degree, w, stop)
 	if len(links) == 0 {
-		return Renewal{Gap: gap}
+		return Renewal{Gap: gap}, err
 	}
 	random := make([]field.Elem, len(links)*degree)
 	defer clear(random)
 	fill(random)
 	tables := make([]Changes, len(c.Tables))
 	for i, l := range links {
+		firstField, _ := l.bus.freeFields()
 		for _, o := range l.occurrences {
 			t, trace := &c.Tables[o.table], w.Traces[o.table]
-			for k, id := range o.fields[l.firstField:][:degree] {
+			for k, id := range o.fields[firstField:][:degree] {
 				cell := cellOf(t, trace, t.Nodes[id], o.row)
 				tables[o.table] = append(tables[o.table], Change{Cell: cell, Old: trace[cell], New: random[i*degree+k]})
 			}
@@ -48,7 +50,7 @@ func Renew(c *air.Circuit, degree int, w Witness, fill func([]field.Elem)) Renew
 	for _, changes := range tables {
 		slices.SortFunc(changes, func(a, b Change) int { return a.Cell - b.Cell })
 	}
-	return Renewal{tables, gap}
+	return Renewal{tables, gap}, nil
 }
 
 // Of returns the changes of a table.

@@ -39,7 +39,7 @@ func blindedTables(tables ...counts) (*air.Circuit, Witness) {
 		b.Provide("blinding", b.Main(0), b.PrepNext(0), b.Main(2), b.Main(3), b.Main(4), b.Next(5))
 		trace := matrix.New(blindedRows, 2+blindedDegree)
 		for r, count := range byRow {
-			trace.Row(r)[0] = f.Sub(f.FromUint(uint64(blindedRows+count)), f.FromUint(blindedRows))
+			trace.Row(r)[0] = f.FromUint(uint64(int(f.Modulus()) + count))
 		}
 		c.Tables, w.Traces = append(c.Tables, b.Table()), append(w.Traces, trace.Values)
 	}
@@ -49,12 +49,12 @@ func blindedTables(tables ...counts) (*air.Circuit, Witness) {
 // renewed returns the traces with new messages, and the number of those messages.
 func renewed(c *air.Circuit, w Witness) (traces []matrix.Matrix, messages int, gap *Gap) {
 	random := rand.New(rand.NewPCG(1, 2))
-	renewal := Renew(c, blindedDegree, w, func(dst []field.Elem) {
+	renewal, _ := Renew(c, blindedDegree, w, func(dst []field.Elem) {
 		messages = len(dst) / blindedDegree
 		for i := range dst {
 			dst[i] = c.Field.FromUint(random.Uint64())
 		}
-	})
+	}, nil /* stop */)
 	for i, trace := range w.Traces {
 		traces = append(traces, matrix.Matrix{Width: c.Tables[i].Width, Values: renewal.Of(i).Applied(trace, 0)})
 	}
@@ -63,6 +63,7 @@ func renewed(c *air.Circuit, w Witness) (traces []matrix.Matrix, messages int, g
 
 // The terminals of n connected tables have n-1 free values, so they need as many independent messages.
 func TestEachLinkGetsItsOwnMessage(t *testing.T) {
+	half := int(field.KoalaBear.Modulus() / 2)
 	for name, c := range map[string]struct {
 		tables   []counts
 		messages int
@@ -78,6 +79,8 @@ func TestEachLinkGetsItsOwnMessage(t *testing.T) {
 		"two pairs":                {[]counts{{0: 1}, {0: -1}, {0: 1}, {0: -1}}, 2},
 		"a silent table":           {[]counts{{0: 1}, {0: -1}, {}}, 1},
 		"a message to its own row": {[]counts{{0: 1, 1: -1}, {}}, 0},
+		"a total count of p":       {[]counts{{0: half, 1: half, 2: 1}, {0: -1, 1: -half, 2: -half}}, 0},
+		"a total count of p+1":     {[]counts{{0: half, 1: half, 2: 1, 3: 1}, {0: -1, 1: -half, 2: -half, 3: -1}}, 1},
 	} {
 		circuit, w := blindedTables(c.tables...)
 		traces, messages, gap := renewed(circuit, w)

@@ -28,17 +28,31 @@ type Gap struct {
 // extension.
 func Gaps(c *air.Circuit, degree int) []Gap {
 	buses := describeBuses(c)
-	connected := newComponents(len(c.Tables))
-	for _, b := range buses {
-		if b.blinds(degree) {
-			connected.joinAll(b)
-		}
-	}
+	connected := connectedBy(c, buses, func(b *bus) bool { return b.blinds(degree) })
 	gaps := connected.gaps(buses)
 	for i := range gaps {
 		gaps[i].Remedy = repair(c, degree, buses, connected, gaps[i].Tables)
 	}
 	return gaps
+}
+
+// HasNonces reports whether the tables of every bus are connected by buses whose messages have NonceFields unread columns,
+// in any positions. Such a circuit is meant to be blinded, even if it has gaps.
+func HasNonces(c *air.Circuit) bool {
+	buses, fields := describeBuses(c), NonceFields(c.Field)
+	connected := connectedBy(c, buses, func(b *bus) bool { return b.leastUnread >= fields })
+	return len(connected.gaps(buses)) == 0
+}
+
+// connectedBy returns the components that some of the buses form.
+func connectedBy(c *air.Circuit, buses []*bus, connects func(*bus) bool) components {
+	connected := newComponents(len(c.Tables))
+	for _, b := range buses {
+		if connects(b) {
+			connected.joinAll(b)
+		}
+	}
+	return connected
 }
 
 // repair says how to connect two tables with the fewest new columns.

@@ -139,7 +139,7 @@ func TestErrorsAreShared(t *testing.T) {
 	c, _, traces, _ := f.open()
 	key := must(c.NewKey(engine.KeyOrdinary, cpu))
 	defer key.Release()
-	if broken, ok := errors.AsType[*air.ConstraintError](key.Diagnose(traces, cpu, nil)); !ok || broken.Row != 15 {
+	if broken, ok := errors.AsType[*air.ConstraintError](key.Diagnose(traces, cpu, 0, nil)); !ok || broken.Row != 15 {
 		t.Errorf("checking a broken trace: %v", broken)
 	}
 	other := must(usercircuit.Body(c.Body()))

@@ -258,8 +258,11 @@ func (e *execution) supplyWitness(m Mode, dev device.Device) (AttemptTraces, *st
 	if err != nil || supplied.witness != nil {
 		return supplied, supplied.witness, err
 	}
-	w := NewWitnessOn(dev, e.Key.Sys, e.Statement, supplied.Traces, e.Seed)
-	if err := e.checkRenewal(w); err != nil {
+	w, err := newWitness(dev, e.Key.Sys, e.Statement, supplied.Traces, e.Seed, e.options.Stop)
+	if err == nil {
+		err = e.checkRenewal(w)
+	}
+	if err != nil {
 		supplied.discard()
 		return AttemptTraces{}, nil, err
 	}

@@ -22,14 +22,26 @@ func NewWitness(s *system.System, st *verifier.Statement, traces []matrix.Matrix
 
 // NewWitnessOn is NewWitness, but hashes the traces for the masks on the threads of dev. A nil device stands for all cores.
 func NewWitnessOn(dev device.Device, s *system.System, st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte) *stark.Witness {
+	w, _ := newWitness(dev, s, st, traces, seed, nil /* stop */) // Only stop can cause an error.
+	return w
+}
+
+// newWitness is NewWitnessOn, but an error from stop ends the search for the blinding messages.
+func newWitness(dev device.Device, s *system.System, st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte,
+	stop func() error,
+) (*stark.Witness, error) {
 	if dev == nil {
 		dev = new(device.CPU)
 	}
 	w := &stark.Witness{Traces: traces, Publics: st.Publics, Periodic: st.Periodic, Start: st.Start}
-	if s.Hides() && seed != nil {
-		hide(s, w, mask.NewOn(dev.For, s.Ext.Base, seed, definition.EncodeBody(s), definition.EncodeStatement(st), traces))
+	if !s.Hides() || seed == nil {
+		return w, nil
 	}
-	return w
+	masks := mask.NewOn(dev.For, s.Ext.Base, seed, definition.EncodeBody(s), definition.EncodeStatement(st), traces)
+	if err := hide(s, w, masks, stop); err != nil {
+		return nil, err
+	}
+	return w, nil
 }
 
 // LogHeights returns the base-2 logarithm of the height of each trace.

@@ -14,6 +14,8 @@ type bus struct {
 	messages []busMessage // in the order of the tables
 	// isFree says for each field whether all messages have a main column there that nothing else reads.
 	isFree []bool
+	// leastUnread is the least number of fields of a message that have a main column which nothing but a flag reads.
+	leastUnread int
 }
 
 // busMessage is a message that a table has on each of its rows.
@@ -53,7 +55,8 @@ func describeBuses(c *air.Circuit) (buses []*bus) {
 		if len(t.Lookups) == 0 {
 			continue
 		}
-		readers, zero := columnReaders(t), zeroNodes(t)
+		readers, isFlag := columnReaders(t)
+		zero := zeroNodes(t)
 		for _, l := range t.Lookups {
 			if l.Kind == air.Local {
 				continue
@@ -68,25 +71,31 @@ func describeBuses(c *air.Circuit) (buses []*bus) {
 				}
 				b := named[l.Bus]
 				if b == nil {
-					b = &bus{name: l.Bus, isFree: slices.Repeat([]bool{true}, len(tuple.Fields))}
+					b = &bus{name: l.Bus, isFree: slices.Repeat([]bool{true}, len(tuple.Fields)), leastUnread: len(tuple.Fields)}
 					named[l.Bus], buses = b, append(buses, b)
 				}
-				b.add(t, message, readers)
+				b.add(t, message, readers, isFlag)
 			}
 		}
 	}
 	return buses
 }
 
-func (b *bus) add(t *air.Table, message busMessage, readers []int) {
+func (b *bus) add(t *air.Table, message busMessage, readers []int, isFlag []bool) {
 	b.messages = append(b.messages, message)
 	if len(message.fields) != len(b.isFree) { // Validation refuses such a bus.
 		b.isFree = nil
 	}
+	unread := 0
 	for k := range b.isFree {
 		n := t.Nodes[message.fields[k]]
-		b.isFree[k] = b.isFree[k] && n.Op == air.OpMain && readers[n.B] == 1
+		isUnread := n.Op == air.OpMain && readers[n.B] == 1
+		if isUnread {
+			unread++
+		}
+		b.isFree[k] = b.isFree[k] && isUnread && !isFlag[n.B]
 	}
+	b.leastUnread = min(b.leastUnread, unread)
 }
 
 // zeroNodes reports for each node whether its form shows that it is 0.
@@ -109,9 +118,10 @@ func zeroNodes(t *air.Table) []bool {
 	return zero
 }
 
-// columnReaders counts, for each main column, the operations, constraints and parts of messages that read it.
-func columnReaders(t *air.Table) []int {
-	readers := make([]int, t.Width)
+// columnReaders counts, for each main column, the operations, constraints, counts and fields that read it. isFlag says
+// whether the column is also the flag of an exclusive lookup.
+func columnReaders(t *air.Table) (readers []int, isFlag []bool) {
+	readers, isFlag = make([]int, t.Width), make([]bool, t.Width)
 	read := func(ids ...air.NodeID) {
 		for _, id := range ids {
 			if n := t.Nodes[id]; n.Op == air.OpMain {
@@ -131,10 +141,10 @@ func columnReaders(t *air.Table) []int {
 		for _, message := range l.Tuples {
 			read(message.Count)
 			read(message.Fields...)
-			if l.Kind == air.Exclusive {
-				read(message.Flag)
+			if l.Kind == air.Exclusive && t.Nodes[message.Flag].Op == air.OpMain {
+				isFlag[t.Nodes[message.Flag].B] = true
 			}
 		}
 	}
-	return readers
+	return readers, isFlag
 }

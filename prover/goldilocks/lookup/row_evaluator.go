@@ -73,6 +73,9 @@ func neededNodes(t *air.Table, roots []air.NodeID) (needed []int32) {
 	return needed
 }
 
+// cost is the number of values that a call of at computes or copies.
+func (e *rowEvaluator) cost() int { return len(e.steps) + len(e.roots) }
+
 // at returns the values of the roots on a row. They are valid until the next call.
 func (e *rowEvaluator) at(row int) []field.Elem {
 	for k, n := range e.steps {

@@ -170,8 +170,8 @@ type Key interface {
 	CheckValues(cpu *CPU) error
 	// Prove is engine.Job.Prove for a plan with the key's kind. The caller has reserved memory for the plan.
 	Prove(p engine.ProvingPlan, t Traces, seed *Seed, o engine.Options) ([]byte, error)
-	// Diagnose is engine.Diagnose.
-	Diagnose(t Traces, cpu *CPU, stop func() error) error
+	// Diagnose is engine.Diagnose. It then refuses a bus that the circuit or the traces do not blind, unless that is accepted.
+	Diagnose(t Traces, cpu *CPU, accepted weakness.Set, stop func() error) error
 	Release()
 }
 

@@ -2,8 +2,10 @@ package custom
 
 import (
 	"rpp-node/prover/engine"
+	"rpp-node/prover/key"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
+	"rpp-node/prover/system/weakness"
 )
 
 // localKey implements Key.
@@ -58,10 +60,18 @@ func (k localKey) Prove(p engine.ProvingPlan, t Traces, seed *Seed, o engine.Opt
 	return job.Prove(o)
 }
 
-func (k localKey) Diagnose(t Traces, cpu *CPU, stop func() error) error {
+func (k localKey) Diagnose(t Traces, cpu *CPU, accepted weakness.Set, stop func() error) error {
 	own := t.(traces)
 	defer own.Release()
 	return own.Inspect(func(tables []matrix.Matrix) error {
-		return engine.Diagnose(k.SystemWithValues(ownCPU(cpu)), own.st, tables, stop)
+		s := k.SystemWithValues(ownCPU(cpu))
+		err := engine.Diagnose(s, own.st, tables, stop)
+		if err != nil || accepted.Has(weakness.RevealedBus) {
+			return err
+		}
+		if err := key.Weaknesses(s, own.st, weakness.Of(weakness.RevealedBus)).Refusal(); err != nil {
+			return err
+		}
+		return engine.CheckLinks(s, own.st, tables, stop)
 	})
 }

@@ -26,11 +26,10 @@ func (in *inputs) checkSeed() error {
 	return nil
 }
 
-// checkBlindingWidth refuses a circuit whose blinding messages would connect its tables, but are too short for its
-// extension. Its author means to hide the buses, and a leader of 0.9.0 admits its jobs although nothing was accepted.
+// checkBlindingWidth refuses a circuit whose blinding messages would connect its tables, but have too few adjacent fields
+// for its extension. Its author means to hide the buses, and a leader of 0.9.0 admits its jobs although nothing was accepted.
 func checkBlindingWidth(s *system.System) error {
-	fields := lookup.NonceFields(s.Circuit.Field)
-	if !s.Hides() || s.Ext.D <= fields || len(lookup.Gaps(s.Circuit, fields)) > 0 {
+	if !s.Hides() || !lookup.HasNonces(s.Circuit) {
 		return nil
 	}
 	refusal := key.Weaknesses(s, nil, weakness.Of(weakness.RevealedBus)).Refusal()

@@ -3,6 +3,7 @@ package registered
 import (
 	"bytes"
 	"errors"
+	"slices"
 	"testing"
 
 	"github.com/zeebo/blake3"
@@ -55,8 +56,9 @@ func TestUnbalancedBlindingBusNamesItsRow(t *testing.T) {
 	}
 }
 
-// Five columns have 128 bits, but are fewer than the coordinates of a terminal.
-func TestWorkerAndLeaderRefuseShortBlinding(t *testing.T) {
+// blindedScene has two tables that exchange a message of five free columns. If tagAt is not negative, the message has a
+// constant at that position too.
+func blindedScene(tagAt int) *scene {
 	sc := newScene(7)
 	sc.hide()
 	sc.tables, sc.traces = nil, nil
@@ -66,26 +68,39 @@ func TestWorkerAndLeaderRefuseShortBlinding(t *testing.T) {
 			table.Nodes = append(table.Nodes, air.Node{Op: air.OpMain, B: k})
 		}
 		table.Nodes = append(table.Nodes, air.Node{Op: air.OpConst, Value: count})
-		table.Lookups = []air.Lookup{{Kind: air.Global, Bus: "blinding", Tuples: []air.Tuple{{Fields: []air.NodeID{0, 1, 2, 3, 4}, Count: 5, Weight: 1}}}}
+		fields := []air.NodeID{0, 1, 2, 3, 4}
+		if tagAt >= 0 {
+			table.Nodes = append(table.Nodes, air.Node{Op: air.OpConst, Value: sc.field.FromUint(7)})
+			fields = slices.Insert(fields, tagAt, 6)
+		}
+		table.Lookups = []air.Lookup{{Kind: air.Global, Bus: "blinding", Tuples: []air.Tuple{{Fields: fields, Count: 5, Weight: 1}}}}
 		sc.tables, sc.traces = append(sc.tables, table), append(sc.traces, matrix.New(128, table.Width))
 	}
 	sc.statement.LogHeights, sc.statement.Publics, sc.statement.Periodic = []int{7, 7}, make([][]field.Elem, 2), nil
 	sc.degree, sc.protocol.Hiding.RandomCodewords = 5, 8
-	admitted := sc.blobs().accept(t)
+	return sc
+}
+
+// Five columns have 128 bits, so a leader of 0.9.0 admits them. But they may be fewer than the coordinates of a terminal,
+// or a tag may separate them.
+func TestWorkerAndLeaderRefuseShortBlinding(t *testing.T) {
+	admitted := blindedScene(-1).blobs().accept(t)
 	if _, err := admitted.whole(); err != nil {
 		t.Fatal(err)
 	}
-
-	sc.degree = 8
-	short := sc.blobs()
-	key := must(short.load())
-	defer key.Release()
-	admitted.spec.Fingerprint = key.Fingerprint()
-	_, _, leader := Prepare(must(Open(short.body)), "acme", short.witness)
-	_, worker := key.Make(admitted.spec, Witness{Bytes: short.witness}, options())
-	for _, err := range []error{leader, worker} {
-		if refusal, ok := errors.AsType[*weakness.Error](err); !ok || refusal.Name != weakness.RevealedBus || refusal.Final == "" {
-			t.Errorf("got %v, want a final refusal", err)
+	for _, c := range []struct{ degree, tagAt int }{{8, -1}, {5, 2}, {4, 2}} {
+		sc := blindedScene(c.tagAt)
+		sc.degree = c.degree
+		short := sc.blobs()
+		key := must(short.load())
+		defer key.Release()
+		admitted.spec.Fingerprint, admitted.spec.Witness = key.Fingerprint(), blake3.Sum256(short.witness)
+		_, _, leader := Prepare(must(Open(short.body)), "acme", short.witness)
+		_, worker := key.Make(admitted.spec, Witness{Bytes: short.witness}, options())
+		for _, err := range []error{leader, worker} {
+			if refusal, ok := errors.AsType[*weakness.Error](err); !ok || refusal.Name != weakness.RevealedBus || refusal.Final == "" {
+				t.Errorf("%+v: got %v, want a final refusal", c, err)
+			}
 		}
 	}
 }

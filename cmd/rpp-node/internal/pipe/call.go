@@ -154,7 +154,7 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 		return nil, err
 	}
 	if q.action == actionCheck {
-		return nil, key.Diagnose(traces, c.dev, c.watchClient().Err)
+		return nil, key.Diagnose(traces, c.dev, q.accepted, c.watchClient().Err)
 	}
 	c.notify(plan.Notice)
 	client := c.watchClient()

@@ -176,7 +176,8 @@ func (q *request) needsCluster() bool {
 // commits reports whether the request is a set-up.
 func (q *request) commits() bool { return q.action == actionCommit || q.action == actionCommitLightly }
 
-// refusedLeaks returns the weaknesses that end the call. A check of the traces makes no proof, so it leaks nothing.
+// refusedLeaks returns the weaknesses that end the call before it reads the traces. A check has none, because it makes no
+// proof, and names a broken row before a revealed bus.
 func (q *request) refusedLeaks() weakness.Set {
 	if q.action == actionCheck {
 		return 0
