@@ -122,6 +122,10 @@ func (s *Scheduler) discardReport(f Fence, reason string) {
 // ReasonDraining is the reason with which a draining worker declines a part. It says nothing about the job.
 const ReasonDraining = "the worker is draining"
 
+// ReasonLeak begins the reason of a bad feed that stands for a worker's refusal of a leak. Only a leader of 0.9.0 needs
+// that form, and a later leader passes the report on as an invalid witness.
+const ReasonLeak = "the traces have arrived, but the worker refuses to prove them: "
+
 // handleUnavailable handles an outcome that is not the job's fault. The job is queued again without using up an
 // attempt, and the device backs off. The job prefers another device, unless the worker was only draining.
 func (s *Scheduler) handleUnavailable(j *job, d *device, r Report) {

@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/recording/timeline"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/scheduler"
 )
 
 // This file takes a part (one device's work on one job) from its fetched inputs through its run to its report. The
@@ -76,6 +77,9 @@ func (s *State) RunDone(p *Part, result *Result, err error) {
 	r.StagesMs[timeline.Fetch] = millis(max(p.fetchedAt.Sub(p.grantedAt), 0))
 	r.StagesMs[timeline.Wait] = millis(max(p.startedAt.Sub(p.fetchedAt), 0))
 	s.logResult(p, r)
+	if p.Attached != nil && !p.IsHelper() {
+		makeLeakFinal(r)
+	}
 	if p.abandoned {
 		return
 	}
@@ -106,6 +110,16 @@ func newReport(result *Result, err error) *internalv1.PartReport {
 	}
 	f := fault.Of(err)
 	return &internalv1.PartReport{Outcome: internalv1.Outcome_OUTCOME_UNAVAILABLE, Code: string(f.Code), Reason: sanitizeReason(err.Error())}
+}
+
+// makeLeakFinal reports the refusal of a leak as a bad feed. After an invalid witness, a leader of 0.9.0 would ask another
+// worker, which may make the leaking proof, and would then blame this device. A bad feed is the only report for which
+// that leader fails a job at once and blames nobody, and it does so only for an attached job.
+func makeLeakFinal(r *internalv1.PartReport) {
+	if r.Outcome == internalv1.Outcome_OUTCOME_INVALID_WITNESS && r.Code == string(fault.CodeWeakness) {
+		r.Outcome, r.Code = internalv1.Outcome_OUTCOME_UNAVAILABLE, string(fault.CodeBadFeed)
+		r.Reason = sanitizeReason(scheduler.ReasonLeak + r.Reason)
+	}
 }
 
 func addUsage(r *internalv1.PartReport, u *device.Usage) {

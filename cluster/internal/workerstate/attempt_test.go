@@ -6,6 +6,9 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/worker/device"
+	"rpp-node/scheduler"
 )
 
 func TestReportsAreBoundedByBytes(t *testing.T) {
@@ -29,5 +32,27 @@ func TestSlowedProofsDoNotLowerTheOfferedRate(t *testing.T) {
 	}
 	if rates := d.offer().Rates; rates["slowed"] != 1000 || rates["faster"] < 1900 {
 		t.Errorf("the device offers %v", rates)
+	}
+}
+
+// A leader of 0.9.0 fails an attached job at once after a bad feed. It would retry a stored job for ever.
+func TestLeakOfAnAttachedJobIsReportedAsABadFeed(t *testing.T) {
+	const invalid, unavailable = internalv1.Outcome_OUTCOME_INVALID_WITNESS, internalv1.Outcome_OUTCOME_UNAVAILABLE
+	for name, c := range map[string]struct {
+		attached *Attachment
+		code     fault.Code
+		want     *internalv1.PartReport
+	}{
+		"an attached leak": {new(Attachment), fault.CodeWeakness, &internalv1.PartReport{Outcome: unavailable, Code: string(fault.CodeBadFeed), Reason: scheduler.ReasonLeak + "why"}},
+		"a stored leak":    {nil, fault.CodeWeakness, &internalv1.PartReport{Outcome: invalid, Code: string(fault.CodeWeakness), Reason: "why"}},
+		"a broken row":     {new(Attachment), fault.CodeInvalidWitness, &internalv1.PartReport{Outcome: invalid, Code: string(fault.CodeInvalidWitness), Reason: "why"}},
+	} {
+		b := newBench(t, false)
+		p := b.add(&Part{fetched: true, Attached: c.attached})
+		b.Effects()
+		b.RunDone(p, nil, &device.Error{Outcome: device.InvalidWitness, Code: c.code, Reason: "why"})
+		if got := p.report; got.Outcome != c.want.Outcome || got.Code != c.want.Code || got.Reason != c.want.Reason {
+			t.Errorf("%s: the report is %v, want %v", name, got, c.want)
+		}
 	}
 }

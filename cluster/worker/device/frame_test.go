@@ -17,11 +17,14 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/fault"
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/handover"
+	"rpp-node/prover/engine/mask"
+	"rpp-node/prover/system/weakness"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the golden frames")
@@ -120,6 +123,18 @@ func TestFailureCarriesItsViolation(t *testing.T) {
 		m, err := Read(bytes.NewReader(frame(t, failureMessage(1, Usage{}, &engine.InvalidWitness{Err: cause}))))
 		if err != nil || !proto.Equal(m.(*Failed).Err().Violation, want) {
 			t.Errorf("%+v, %v, want %v", m, err, want)
+		}
+	}
+}
+
+func TestRefusalOfALeakHasItsOwnCode(t *testing.T) {
+	for cause, want := range map[error]fault.Code{
+		&weakness.Error{Weakness: weakness.Weakness{Name: weakness.RevealedBus}}: fault.CodeWeakness,
+		mask.ErrWeakSeed:       fault.CodeWeakness,
+		engine.ErrTooFewChunks: fault.CodeInvalidWitness,
+	} {
+		if got := failureMessage(1, Usage{}, &engine.InvalidWitness{Err: cause}).Err(); got.Outcome != InvalidWitness || got.Code != want {
+			t.Errorf("got %v, want the code %s", got, want)
 		}
 	}
 }

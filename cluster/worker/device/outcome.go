@@ -11,7 +11,9 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/mask"
 	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/system/weakness"
 )
 
 // Outcome is the way in which an attempt at a proof has failed. The numbers are those of rpp.internal.v1.Outcome.
@@ -71,6 +73,9 @@ func failureMessage(id uint64, u Usage, err error) *Failed {
 	case errors.As(err, &witness):
 		f.Outcome, f.Code = InvalidWitness, string(fault.CodeInvalidWitness)
 		f.Violation, _ = proto.Marshal(violationOf(err)) // This cannot fail: a circuit's names are valid UTF-8.
+		if refusesLeak(err) {
+			f.Code = string(fault.CodeWeakness)
+		}
 	case errors.As(err, &memory), errors.Is(err, engine.ErrTooFew): // The device, or its group, lacks memory.
 		f.Outcome, f.Code = Declined, string(fault.CodeNoDevice)
 	case errors.Is(err, engine.ErrSpec), errors.Is(err, spec.ErrSpec):
@@ -81,6 +86,12 @@ func failureMessage(id uint64, u Usage, err error) *Failed {
 		f.Outcome, f.Code = Unavailable, string(fault.CodeKeyMissing)
 	}
 	return f
+}
+
+// refusesLeak reports whether an error refuses a proof because it could reveal its witness.
+func refusesLeak(err error) bool {
+	refusal, isWeakness := errors.AsType[*weakness.Error](err)
+	return isWeakness && weakness.Leaks.Has(refusal.Name) || errors.Is(err, mask.ErrWeakSeed)
 }
 
 // violationOf returns the table and the row at which an error says that the witness breaks the circuit, or nil. It

@@ -3,12 +3,14 @@ package leaderstate
 import (
 	"bytes"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/state/fsm"
+	"rpp-node/scheduler"
 )
 
 // attachedJob is a rig with worker a, and an attached job whose caller has not been seen.
@@ -96,4 +98,16 @@ func TestBadFeedFailsOnlyItsJob(t *testing.T) {
 	}
 	r.submit("next")
 	r.granted(a)
+}
+
+func TestRefusedLeakIsAnInvalidWitness(t *testing.T) {
+	r, a, id := attachedJob(t)
+	r.CallerPresent(id, idOf("caller"))
+	report := ending(r.granted(a), internalv1.Outcome_OUTCOME_UNAVAILABLE)
+	report.Code, report.Reason = string(fault.CodeBadFeed), scheduler.ReasonLeak+"revealed-bus"
+	r.hand(a, report)
+	c, ok := one(t, take[Propose](r)).Command.(*fsm.FailJob)
+	if !ok || c.Code != fault.CodeInvalidWitness || !strings.Contains(c.Reason, "a/0: revealed-bus") {
+		t.Errorf("proposed %+v", c)
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -276,6 +277,7 @@ func schedulerDeviceState(d *internalv1.DeviceState) scheduler.DeviceState {
 // parseReport validates worker w's report on a finished part, and converts it to the scheduler's event. It does not
 // check the proof file or set ProofDigest; Session.Parse does that.
 func parseReport(w scheduler.WorkerID, wire *internalv1.PartReport) (scheduler.Report, error) {
+	restoreLeak(wire)
 	report := scheduler.Report{
 		Worker:       w,
 		Device:       scheduler.DeviceID(wire.Device),
@@ -312,6 +314,15 @@ func parseReport(w scheduler.WorkerID, wire *internalv1.PartReport) (scheduler.R
 	}
 	report.Job = job
 	return report, nil
+}
+
+// restoreLeak turns a bad feed that stands for the refusal of a leak into an invalid witness, which has the right code
+// and advice. This leader can have it confirmed, because it gives a hiding job only to workers that refuse leaks.
+func restoreLeak(wire *internalv1.PartReport) {
+	reason, isLeak := strings.CutPrefix(wire.Reason, scheduler.ReasonLeak)
+	if isLeak && wire.Outcome == internalv1.Outcome_OUTCOME_UNAVAILABLE && wire.Code == string(fault.CodeBadFeed) {
+		wire.Outcome, wire.Code, wire.Reason = internalv1.Outcome_OUTCOME_INVALID_WITNESS, string(fault.CodeWeakness), reason
+	}
 }
 
 // deviceName returns the cluster-wide name of a worker's device i, such as "w1/0".
