@@ -88,7 +88,7 @@ func TestPlanted(t *testing.T) {
 		{"a low folder of prover imports a high folder", "folder order", "prover/internal/asm/x.go", importing("asm", "m/prover/field"), ""},
 		{"a folder of prover has no layer", "folder order", "prover/new/doc.go", "// Package new is new.\npackage new\n", ""},
 		{"a low folder of cluster imports a high folder", "folder order", "cluster/state/fsm/x.go", importing("fsm", "m/cluster/worker"), ""},
-		{"a nested entry has its own place", "folder order", "cluster/worker/device/x.go", importing("device", "m/cluster/internal/workerstate"), ""},
+		{"a nested entry has its own place", "folder order", "cluster/worker/device/doc.go", "// Package device proves.\n" + importing("device", "m/cluster/internal/workerstate"), ""},
 		{"a copy has the place of its source", "folder order", "prover/goldilocks/field/doc.go", "// Package field is a copy.\n" + importing("field", "m/prover/air"), ""},
 		{"a folder of cluster has no place", "folder order", "cluster/internal/new/doc.go", "// Package new is new.\npackage new\n", ""},
 		{"the library links a family", "families", "prover/p3/doc.go", "// Package p3 proves.\n" + importing("p3", "m/prover/circuit/state"), "prover/p3"},
