@@ -450,7 +450,7 @@ if [ "${SCALE:-1}" != 1 ]; then
   bench_rows=12 sample_rows=12 sample_columns=8
   wide=cubic-12x8+1 narrow=cubic-10x50+3 masked=hiding-7x261+1
   timed_shapes=$wide compared_shapes=$narrow
-  shape_a=$masked shape_b=$narrow shape_h=gl-16x64 shape_open=$masked
+  shape_a=$masked shape_b=$narrow shape_h=h-13 shape_open=$masked
 fi
 
 for part in "${parts[@]}"; do
