@@ -238,7 +238,8 @@ var writingSources = map[string]string{
 	"planner":    "answer load measurement",
 	"remembered": "dev identity", // into the program's own directory
 	"serve":      "init overrides route",
-	"validator":  "aggregation_run proofs proofs_bundle proofs_timeline vrf",
+	"jobs":       "aggregation_run proofs submit_bundle timeline",
+	"validator":  "vrf",
 	"votekey":    "file",    // into the identity's directory
 	"webconsole": "console", // into its temporary directory
 }

@@ -4,7 +4,7 @@
 //
 // All decisions are made by the product's own code: the leader (cluster/internal/leader/leaderstate and
 // scheduler), the workers (cluster/internal/workerstate), the messages between them, submissions
-// and receipts (cluster/internal/leader/release), and the replicated state (cluster/state/fsm). The rest is a model:
+// and receipts (cluster/internal/leader/majority), and the replicated state (cluster/state/fsm). The rest is a model:
 //
 //   - a log that is replicated in the manner of Raft;
 //   - a network that delays, drops and duplicates messages, and has partitions;
