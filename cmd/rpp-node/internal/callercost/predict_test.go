@@ -75,7 +75,8 @@ func TestMemoryAgreesWithMeasurements(t *testing.T) {
 	}
 }
 
-// The benchmarks of the caller give 368 MiB for this light set-up, and 0.68 of the CPU time of Plonky3's set-up.
+// This light set-up was measured once, on two AVX2 cores. The program and its engine together took 368 MiB, and 0.68 of
+// the CPU time of Plonky3's set-up.
 func TestLightCommitmentAgreesWithMeasurements(t *testing.T) {
 	c, m := shapeH(t, 15, 200), Machine{Threads: 1}
 	light, plonky3 := c.ownPart(Light, m), c.ownPart(Plonky3, m)
