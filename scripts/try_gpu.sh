@@ -15,6 +15,7 @@
 #   crate      the crate's bytes and times on the GPU and on the CPU, beside Plonky3
 #   commands   the times of 'prove' and 'submit' for three of those circuits
 #   splits     the times of splits on workers with one core and with four cores, which needs no GPU
+#   open       the time of a proof that stays open to helpers but gets none, which needs no GPU
 # A step that fails does not stop the later steps. The script exits with code 1 if a step has failed or is missing, and
 # names each such step. The most important parts come first, so an interrupted run is still useful.
 # The report names the CPU, the GPU with its UUID, and the driver. It contains no key, token, seed or trace.
@@ -37,9 +38,10 @@ declare -A steps_of=(
   [limits]='join join-same endurance'
   [families]='throughput feed cpu bench-small bench-large'
   [tools]=''
-  [crate]='crate-bytes crate-cluster crate-times'
+  [crate]='tuned crate-bytes crate-cluster crate-times'
   [commands]='prove-gpu prove-cpu submit-gpu submit-cpu'
-  [splits]='splits-small splits-open'
+  [splits]=splits-small
+  [open]=open-proof
 )
 
 # among WORD LIST... succeeds if the list contains the word.
@@ -55,6 +57,15 @@ choose_parts() {
   done
 }
 
+# any_part PART... succeeds if one of these parts was chosen.
+any_part() {
+  local part
+  for part; do
+    if among "$part" "${parts[@]}"; then return; fi
+  done
+  return 1
+}
+
 # pack_folder DIR keeps the layout of the source, because the tests find their files by relative paths.
 pack_folder() (
   set -e
@@ -68,9 +79,10 @@ pack_folder() (
   export CGO_ENABLED=0
   go build -o "$dir/rpp-node" ./cmd/rpp-node
   go test -c -o "$dir/gpu.test" ./prover/gpu
-  if among crate "${parts[@]}" || among commands "${parts[@]}" || among splits "${parts[@]}"; then
+  if any_part crate commands splits open; then
     speed=$(scripts/compare_rust.sh build --cpu "${CPU:-native}")
     cp "$speed" "$dir/speed"
+    rustc --print cfg -C "target-cpu=${CPU:-native}" | sed -n 's/^target_feature="\(avx2\|avx512f\|neon\)"$/\1/p' > "$dir/speed-features.txt"
   fi
 )
 
@@ -121,7 +133,7 @@ if [ $# -gt 0 ] && ! among "$1" "${!steps_of[@]}"; then
 fi
 choose_parts "$@"
 required=()
-[ "${parts[*]}" = splits ] || required=(cards answers)
+if any_part check proofs kernels limits families tools crate commands; then required=(cards answers); fi
 for part in "${parts[@]}"; do
   read -ra steps <<< "${steps_of[$part]}"
   required+=("${steps[@]}")
@@ -372,10 +384,23 @@ part_tools() {
   step 60 profile nsys profile --stats=true -o "$work/profile" ./rpp-node bench families --device "$gpu" "${proof[@]}" --runs 2
 }
 
+# check_tuning fails if this CPU has vectors that Plonky3 was not built for, because the ratios would then flatter us.
+check_tuning() {
+  local feature
+  for feature in avx512f avx2; do
+    if grep -qw "$feature" /proc/cpuinfo && ! grep -qx "$feature" speed-features.txt; then
+      judge tuned "FAILED, because Plonky3 was built without $feature; pack again with CPU set for this machine"
+      return
+    fi
+  done
+  judge tuned ok "Plonky3 uses $(xargs < speed-features.txt)"
+}
+
 part_crate() {
-  local bytes=(./speed calls --shapes "$compared_shapes" --suites poseidon2-w16 --pow-bits 0 --calls 0)
-  step 60 crate-bytes "${bytes[@]}" --provers "plonky3,$gpu"
-  on_cluster 60 crate-cluster serve "$gpu" "${bytes[@]}" --provers plonky3,cluster
+  local bytes=(./speed calls --suites poseidon2-w16 --pow-bits 0 --calls 0)
+  check_tuning
+  step 60 crate-bytes "${bytes[@]}" --provers "plonky3,$gpu" --shapes "$compared_shapes"
+  on_cluster 90 crate-cluster serve "$gpu" "$compared_shapes" "${bytes[@]}" --provers plonky3,cluster --shapes
   step $part_seconds crate-times ./speed calls --shapes "$timed_shapes" --suites poseidon2-w16 --provers "plonky3,cpu,$gpu" --calls "${SAMPLES:-5}"
 }
 
@@ -402,9 +427,12 @@ part_splits() {
   else
     skip splits-large 'it needs 16 cores'
   fi
-  # A long proof stays open to helpers, unless it may have only one worker.
-  dump open "$shape_open" keccak
-  on_cluster 120 splits-open time cpu 1 "$cores" 16,1 "$work/open"
+}
+
+# A proof of at least four seconds stays open to helpers, unless it may have only one worker.
+part_open() {
+  dump open "$shape_open" poseidon2-w16
+  on_cluster 420 open-proof time cpu 1 "$cores" 16,1 "$work/open"
 }
 
 if [ -f "$here/../go.mod" ] && [ ! -e "$here/rpp-node" ]; then
@@ -423,6 +451,7 @@ memory_gib=$(($(sed -n 's/^MemTotal:\s*\([0-9]*\).*/\1/p' /proc/meminfo) >> 20))
   cat /proc/driver/nvidia/version 2> /dev/null
 } 2>&1 | say
 
+deadline=$((SECONDS + part_seconds * ${SCALE:-1})) # The first part includes the GPU's test.
 bench_rows=15 sample_rows=15 sample_columns=256 usable_gib=0
 if among answers "${required[@]}"; then
   step 20 cards ./rpp-node gpu list --json
@@ -454,7 +483,7 @@ if [ "${SCALE:-1}" != 1 ]; then
 fi
 
 for part in "${parts[@]}"; do
-  deadline=$((SECONDS + part_seconds * ${SCALE:-1}))
   "part_$part"
   rm -f "$work"/*.traces
+  deadline=$((SECONDS + part_seconds * ${SCALE:-1}))
 done

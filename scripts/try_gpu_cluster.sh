@@ -3,8 +3,9 @@
 #   try_gpu_cluster.sh FOLDER job DEVICE WARM_UP NAME PROOF   times the job of NAME after that of WARM_UP
 #   try_gpu_cluster.sh FOLDER join GPU NAME PROOF             lets a GPU join a proof that one core has begun
 #   try_gpu_cluster.sh FOLDER endure GPU PROOFS FLAG...       has one worker prove so many sample circuits with these flags
-#   try_gpu_cluster.sh FOLDER serve GPU COMMAND...            runs a command with the cluster's validator in RPP_AS
+#   try_gpu_cluster.sh FOLDER serve GPU LIST COMMAND...       runs a command with the cluster's validator in RPP_AS
 #   try_gpu_cluster.sh FOLDER time DEVICE WORKERS THREADS LIMITS NAME...
+# 'serve' runs the command once for each word of the LIST, which is separated by commas, and appends that word.
 # 'time' gives each worker cores of its own. For each of the LIMITS on the workers of a proof, which are separated by
 # commas, it times SAMPLES jobs (default: 5). DEVICE is a GPU or "cpu", and NAME stands for NAME.circuit, NAME.statement and
 # NAME.traces. The working directory must contain rpp-node.
@@ -90,9 +91,9 @@ await_gpu_tasks() {
   return 1
 }
 
-# expect_only_the_gpu fails unless the last worker's GPU has worked, and has left no proof to the CPU.
+# expect_only_the_gpu BEFORE fails unless the last worker's GPU has done further tasks, and has never failed.
 expect_only_the_gpu() {
-  await_gpu_tasks 0
+  await_gpu_tasks "$1"
   [ "$(metric rpp_cluster_gpu_fallbacks_total)" = 0 ] || { echo 'a GPU has failed'; return 1; }
 }
 
@@ -114,28 +115,38 @@ scenario_job() {
   [ "$device" = cpu ] || await_gpu_tasks "$tasks_before"
 }
 
+# The GPU's worker is ready before the job, but drained, so that its start cannot outlast the proof.
 scenario_join() {
-  local job
+  local job tasks_before
   assume_a_fast_link
   start_worker '' --threads 1
+  start_worker '' --device "$device"
   await_workers
+  ./rpp-node cluster drain "worker-$workers" "${operator[@]}"
+  tasks_before=$(gpu_tasks)
   submit "$1" "$2" --verbose &
   job=$!
   until ./rpp-node jobs "${validator[@]}" | grep -qiE 'running|proving' || ! kill -0 "$job" 2> /dev/null; do sleep 0.1; done
-  start_worker '' --device "$device"
+  ./rpp-node cluster drain --undo "worker-$workers" "${operator[@]}"
   wait "$job"
   # An emulated GPU is slower than one core, so the leader does not let it join.
-  [ "${SCALE:-1}" != 1 ] || expect_only_the_gpu
+  [ "${SCALE:-1}" != 1 ] || expect_only_the_gpu "$tasks_before"
 }
 
 # resident_kib prints the resident memory of the last worker and of its devices.
 resident_kib() {
-  local pid children total=0
-  read -ra children <<< "$(cat "/proc/$worker_pid"/task/*/children)"
-  for pid in "$worker_pid" "${children[@]}"; do
-    total=$((total + $(sed -n 's/^VmRSS:\s*\([0-9]*\).*/\1/p' "/proc/$pid/status")))
+  local file devices total=0
+  mapfile -t devices < <(grep -ls "^PPid:\s*$worker_pid$" /proc/[0-9]*/status)
+  [ ${#devices[@]} -gt 0 ] || { echo 'the worker has no device process' >&2; return 1; }
+  for file in "/proc/$worker_pid/status" "${devices[@]}"; do
+    total=$((total + $(sed -n 's/^VmRSS:\s*\([0-9]*\).*/\1/p' "$file")))
   done
   echo "$total"
+}
+
+# show_gpu_memory prints the memory that is in use on NVIDIA's GPUs.
+show_gpu_memory() {
+  if command -v nvidia-smi > /dev/null; then nvidia-smi --query-gpu=memory.used --format=csv,noheader; fi
 }
 
 # prove_samples FROM TO FLAG... proves the sample circuits with these seeds, four at a time.
@@ -153,37 +164,45 @@ prove_samples() {
 
 # The memory after the first quarter of the proofs is the measure for a leak.
 scenario_endure() {
-  local early late began
+  local early late began tasks_before
   start_worker '' --device "$device"
   await_workers
   prove_samples 0 $(($1 / 4)) "${@:2}"
-  early=$(resident_kib) began=$(milliseconds)
+  show_gpu_memory
+  early=$(resident_kib)
+  tasks_before=$(gpu_tasks) began=$(milliseconds)
   prove_samples $(($1 / 4)) "$1" "${@:2}"
   late=$(resident_kib)
   echo "$1 proofs; the last $(($1 - $1 / 4)) took $(($(milliseconds) - began)) ms, and the memory went from $((early >> 10)) to $((late >> 10)) MiB"
-  expect_only_the_gpu
+  show_gpu_memory
+  expect_only_the_gpu "$tasks_before"
   [ "$late" -le $((early * 3 / 2)) ] || { echo "the worker's memory grows"; return 1; }
 }
 
 scenario_serve() {
+  local words word tasks_before
+  IFS=, read -ra words <<< "$1"
   start_worker '' --device "$device"
   await_workers
-  RPP_AS=${validator[1]} "$@" &
-  wait $!
-  expect_only_the_gpu
+  for word in "${words[@]}"; do
+    tasks_before=$(gpu_tasks)
+    RPP_AS=${validator[1]} "${@:2}" "$word" &
+    wait $!
+    expect_only_the_gpu "$tasks_before"
+  done
 }
 
 # time_job NAME LIMIT prints the milliseconds of a job. It deletes the job, because a cluster proves the same files only once.
 time_job() {
   local began
   began=$(milliseconds)
-  submit "$1" "$dir/timed.proof" --max-workers "$2" > "$dir/timed.log" 2>&1
+  submit "$1" "$dir/timed.proof" --max-workers "$2" --verbose > "$dir/timed.log" 2>&1
   echo -n " $(($(milliseconds) - began))"
   ./rpp-node jobs delete --fetched "${validator[@]}" > /dev/null
 }
 
 scenario_time() {
-  local count=$1 threads=$2 limits name limit i memory_kib
+  local count=$1 threads=$2 limits name limit i memory_kib tasks_before
   IFS=, read -ra limits <<< "$3"
   memory_kib=$(sed -n 's/^MemTotal:\s*\([0-9]*\).*/\1/p' /proc/meminfo)
   assume_a_fast_link
@@ -192,15 +211,18 @@ scenario_time() {
   done
   await_workers
   for name in "${@:4}"; do
+    tasks_before=$(gpu_tasks)
     echo -n "ms of submit, ${name##*/}, $count x $threads cores, $device: first"
     time_job "$name" "${limits[0]}"
     for limit in "${limits[@]}"; do
       echo -n "; at most $limit workers"
       for ((i = 0; i < ${SAMPLES:-5}; i++)); do time_job "$name" "$limit"; done
+      mv "$dir/timed.log" "$dir/timed-$limit.log"
     done
     echo
+    tail -n 60 "$dir"/timed-*.log # The last job of each series shows the leader's decision and the workers' shares.
+    [ "$device" = cpu ] || expect_only_the_gpu "$tasks_before"
   done
-  [ "$device" = cpu ] || expect_only_the_gpu
 }
 
 ./rpp-node dev --voters 1 --workers 0 --data "$dir/dev" --json > "$dir/dev.json" 2> "$dir/voter.log" &

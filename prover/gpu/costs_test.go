@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"rpp-node/prover/circuit"
@@ -89,7 +90,7 @@ func launchesGate(t *testing.T) {
 	const (
 		logRows, logShards = 8, 5
 
-		maxInstructions = 1_000_000 // half of what a kernel with one row for each item needs
+		maxInstructions = 850_000 // A kernel with one row for each item needs two million.
 		maxShardsRatio  = 1.3
 	)
 	s := benchmarkSystem(t, "keccak-f", logRows)
@@ -105,10 +106,17 @@ func launchesGate(t *testing.T) {
 	if perRow == 0 || perRow > maxInstructions {
 		t.Errorf("the limit is %d instructions for a row", maxInstructions)
 	}
-	one, many := feed.Count(whole, nil), feed.Count(cut, nil)
-	launches, work := float64(many.Launches)/float64(one.Launches), float64(many.Instructions)/float64(one.Instructions)
-	fmt.Printf("gpu-shards launches=%.2f instructions=%.2f\n", launches, work)
-	if max(launches, work) > maxShardsRatio {
-		t.Errorf("32 shards may take %g times the launches and the instructions of one", maxShardsRatio)
+	kernels := map[string]bool{}
+	for _, c := range slices.Concat(whole, cut) {
+		kernels[c.Kernel] = true
+	}
+	one, many := feed.Count(whole, kernels), feed.Count(cut, kernels)
+	launches := float64(many.Launches) / float64(one.Launches)
+	work := float64(many.Instructions) / float64(one.Instructions)
+	traffic := float64(many.KernelBytes) / float64(one.KernelBytes)
+	copies := float64(many.UpBytes+many.DownBytes) / float64(one.UpBytes+one.DownBytes)
+	fmt.Printf("gpu-shards launches=%.2f instructions=%.2f traffic=%.2f copies=%.2f\n", launches, work, traffic, copies)
+	if max(launches, work, traffic, copies) > maxShardsRatio {
+		t.Errorf("32 shards may cost %g times as much as one", maxShardsRatio)
 	}
 }

@@ -76,6 +76,9 @@ func TestEachLaunchFillsAGPU(t *testing.T) {
 		s := benchmarkSystem(t, name, logRows)
 		for _, c := range []struct{ logRows, logShards, owned int }{{logRows, 0, 1}, {logRows, 5, 32}, {logRows + 2, 5, 32}, {logRows + 2, 5, 8}} {
 			grids := launchSizesOf(t, s, c.logRows, c.logShards, c.owned)
+			if levels := c.logRows + 1 - shard.DefaultPlan().LogCrown; len(grids["nodes"]) != levels*len(grids["leaves"]) {
+				t.Errorf("%s, %+v: %d launches of leaves have %d launches of nodes", name, c, len(grids["leaves"]), len(grids["nodes"]))
+			}
 			for kernel, threadRows := range map[string]int{"leaves": 1, "quotient": source.Rows} {
 				rows := 0
 				for _, threads := range grids[kernel] {
