@@ -1,7 +1,7 @@
 //! The modes of `RPP_FALLBACK`, and the warnings about binaries and configurations.
 
 use std::fs;
-use std::panic::catch_unwind;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -163,21 +163,23 @@ fn an_older_protocol_is_a_mismatch_with_a_remedy() {
 #[test]
 fn an_engine_that_does_not_renew_the_blinding_gets_no_shared_bus() {
     let binary = impostor(r"printf 'RPPPIPE\013\014' >&0; exec cat");
-    Isolated::new().env("RPP_NODE", binary).warns(&[], || {
-        let air = Power {
-            message_width: 1,
-            ..power::<true>(32)
-        };
-        let (config, airs) = (hiding::config(4, 2), [air.clone(), air]);
-        batch!(instances, data = &config, &airs);
-        for prover in [Prover::local(), Prover::cluster("me")] {
-            let error = prover
-                .unwrap()
-                .prove_batch(&config, &instances, &data)
-                .err();
-            assert!(error.unwrap().to_string().contains("renew the blinding"));
-        }
-    });
+    for identity in ["", "me"] {
+        let test = Isolated::new()
+            .env("RPP_NODE", &binary)
+            .env("RPP_AS", identity)
+            .env("RPP_FALLBACK", "off");
+        let stderr = test.warns(&[], || {
+            let air = Power {
+                message_width: 1,
+                ..power::<true>(32)
+            };
+            let (config, airs) = (hiding::config(4, 2), [air.clone(), air]);
+            batch!(instances, data = &config, &airs);
+            let prove = || prove_batch(&config, &instances, &data);
+            assert!(catch_unwind(AssertUnwindSafe(prove)).is_err());
+        });
+        assert!(stderr.contains("renew the blinding"), "{stderr}");
+    }
 }
 
 #[test]
