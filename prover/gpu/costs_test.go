@@ -92,6 +92,7 @@ func launchesGate(t *testing.T) {
 
 		maxInstructions = 850_000 // A kernel with one row for each item needs two million.
 		maxShardsRatio  = 1.3
+		maxCopiesRatio  = 1.7 // In a split, the quotient also travels to the host and back.
 	)
 	s := benchmarkSystem(t, "keccak-f", logRows)
 	whole, cut := tracedProof(t, "keccak-f", s, logRows, 0), tracedProof(t, "keccak-f", s, logRows, logShards)
@@ -116,7 +117,7 @@ func launchesGate(t *testing.T) {
 	traffic := float64(many.KernelBytes) / float64(one.KernelBytes)
 	copies := float64(many.UpBytes+many.DownBytes) / float64(one.UpBytes+one.DownBytes)
 	fmt.Printf("gpu-shards launches=%.2f instructions=%.2f traffic=%.2f copies=%.2f\n", launches, work, traffic, copies)
-	if max(launches, work, traffic, copies) > maxShardsRatio {
-		t.Errorf("32 shards may cost %g times as much as one", maxShardsRatio)
+	if max(launches, work, traffic) > maxShardsRatio || copies > maxCopiesRatio {
+		t.Errorf("32 shards may cost %g times as much as one, and copy %g times as much", maxShardsRatio, maxCopiesRatio)
 	}
 }
