@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/node/backup"
 	"rpp-node/cluster/node/bootstrap"
@@ -45,6 +46,23 @@ func (l *life) rebuildFrom(saved *bytes.Buffer, survivors ...string) {
 	}
 }
 
+// voterUnknown returns an error unless every running worker has been told the address of the voter that
+// rebuildFrom replaces. A worker learns of a new voter only with the answer to its next report.
+func (s *story) voterUnknown() error {
+	voter := s.voters()[0]
+	isVoter := func(p *internalv1.Peer) bool { return p.Name == voter }
+	for _, name := range s.members {
+		n := s.node(name)
+		if n == nil || name[0] != 'w' {
+			continue
+		}
+		if told := n.view.Told(); told == nil || !slices.ContainsFunc(told.Voters, isVoter) {
+			return fmt.Errorf("%s does not know the address of %s", name, voter)
+		}
+	}
+	return nil
+}
+
 func (s *story) majorityLost() { s.loseMajority(s.chance(2)) }
 
 // loseMajority destroys two of three voters while a job is unfinished. The cluster is recovered from the third voter,
@@ -55,6 +73,7 @@ func (s *story) loseMajority(survivorRuns bool) {
 	letGo := s.held()
 	s.acceptJob("recovery: the cluster accepts a job")
 	s.until("every voter has every file", s.copiesMissing)
+	s.until("the workers know the voters", s.voterUnknown)
 	survivor := pick(s, s.voters())
 	for _, name := range s.voters() {
 		s.haunt(name, s.data(name), true)
@@ -83,6 +102,7 @@ func (s *story) allVotersLost() {
 	s.set(limitOnJobs)
 	s.fetchProofs()
 	saved := s.backup()
+	s.until("the workers know the voters", s.voterUnknown)
 	for _, name := range s.voters() {
 		s.haunt(name, s.data(name), true)
 	}
