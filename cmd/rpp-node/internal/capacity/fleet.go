@@ -173,8 +173,10 @@ func firstWrong(at string, bounds ...bound) error {
 
 // over returns the recorded limits l, with each limit that the file states replaced by the file's value.
 func (f *Fleet) over(l load.Limits) load.Limits {
-	l.QueueJobs, l.TenantJobs = valueOr(f.Limits.QueueJobs, l.QueueJobs), valueOr(f.Limits.TenantJobs, l.TenantJobs)
-	if l.SplitMax = valueOr(f.Limits.SplitMax, l.SplitMax); f.Limits.QueueWait != nil {
+	l.QueueJobs = valueOr(f.Limits.QueueJobs, l.QueueJobs)
+	l.TenantJobs = valueOr(f.Limits.TenantJobs, l.TenantJobs)
+	l.SplitMax = valueOr(f.Limits.SplitMax, l.SplitMax)
+	if f.Limits.QueueWait != nil {
 		l.QueueWait = load.Millis(time.Duration(*f.Limits.QueueWait))
 	}
 	return l
