@@ -78,13 +78,19 @@ compare-shards: ## time split proofs on up to 16 slowed workers
 ##### Check
 
 # .ci/checks.txt groups these targets into checks, and says when each target runs.
-.PHONY: $(shell .ci/checks tier core other extra) test-full compat check check-changed
+.PHONY: $(shell .ci/checks tier core edited queued extra) test-long test-full test-rust-full compat check check-changed
 
 test: ## run the short tests of every package, and list the slowest and the failed tests
 	scripts/test.sh --short
 
 test-long: ## run the tests that 'make test' skips or reduces, including clusters of real processes
 	scripts/test.sh --long
+
+test-long-unit: ## run the long tests of the prover, the scheduler and the store
+	scripts/test.sh --long --unit --logs logs/unit
+
+test-long-integration: ## run the long tests of the cluster and the commands
+	scripts/test.sh --long --integration --logs logs/integration
 
 test-full: ## run the short and the long tests together
 	scripts/test.sh --unit --integration
@@ -93,9 +99,8 @@ check: ## run vet and the short tests; use it before every commit
 	go vet ./...
 	scripts/test.sh --short
 
-SINCE ?= HEAD
-check-changed: ## run the checks outside CI's core whose inputs have changed since the commit SINCE (default: HEAD)
-	@+.ci/run --since '$(SINCE)'
+check-changed: ## run every check outside CI's core whose inputs were edited since it last passed, however long that takes
+	@+.ci/run --due
 
 test-rust: build ## lint and test the Rust crate, and compare the prover with released Plonky3 in 60 cases
 	.ci/rust
@@ -103,8 +108,13 @@ test-rust: build ## lint and test the Rust crate, and compare the prover with re
 conformance: build ## compare the prover with released Plonky3 in 300 cases, and have Plonky3 verify every family (needs cargo)
 	.ci/rust conformance
 
-test-rust-full: build ## run the full comparison with Plonky3, Plonky3's own tests, and a sample user project
+conformance-full: build ## compare the prover with released Plonky3 in 3,500 cases of all configurations
 	.ci/rust full
+
+test-rust-projects: build ## run Plonky3's own tests, and build the crate in other projects
+	.ci/rust projects
+
+test-rust-full: conformance-full test-rust-projects ## run both of these
 
 test-rust-service: build ## run a Rust service through ten lifetimes of its certificate, on a cluster whose voters fail
 	.ci/rust service
@@ -201,7 +211,7 @@ nonces: ## run the tests, and record the proof-of-work nonces that they use
 # Each gate is a target gate-NAME in .ci/checks.txt. It divides its work by SCALE, which is 1 for
 # the full run and 10 in CI. If a check was skipped, the last line of the output lists it.
 
-gates = $(filter-out $(EXCEPT),$(filter gate-%,$(shell .ci/checks tier core other)))
+gates = $(filter-out $(EXCEPT),$(filter gate-%,$(shell .ci/checks tier core edited queued)))
 SCALE ?= 1
 export SCALE
 
@@ -328,7 +338,7 @@ gate-monitoring: ## cause the event behind every metric and alert, and check the
 gate-slow: ## make one of four workers ten times slower; the other workers must steal its jobs
 	@.ci/gate $@ slow ./cluster/node/local TestSlowWorkerGate
 
-gate-kubernetes: ## apply the Kubernetes manifests on a real API server, and recover a cluster with the programs of their pods
+gate-kubernetes: ## apply the Kubernetes manifests on a real API server, and recover a cluster with the programs of their pods (needs micromamba)
 	@.ci/kubernetes
 	@.ci/gate $@ recovery ./cmd/rpp-node TestContainerRecoveryGate
 

@@ -23,12 +23,12 @@ jobs:
           BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
         run: |
           git cat-file -e "$BASE" || BASE=$(git rev-list --max-parents=0 HEAD | tail -n 1)
-          steps=$(.ci/checks changed "$BASE" | jq -cnR '["", inputs]')
+          steps=$({ .ci/checks tier core | paste -sd ' ' && .ci/checks changed "$BASE"; } | jq -cnR '[inputs]')
           echo "steps=$steps" >> "$GITHUB_OUTPUT"
 
   ci:
     needs: plan
-    name: ${{ matrix.steps || 'core' }} on ${{ matrix.runner }}
+    name: ${{ matrix.steps }} on ${{ matrix.runner }}
     strategy:
       fail-fast: false
       matrix:
@@ -40,7 +40,7 @@ jobs:
     # The tests need Debian's packages, and the privilege to create namespaces and TAP devices. In the host's
     # cgroup namespace, they can create a cgroup with a CPU limit. Rust is pinned, so that a new lint fails no change.
     container: {image: 'rust:1.100-bookworm', options: --privileged --init --cgroupns=host}
-    timeout-minutes: ${{ matrix.steps && 240 || 90 }}
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@v6
         with: {fetch-depth: 0} # The earlier releases are built from the history.

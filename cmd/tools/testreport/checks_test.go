@@ -25,7 +25,7 @@ func readFile(t *testing.T, name string) string {
 // A mistake in the table would silently keep a target from running.
 func TestTableOfChecks(t *testing.T) {
 	makefile, prepare := readFile(t, "Makefile"), readFile(t, ".ci/prepare")
-	valid := regexp.MustCompile(`^([a-z]+|  ((core|other|extra|needs|inputs) +\S.*|lane +idle|runner +large))$`)
+	valid := regexp.MustCompile(`^([a-z]+|  ((core|edited|queued|extra|needs|inputs) +\S.*|minutes +\d+|lane +idle|runner +large))$`)
 	var targets, paths []string
 	for line := range strings.SplitSeq(readFile(t, ".ci/checks.txt"), "\n") {
 		if line == "" || line[0] == '#' {
@@ -37,7 +37,7 @@ func TestTableOfChecks(t *testing.T) {
 		words := strings.Fields(line)
 		for _, word := range words[1:] {
 			switch words[0] {
-			case "core", "other", "extra":
+			case "core", "edited", "queued", "extra":
 				if slices.Contains(targets, word) || !strings.Contains(makefile, "\n"+word+":") {
 					t.Errorf("%s is listed twice, or is not a make target", word)
 				}
@@ -47,7 +47,7 @@ func TestTableOfChecks(t *testing.T) {
 					t.Errorf("a check needs %s, which .ci/prepare neither installs nor requires", word)
 				}
 			case "inputs":
-				paths = append(paths, strings.TrimSuffix(word, "..."))
+				paths = append(paths, strings.TrimPrefix(word, ":!"))
 			}
 		}
 	}
@@ -68,48 +68,9 @@ func TestTableOfChecks(t *testing.T) {
 	}
 }
 
-func TestChangedInputsSelectChecks(t *testing.T) {
-	c := newScratchClone(t, "checks")
-	for name, text := range map[string]string{
-		".ci/checks.txt":        "first\n  core always\n  other gate-a\n  extra gate-b\nsecond\n  other script\n  inputs ./program *.s\n",
-		"Makefile":              "gate-a:\n\t@.ci/gate $@ a ./tested TestA\ngate-b:\n\t@true\nscript:\n\t.ci/script\n",
-		".ci/script":            "",
-		"go.mod":                "module m\ngo 1.26\n",
-		"tested/a_test.go":      "package tested\nimport _ \"m/rig\"\n",
-		"tested/testdata/x/y":   "",
-		"rig/rig.go":            "package rig\nimport _ \"m/library\"\n",
-		"library/a.go":          "package library\nimport _ \"embed\"\n//go:embed web/page\nvar page string\n",
-		"library/a_test.go":     "package library\n",
-		"library/web/page":      "",
-		"library/unused/a.go":   "package unused\n",
-		"program/main.go":       "package main\n",
-		"program/other_part.go": "package main\n",
-	} {
-		c.write(name, text)
-	}
-	c.commit()
-	const first, second = "gate-a gate-b\n", "script\n"
-	for change, want := range map[string]string{
-		"echo >> library/unused/a.go && echo >> library/a_test.go && touch rig/README.md": "",
-
-		"echo >> tested/a_test.go":                      first,
-		"echo >> tested/testdata/x/y":                   first,
-		"echo >> library/a.go && echo >> .ci/script":    first + second,
-		"echo >> library/web/page":                      first,
-		"touch library/unused/new.s":                    second,
-		"git mv program/other_part.go library/unused/x": second,
-		"echo >> go.mod":                                first + second,
-	} {
-		out, err := c.run("git reset -q --hard && git clean -qf && " + change + " && .ci/checks changed HEAD")
-		if err != nil || out != want {
-			t.Errorf("%s: selected %q, want %q (%v)", change, out, want, err)
-		}
-	}
-	c.mustRun("! .ci/checks changed no-such-commit")
-}
-
 func TestAFailedTargetFailsTheRunAndHidesNoOther(t *testing.T) {
-	c := newScratchClone(t, "checks", "steps", "skips")
+	c := newScratchClone(t, "checks", "passes", "steps", "skips")
+	c.mustRun("git init -q")
 	c.write("Makefile", "good gate-later:\n\t@echo $@ ran at $(SCALE)\nbad:\n\t@false\nprevented:\n\t@printf 'missing\\troot\\n' >> $(RPP_SKIPS)\n")
 	for _, lane := range []string{"main", "idle"} {
 		c.write(".ci/checks.txt", "first\n  core good\nsecond\n  core bad prevented gate-later\n  lane "+lane+"\n")

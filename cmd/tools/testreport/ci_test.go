@@ -12,8 +12,9 @@ import (
 
 // scratchClone is a directory that has copies of some scripts of .ci.
 type scratchClone struct {
-	t   *testing.T
-	dir string
+	t    *testing.T
+	dir  string
+	home string
 }
 
 func newScratchClone(t *testing.T, scripts ...string) scratchClone {
@@ -22,7 +23,7 @@ func newScratchClone(t *testing.T, scripts ...string) scratchClone {
 			testenv.SkipMissing(t, "%s is not installed", program)
 		}
 	}
-	c := scratchClone{t, t.TempDir()}
+	c := scratchClone{t, t.TempDir(), t.TempDir()}
 	for _, name := range scripts {
 		text, err := os.ReadFile("../../../.ci/" + name)
 		if err != nil {
@@ -48,7 +49,7 @@ func (c scratchClone) write(name, text string) {
 func (c scratchClone) run(line string) (string, error) {
 	command := exec.Command("bash", "-c", line)
 	command.Dir = c.dir
-	command.Env = []string{"PATH=" + os.Getenv("PATH"), "CARGO_TARGET_DIR=" + filepath.Join(c.dir, "target"), "HOME=" + os.Getenv("HOME")}
+	command.Env = []string{"PATH=" + os.Getenv("PATH"), "CARGO_TARGET_DIR=" + filepath.Join(c.dir, "target"), "HOME=" + c.home}
 	out, err := command.CombinedOutput()
 	return string(out), err
 }

@@ -69,8 +69,8 @@ func TestNightlyCollectsTheStepsOfSeveralMachines(t *testing.T) {
 
 func TestNightlyResumesWithoutRepeatingAStep(t *testing.T) {
 	testenv.NeedLinux(t, "scripts/nightly.sh needs GNU date")
-	c := newScratchClone(t, "checks", "skips", "../scripts/nightly.sh")
-	c.write(".ci/checks.txt", "failing\n  core bad good\nkilled\n  other killed\nlater\n  other later\n")
+	c := newScratchClone(t, "checks", "passes", "skips", "../scripts/nightly.sh")
+	c.write(".ci/checks.txt", "failing\n  core bad good\nkilled\n  edited killed\nlater\n  queued later\n")
 	c.write("Makefile", "good bad killed later:\n\t@echo $@$(SCALE) >> ran\n\t@test $@ != bad\n\t@test $@ != killed || test -z '$(VICTIM)' || kill $(VICTIM)\n")
 	c.commit()
 	c.mustRun("! sh -c 'VICTIM=$$ exec scripts/nightly.sh run'")
