@@ -17,7 +17,8 @@ const referenceIntroduction = `# Command reference
 
 <!-- Generated from the program's help by 'make generate'. Do not edit. -->
 
-With the flag --help, each command prints its section and examples. With -h, it prints a summary. A command without a usage line needs no argument or flag.
+With the flag --help, each command prints its section and examples. With -h, it prints a summary.
+A command without a usage line needs no argument or flag. Each argument and flag is described once, and later sections link to that description.
 Every command accepts "ls" for "list", "view" for "show", and "rm" for "delete" or "remove".
 [Errors](errors.md) explains the exit codes and the error codes.
 An output file must differ from the other outputs and from the inputs. An unsealed aggregate may replace the aggregate that it extends.
@@ -27,33 +28,36 @@ Without --overwrite, a command replaces only [an earlier result of the same kind
 // sharedFlagCommands is how many commands must have a flag for it to be listed under "Shared flags".
 const sharedFlagCommands = 10
 
-const sharedFlagsLink = "[Shared flags](#shared-flags)"
-
-// linkedGroupFlags is how many flags a command must have in common with an earlier command to link
-// to it. A single flag is quicker to read in place.
-const linkedGroupFlags = 2
+// referencePage is a Markdown page that describes each argument, flag and block of code only once.
+type referencePage struct {
+	bytes.Buffer
+	// shared has the list items of the shared flags, by name.
+	shared map[string]string
+	// usual lists the shared flags that most commands accept. Only other commands list theirs.
+	usual string
+	// first maps each text that the page has so far to the command in whose section it stands.
+	first map[string]*kong.Node
+}
 
 // reference returns one Markdown page that describes every visible command.
 func reference(root *kong.Node) []byte {
-	var b bytes.Buffer
-	b.WriteString(referenceIntroduction)
-	writeIndex(&b, root)
-	b.WriteString("\n## Global flags\n\nEvery command accepts these flags.\n\n")
-	for _, f := range visibleFlags(root) {
-		b.WriteString(flagItem(f))
-	}
 	commands := visibleCommands(root)
-	shared := sharedFlags(commands)
-	b.WriteString("\n## Shared flags\n\nMany commands accept these flags. The section of each command names the shared flags that it accepts.\n\n")
-	described := map[string]string{}
-	for _, name := range slices.Sorted(maps.Keys(shared)) {
-		b.WriteString(shared[name])
-		described[shared[name]] = sharedFlagsLink
+	p := &referencePage{shared: sharedFlags(commands), first: map[string]*kong.Node{}}
+	p.usual = p.commonestSharedList(commands)
+	p.WriteString(referenceIntroduction)
+	writeIndex(p, root)
+	p.WriteString("\n## Global flags\n\nEvery command accepts these flags.\n\n")
+	for _, f := range visibleFlags(root) {
+		p.WriteString(flagItem(f))
+	}
+	fmt.Fprintf(p, "\n## Shared flags\n\nUnless its section lists other shared flags, a command without subcommands accepts %s.\n\n", p.usual)
+	for _, name := range slices.Sorted(maps.Keys(p.shared)) {
+		p.WriteString(p.shared[name])
 	}
 	for _, c := range commands {
-		writeCommand(&b, c, described, len(shared))
+		p.writeCommand(c)
 	}
-	return b.Bytes()
+	return p.Bytes()
 }
 
 // visibleCommands lists the commands below a command, each before its own subcommands.
@@ -86,16 +90,66 @@ func sharedFlags(commands []*kong.Node) map[string]string {
 	return shared
 }
 
-// writeIndex lists the top-level commands under the headings of their groups.
-func writeIndex(w io.Writer, root *kong.Node) {
-	title := ""
-	for _, c := range visibleChildren(root) {
-		if c.Group != nil && c.Group.Title != title {
-			title = c.Group.Title
-			fmt.Fprintf(w, "\n**%s**\n\n", title)
+// sharedList names the shared flags that a command accepts.
+func (p *referencePage) sharedList(c *kong.Node) string {
+	var names []string
+	for _, f := range visibleFlags(c) {
+		if p.shared[f.Name] == flagItem(f) {
+			names = append(names, "`--"+f.Name+"`")
 		}
-		fmt.Fprintf(w, "- %s: %s\n", commandLink(c), markdown(c.Help))
 	}
+	switch len(names) {
+	case 0:
+		return "none"
+	case len(p.shared):
+		return "all"
+	}
+	slices.Sort(names)
+	return strings.Join(names, ", ")
+}
+
+// commonestSharedList returns the list of shared flags that the most commands without subcommands have.
+func (p *referencePage) commonestSharedList(commands []*kong.Node) (commonest string) {
+	count := map[string]int{}
+	for _, c := range commands {
+		if len(visibleChildren(c)) > 0 {
+			continue
+		}
+		list := p.sharedList(c)
+		count[list]++
+		if count[list] > count[commonest] {
+			commonest = list
+		}
+	}
+	return commonest
+}
+
+// earlier returns the command in whose section the page already has a text. If there is none, the
+// text becomes that of c.
+func (p *referencePage) earlier(text string, c *kong.Node) (*kong.Node, bool) {
+	at, ok := p.first[text]
+	if !ok {
+		p.first[text] = c
+	}
+	return at, ok
+}
+
+// writeIndex links to the top-level commands, in one list item for each group.
+func writeIndex(w io.Writer, root *kong.Node) {
+	previous := ""
+	for _, c := range visibleChildren(root) {
+		title := "Other commands:"
+		if c.Group != nil {
+			title = c.Group.Title
+		}
+		separator := ","
+		if title != previous {
+			separator = "\n- " + title
+		}
+		previous = title
+		fmt.Fprintf(w, "%s %s", separator, commandLink(c))
+	}
+	fmt.Fprintln(w)
 }
 
 // commandLink is a link to the section of a command.
@@ -103,68 +157,74 @@ func commandLink(c *kong.Node) string {
 	return fmt.Sprintf("[`%s`](#%s)", c.Name, pageName(c))
 }
 
-func writeCommand(w io.Writer, c *kong.Node, described map[string]string, sharedCount int) {
-	fmt.Fprintf(w, "\n%s %s\n\n", strings.Repeat("#", len(strings.Fields(CommandLine(c)))), CommandLine(c))
-	fmt.Fprintln(w, markdown(c.Help))
+func (p *referencePage) writeCommand(c *kong.Node) {
+	fmt.Fprintf(p, "\n%s %s\n\n", strings.Repeat("#", len(strings.Fields(CommandLine(c)))), CommandLine(c))
+	fmt.Fprintln(p, markdown(c.Help))
 	if len(c.Aliases) > 0 {
-		fmt.Fprintf(w, "\nAlias: `%s`.\n", strings.Join(c.Aliases, "`, `"))
+		fmt.Fprintf(p, "\nAlias: `%s`.\n", strings.Join(c.Aliases, "`, `"))
 	}
-	if c.Parent.DefaultCmd == c {
-		fmt.Fprintf(w, "\n`%s` without a subcommand runs this command.\n", CommandLine(c.Parent))
-	}
-	var children, items []string
+	var children []string
 	for _, child := range visibleChildren(c) {
-		children = append(children, commandLink(child))
+		link := commandLink(child)
+		if child == c.DefaultCmd {
+			link += " (default)"
+		}
+		children = append(children, link)
 	}
-	arguments := strings.TrimSpace(strings.TrimPrefix(c.Summary(), c.Path()))
+	arguments := strings.TrimSpace(strings.TrimSuffix(strings.TrimPrefix(c.Summary(), c.Path()), "[flags]"))
 	if len(children) > 0 {
-		fmt.Fprintf(w, "\nSubcommands: %s.\n", strings.Join(children, ", "))
-	} else if arguments != "" && arguments != "[flags]" {
-		fmt.Fprintf(w, "\nUsage: `%s %s`\n", CommandLine(c), arguments)
+		fmt.Fprintf(p, "\nSubcommands: %s.\n", strings.Join(children, ", "))
+	} else if arguments != "" {
+		fmt.Fprintf(p, "\nUsage: `%s %s`\n", CommandLine(c), arguments)
 	}
-	for _, p := range c.Positional {
-		items = append(items, valueItem(p.Summary(), p))
+	items := p.valueItems(c)
+	implied := p.usual
+	if len(children) > 0 {
+		implied = "none"
 	}
-	items = append(items, flagItems(c, described, sharedCount)...)
+	if list := p.sharedList(c); list != implied {
+		items = append(items, "- [Shared flags](#shared-flags): "+list+".\n")
+	}
 	if len(items) > 0 {
-		fmt.Fprintf(w, "\n%s", strings.Join(items, ""))
+		fmt.Fprintf(p, "\n%s", strings.Join(items, ""))
 	}
-	writeDetail(w, c.Detail)
+	p.writeDetail(c)
 }
 
-// flagItems describes the flags of a command, but links to shared flags and to groups of flags that
-// an earlier command has. described maps a flag's list item to its link, and gains the new flags.
-func flagItems(c *kong.Node, described map[string]string, sharedCount int) (items []string) {
-	count, names := map[string]int{}, map[string][]string{}
-	for _, f := range visibleFlags(c) {
-		count[described[flagItem(f)]]++
+// valueItems describes the arguments and the flags of a command, except its shared flags. The last
+// item links to those that an earlier section describes.
+func (p *referencePage) valueItems(c *kong.Node) (items []string) {
+	var links []string
+	add := func(name string, v *kong.Value, item string) {
+		if at, ok := p.earlier(name+description(v), c); ok {
+			links = append(links, fmt.Sprintf("[`%s`](#%s)", name, pageName(at)))
+		} else {
+			items = append(items, item)
+		}
+	}
+	for _, v := range c.Positional {
+		add("<"+v.Name+">", v, valueItem(v.Summary(), v))
 	}
 	for _, f := range visibleFlags(c) {
-		item := flagItem(f)
-		link, ok := described[item]
-		if !ok {
-			described[item] = fmt.Sprintf("As for [`%s`](#%s)", CommandLine(c), pageName(c))
-		} else if link == sharedFlagsLink || count[link] >= linkedGroupFlags {
-			names[link] = append(names[link], "`--"+f.Name+"`")
-			continue
+		if item := flagItem(f); item != p.shared[f.Name] {
+			add(flagName(f), f.Value, item)
 		}
-		items = append(items, item)
 	}
-	for _, link := range slices.Sorted(maps.Keys(names)) {
-		list := strings.Join(names[link], ", ")
-		if link == sharedFlagsLink && len(names[link]) == sharedCount {
-			list = "all"
-		}
-		items = append(items, fmt.Sprintf("- %s: %s.\n", link, list))
+	if len(links) > 0 {
+		items = append(items, "- As above: "+strings.Join(links, ", ")+".\n")
 	}
 	return items
 }
 
-func flagItem(f *kong.Flag) string {
-	name := "--" + f.Name
+func flagName(f *kong.Flag) string {
 	if f.Short != 0 {
-		name = fmt.Sprintf("-%c, %s", f.Short, name)
+		return fmt.Sprintf("-%c, --%s", f.Short, f.Name)
 	}
+	return "--" + f.Name
+}
+
+func flagItem(f *kong.Flag) string {
+	name := flagName(f)
 	switch {
 	case f.IsBool():
 	case f.PlaceHolder != "":
@@ -177,11 +237,18 @@ func flagItem(f *kong.Flag) string {
 
 // valueItem is the list item of a flag or an argument.
 func valueItem(name string, v *kong.Value) string {
-	item := fmt.Sprintf("- `%s`: %s", name, markdown(v.Help))
+	return fmt.Sprintf("- `%s`: %s\n", name, description(v))
+}
+
+// description is the help of a flag or an argument, followed by the properties that the help does not state.
+func description(v *kong.Value) string {
+	item := markdown(v.Help)
 	if v.Required && v.Flag != nil && !strings.Contains(v.Help, "Required.") {
 		item += " Required."
 	}
-	if values := slices.DeleteFunc(v.EnumSlice(), func(s string) bool { return s == "" }); len(values) > 0 {
+	values := slices.DeleteFunc(v.EnumSlice(), func(s string) bool { return s == "" })
+	words := strings.FieldsFunc(v.Help, func(r rune) bool { return strings.ContainsRune(" ,.:;()", r) })
+	if slices.ContainsFunc(values, func(value string) bool { return !slices.Contains(words, value) }) {
 		item += " Values: `" + strings.Join(values, "`, `") + "`."
 	}
 	if v.Default != "" && !strings.Contains(v.Help, "Default:") {
@@ -190,22 +257,22 @@ func valueItem(name string, v *kong.Value) string {
 	if len(v.Tag.Envs) > 0 {
 		item += " Environment: `" + strings.Join(v.Tag.Envs, "`, `") + "`."
 	}
-	return item + "\n"
+	return item
 }
 
 // writeDetail writes the long help of a command. Indented lines become a block of code. The examples are
 // left out, because the guides show how to use the commands.
-func writeDetail(w io.Writer, text string) {
-	text = examples().ReplaceAllString(text, "")
+func (p *referencePage) writeDetail(c *kong.Node) {
+	text := examples().ReplaceAllString(c.Detail, "")
 	var block []string
 	indented := false
 	flush := func() {
 		switch {
 		case len(block) == 0:
 		case indented:
-			fmt.Fprintf(w, "\n```text\n%s\n```\n", strings.Join(block, "\n"))
+			p.writeCode(c, strings.Join(block, "\n"))
 		default:
-			fmt.Fprintf(w, "\n%s\n", markdown(strings.Join(block, "\n")))
+			fmt.Fprintf(p, "\n%s\n", markdown(strings.Join(block, "\n")))
 		}
 		block = nil
 	}
@@ -219,6 +286,15 @@ func writeDetail(w io.Writer, text string) {
 		}
 	}
 	flush()
+}
+
+// writeCode writes a block of code, or a link to the earlier section that has it.
+func (p *referencePage) writeCode(c *kong.Node, code string) {
+	if at, ok := p.earlier(code, c); ok {
+		fmt.Fprintf(p, "\nSee %s.\n", commandLink(at))
+		return
+	}
+	fmt.Fprintf(p, "\n```text\n%s\n```\n", code)
 }
 
 var (
