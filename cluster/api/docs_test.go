@@ -130,20 +130,32 @@ func codesTable() string {
 	return b.String()
 }
 
+// routesTable has one row for all routes with the same properties.
 func routesTable() string {
-	var b strings.Builder
-	b.WriteString("| route | answered by | repeatable | roles |\n|---|---|---|---|\n")
+	byProperties := map[string][]string{}
 	for _, path := range Routes() {
-		rt := routes[path]
-		var roles []string
-		for _, r := range everyRole {
-			if identity.ScopeOf(r, rt.action) != identity.None {
-				roles = append(roles, r.String())
-			}
-		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", path[1:],
-			[]string{anyNode: "here", anyVoter: "voter", leaderForwarded: "leader", leaderDirect: "direct"}[rt.target],
-			map[retrySafety]string{unrepeatable: "no", sideEffectFree: "yes", dedupedByContent: "yes", idempotent: "yes", dedupedByRequestID: "with its ID"}[rt.safety], strings.Join(roles, ", "))
+		key := routeProperties(path)
+		byProperties[key] = append(byProperties[key], fmt.Sprintf("`%s`", path[1:]))
 	}
-	return b.String()
+	var rows []string
+	for properties, names := range byProperties {
+		rows = append(rows, fmt.Sprintf("| %s | %s |\n", strings.Join(names, ", "), properties))
+	}
+	slices.Sort(rows)
+	return "| routes | answered by | repeatable | roles |\n|---|---|---|---|\n" + strings.Join(rows, "")
+}
+
+// routeProperties returns the cells that follow the name of a route.
+func routeProperties(path string) string {
+	rt := routes[path]
+	var roles []string
+	for _, r := range everyRole {
+		if identity.ScopeOf(r, rt.action) != identity.None {
+			roles = append(roles, r.String())
+		}
+	}
+	return fmt.Sprintf("%s | %s | %s",
+		[]string{anyNode: "here", anyVoter: "voter", leaderForwarded: "leader", leaderDirect: "direct"}[rt.target],
+		map[retrySafety]string{unrepeatable: "no", sideEffectFree: "yes", dedupedByContent: "yes", idempotent: "yes", dedupedByRequestID: "with its ID"}[rt.safety],
+		strings.Join(roles, ", "))
 }

@@ -100,12 +100,12 @@ func TestStoppedNodeNamesItsOwnLimit(t *testing.T) {
 }
 
 func TestManualListsEverySetting(t *testing.T) {
-	var table strings.Builder
-	table.WriteString("| key | default |\n|---|---|\n")
+	var keys []string
 	for _, s := range All {
-		fmt.Fprintf(&table, "| `%s` | `%s` |\n", s.Key, s.Text(s.Default()))
+		keys = append(keys, fmt.Sprintf("`%s`", s.Key))
 	}
-	if !strings.Contains(string(readFile(t, "../../../docs/configuration.md")), table.String()) {
-		t.Errorf("docs/configuration.md must have this table:\n%s", table.String())
+	list := "\n" + strings.Join(keys, ", ") + ".\n"
+	if !strings.Contains(string(readFile(t, "../../../docs/configuration.md")), list) {
+		t.Errorf("docs/configuration.md must have this list:%s", list)
 	}
 }

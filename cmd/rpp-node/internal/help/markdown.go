@@ -18,7 +18,7 @@ const referenceIntroduction = `# Command reference
 <!-- Generated from the program's help by 'make generate'. Do not edit. -->
 
 With the flag --help, each command prints its section and examples. With -h, it prints a summary.
-A command without a usage line needs no argument or flag. Each argument and flag is described once, and later sections link to that description.
+Optional arguments are in brackets. Each argument and flag is described once, and later sections link to that description.
 Every command accepts "ls" for "list", "view" for "show", and "rm" for "delete" or "remove".
 [Errors](errors.md) explains the exit codes and the error codes.
 An output file must differ from the other outputs and from the inputs. An unsealed aggregate may replace the aggregate that it extends.
@@ -171,10 +171,10 @@ func (p *referencePage) writeCommand(c *kong.Node) {
 		}
 		children = append(children, link)
 	}
-	arguments := strings.TrimSpace(strings.TrimSuffix(strings.TrimPrefix(c.Summary(), c.Path()), "[flags]"))
 	if len(children) > 0 {
 		fmt.Fprintf(p, "\nSubcommands: %s.\n", strings.Join(children, ", "))
-	} else if arguments != "" {
+	} else if len(c.Positional) > 1 { // The list below does not always show the order of the arguments.
+		arguments := strings.TrimSpace(strings.TrimSuffix(strings.TrimPrefix(c.Summary(), c.Path()), "[flags]"))
 		fmt.Fprintf(p, "\nUsage: `%s %s`\n", CommandLine(c), arguments)
 	}
 	items := p.valueItems(c)
@@ -203,7 +203,7 @@ func (p *referencePage) valueItems(c *kong.Node) (items []string) {
 		}
 	}
 	for _, v := range c.Positional {
-		add("<"+v.Name+">", v, valueItem(v.Summary(), v))
+		add(v.Summary(), v, valueItem(v.Summary(), v))
 	}
 	for _, f := range visibleFlags(c) {
 		if item := flagItem(f); item != p.shared[f.Name] {

@@ -12,6 +12,7 @@ import (
 
 type copyCmd struct {
 	From   string `arg:"" help:"File to copy, such as <a>*."`
+	Also   string `arg:"" optional:"" help:"Another file."`
 	Mode   string `enum:"fast,safe" default:"safe" env:"MODE" help:"See 'rpp-node man <command>'."`
 	To     string `short:"o" required:"" placeholder:"FILE" help:"Copy to write."`
 	JSON   bool   `help:"Print what was copied."`
@@ -71,8 +72,8 @@ func TestReference(t *testing.T) {
 		"\nSubcommands: [`stat`](#tool-file-stat) (default).\n":                                                          1,
 		"\nDescribe a file.\n":                                                                                           1,
 		"\n### tool file stat\n\nDescribe a file.\n":                                                                     1,
-		"\nUsage: `tool copy --to=FILE <from>`\n":                                                                        1,
-		"Usage:":                                  3,
+		"\nUsage: `tool copy --to=FILE <from> [<also>]`\n":                                                               1,
+		"Usage:":                                  1,
 		"accepts all.\n":                          1,
 		"(#shared-flags): all.\n":                 0,
 		"(#shared-flags): none.\n":                4,
