@@ -196,11 +196,16 @@ func (p *referencePage) writeCommand(c *kong.Node) {
 func (p *referencePage) valueItems(c *kong.Node) (items []string) {
 	var links []string
 	add := func(name string, v *kong.Value, item string) {
-		if at, ok := p.earlier(name+description(v), c); ok {
-			links = append(links, fmt.Sprintf("[`%s`](#%s)", name, pageName(at)))
-		} else {
+		at, ok := p.earlier(name+description(v), c)
+		if !ok {
 			items = append(items, item)
+			return
 		}
+		link := fmt.Sprintf("[`%s`](#%s)", name, pageName(at))
+		if v.Required && v.Flag != nil { // Nothing else in the section says that the command needs this flag.
+			link += " (required)"
+		}
+		links = append(links, link)
 	}
 	for _, v := range c.Positional {
 		add(v.Summary(), v, valueItem(v.Summary(), v))

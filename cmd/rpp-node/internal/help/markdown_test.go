@@ -42,6 +42,7 @@ func TestReference(t *testing.T) {
 		File  string `arg:"" help:"File to move."`
 		A, B  bool   `help:"In a group."`
 		Speed string `enum:"fast,safe" default:"safe" help:"Speed: fast or safe."`
+		Into  string `required:"" help:"Target folder."`
 	}
 	options := []kong.Option{kong.Name("tool")}
 	for i := range sharedFlagCommands {
@@ -81,8 +82,8 @@ func TestReference(t *testing.T) {
 		"File to move.":                           1,
 		"Speed: fast or safe. Default: `safe`.\n": 1,
 		"mode = 1":                                1,
-		"\nSo does this command:\n\nSee [`copy`](#tool-copy).\n":                                                   1,
-		"- As above: [`<file>`](#tool-move), [`--a`](#tool-move), [`--b`](#tool-move), [`--speed`](#tool-move).\n": 1,
+		"\nSo does this command:\n\nSee [`copy`](#tool-copy).\n": 1,
+		"- As above: [`<file>`](#tool-move), [`--a`](#tool-move), [`--b`](#tool-move), [`--speed`](#tool-move), [`--into`](#tool-move) (required).\n": 1,
 		"secret": 0,
 	} {
 		if got := strings.Count(page, text); got != want {
