@@ -45,20 +45,48 @@ func (s *State) Drained() bool {
 func (s *State) AwaitsLeader() bool { return s.session == nil && len(s.parts) == len(s.reports) }
 
 // Reclaim records that the machine will be shut down at the given time (a spot instance's notice), and drains the
-// worker. A running part that is predicted to end too late is handed back at once. Expire hands back any part that is
-// still unfinished ReclaimMargin before that time.
+// worker. A part that is predicted to end too late is handed back at once. Expire repeats that prediction while parts
+// wait, and hands back any part that is still unfinished ReclaimMargin before that time.
 func (s *State) Reclaim(at time.Time) {
 	s.reclaimAt = at
 	s.Drain()
+	s.handBackLateParts()
+}
+
+// handBackLateParts hands back the parts that cannot finish before the reclaim. A waiting part needs the rest of its feed
+// and a free device before its proof can begin.
+func (s *State) handBackLateParts() {
+	now := s.cfg.Now()
+	available := s.reclaimAt.Add(-ReclaimMargin).Sub(now)
+	s.reviewAt = time.Time{}
 	for _, d := range s.Devices {
-		p := d.running
-		if p == nil || p.abandoned {
-			continue
+		var busy time.Duration // until the device has finished the parts that it keeps
+		for _, p := range slices.Concat([]*Part{d.preemptor, d.running}, d.queue) {
+			if p == nil || p.abandoned {
+				continue
+			}
+			switch needed := p.timeToFinish(busy, now); {
+			case p.phase == waiting && p.feed == unfed: // Its feed has broken, and would begin again from the first byte.
+				s.handBack(p, "the worker is draining")
+			case needed > available:
+				s.handBack(p, "the machine will be reclaimed before the proof can finish")
+			default:
+				busy = needed
+			}
 		}
-		now := s.cfg.Now()
-		predictedEnd := now.Add(p.predictedTime - p.elapsed(now))
-		if predictedEnd.After(at.Add(-ReclaimMargin)) {
-			s.handBack(p, "the machine will be reclaimed before the proof can finish")
+		if len(d.queue) > 0 {
+			s.reviewAt = now.Add(reclaimReviewInterval)
 		}
 	}
+}
+
+// timeToFinish predicts how long a part still takes, if other parts occupy its device for the time busy.
+func (p *Part) timeToFinish(busy time.Duration, now time.Time) time.Duration {
+	if p.phase == running {
+		return busy + max(p.predictedTime-p.elapsed(now), 0)
+	}
+	if p.preempts && p.Device.CanPause {
+		busy = 0
+	}
+	return max(busy, p.restOfFeed(now)) + p.predictedTime
 }

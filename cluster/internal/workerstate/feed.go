@@ -2,6 +2,7 @@ package workerstate
 
 import (
 	"slices"
+	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/prover/usercircuit/registered"
@@ -90,7 +91,22 @@ func (s *State) FeedablePart(caller, job [32]byte, f Fence) *Part {
 
 // FeedBegan records that a feed of a part from FeedablePart has begun, or that a helper has begun to download the
 // witness from its group. FeedDone, FeedBroke or FeedFailed must follow, unless the part ends.
-func (s *State) FeedBegan(p *Part) { p.feed = feeding }
+func (s *State) FeedBegan(p *Part) {
+	p.feed = feeding
+	p.feedBeganAt = s.cfg.Now()
+}
+
+// restOfFeed predicts from its average rate how long a feed still takes. It returns 0 if no feed is under way, or if the
+// feed is too young for its rate to be known.
+func (p *Part) restOfFeed(now time.Time) time.Duration {
+	witness, elapsed := p.incoming.Load(), now.Sub(p.feedBeganAt)
+	if p.feed != feeding || witness == nil || elapsed < feedMeasureTime {
+		return 0
+	}
+	received := min(witness.received()+feedChunkBytes, witness.size) // The next chunk may be nearly complete.
+	rest := float64(elapsed) * float64(witness.size-received) / float64(received)
+	return time.Duration(min(rest, float64(restOfFeedMax)))
+}
 
 // FeedBroke says that a feed has ended without the witness, and that another may begin.
 func (s *State) FeedBroke(p *Part) { p.feed = unfed }

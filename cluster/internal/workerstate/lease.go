@@ -102,6 +102,7 @@ func (s *State) handleReportAck(f Fence) {
 
 // NextDeadline returns when the owner of the State must next call Expire. ok is false if no part has a deadline.
 func (s *State) NextDeadline() (next time.Time, ok bool) {
+	next, ok = s.reviewAt, !s.reviewAt.IsZero()
 	for _, p := range s.parts {
 		at, hasDeadline := s.abandonTime(p)
 		if !hasDeadline {
@@ -152,5 +153,8 @@ func (s *State) Expire() {
 		} else {
 			s.handBack(p, "the machine is being reclaimed")
 		}
+	}
+	if !s.reviewAt.IsZero() && !now.Before(s.reviewAt) {
+		s.handBackLateParts()
 	}
 }

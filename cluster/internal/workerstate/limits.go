@@ -58,4 +58,12 @@ const (
 	ReportWait = time.Minute
 	// ReclaimMargin is how long before the announced shutdown of a spot instance an unfinished part is handed back.
 	ReclaimMargin = 2 * time.Second
+	// reclaimReviewInterval is how often a worker with a notice predicts again whether its waiting parts can finish.
+	reclaimReviewInterval = time.Second
+	// feedMeasureTime is how long a feed must have lasted before its rate is trusted, because a connection starts slowly.
+	feedMeasureTime = 2 * time.Second
+	// feedChunkBytes is the step in which the received bytes of a feed are counted (docs/formats/feed.md).
+	feedChunkBytes = 1 << 20
+	// restOfFeedMax keeps the prediction for a very slow feed from overflowing.
+	restOfFeedMax = 365 * 24 * time.Hour
 )

@@ -68,6 +68,7 @@ type Part struct {
 	// UnpredictedBytes is the memory of the witness's file that peakBytes does not include.
 	UnpredictedBytes int64
 	feed             feedState // how far the client is with sending the witness (see feed.go)
+	feedBeganAt      time.Time // the start of the latest feed
 	inheritsWitness  bool      // it reuses the witness of its device's previous part (see takeover.go)
 	epoch            uint64    // the generation of the job's circuit keys, or 0 if unknown; it never changes
 	fence            Fence     // the ID of the current lease

@@ -52,6 +52,7 @@ type State struct {
 	failedSessions int             // sessions that have failed or ended since the backoff was reset
 	draining       bool            // the worker accepts no further parts
 	reclaimAt      time.Time       // when the machine will be shut down (see Reclaim); zero without a notice
+	reviewAt       time.Time       // when handBackLateParts runs again; zero unless parts wait after a notice
 	relayTime      float64         // see SetRelayTime; zero until it is measured
 	effects        []Effect        // collected for the next call of Effects
 	heartbeatNow   bool            // the next call of Effects queues an extra heartbeat
