@@ -16,14 +16,17 @@ import (
 const pieceTime = time.Second
 
 // download reads the chunks of one artifact. A worker requests each chunk in pieces that suit the speed of its
-// link. A whole chunk could exceed the call's timeout, and delay the lease renewals of the worker's session.
+// link, because a whole chunk could delay the lease renewals of the worker's session.
 type download struct {
 	client *api.Client
 	window *pacing.Window // if nil, whole chunks are requested
+	// untrusted is true if the holder may be a worker, which could send a piece byte by byte. Each piece then has a
+	// deadline, so the download needs a window.
+	untrusted bool
 }
 
 func (rep *Replica) newDownload(client *api.Client) download {
-	return download{client, rep.newWindow()}
+	return download{client: client, window: rep.newWindow()}
 }
 
 // newWindow returns nil on a voter, which requests whole chunks while a caller waits.
@@ -62,15 +65,18 @@ func (d download) chunk(ctx context.Context, req *internalv1.ChunkRequest) (*int
 }
 
 func (d download) piece(ctx context.Context, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
-	// The limit is a deadline, because a worker that holds a key could otherwise send it byte by byte.
-	ctx, cancel := context.WithTimeout(ctx, chunkTimeout)
-	defer cancel()
+	ctx = api.WithStallLimit(ctx, api.StallLimit{After: chunkTimeout})
+	if d.untrusted {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, chunkTimeout)
+		defer cancel()
+	}
 	sent := time.Now()
 	if d.window != nil {
 		req.Length = uint32(d.window.Size(sent))
 	}
 	resp, err := d.client.Peer.Chunk(ctx, req)
-	if err != nil && time.Since(sent) >= chunkTimeout {
+	if err != nil && d.untrusted && time.Since(sent) >= chunkTimeout {
 		return nil, fault.New(fault.CodeUnreachable, "the limit of %s for one piece of a download has expired: %w", chunkTimeout, err)
 	}
 	if err != nil {

@@ -3,14 +3,19 @@ package replica
 import (
 	"bytes"
 	"context"
+	"io"
+	"net/http"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"google.golang.org/protobuf/proto"
 
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/internal/base/wait"
 	"rpp-node/cluster/network/identity"
 	"rpp-node/store/artifact"
 )
@@ -61,4 +66,42 @@ func TestSlowDownload(t *testing.T) {
 			t.Errorf("an offset beyond the chunk: %v", err)
 		}
 	})
+}
+
+// tricklingVoter answers a request for a chunk over HTTP. It sends one piece each second, and then nothing.
+type tricklingVoter struct{ pieceBytes, pieces int }
+
+func (v tricklingVoter) RoundTrip(r *http.Request) (*http.Response, error) {
+	answer, err := proto.Marshal(&internalv1.ChunkResponse{Data: make([]byte, artifact.ChunkBytes)})
+	body, w := io.Pipe()
+	go func() {
+		for i := 0; i < v.pieces && len(answer) > 0 && wait.Sleep(r.Context(), time.Second); i++ {
+			n, _ := w.Write(answer[:min(v.pieceBytes, len(answer))])
+			answer = answer[n:]
+		}
+		if len(answer) > 0 {
+			<-r.Context().Done()
+		}
+		w.CloseWithError(r.Context().Err())
+	}()
+	return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/proto"}}, Body: body}, err
+}
+
+func TestChunkFromAVoterFailsOnlyWithoutProgress(t *testing.T) {
+	for _, c := range []struct {
+		pieces    int
+		untrusted bool
+		arrives   bool
+		took      time.Duration
+	}{{33, false, true, 33 * time.Second}, {10, false, false, 10*time.Second + chunkTimeout}, {33, true, false, chunkTimeout}} {
+		synctest.Test(t, func(t *testing.T) {
+			holder := &http.Client{Transport: tricklingVoter{32 << 10, c.pieces}}
+			from := download{client: api.NewClient(api.ClientConfig{HTTP: holder, Addresses: []string{"a:1"}, Once: true}), untrusted: c.untrusted}
+			began := time.Now()
+			_, err := from.chunk(t.Context(), &internalv1.ChunkRequest{})
+			if (err == nil) != c.arrives || time.Since(began) != c.took {
+				t.Errorf("%+v: %v after %s", c, err, time.Since(began))
+			}
+		})
+	}
 }

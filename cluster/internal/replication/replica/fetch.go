@@ -101,11 +101,10 @@ func (rep *Replica) otherVoters() (addresses []string) {
 
 // fetchFrom also reports whether the holder has begun to send the artifact.
 func (rep *Replica) fetchFrom(ctx context.Context, address string, t transfer) (began bool, err error) {
-	client := rep.Peers.VoterAt(address)
+	from := download{client: rep.Peers.VoterAt(address), window: t.window}
 	if t.kind == artifact.Key {
-		client = rep.Peers.AnyAt(address)
+		from = download{client: rep.Peers.AnyAt(address), window: &pacing.Window{Target: pieceTime}, untrusted: true}
 	}
-	from := download{client, t.window}
 	ask := func(index int) (*internalv1.ChunkResponse, error) {
 		return from.chunk(ctx, &internalv1.ChunkRequest{Digest: t.digest[:], Index: uint32(index)})
 	}
@@ -163,9 +162,7 @@ func (rep *Replica) readRemote(ctx context.Context, digest fsm.Digest, failure e
 func (rep *Replica) readRemotePiece(ctx context.Context, req *internalv1.ChunkRequest) *internalv1.ChunkResponse {
 	piece := &internalv1.ChunkRequest{Digest: req.Digest, Index: req.Index, Offset: req.Offset, Length: req.Length}
 	for _, address := range rep.suspects.last(rep.Peers.Holders(false), rep.Now()) {
-		asking, cancel := context.WithTimeout(ctx, relayTimeout)
-		resp, err := rep.Peers.VoterAt(address).Peer.Chunk(asking, piece)
-		cancel()
+		resp, err := rep.Peers.VoterAt(address).Peer.Chunk(api.WithStallLimit(ctx, api.StallLimit{After: relayTimeout}), piece)
 		if err == nil {
 			return resp
 		}

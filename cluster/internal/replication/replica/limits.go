@@ -20,9 +20,9 @@ const (
 	replicateTimeout = 30 * time.Second
 	// suspectPause is how long a node that has served wrong bytes, or has not answered, is asked last.
 	suspectPause = 10 * time.Minute
-	// chunkTimeout limits the download of one chunk, or of a piece of it, from one peer.
+	// chunkTimeout is how long the download of a chunk may make no progress, and how long a piece of a key may take.
 	chunkTimeout = 20 * time.Second
-	// relayTimeout limits the wait for one voter's piece on behalf of a worker, and leaves time to ask other voters.
+	// relayTimeout replaces chunkTimeout for a piece on behalf of a worker, which leaves time to ask other voters.
 	relayTimeout = chunkTimeout / 4
 	// checkPass is the time in which the check reads all referenced artifacts, one of checkSectors in each step.
 	checkPass, checkSectors = 24 * time.Hour, 24 * 60

@@ -96,8 +96,7 @@ func (h *History) copyPage(ctx context.Context, voter fsm.NodeID) (more bool, _ 
 	if !ok {
 		return false, view.ErrNoAddress
 	}
-	ctx, cancel := context.WithTimeout(ctx, copyTimeout)
-	defer cancel()
+	ctx = api.WithStallLimit(ctx, api.StallLimit{After: copyTimeout})
 	log := h.rec.Stores.Audit
 	seen := log.Copied(voter)
 	resp, err := client.Peer.ReadHistory(ctx, &internalv1.ReadHistoryRequest{Sequence: seen.Sequence, Digest: seen.Digest[:]})

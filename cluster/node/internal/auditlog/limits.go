@@ -7,7 +7,7 @@ const (
 	batchPause = 500 * time.Millisecond
 	// copyPause is the time between two requests for the new records of the other voters.
 	copyPause = 5 * time.Second
-	// copyTimeout limits the transfer of one page of records.
+	// copyTimeout is how long the transfer of a page of records may make no progress.
 	copyTimeout = 30 * time.Second
 	// catchUpTimeout is how long a census waits for the newest records.
 	catchUpTimeout = time.Second
