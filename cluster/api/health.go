@@ -17,7 +17,7 @@ import (
 // Health is the backend of gRPC's health checks.
 type Health interface {
 	// Serving reports whether the node is ready to serve a service, or all services if the name is empty. If the node
-	// has no such service, it returns a *connect.Error.
+	// has no such service, it returns a *connect.Error with the code NotFound.
 	Serving(service string) (bool, error)
 }
 
@@ -43,12 +43,13 @@ func (h healthService) serve(ctx context.Context, spec connect.Spec, stream conn
 		return err
 	}
 	for sent := internalv1.HealthCheckResponse_SERVING_STATUS_UNSPECIFIED; ; {
-		serving, err := h.backend.Serving(req.Service)
-		if err != nil {
-			return err
-		}
 		status := internalv1.HealthCheckResponse_SERVING_STATUS_NOT_SERVING
-		if serving {
+		switch serving, err := h.backend.Serving(req.Service); {
+		case connect.CodeOf(err) == connect.CodeNotFound && spec.StreamType != connect.StreamTypeUnary:
+			status = internalv1.HealthCheckResponse_SERVING_STATUS_SERVICE_UNKNOWN
+		case err != nil:
+			return err
+		case serving:
 			status = internalv1.HealthCheckResponse_SERVING_STATUS_SERVING
 		}
 		if status != sent {

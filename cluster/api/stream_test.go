@@ -261,3 +261,33 @@ func TestCallsEndInTheirTime(t *testing.T) {
 		}
 	})
 }
+
+// laterService is a node that gets its service at a time.
+type laterService struct{ at time.Time }
+
+func (l laterService) Serving(string) (bool, error) {
+	if time.Now().Before(l.at) {
+		return false, connect.NewError(connect.CodeNotFound, "unknown service")
+	}
+	return true, nil
+}
+
+func TestHealthWatchOfAnUnknownServiceStaysOpen(t *testing.T) {
+	overSlowLinks(t, func(t *testing.T, c *slowCluster) {
+		health, req := c.clientAt(c.leader, 1<<30, false).Health, &internalv1.HealthCheckRequest{Service: "later"}
+		if _, err := health.Check(t.Context(), req); connect.CodeOf(err) != connect.CodeNotFound {
+			t.Errorf("Check: %v", err)
+		}
+		stream, err := health.calls.CallServerStream(t.Context(), healthWatchSpec, req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer stream.Close()
+		for _, want := range []internalv1.HealthCheckResponse_ServingStatus{3, 1} { // SERVICE_UNKNOWN and SERVING in gRPC's protocol
+			var event internalv1.HealthCheckResponse
+			if err := stream.Receive(&event); err != nil || event.Status != want {
+				t.Fatalf("Watch: %v, %v, want %v", event.Status, err, want)
+			}
+		}
+	}, func(c *Config) { c.Health = laterService{time.Now().Add(time.Minute)} })
+}

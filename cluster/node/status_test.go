@@ -114,7 +114,9 @@ func TestHealthIsWatched(t *testing.T) {
 			return stream
 		}
 		var event internalv1.HealthCheckResponse
-		if err := watch("rpp.v1.Nothing").Receive(&event); connect.CodeOf(err) != connect.CodeNotFound {
+		unknown := watch("rpp.v1.Nothing")
+		defer unknown.Close()
+		if err := unknown.Receive(&event); err != nil || event.Status != internalv1.HealthCheckResponse_SERVING_STATUS_SERVICE_UNKNOWN {
 			t.Errorf("a service that is none: %v, %v", &event, err)
 		}
 		events := watch("rpp.v1.JobService")

@@ -27,6 +27,8 @@ const (
 	HealthCheckResponse_SERVING_STATUS_UNSPECIFIED HealthCheckResponse_ServingStatus = 0
 	HealthCheckResponse_SERVING_STATUS_SERVING     HealthCheckResponse_ServingStatus = 1
 	HealthCheckResponse_SERVING_STATUS_NOT_SERVING HealthCheckResponse_ServingStatus = 2
+	// The node has no such service. Only Watch sends this, because Check fails with NOT_FOUND.
+	HealthCheckResponse_SERVING_STATUS_SERVICE_UNKNOWN HealthCheckResponse_ServingStatus = 3
 )
 
 // Enum value maps for HealthCheckResponse_ServingStatus.
@@ -35,11 +37,13 @@ var (
 		0: "SERVING_STATUS_UNSPECIFIED",
 		1: "SERVING_STATUS_SERVING",
 		2: "SERVING_STATUS_NOT_SERVING",
+		3: "SERVING_STATUS_SERVICE_UNKNOWN",
 	}
 	HealthCheckResponse_ServingStatus_value = map[string]int32{
-		"SERVING_STATUS_UNSPECIFIED": 0,
-		"SERVING_STATUS_SERVING":     1,
-		"SERVING_STATUS_NOT_SERVING": 2,
+		"SERVING_STATUS_UNSPECIFIED":     0,
+		"SERVING_STATUS_SERVING":         1,
+		"SERVING_STATUS_NOT_SERVING":     2,
+		"SERVING_STATUS_SERVICE_UNKNOWN": 3,
 	}
 )
 
@@ -166,13 +170,14 @@ const file_rpp_internal_v1_health_proto_rawDesc = "" +
 	"\n" +
 	"\x1crpp/internal/v1/health.proto\x12\x0frpp.internal.v1\".\n" +
 	"\x12HealthCheckRequest\x12\x18\n" +
-	"\aservice\x18\x01 \x01(\tR\aservice\"\xce\x01\n" +
+	"\aservice\x18\x01 \x01(\tR\aservice\"\xf3\x01\n" +
 	"\x13HealthCheckResponse\x12J\n" +
-	"\x06status\x18\x01 \x01(\x0e22.rpp.internal.v1.HealthCheckResponse.ServingStatusR\x06status\"k\n" +
+	"\x06status\x18\x01 \x01(\x0e22.rpp.internal.v1.HealthCheckResponse.ServingStatusR\x06status\"\x8f\x01\n" +
 	"\rServingStatus\x12\x1e\n" +
 	"\x1aSERVING_STATUS_UNSPECIFIED\x10\x00\x12\x1a\n" +
 	"\x16SERVING_STATUS_SERVING\x10\x01\x12\x1e\n" +
-	"\x1aSERVING_STATUS_NOT_SERVING\x10\x02B6Z4rpp-node/cluster/api/proto/rpp/internalv1;internalv1b\x06proto3"
+	"\x1aSERVING_STATUS_NOT_SERVING\x10\x02\x12\"\n" +
+	"\x1eSERVING_STATUS_SERVICE_UNKNOWN\x10\x03B6Z4rpp-node/cluster/api/proto/rpp/internalv1;internalv1b\x06proto3"
 
 var (
 	file_rpp_internal_v1_health_proto_rawDescOnce sync.Once
