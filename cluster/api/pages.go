@@ -14,11 +14,15 @@ func (s *Server) Pages(pages http.Handler) http.Handler {
 		}
 		permit, err := s.admission.acquire(classPage, who)
 		if err != nil {
-			w.Header().Set(headerRetryAfter, "1")
-			http.Error(w, err.Error(), http.StatusTooManyRequests)
+			refusePage(w, err)
 			return
 		}
 		defer permit.release()
-		pages.ServeHTTP(w, r)
+		pages.ServeHTTP(newResponseWriter(w, false), r) // Each piece of a large page has its own deadline.
 	})
+}
+
+func refusePage(w http.ResponseWriter, err error) {
+	w.Header().Set(headerRetryAfter, "1")
+	http.Error(w, err.Error(), http.StatusTooManyRequests)
 }

@@ -135,6 +135,11 @@ type watchdog struct {
 	paused   bool // the caller is not waiting for the node
 }
 
+// Do sends a plain HTTP request once. It ends the request after ClientConfig.StallLimit without progress.
+func (c *Client) Do(r *http.Request) (*http.Response, error) {
+	return c.doWithWatchdog(r, attempt{}, c.stallLimit)
+}
+
 // doWithWatchdog sends a request, and ends it if it makes no progress within the limit.
 func (c *Client) doWithWatchdog(r *http.Request, current attempt, limit StallLimit) (*http.Response, error) {
 	w := &watchdog{stallErr: &stallError{r.URL.Host, limit}, traffic: current.traffic, transfers: &c.transfers}
