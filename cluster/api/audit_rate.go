@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"sync"
 	"time"
 
@@ -55,7 +56,7 @@ func (r *auditRateLimiter) charge(action identity.Action, who identity.Identity,
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if wait := max(rates.caller.Wait(caller, now), rates.tenant.Wait(party, now)); wait > 0 {
-		return nil, fault.New(fault.CodeOverload, "this caller or its tenant has used up its share of audit records for this call").After(max(wait, overloadRetry))
+		return func() {}, fault.New(fault.CodeOverload, "this caller or its tenant has used up its share of audit records for this call").After(max(wait, overloadRetry))
 	}
 	rates.caller.Charge(caller, now)
 	rates.tenant.Charge(party, now)
@@ -65,4 +66,13 @@ func (r *auditRateLimiter) charge(action identity.Action, who identity.Identity,
 		rates.caller.Refund(caller)
 		rates.tenant.Refund(party)
 	}, nil
+}
+
+// ChargeAuditRecord charges a call whose handler decides whether it adds an audit record (see route.chargesLate). The handler
+// calls it, with its context, before it adds the record. ChargeAuditRecord does nothing for any other call.
+func ChargeAuditRecord(ctx context.Context) error {
+	if charge := callOf(ctx).chargeRecord; charge != nil {
+		return charge()
+	}
+	return nil
 }

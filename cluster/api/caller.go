@@ -38,6 +38,8 @@ type call struct {
 	// forwardedToLeader is true if the call was forwarded. errorCode is then set only if the forwarding has failed.
 	forwardedToLeader bool
 
+	chargeRecord func() error // see ChargeAuditRecord; nil unless the route has chargesLate
+
 	admission *admission   // the server's limits on concurrent calls and their bytes
 	large     *permit      // the slot that the call holds for a large answer, or nil; see AdmitLargeAnswer
 	answer    *share.Claim // the memory that the call holds for its answer, or nil; see ReserveAnswer

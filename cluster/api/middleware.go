@@ -135,8 +135,14 @@ func (s *Server) serveLocally(w *responseWriter, r *http.Request, c *call, permi
 		}
 	}
 	// Cheap calls that add a record to the audit log are rate-limited, so that they cannot fill the disk.
-	refund, err := s.auditLimiter.charge(rt.action, caller.Identity, s.Now())
-	if err != nil {
+	refund := func() {}
+	charge := func() (err error) {
+		refund, err = s.auditLimiter.charge(rt.action, caller.Identity, s.Now())
+		return err
+	}
+	if rt.chargesLate {
+		c.chargeRecord = charge
+	} else if err := charge(); err != nil {
 		return err
 	}
 	// Read a large or secret body into a buffer of our own. This follows the charge, so that a refused body is not read.

@@ -60,6 +60,9 @@ type route struct {
 	// readsRecent is true if a voter may have to store the latest commands or files before it can answer.
 	readsRecent bool
 
+	// chargesLate is true if a repeated call adds no audit record, and so must not count against the rate of such records.
+	chargesLate bool
+
 	action identity.Action // the permission that the caller needs; its value is the URL path
 }
 
@@ -91,6 +94,12 @@ func shortRoute(target routeTarget, safety retrySafety) route {
 func recentRoute() route {
 	r := shortRoute(anyVoter, sideEffectFree)
 	r.readsRecent = true
+	return r
+}
+
+func renewalRoute() route {
+	r := shortRoute(anyVoter, sideEffectFree)
+	r.chargesLate = true
 	return r
 }
 
@@ -207,7 +216,7 @@ var routes = routesByPath(map[identity.Action]route{
 
 	identity.Join: {target: leaderForwarded, class: classJoin, bodyBytesMax: smallBodyMax, timeout: smallTimeout, safety: sideEffectFree},
 
-	identity.PeerRenew:         shortRoute(anyVoter, sideEffectFree),
+	identity.PeerRenew:         renewalRoute(),
 	identity.PeerAdmitOperator: shortRoute(leaderDirect, idempotent),
 	identity.PeerRenewIssuer:   shortRoute(anyNode, sideEffectFree),
 	identity.PeerOfferIssuer:   shortRoute(anyVoter, sideEffectFree),

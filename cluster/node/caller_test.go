@@ -328,3 +328,55 @@ func TestQueuedCallsFailTogetherIfNoVoterAnswers(t *testing.T) {
 		}
 	})
 }
+
+func TestReadOnlyIdentityServesAnyNumberOfProcesses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLife(t, 1, 0)
+		dir := l.tenantDir()
+		notes := 0
+		run := func(processes int) {
+			for range processes {
+				c := l.service(dir, func(o *caller.Options) {
+					o.Disk = readOnlyDisk{identity.OS}
+					o.NotStored = func(error) { notes++ }
+				})
+				check(t, listJobs(l.ctx, c))
+				c.Close()
+			}
+			time.Sleep(time.Second)
+		}
+		l.jump(8 * day)
+		l.settled()
+		run(110)
+		l.jump(28 * day)
+		l.settled()
+		run(2)
+		if records := l.audited(l.leading(), "certificate.renew"); records != 2 || notes != 112 {
+			t.Errorf("%d audit records, and %d processes could not store their certificate", records, notes)
+		}
+		// A holder that has stored the recent certificate gets a new one.
+		first, err := caller.Renew(l.ctx, l.calling(dir))
+		check(t, err)
+		time.Sleep(time.Second)
+		second, err := caller.Renew(l.ctx, l.calling(dir))
+		check(t, err)
+		if !second.NotAfter.After(first.NotAfter) {
+			t.Errorf("the renewal of a certificate until %s lasts until %s", first.NotAfter, second.NotAfter)
+		}
+	})
+}
+
+func TestNewCertificatesAreRateLimited(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLife(t, 1, 0)
+		o := l.calling(l.tenantDir())
+		o.WaitOnOverload = false
+		var err error
+		for i := 0; i < 110 && err == nil; i++ {
+			_, err = caller.Renew(l.ctx, o)
+		}
+		if !fault.Is(err, fault.CodeOverload) {
+			t.Errorf("110 new certificates: %v", err)
+		}
+	})
+}

@@ -63,6 +63,9 @@ type Options struct {
 	// Without it, NotFollowed is called for each answer of such a cluster, unless it is nil.
 	FollowRecovered bool
 	NotFollowed     func(address string)
+
+	// NotStored, unless it is nil, is called with the reason when a renewed certificate stays only in memory.
+	NotStored func(error)
 }
 
 // ErrExpired means that a certificate has expired. It can still be renewed for a limited time.
@@ -157,6 +160,7 @@ func open(o Options, forRenewal bool) (*Caller, error) {
 			_ = storeVoters(o.Disk, o.Dir, m.Cluster, list) // a read-only directory is no reason to fail the call
 		}
 	}
+	renewal.notStored = o.NotStored
 	renewal.ask = client.Peer.Renew
 	renewal.reloaded = func() {
 		if again, err := datadir.ReadMembership(o.Disk, o.Dir); err == nil && again.Cluster == m.Cluster {
@@ -190,21 +194,14 @@ func (c *Caller) Sign(message []byte) (signature []byte, chain [][]byte) {
 // maxPageBytes is the size limit of a page. The largest page is a node's metrics.
 const maxPageBytes = 16 << 20
 
-// pageTimeout exceeds the time after which a node stops writing a page.
-const pageTimeout = time.Minute
-
-var errPageTimeout = fmt.Errorf("the page did not arrive within the client's limit of %s", pageTimeout)
-
 // Page fetches a status page or the metrics from the node at an address. An empty address means the node that the
 // client would call next.
 func (c *Caller) Page(ctx context.Context, address, path string) ([]byte, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, pageTimeout, errPageTimeout)
-	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+cmp.Or(address, c.Address())+path, nil)
 	if err != nil {
 		return nil, err
 	}
-	resp, err := c.http.Do(req)
+	resp, err := c.Do(req)
 	if err != nil {
 		return nil, fault.New(fault.CodeUnreachable, "%s: %w", path, err)
 	}

@@ -39,6 +39,8 @@ type renewal struct {
 	ask      func(context.Context, *internalv1.RenewRequest) (*internalv1.RenewResponse, error)
 	reloaded func() // is called under mu when the files are read
 
+	notStored func(error) // Options.NotStored
+
 	ctx      context.Context // ends with close
 	cancel   context.CancelFunc
 	current  atomic.Pointer[identity.Credential] // written under mu
@@ -224,8 +226,11 @@ func (r *renewal) renew(ctx context.Context, mustStore bool) (*identity.Credenti
 	if err != nil {
 		return nil, err
 	}
-	if err := r.store(c); err != nil && mustStore {
+	switch err := r.store(c); {
+	case err != nil && mustStore:
 		return nil, err
+	case err != nil && r.notStored != nil:
+		r.notStored(err)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()

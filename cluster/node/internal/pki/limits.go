@@ -28,6 +28,9 @@ const (
 	// renewHeadStart is how long a voter may take to renew a certificate before another voter is asked
 	// too.
 	renewHeadStart = time.Second
+	// reuseDivisor gives the part of its lifetime in which a user's certificate answers further renewals. That is 100
+	// minutes by default.
+	reuseDivisor = 100
 	// memberCatchUpTimeout is how long an unknown caller waits while this node catches up with the list of
 	// members.
 	memberCatchUpTimeout = 2 * time.Second

@@ -33,6 +33,8 @@ type Authority struct {
 	Peers    *peers.Pool
 	Recorder self.Recorder
 	View     *view.View
+
+	recent recentCertificates
 }
 
 // Renewer returns the source of this node's certificates.
@@ -113,7 +115,7 @@ func firstCertificate(ctx context.Context, voters []string,
 	return nil, nil, errors.Join(failures...)
 }
 
-// Renew issues a new certificate for the caller's existing key.
+// Renew returns a later certificate for the caller's existing key.
 func (auth *Authority) Renew(ctx context.Context, caller api.Caller, req *internalv1.RenewRequest) (*internalv1.RenewResponse, error) {
 	if auth.Identity.Issuer() == nil {
 		return nil, fault.New(fault.CodeNoLeader, "this node cannot issue certificates")
@@ -121,19 +123,38 @@ func (auth *Authority) Renew(ctx context.Context, caller api.Caller, req *intern
 	if err := auth.mayRenew(ctx, caller.Identity); err != nil {
 		return nil, err
 	}
-	grant := caller.Renewal()
-	if !caller.Role.Node() {
-		grant.Lifetime = auth.Self.UserLifetime
-	}
-	chain, err := auth.Identity.Issuer().Issue(req.Csr, grant)
+	key, _, err := certs.KeyOfRequest(req.Csr)
 	if err != nil {
 		return nil, err
 	}
-	if id, err := identity.FromCertificate(chain[0], auth.Self.Cluster); err != nil || id.ID != caller.ID {
+	if identity.NodeIDOf(key) != caller.ID {
 		return nil, fault.New(fault.CodeDenied, "csr: the key differs from the key of the caller's certificate")
 	}
-	auth.Recorder.Record(caller, "certificate.renew", caller.ID.String(), "until", chain[0].NotAfter.UTC().Format(time.RFC3339))
+	chain, isNew, err := auth.certificateFor(ctx, caller.Identity, req.Csr)
+	if err != nil {
+		return nil, err
+	}
+	if isNew {
+		auth.Recorder.Record(caller, "certificate.renew", caller.ID.String(), "until", chain[0].NotAfter.UTC().Format(time.RFC3339))
+	}
 	return &internalv1.RenewResponse{Chain: identity.EncodeChain(chain), Roots: identity.EncodeChain(auth.Keeper.Current().Roots())}, nil
+}
+
+// certificateFor returns the holder's next certificate, and reports whether it was issued for this call.
+func (auth *Authority) certificateFor(ctx context.Context, holder identity.Identity, csr []byte) (chain []*x509.Certificate, isNew bool, err error) {
+	issuer, grant := auth.Identity.Issuer(), holder.Renewal()
+	issue := func() ([]*x509.Certificate, error) {
+		if err := api.ChargeAuditRecord(ctx); err != nil {
+			return nil, err
+		}
+		return issuer.Issue(csr, grant)
+	}
+	if holder.Role.Node() {
+		chain, err = issue()
+		return chain, true, err
+	}
+	grant.Lifetime = auth.Self.UserLifetime
+	return auth.recent.reuseOrIssue(holder, issuer, auth.Self.Now, issue)
 }
 
 // mayRenew returns an error unless the identity is a member. It needs no leader, because no leader can be elected while

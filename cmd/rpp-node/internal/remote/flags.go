@@ -88,6 +88,7 @@ func (f *Flags) OpenWith(waitOnOverload bool) (*caller.Caller, error) {
 	with.WaitOnOverload = waitOnOverload
 	with.Retrying = f.noteRetry
 	with.NotFollowed = f.noteRecovered
+	with.NotStored = noteNotStored
 	with.RetryFor = f.retryFor
 	f.noteStoppedNode()
 	ctx, stop := cli.SignalContext()

@@ -19,7 +19,7 @@ import (
 )
 
 // A command may open several clients, but prints each of these notes only once.
-var retryNoted, stopNoted, selectionNoted, recoveredNoted sync.Once
+var retryNoted, stopNoted, selectionNoted, recoveredNoted, notStoredNoted sync.Once
 
 // quietUntil ends the time in which retries are normal, because the nodes may have started just before the command.
 var quietUntil = time.Now().Add(startTimeout)
@@ -45,6 +45,14 @@ func (f *Flags) noteRecovered(address string) {
 	recoveredNoted.Do(func() {
 		note(fmt.Sprintf("the cluster at %s was recovered from a backup, so your identity keeps its stored addresses; "+
 			"if that cluster replaces yours, run 'rpp-node renew%s'", address, f.ShellArgs()))
+	})
+}
+
+// noteNotStored says that a renewed certificate could not be written, because the stored one is renewable only for a time.
+func noteNotStored(err error) {
+	notStoredNoted.Do(func() {
+		note(fmt.Sprintf("the renewed certificate could not be stored (%v); the stored one works until %d days after its expiry, "+
+			"so run 'rpp-node renew' on a writable copy by then", err, identity.ReturnMax/(24*time.Hour)))
 	})
 }
 
