@@ -73,6 +73,8 @@ type ClientConfig struct {
 // result, the error wraps [ErrUncertain]. A call that is unsafe to repeat, such as taking a profile, is not retried
 // once a node may have acted on it.
 //
+// After a refusal whose cause may lie with one voter, such as its clock, the client asks each other voter once.
+//
 // Only [Client.Stream] and [Client.Watch] reopen a stream that has failed.
 type Client struct {
 	Jobs       rppv1connect.JobServiceClient

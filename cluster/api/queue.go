@@ -107,6 +107,7 @@ const (
 	callerAtLimit      = "this caller already has"
 	tenantAtLimit      = "this tenant already has"
 	tenantBytesAtLimit = "this tenant's request bodies fill"
+	connectionsAtLimit = " to this node, which is the limit" // ends a text that begins with callerAtLimit or tenantAtLimit
 )
 
 // isOwnLimit reports whether a call was refused only because of other calls of the same caller or tenant, such as those
@@ -114,4 +115,9 @@ const (
 func isOwnLimit(e *fault.Error) bool {
 	has := func(text string) bool { return strings.Contains(e.Message, text) }
 	return e.Code == fault.CodeOverload && (has(callerAtLimit) || has(tenantAtLimit) || has(tenantBytesAtLimit))
+}
+
+// isOwnConnectionLimit reports whether the limit of isOwnLimit is one on the connections to a single node.
+func isOwnConnectionLimit(e *fault.Error) bool {
+	return isOwnLimit(e) && strings.HasSuffix(e.Message, connectionsAtLimit)
 }

@@ -57,6 +57,7 @@ func (c *Client) Stream(ctx context.Context, procedure string, use func(context.
 // retryState is the state of one call, over all its attempts.
 type retryState struct {
 	client    *Client
+	route     *route // nil for a watch, and if the procedure is unknown
 	safety    retrySafety
 	requestID string             // empty if the route needs no request ID
 	retryFor  time.Duration      // see ClientConfig.RetryFor
@@ -68,6 +69,7 @@ type retryState struct {
 	movable   bool       // ClientConfig.Failover applies
 	isRenewal bool       // ClientConfig.Reauthenticate does not apply
 
+	round        refusalRound
 	lastRefusal  voterRefusal
 	uncertainErr *fault.Error // the latest failure after which the mutation may have taken effect
 }
@@ -75,6 +77,7 @@ type retryState struct {
 func (c *Client) newRetryState(procedure string) *retryState {
 	r := &retryState{client: c, retryFor: c.retryFor}
 	if rt := routes[procedure]; rt != nil {
+		r.route = rt
 		r.safety = rt.safety
 		r.isRenewal = rt.action == identity.PeerRenew
 	}
@@ -97,12 +100,13 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 		}
 		sent := time.Now()
 		a := attempt{
-			address:   c.Address(),
+			address:   cmp.Or(r.round.next, c.Address()),
 			requestID: r.requestID,
 			resent:    r.uncertainErr != nil && r.safety == dedupedByRequestID,
 			timeout:   pacing.budget.timeout(),
 			traffic:   new(attemptTraffic),
 		}
+		r.round.next = ""
 		err := r.attempt(ctx, a, try)
 		if err == nil {
 			return nil
@@ -111,21 +115,34 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 		if r.safety.mutates() && mayHaveTakenEffect(e, err) {
 			r.uncertainErr = e
 		}
-		// cause is the error to return if this attempt is the last.
-		cause := r.withUncertainty(r.lastRefusal.recordAndExplain(e, err, failures, c.addressCount()))
 		advanced := pacing.budget.recordAttempt(a.traffic)
-		if pacing.budget.everConnected {
-			cause = withReachedRemedy(cause)
-		}
 		stalled := errors.As(err, new(*stallError))
 		if stalled || errors.Is(ctx.Err(), context.DeadlineExceeded) {
 			c.Avoid(a.address, "") // The node may be hung, so the next call goes to another node.
+		}
+		renewed := ctx.Err() == nil && r.hasNewCertificate(e, err, sent)
+		if renewed {
+			r.round = refusalRound{} // The earlier refusals are obsolete.
+		}
+		if !renewed && !stalled && ctx.Err() == nil {
+			var again bool
+			if again, err = r.askOtherVoter(a.address, err); again {
+				r.deadline.update()
+				failures--
+				continue
+			}
+			e = FromError(err)
+		}
+		// cause is the error to return if this attempt is the last.
+		cause := r.withUncertainty(r.lastRefusal.recordAndExplain(e, err, failures, c.addressCount()))
+		if pacing.budget.everConnected {
+			cause = withReachedRemedy(cause)
 		}
 		if ctx.Err() == nil && r.waitForOwnCalls(ctx, &pacing, e) {
 			failures--
 			continue
 		}
-		if stalled || ctx.Err() != nil || !r.shouldRetry(ctx, e, err) && !r.hasNewCertificate(e, err, sent) {
+		if stalled || ctx.Err() != nil || !r.shouldRetry(ctx, e, err) && !renewed {
 			return cause
 		}
 		// r.retryFor counts from the end of the first attempt, or from its start if it was spent trying to connect.
@@ -182,13 +199,15 @@ func (r *retryState) attempt(ctx context.Context, a attempt, try func(context.Co
 // waitForOwnCalls extends the queue to other processes. If only calls of the same caller or tenant have caused the refusal
 // e, it pauses and reports true. The refused attempt then counts against no limit.
 func (r *retryState) waitForOwnCalls(ctx context.Context, pacing *retryPacing, e *fault.Error) bool {
-	if r.queue == nil || !isOwnLimit(e) || time.Since(pacing.budget.began) > ownLimitWaitMax || r.deadline.endsWithin(ownLimitPause) {
+	pause := ownLimitPause
+	if isOwnConnectionLimit(e) { // Each attempt costs every voter a handshake.
+		pause = overloadRetry
+	}
+	if r.client.queues == nil || !isOwnLimit(e) || r.deadline.endsWithin(pause) {
 		return false
 	}
-	select {
-	case <-ctx.Done():
+	if !r.isWatch && time.Since(pacing.budget.began) > ownLimitWaitMax || !wait.Sleep(ctx, r.client.jitter(pause)) {
 		return false
-	case <-time.After(r.client.jitter(ownLimitPause)):
 	}
 	pacing.budget.idleSince = time.Now()
 	pacing.retryForStart = time.Now()
@@ -351,9 +370,13 @@ func (r *retryState) shouldRetry(ctx context.Context, e *fault.Error, err error)
 	}
 	switch e.Code {
 	case fault.CodeNoLeader, fault.CodeStarting, fault.CodeNoQuorum, fault.CodeUnreachable:
-		return r.safety != unrepeatable || !mayHaveTakenEffect(e, err)
+		return r.isSafeToRepeat(e, err)
 	}
 	return isBusy(e) && (r.client.waitsOnOverload || stallLimitOf(ctx).WaitOnOverload)
+}
+
+func (r *retryState) isSafeToRepeat(e *fault.Error, err error) bool {
+	return r.safety != unrepeatable || !mayHaveTakenEffect(e, err)
 }
 
 // isBusy reports whether e is a refusal for lack of capacity, which a client retries only with ClientConfig.WaitOnOverload.

@@ -103,6 +103,9 @@ func (w *jobWatch) follow(ctx context.Context) error {
 			err = w.poll(ctx)
 		}
 		refused = err != nil && !errors.As(err, new(*callbackError)) && FromError(err).Code == fault.CodeOverload
+		if refused && isOwnConnectionLimit(FromError(err)) { // A poll would need a connection too.
+			return err
+		}
 		if !refused && (hasSlot || err != nil || w.ended()) {
 			return err
 		}

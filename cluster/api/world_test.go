@@ -30,6 +30,7 @@ type world struct {
 	verifier *identity.Verifier
 	listen   func() (net.Listener, error)
 	dial     func(context.Context, string) (net.Conn, error) // between nodes
+	limits   transport.Limits
 
 	mu     sync.Mutex
 	leader *node
@@ -86,7 +87,7 @@ func (w *world) node(role identity.Role, change ...func(*Config)) *node {
 	}
 	quiet := slog.New(slog.NewTextHandler(io.Discard, nil))
 	listener := transport.Listen(base, transport.Config{
-		Credentials: fixed{credential}, Verifier: w.verifier, Now: time.Now, Log: quiet,
+		Credentials: fixed{credential}, Verifier: w.verifier, Now: time.Now, Log: quiet, Limits: w.limits,
 	})
 	n := &node{backend: newFakeBackend(), address: listener.Addr().String(), observed: &observer{}}
 	away := transport.NewDialer(transport.DialerConfig{Base: w.dial, Credentials: fixed{credential}, Verifier: w.verifier}).
@@ -111,7 +112,7 @@ func (w *world) node(role identity.Role, change ...func(*Config)) *node {
 	if n.Server, err = New(config); err != nil {
 		w.t.Fatal(err)
 	}
-	server := transport.NewServer(n.Server, quiet)
+	server := transport.NewServer(n.Server, n.Refuse, quiet)
 	var done sync.WaitGroup
 	done.Go(func() { server.Serve(listener.HTTP()) })
 	w.t.Cleanup(func() {

@@ -117,7 +117,7 @@ func (n *Node) openAPI() error {
 		}
 		server.ServeHTTP(w, r)
 	})
-	n.serve("api", transport.NewServer(both, n.self.Log), n.peers.Listener.HTTP())
+	n.serve("api", transport.NewServer(both, server.Refuse, n.self.Log), n.peers.Listener.HTTP())
 	return nil
 }
 

@@ -21,13 +21,15 @@ type conn struct {
 	brief    bool              // as identity: without a certificate that counts, for one call
 	http2    bool              // as identity
 	link     bool              // as identity: it has negotiated ProtocolLink
+	relay    bool              // as identity: it has negotiated ProtocolRelay or ProtocolFeedRelay
 	windows  windows           // set when it is admitted
+	refusal  *Refusal          // set instead if it is open only to be told that
 
 	inAll, inHost *list.Element // under handshakes.mu
 
 	closing sync.Once
 	onClose func()      // set before the connection is handed over
-	expiry  *time.Timer // of a brief one; set as onClose is
+	expiry  *time.Timer // of a brief or a refused one; set as onClose is
 }
 
 func newConn(base net.Conn, now func() time.Time) *conn {
@@ -57,13 +59,14 @@ type calling struct {
 	identity.Identity
 	now     func() time.Time
 	windows windows
+	refusal *Refusal
 }
 
 // ConnContext is for http.Server: it makes PeerOf work in handlers.
 func ConnContext(ctx context.Context, c net.Conn) context.Context {
 	if t, ok := c.(*tls.Conn); ok {
 		if below, ok := t.NetConn().(*conn); ok {
-			return context.WithValue(ctx, peerKey{}, calling{below.identity, below.now, below.windows})
+			return context.WithValue(ctx, peerKey{}, calling{below.identity, below.now, below.windows, below.refusal})
 		}
 	}
 	return ctx

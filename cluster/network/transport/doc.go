@@ -13,7 +13,8 @@
 //   - A client with no certificate or an expired certificate can use only HTTP, as Anonymous and for
 //     a short time. Raft requires a voter's certificate.
 //   - Connections are limited (limits.go) per peer, in total, and during the handshake. If too many
-//     handshakes are in progress, the oldest is closed to admit a new one.
+//     handshakes are in progress, the oldest is closed to admit a new one. An HTTP client beyond another
+//     limit is told the reason (refusal.go).
 //   - A new certificate is used from the next handshake on, and later calls use new connections. A
 //     connection is valid only until the certificates that opened it expire. After that, PeerOf
 //     returns no identity and CloseEnded closes the connection.

@@ -35,7 +35,7 @@ func TestCertificatesEndOnOpenConnections(t *testing.T) {
 	l := transport.Listen(base, transport.Config{Credentials: server, Verifier: trust, Now: clock.now, Log: quiet})
 	h := transport.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		io.WriteString(w, transport.PeerOf(r.Context()).Role.String()+" "+transport.HolderOf(r.Context()).Role.String())
-	}), quiet)
+	}), tooMany, quiet)
 	served := make(chan struct{})
 	go func() { h.Serve(l.HTTP()); close(served) }()
 	t.Cleanup(func() { h.Close(); l.Close(); <-served })

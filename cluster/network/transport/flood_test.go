@@ -6,8 +6,11 @@ import (
 	"net"
 	"net/http"
 	"runtime"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"rpp-node/cluster/network/transport"
@@ -169,7 +172,7 @@ func TestOnePeerCannotTakeAllConnections(t *testing.T) {
 	for i := range 4 {
 		c := p.client(t, greedy)
 		_, err := get(c, p.address)
-		if (err == nil) != (i < 3) {
+		if (err == nil) != (i < 3) || err != nil && !strings.Contains(err.Error(), "anonymous: this peer already has 3 open connections") {
 			t.Errorf("connection %d: %v", i, err)
 		}
 		clients = append(clients, c)
@@ -186,4 +189,31 @@ func TestOnePeerCannotTakeAllConnections(t *testing.T) {
 	if _, err := get(p.client(t, nil), p.address); err == nil {
 		t.Error("a second anonymous connection from one address")
 	}
+}
+
+func TestRefusedConnectionsAreFewAndBrief(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network := newMemNet()
+		p := openOn(t, network, transport.Limits{ConnectionsPerPeer: 1}, nil)
+		dialer := transport.NewDialer(transport.DialerConfig{Base: network.dial, Credentials: credential(t, p.root, 3, worker), Verifier: p.verifier()})
+		defer dialer.CloseAll()
+		var open atomic.Int32
+		for range 100 {
+			c := must(dialer.Dial(t.Context(), p.address, transport.ProtocolHTTP2, nil))(t)
+			io.WriteString(c, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\x00\x00\x00\x04\x00\x00\x00\x00\x00") // the preface, with empty settings
+			open.Add(1)
+			go func() {
+				io.Copy(io.Discard, c)
+				open.Add(-1)
+			}()
+			synctest.Wait()
+		}
+		if got := open.Load(); got != 1+64 {
+			t.Errorf("%d connections are open", got)
+		}
+		time.Sleep(6 * time.Second)
+		if got := open.Load(); got != 1 {
+			t.Errorf("%d connections stay open", got)
+		}
+	})
 }

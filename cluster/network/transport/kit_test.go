@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"io"
 	"log/slog"
 	"math/rand/v2"
@@ -121,7 +122,7 @@ func openOn(t testing.TB, base net.Listener, limits transport.Limits, h http.Han
 			io.WriteString(w, transport.PeerOf(r.Context()).String())
 		}
 	}
-	server := transport.NewServer(h, quiet)
+	server := transport.NewServer(h, tooMany, quiet)
 	served := make(chan struct{})
 	go func() { server.Serve(p.HTTP()); close(served) }()
 	t.Cleanup(func() {
@@ -130,6 +131,11 @@ func openOn(t testing.TB, base net.Listener, limits transport.Limits, h http.Han
 		<-served
 	})
 	return p
+}
+
+// tooMany answers a request on a refused connection.
+func tooMany(w http.ResponseWriter, r *http.Request, why *transport.Refusal) {
+	http.Error(w, transport.HolderOf(r.Context()).String()+": "+why.Error(), http.StatusTooManyRequests)
 }
 
 func (p *port) verifier() *identity.Verifier {
@@ -171,6 +177,9 @@ func get(client *http.Client, address string) (string, error) {
 	}
 	defer resp.Body.Close()
 	b, err := io.ReadAll(io.LimitReader(resp.Body, 1<<10))
+	if resp.StatusCode == http.StatusTooManyRequests {
+		return "", errors.New(string(b))
+	}
 	return string(b), err
 }
 

@@ -80,6 +80,13 @@ func (l Limits) orDefault() Limits {
 	return l
 }
 
+// So many refused connections may wait to be told the reason, in all and from one address, each for at most
+// refusedLifetime.
+const (
+	refusedMax, refusedPerHostMax = 128, 64
+	refusedLifetime               = 5 * time.Second
+)
+
 // Of HTTP.
 const (
 	headerTimeout     = 10 * time.Second

@@ -52,6 +52,7 @@ type Listener struct {
 	feedRelays *queue
 	links      *queue
 	handshakes *handshakes
+	refused    *handshakes // the connections that wait to be told their Refusal; they make way as handshakes do
 	peers      *peers
 	counts     counts
 	lastLog    atomic.Int64 // nanoseconds since 1970 of the last refusal that was logged
@@ -73,6 +74,7 @@ func Listen(base net.Listener, cfg Config) *Listener {
 		feedRelays: newQueue(base.Addr()),
 		links:      newQueue(base.Addr()),
 		handshakes: newHandshakes(cfg.Limits.Handshakes, cfg.Limits.HandshakesPerHost),
+		refused:    newHandshakes(refusedMax, refusedPerHostMax),
 		peers:      newPeers(cfg.Limits),
 	}
 	l.peers.pressure = cfg.Pressure
@@ -199,36 +201,51 @@ func (l *Listener) serve(c *conn) {
 		l.counts.refused.Add(1)
 		return
 	}
-	protocol := t.ConnectionState().NegotiatedProtocol
 	if err == nil {
-		c.http2, c.link = protocol == ProtocolHTTP2, protocol == ProtocolLink
-		if c.link || protocol == ProtocolFeed {
-			c.Conn = &readAhead{Conn: c.Conn} // before anybody else has it
-		}
-		if c.link || c.http2 && !c.brief {
-			c.Conn = &wire{Conn: c.Conn} // before anybody else has it
-		}
-		err = l.admit(c)
-	}
-	if err == nil && protocol == ProtocolRelay {
-		err = l.relay(ctx, t)
-	} else if err == nil {
-		q := l.http
-		switch protocol {
-		case ProtocolRaft:
-			q = l.raft
-		case ProtocolFeed:
-			q = l.feeds
-		case ProtocolFeedRelay:
-			q = l.feedRelays
-		case ProtocolLink:
-			q = l.links
-		}
-		err = q.put(ctx, t)
+		err = l.handOver(ctx, c, t)
 	}
 	if err != nil {
-		l.refuse(c, err)
+		c.Close()
+		l.noteRefusal(c, err)
 	}
+}
+
+// handOver admits a connection after its handshake, and passes it to the owner of its protocol. After an error, the caller
+// closes the connection.
+func (l *Listener) handOver(ctx context.Context, c *conn, t *tls.Conn) error {
+	protocol := t.ConnectionState().NegotiatedProtocol
+	c.http2, c.link = protocol == ProtocolHTTP2, protocol == ProtocolLink
+	c.relay = protocol == ProtocolRelay || protocol == ProtocolFeedRelay
+	if c.link || protocol == ProtocolFeed {
+		c.Conn = &readAhead{Conn: c.Conn} // before anybody else has it
+	}
+	if c.link || c.http2 && !c.brief {
+		c.Conn = &wire{Conn: c.Conn} // before anybody else has it
+	}
+	switch refusal := l.admit(c); {
+	case refusal != nil && isHTTP(protocol):
+		l.explain(ctx, c, t, refusal)
+		return nil
+	case refusal != nil:
+		return refusal
+	}
+	switch protocol {
+	case ProtocolRelay:
+		return l.relay(ctx, t)
+	case ProtocolRaft:
+		return l.raft.put(ctx, t)
+	case ProtocolFeed:
+		return l.feeds.put(ctx, t)
+	case ProtocolFeedRelay:
+		return l.feedRelays.put(ctx, t)
+	case ProtocolLink:
+		return l.links.put(ctx, t)
+	}
+	return l.http.put(ctx, t)
+}
+
+func isHTTP(protocol string) bool {
+	return protocol == "" || protocol == ProtocolHTTP1 || protocol == ProtocolHTTP2
 }
 
 // configFor is the configuration of one connection's handshake.
@@ -248,7 +265,7 @@ func (l *Listener) configFor(c *conn) *tls.Config {
 func (l *Listener) verify(s tls.ConnectionState) (id identity.Identity, err error) {
 	if len(s.PeerCertificates) > 0 {
 		verify := l.cfg.Verifier.Returning // HTTP's handlers ask PeerOf, for whom it is nobody
-		if p := s.NegotiatedProtocol; p != "" && p != ProtocolHTTP1 && p != ProtocolHTTP2 {
+		if !isHTTP(s.NegotiatedProtocol) {
 			verify = l.cfg.Verifier.Client
 		}
 		if id, err = verify(s.PeerCertificates); err != nil {
@@ -272,10 +289,10 @@ func (l *Listener) verify(s tls.ConnectionState) (id identity.Identity, err erro
 	return id, nil
 }
 
-func (l *Listener) admit(c *conn) error {
+func (l *Listener) admit(c *conn) *Refusal {
 	c.onClose = func() { l.peers.release(c) } // before Disconnect can see it
-	if err := l.peers.admit(c); err != nil {
-		return err
+	if refusal := l.peers.admit(c); refusal != nil {
+		return refusal
 	}
 	if c.brief {
 		c.expiry = time.AfterFunc(l.cfg.Limits.AnonymousLifetime, func() { c.Conn.Close() })
@@ -283,14 +300,13 @@ func (l *Listener) admit(c *conn) error {
 	return nil
 }
 
-// refuse closes a connection and logs why, but not as often as a flood would like.
-func (l *Listener) refuse(c *conn, err error) {
-	c.Close()
+// noteRefusal counts a refused connection and logs why, but not as often as a flood would like.
+func (l *Listener) noteRefusal(c *conn, err error) {
 	l.counts.refused.Add(1)
 	now := l.cfg.Now().UnixNano()
 	last := l.lastLog.Load()
 	if now-last < int64(refusalLogSpacing) || !l.lastLog.CompareAndSwap(last, now) {
 		return
 	}
-	l.cfg.Log.Info("connection refused", "remote", c.RemoteAddr(), "error", err, "refused_count", l.counts.refused.Load())
+	l.cfg.Log.Info("connection refused", "remote", c.RemoteAddr(), "tenant", c.identity.Tenant, "error", err, "refused_count", l.counts.refused.Load())
 }

@@ -1,7 +1,6 @@
 package transport
 
 import (
-	"fmt"
 	"sync"
 
 	"rpp-node/cluster/internal/base/share"
@@ -21,18 +20,19 @@ type peers struct {
 	largeFrames int                         // under mu; the connections of workers with nodeWindows
 }
 
-// peer is an identity, or an address for those that have none. An identity's links count separately.
+// peer is an identity, or an address for those that have none. An identity's links count separately. So do its
+// connections to a relay, because the processes that hold its other connections may need those to finish.
 type peer struct {
-	id   identity.NodeID
-	host string
-	link bool
+	id          identity.NodeID
+	host        string
+	link, relay bool
 }
 
 func peerOf(c *conn) peer {
 	if c.identity.Role == identity.Anonymous {
 		return peer{host: c.host}
 	}
-	return peer{id: c.identity.ID, link: c.link}
+	return peer{id: c.identity.ID, link: c.link, relay: c.relay}
 }
 
 // newPeers gives all tenants together half of the connections, and one tenant half of those.
@@ -42,9 +42,9 @@ func newPeers(l Limits) *peers {
 	return &peers{limits: l, open: map[peer]map[*conn]struct{}{}, tenants: share.Pool{Size: size, Spare: size / 4}, widened: share.Pool{Size: userWindowsCount}}
 }
 
-// admit counts a connection in, or says which limit forbids it. A peer's new connection
+// admit counts a connection in and returns nil, or says which limit forbids it. A peer's new connection
 // does not push out an old one, which may be carrying a stream.
-func (p *peers) admit(c *conn) error {
+func (p *peers) admit(c *conn) *Refusal {
 	anonymous := c.identity.Role == identity.Anonymous
 	key := peerOf(c)
 	p.mu.Lock()
@@ -61,15 +61,17 @@ func (p *peers) admit(c *conn) error {
 	}
 	switch {
 	case p.count >= limit:
-		return fmt.Errorf("the limit of %d open connections is reached", p.count)
+		return refusalf(ScopeNode, "%d open connections", p.count)
 	case role == identity.Validator && p.lacksMemoryFor(tenant):
-		return fmt.Errorf("the node is short of memory, and has %d open connections", p.count)
+		return refusalf(ScopeNode, "%d open connections, and is short of memory", p.count)
 	case anonymous && p.anonymous >= p.limits.Anonymous:
-		return fmt.Errorf("the limit of %d open connections without a certificate is reached", p.anonymous)
+		return refusalf(ScopeNode, "%d open connections without a certificate", p.anonymous)
 	case mine >= perPeer:
-		return fmt.Errorf("this peer has reached its limit of %d open connections", mine)
-	case role == identity.Validator && (2*p.tenants.Held(tenant) >= p.tenants.Size || !p.tenants.Take(tenant, 1)):
-		return fmt.Errorf("the connection limit is reached: %d are open for tenant %s, and %d for all tenants", p.tenants.Held(tenant), tenant, p.tenants.Used())
+		return refusalf(ScopePeer, "%d open connections", mine)
+	case role == identity.Validator && 2*p.tenants.Held(tenant) >= p.tenants.Size:
+		return refusalf(ScopeTenant, "%d open connections", p.tenants.Held(tenant))
+	case role == identity.Validator && !p.tenants.Take(tenant, 1):
+		return refusalf(ScopeNode, "%d open connections of tenants", p.tenants.Used())
 	}
 	if p.open[key] == nil {
 		p.open[key] = map[*conn]struct{}{}

@@ -19,12 +19,12 @@ type Server struct {
 }
 
 // NewServer returns a server for a handler, which learns from PeerOf who calls. The server sets no deadline
-// for bodies and streams, so the handler must bound them.
-func NewServer(h http.Handler, log *slog.Logger) *Server {
+// for bodies and streams, so the handler must bound them. Requests on connections beyond a limit go to refuse instead.
+func NewServer(h http.Handler, refuse RefusalHandler, log *slog.Logger) *Server {
 	s := &Server{byWindows: map[windows]*http.Server{}}
 	for _, w := range []windows{smallWindows, userWindows, workerWindows, nodeWindows} {
 		s.byWindows[w] = &http.Server{
-			Handler:           h,
+			Handler:           withRefusals(h, refuse),
 			ConnContext:       ConnContext,
 			ReadHeaderTimeout: headerTimeout,
 			IdleTimeout:       serverIdleTimeout,

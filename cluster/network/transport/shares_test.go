@@ -55,7 +55,7 @@ func TestShortageOfMemoryLimitsTheConnectionsOfTenants(t *testing.T) {
 	for workers, want := range map[int]int{512: 768, 1024: 256, 2048: 256} {
 		p := newPeers(DefaultLimits)
 		p.pressure = memorytable.Shortage()
-		admit := func(role identity.Role) error {
+		admit := func(role identity.Role) *Refusal {
 			return p.admit(&conn{identity: identity.Identity{Role: role, Tenant: "one", ID: identity.NodeID{byte(p.count), byte(p.count >> 8)}}})
 		}
 		for range workers {
@@ -78,6 +78,19 @@ func TestShortageOfMemoryLimitsTheConnectionsOfTenants(t *testing.T) {
 		}
 		if got := p.count - before; got != 4 {
 			t.Errorf("beside %d connections of workers, a second tenant gets %d, want 4", workers, got)
+		}
+	}
+}
+
+// The processes that hold all connections of an identity can end only after their traces have passed a relay.
+func TestRelayIsOpenToAnIdentityAtItsLimit(t *testing.T) {
+	p := newPeers(DefaultLimits)
+	for _, relay := range []bool{false, true} {
+		before := p.count
+		for p.admit(&conn{identity: identity.Identity{Role: identity.Validator, Tenant: "one"}, relay: relay}) == nil {
+		}
+		if got := p.count - before; got != DefaultLimits.ConnectionsPerPeer {
+			t.Errorf("relay %t: %d connections", relay, got)
 		}
 	}
 }
