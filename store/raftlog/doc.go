@@ -8,7 +8,8 @@
 //     batch.
 //   - Each entry, stable value and snapshot has a checksum, which is verified on every read
 //     (docs/formats/raftlog.md). Damage is reported as store.ErrCorrupt. Open reads the whole log,
-//     because Raft would panic later if it could not read an entry.
+//     because Raft would panic later if it could not read an entry. An entry that is being deleted
+//     is not found, which is no damage.
 //   - The entries are contiguous. Raft can leave a gap only after a snapshot that replaces the log.
 //     In that case, the old entries are deleted in the batch that writes the first new entry. Log
 //     deliberately does not implement MonotonicLogStore. With such a store, hashicorp/raft deletes

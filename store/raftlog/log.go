@@ -18,9 +18,14 @@ type Log struct {
 	stable
 	snapshots
 
-	mu          sync.Mutex // held while the log is changed, so that first and last fit it
-	first, last uint64     // guarded by boundsMu; both 0 if the log is empty
+	// changing is full while the log is changed. It is no mutex, because it is held during a sync, and the virtual time
+	// of a test stands still while a goroutine waits for a mutex.
+	changing chan struct{}
+
+	// The store has every entry from first to last. Pebble shows a batch before its sync ends, so the bounds shrink before
+	// a deletion, and grow after an append. A reader holds boundsMu until it has the entry.
 	boundsMu    sync.RWMutex
+	first, last uint64 // guarded by boundsMu; both 0 if the log is empty
 }
 
 var (
@@ -47,7 +52,7 @@ func Open(db *store.DB) (*Log, error) {
 
 // OpenReadOnly is like Open, but removes nothing. The caller must not write to the Log.
 func OpenReadOnly(db *store.DB) (*Log, error) {
-	l := &Log{db: db}
+	l := &Log{db: db, changing: make(chan struct{}, 1)}
 	l.stable.db = db
 	l.snapshots.db = db
 	if err := l.snapshots.load(); err != nil {
@@ -118,14 +123,13 @@ func (l *Log) LastIndex() (uint64, error) {
 
 // GetLog reads an entry; raft.ErrLogNotFound if it is not there.
 func (l *Log) GetLog(index uint64, entry *raft.Log) error {
-	if first, last := l.bounds(); index < first || index > last || index == 0 {
+	l.boundsMu.RLock()
+	defer l.boundsMu.RUnlock()
+	if index < l.first || index > l.last || index == 0 {
 		return raft.ErrLogNotFound
 	}
 	v, err := l.db.Get(logKey(index))
 	if errors.Is(err, store.ErrNotFound) {
-		if first, last := l.bounds(); index < first || index > last {
-			return raft.ErrLogNotFound // deleted meanwhile
-		}
 		return fmt.Errorf("%w: entry %d is missing", store.ErrCorrupt, index)
 	}
 	if err != nil {
@@ -142,8 +146,8 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 	if len(entries) == 0 {
 		return nil
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	l.changing <- struct{}{}
+	defer func() { <-l.changing }()
 	first, last := l.bounds()
 	b := l.db.NewBatch()
 	if next := entries[0].Index; last == 0 || next != last+1 {
@@ -166,11 +170,12 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 		}
 		b.Set(logKey(e.Index), buf)
 	}
-	if err := b.Commit(true); err != nil {
-		return err
-	}
 	if first == 0 {
 		first = entries[0].Index
+		l.setBounds(0, 0)
+	}
+	if err := b.Commit(true); err != nil {
+		return err
 	}
 	l.setBounds(first, entries[len(entries)-1].Index)
 	return nil
@@ -183,8 +188,8 @@ func (l *Log) DeleteRange(min, max uint64) error {
 	if min > max || max == math.MaxUint64 {
 		return fmt.Errorf("%w: cannot delete entries %d to %d", ErrGap, min, max)
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	l.changing <- struct{}{}
+	defer func() { <-l.changing }()
 	first, last := l.bounds()
 	if last == 0 || max < first || min > last {
 		return nil
@@ -202,11 +207,8 @@ func (l *Log) DeleteRange(min, max uint64) error {
 	default:
 		return fmt.Errorf("%w: cannot delete entries %d to %d from the middle of entries %d to %d", ErrGap, min, max, first, last)
 	}
+	l.setBounds(first, last)
 	b := l.db.NewBatch()
 	b.DeleteRange(logKey(min), logKey(max+1))
-	if err := b.Commit(true); err != nil {
-		return err
-	}
-	l.setBounds(first, last)
-	return nil
+	return b.Commit(true)
 }

@@ -37,9 +37,6 @@ func (s *sink) Write(p []byte) (n int, err error) {
 			s.err = fmt.Errorf("%w: snapshot of more than %d bytes", store.ErrTooLarge, MaxSnapshotBytes)
 			break
 		}
-		if s.chunk == nil {
-			s.chunk = make([]byte, 0, chunkBytes)
-		}
 		m := min(len(p), chunkBytes-len(s.chunk), int(MaxSnapshotBytes-s.record.meta.Size))
 		s.chunk = append(s.chunk, p[:m]...)
 		s.record.meta.Size += int64(m)
