@@ -15,6 +15,7 @@ import (
 	"rpp-node/cluster/internal/leader"
 	"rpp-node/cluster/internal/replication/raft"
 	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/test/fakedisk"
 	"rpp-node/store/raftlog"
 )
 
@@ -86,7 +87,7 @@ func Start(conf Config) (*Cluster, error) {
 	c.plant = &c.conf.Plant
 	c.bytes = &chance{c: c}
 	for i := range conf.Voters {
-		v := &Voter{identity: newIdentity(fsm.RoleVoter, i), c: c, disk: newDisk()}
+		v := &Voter{identity: newIdentity(fsm.RoleVoter, i), c: c, disk: fakedisk.NewMemory()}
 		c.skew(v)
 		c.voters = append(c.voters, v)
 	}

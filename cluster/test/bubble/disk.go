@@ -1,25 +1,13 @@
 package bubble
 
 import (
-	"math/rand/v2"
-
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"rpp-node/cluster/test/fakedisk"
 	"rpp-node/store"
 	"rpp-node/store/artifact"
 	"rpp-node/store/raftlog"
 )
-
-// disk is what a voter keeps: a file system that knows what was synced.
-type disk struct{ mem *vfs.MemFS }
-
-func newDisk() disk { return disk{vfs.NewCrashableMem()} }
-
-// crash is the disk as a power cut would leave it now: of what was not synced, a random
-// share is there.
-func (d disk) crash(rng *rand.Rand) disk {
-	return disk{d.mem.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: rng.IntN(101), RNG: rng})}
-}
 
 // stores are a voter's open databases.
 type stores struct {
@@ -34,8 +22,8 @@ const (
 	memTableBytes = 256 << 10
 )
 
-func (l *life) openStores(d disk, jobs bool) (err error) {
-	fs := vfs.FS(d.mem)
+func (l *life) openStores(d *fakedisk.Memory, jobs bool) (err error) {
+	fs := vfs.FS(d)
 	if l.c.plant.Disk != nil {
 		fs = l.c.plant.Disk(fs)
 	}

@@ -14,6 +14,7 @@ import (
 	"rpp-node/cluster/internal/replication/commit"
 	"rpp-node/cluster/internal/replication/raft"
 	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/test/fakedisk"
 	"rpp-node/scheduler"
 	"rpp-node/store"
 )
@@ -23,7 +24,7 @@ type Voter struct {
 	identity
 	c       *Cluster
 	skew    atomic.Int64 // what its clock is ahead, in nanoseconds
-	disk    disk
+	disk    *fakedisk.Memory
 	current atomic.Pointer[life]
 }
 
@@ -73,7 +74,7 @@ func (v *Voter) start() error {
 	return nil
 }
 
-func (l *life) open(d disk) (err error) {
+func (l *life) open(d *fakedisk.Memory) (err error) {
 	c := l.c
 	if err := l.openStores(d, c.conf.Jobs); err != nil {
 		return err
@@ -163,7 +164,7 @@ func (v *Voter) crash(rng *rand.Rand) {
 		return
 	}
 	v.c.net.Kill(l.host)
-	v.disk = v.disk.crash(rng)
+	v.disk = v.disk.Crash(rng)
 	v.c.buried.Go(l.bury)
 }
 

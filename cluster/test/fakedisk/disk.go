@@ -84,7 +84,7 @@ func (d *Disk) Remove(name string) error {
 }
 
 func (d *Disk) inject(op errorfs.Op) error {
-	if op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpFileSyncData {
+	if isSync(op) {
 		time.Sleep(d.syncTimeOf(op.Path))
 	}
 	d.mu.Lock()

@@ -2,7 +2,6 @@ package fakenet
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"net"
 	"time"
@@ -10,10 +9,7 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-const (
-	queueCount   = 256
-	backlogCount = 16
-)
+const queueCount = 256
 
 // Gossip carries packets and streams between memberlist transports.
 type Gossip struct {
@@ -44,8 +40,8 @@ const port = 7946
 
 func (n *Gossip) add(ip net.IP) *GossipTransport {
 	t := &GossipTransport{
-		net: n, ip: ip, endpoint: endpoint{address: fmt.Sprintf("%v:%d", ip, port)},
-		packets: make(chan *memberlist.Packet, queueCount), streams: make(chan net.Conn, backlogCount),
+		net: n, ip: ip, endpoint: newEndpoint(fmt.Sprintf("%v:%d", ip, port)),
+		packets: make(chan *memberlist.Packet, queueCount),
 	}
 	n.nodes[t.address] = t
 	return t
@@ -64,7 +60,6 @@ type GossipTransport struct {
 	net     *Gossip
 	ip      net.IP
 	packets chan *memberlist.Packet
-	streams chan net.Conn
 }
 
 var _ memberlist.Transport = (*GossipTransport)(nil)
@@ -118,28 +113,9 @@ func (t *GossipTransport) PacketCh() <-chan *memberlist.Packet { return t.packet
 // StreamCh implements memberlist.Transport.
 func (t *GossipTransport) StreamCh() <-chan net.Conn { return t.streams }
 
-var errUnreachable = errors.New("fakenet: no route")
-
 // DialTimeout implements memberlist.Transport.
 func (t *GossipTransport) DialTimeout(to string, timeout time.Duration) (net.Conn, error) {
-	peer, delay := t.net.route(t, to, false)
-	if peer != nil {
-		if back, _ := t.net.route(peer, t.address, false); back != t {
-			peer = nil
-		}
-	}
-	if peer == nil || delay > timeout {
-		time.Sleep(timeout)
-		return nil, errUnreachable
-	}
-	time.Sleep(delay)
-	ours, theirs := newPipe(t, peer)
-	select {
-	case peer.streams <- theirs:
-		return ours, nil
-	default:
-		return nil, errUnreachable
-	}
+	return t.net.dial(t, to, timeout)
 }
 
 // Shutdown implements memberlist.Transport.

@@ -2,6 +2,7 @@ package fakenet
 
 import (
 	"math/rand/v2"
+	"net"
 	"slices"
 	"sync"
 	"time"
@@ -14,6 +15,7 @@ type Links struct {
 	cut                map[[2]string]bool // from, to
 	delayMin, delayMax time.Duration
 	loss               float64
+	bytesPerSecond     int // of each stream; 0 for no limit
 }
 
 // NewLinks returns links without delay or loss. Once these are set, they are drawn from a stream of the seed.
@@ -33,6 +35,22 @@ func (l *Links) Loss(share float64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.loss = share
+}
+
+// Rate limits the speed of each stream. A write still returns at once, as it does with a large send buffer.
+func (l *Links) Rate(bytesPerSecond int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.bytesPerSecond = bytesPerSecond
+}
+
+func (l *Links) sendingTime(bytes int) time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.bytesPerSecond == 0 {
+		return 0
+	}
+	return time.Duration(bytes) * time.Second / time.Duration(l.bytesPerSecond)
 }
 
 // Cut stops the traffic from one address to another, in that direction only.
@@ -72,12 +90,22 @@ func (l *Links) Send(from, to string, lossy bool) (delay time.Duration, arrives 
 // endpoint is the part of a transport that its network knows.
 type endpoint struct {
 	address string
-	dead    bool // guarded by the network's mu
+	streams chan net.Conn // that others have opened
+	dead    bool          // guarded by the network's mu
+}
+
+const backlogCount = 16
+
+func newEndpoint(address string) endpoint {
+	return endpoint{address: address, streams: make(chan net.Conn, backlogCount)}
 }
 
 func (e *endpoint) end() *endpoint { return e }
 
-type transport interface{ end() *endpoint }
+type transport interface {
+	comparable
+	end() *endpoint
+}
 
 // network connects transports by address.
 type network[T transport] struct {

@@ -1,17 +1,23 @@
 package fakenet
 
 import (
+	"errors"
 	"io"
 	"net"
 	"os"
+	"slices"
 	"sync"
 	"time"
 )
 
-// A chunk is one write, readable from a time on.
+// segmentBytes is the most that arrives at once, like a record of TLS.
+const segmentBytes = 16 << 10
+
+// A chunk is a segment of a write, readable from a time on.
 type chunk struct {
-	at   time.Time
-	data []byte
+	at     time.Time
+	data   []byte
+	queued bool // It has waited for a slow link, so a cut after the write loses it too.
 }
 
 // half is one direction of a pipe.
@@ -30,12 +36,12 @@ func (h *half) wake() {
 	h.changed = make(chan struct{})
 }
 
-func (h *half) write(b []byte, at time.Time, arrives bool) {
+func (h *half) write(c chunk, arrives bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.lost = h.lost || !arrives
 	if !h.lost {
-		h.chunks = append(h.chunks, chunk{at, append([]byte(nil), b...)})
+		h.chunks = append(h.chunks, c)
 		h.wake()
 	}
 }
@@ -51,7 +57,7 @@ func (h *half) close(arrives bool) {
 }
 
 // take reads what is there, or says what to wait for.
-func (h *half) take(b []byte, now time.Time) (n int, changed <-chan struct{}, until time.Duration, err error) {
+func (h *half) take(b []byte, now time.Time, linked func() bool) (n int, changed <-chan struct{}, until time.Duration, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if len(h.chunks) == 0 {
@@ -64,6 +70,11 @@ func (h *half) take(b []byte, now time.Time) (n int, changed <-chan struct{}, un
 	if d := c.at.Sub(now); d > 0 {
 		return 0, h.changed, d, nil
 	}
+	if c.queued && !linked() {
+		h.lost, h.closed = true, false
+		h.chunks = nil
+		return 0, h.changed, 0, nil
+	}
 	n = copy(b, c.data)
 	if c.data = c.data[n:]; len(c.data) == 0 {
 		h.chunks = h.chunks[1:]
@@ -73,7 +84,9 @@ func (h *half) take(b []byte, now time.Time) (n int, changed <-chan struct{}, un
 
 // pipe is one end of a stream.
 type pipe struct {
-	from, to *GossipTransport
+	from, to string
+	links    *Links
+	route    func() (delay time.Duration, arrives bool)
 	in, out  *half
 	once     sync.Once
 	done     chan struct{} // closed by Close
@@ -81,15 +94,46 @@ type pipe struct {
 	mu       sync.Mutex
 	deadline time.Time // for reading; writes never wait
 	moved    chan struct{}
+	sentAt   time.Time // when the last byte that was written leaves this end
 }
 
-func newPipe(a, b *GossipTransport) (net.Conn, net.Conn) {
-	x, y := newHalf(), newHalf()
-	end := func(from, to *GossipTransport, in, out *half) *pipe {
-		return &pipe{from: from, to: to, in: in, out: out, done: make(chan struct{}), moved: make(chan struct{})}
+var errUnreachable = errors.New("fakenet: no route")
+
+// dial opens a stream, and gives its other end to the transport at an address.
+func (n *network[T]) dial(from T, to string, timeout time.Duration) (net.Conn, error) {
+	peer, delay := n.route(from, to, false)
+	var none T
+	if peer != none {
+		if back, _ := n.route(peer, from.end().address, false); back != from {
+			peer = none
+		}
 	}
-	return end(a, b, x, y), end(b, a, y, x)
+	if peer == none || delay > timeout {
+		time.Sleep(timeout)
+		return nil, errUnreachable
+	}
+	time.Sleep(delay)
+	x, y := newHalf(), newHalf()
+	select {
+	case peer.end().streams <- n.newPipe(peer, from, y, x):
+		return n.newPipe(from, peer, x, y), nil
+	default:
+		return nil, errUnreachable
+	}
 }
+
+func (n *network[T]) newPipe(from, to T, in, out *half) *pipe {
+	route := func() (time.Duration, bool) {
+		receiver, delay := n.route(from, to.end().address, false)
+		return delay, receiver == to
+	}
+	return &pipe{
+		from: from.end().address, to: to.end().address, links: n.Links, route: route,
+		in: in, out: out, done: make(chan struct{}), moved: make(chan struct{}),
+	}
+}
+
+func (p *pipe) linked() bool { return p.links.Linked(p.from, p.to) }
 
 func (p *pipe) Read(b []byte) (int, error) {
 	for {
@@ -105,7 +149,7 @@ func (p *pipe) Read(b []byte) (int, error) {
 			return 0, net.ErrClosed
 		default:
 		}
-		n, changed, wait, err := p.in.take(b, now)
+		n, changed, wait, err := p.in.take(b, now, p.linked)
 		if changed == nil {
 			return n, err
 		}
@@ -136,22 +180,31 @@ func (p *pipe) Write(b []byte) (int, error) {
 		return 0, net.ErrClosed
 	default:
 	}
-	t, delay := p.from.net.route(p.from, p.to.address, false)
-	p.out.write(b, time.Now().Add(delay), t == p.to)
+	delay, arrives := p.route()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if now := time.Now(); p.sentAt.Before(now) {
+		p.sentAt = now
+	}
+	for segment := range slices.Chunk(b, segmentBytes) {
+		takes := p.links.sendingTime(len(segment))
+		p.sentAt = p.sentAt.Add(takes)
+		p.out.write(chunk{at: p.sentAt.Add(delay), data: slices.Clone(segment), queued: takes > 0}, arrives)
+	}
 	return len(b), nil
 }
 
 func (p *pipe) Close() error {
 	p.once.Do(func() {
 		close(p.done)
-		t, _ := p.from.net.route(p.from, p.to.address, false)
-		p.out.close(t == p.to)
+		_, arrives := p.route()
+		p.out.close(arrives)
 	})
 	return nil
 }
 
-func (p *pipe) LocalAddr() net.Addr  { return addr(p.from.address) }
-func (p *pipe) RemoteAddr() net.Addr { return addr(p.to.address) }
+func (p *pipe) LocalAddr() net.Addr  { return addr(p.from) }
+func (p *pipe) RemoteAddr() net.Addr { return addr(p.to) }
 
 func (p *pipe) SetDeadline(t time.Time) error { return p.SetReadDeadline(t) }
 

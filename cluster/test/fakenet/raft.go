@@ -30,7 +30,7 @@ func NewRaft(seed uint64) *Raft {
 // Transport connects an address. It takes the place of the one that had it before.
 func (n *Raft) Transport(address string) *RaftTransport {
 	t := &RaftTransport{
-		net: n, endpoint: endpoint{address: address},
+		net: n, endpoint: newEndpoint(address),
 		consumer: make(chan hraft.RPC), closed: make(chan struct{}),
 	}
 	n.mu.Lock()
