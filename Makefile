@@ -242,7 +242,8 @@ gate-sim: ## simulate clusters under faults; no job may be lost, duplicated, unv
 		bursts ./cluster/test/sim TestBurstsGate
 
 gate-bubble: ## run clusters in virtual time with crashes, power losses and partitions; check durability and failover time
-	@.ci/gate $@ bubble ./cluster/test/bubble 'TestBubble(|Gate)'
+	@.ci/gate $@ bubble ./cluster/test/bubble 'TestBubble(|Gate)' \
+		raft ./cluster/internal/replication/raft TestChaosGate
 
 gate-process: ## run real processes with kills, pauses, partitions, full disks and flipped bits (needs root)
 	@.ci/gate $@ process ./cluster/test/process TestProcessGate

@@ -62,7 +62,7 @@ func (n *Node) Backup(ctx context.Context, w io.Writer, contents Contents) (inde
 		return 0, err
 	}
 	defer r.Close()
-	header := BackupHeader{Position: Position{meta.Term, meta.Index}, Contents: contents, StateBytes: meta.Size}
+	header := BackupHeader{Position: positionOf(meta), Contents: contents, StateBytes: meta.Size}
 	_, err = WriteBackup(w, header, bufio.NewReader(r))
 	return meta.Index, err
 }

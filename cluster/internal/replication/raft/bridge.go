@@ -16,14 +16,17 @@ import (
 // the leader's next snapshot, which never comes if the leader has no majority without it.
 //
 // So a request is cut where the newest snapshot ends, and what is left is sent on without an
-// entry before it, which the library takes for one that fits. It does fit if the request
-// shows that the leader has the snapshot's last entry, of the same term: then all before it
-// are equal too (Ongaro and Ousterhout, Raft, section 5.3).
+// entry before it, which the library takes for one that fits. It does fit, because the snapshot
+// is committed.
+//
+// A snapshot that the follower does not need is acknowledged and discarded. The library would
+// take the Machine and the membership back to it.
 type bridge struct {
 	*contacts
 	logs      hraft.LogStore
 	snapshots hraft.SnapshotStore
 	applied   func() uint64 // the last entry that this member has applied
+	term      func() uint64
 	judge     *judge
 	check     func(io.Reader) error // of snapshots; nil: none
 
@@ -31,48 +34,38 @@ type bridge struct {
 
 	requests chan hraft.RPC
 	once     sync.Once
+	faulted  <-chan struct{}
 	closed   chan struct{}
 	passing  sync.WaitGroup
 }
 
-func newBridge(c *contacts, conf *Config) *bridge {
+func newBridge(c *contacts, conf *Config, faulted <-chan struct{}) *bridge {
 	applied := func() uint64 {
 		if r := c.raft.Load(); r != nil {
 			return r.AppliedIndex()
 		}
 		return 0 // it has just begun
 	}
+	term := func() uint64 {
+		if r := c.raft.Load(); r != nil {
+			return r.CurrentTerm()
+		}
+		return 0
+	}
 	doubt := func(err error) {
 		conf.Log.Error("this voter refuses to acknowledge the leader's entries", "error", err)
 	}
-	holds := func(l *hraft.Log) bool {
-		var own hraft.Log
-		return conf.Logs.GetLog(l.Index, &own) == nil && own.Term == l.Term
-	}
+	holds := func(l *hraft.Log) bool { return hasEntry(conf.Logs, Position{l.Term, l.Index}) }
 	return &bridge{
-		contacts: c, logs: conf.Logs, snapshots: conf.Snapshots, applied: applied,
+		contacts: c, logs: conf.Logs, snapshots: conf.Snapshots, applied: applied, term: term,
 		judge: &judge{accept: conf.Accept, fresh: conf.AcceptFresh, holds: holds, note: doubt, now: conf.Now, rest: 10 * conf.HeartbeatTimeout},
-		check: conf.CheckSnapshot, entriesMax: uint64(conf.AppendEntriesMax), requests: make(chan hraft.RPC), closed: make(chan struct{}),
+		check: conf.CheckSnapshot, entriesMax: uint64(conf.AppendEntriesMax), requests: make(chan hraft.RPC), faulted: faulted, closed: make(chan struct{}),
 	}
 }
 
-// SetHeartbeatHandler implements the library's Transport: heartbeats do not pass through
-// Consumer.
-func (b *bridge) SetHeartbeatHandler(handle func(hraft.RPC)) {
-	if handle == nil {
-		b.contacts.SetHeartbeatHandler(nil)
-		return
-	}
-	b.contacts.SetHeartbeatHandler(func(r hraft.RPC) {
-		switch a, ok := r.Command.(*hraft.AppendEntriesRequest); {
-		case !ok:
-			handle(r)
-		case b.judge.refuses(a):
-			r.Respond(nil, errDoubted)
-		default:
-			b.answerHeartbeat(r, a, handle)
-		}
-	})
+func hasEntry(logs hraft.LogStore, entry Position) bool {
+	var own hraft.Log
+	return logs.GetLog(entry.Index, &own) == nil && own.Term == entry.Term
 }
 
 // Consumer implements the library's Transport, which asks for it once. Its goroutine has
@@ -120,9 +113,7 @@ func (b *bridge) pass(r hraft.RPC) (open bool) {
 			return true
 		}
 	case *hraft.InstallSnapshotRequest:
-		if b.behind(c) {
-			_, _ = io.Copy(io.Discard, r.Reader) // the leader reads the answer once it has sent all
-			r.Respond(nil, errBehind)
+		if b.answerUnneeded(r, c) {
 			return true
 		}
 		done = make(chan hraft.RPCResponse, 1)
@@ -133,9 +124,7 @@ func (b *bridge) pass(r hraft.RPC) (open bool) {
 			defer i.end(io.ErrUnexpectedEOF)
 		}
 	}
-	select {
-	case b.requests <- r:
-	case <-b.closed:
+	if !b.forward(r) {
 		return false
 	}
 	if done == nil {
@@ -143,9 +132,21 @@ func (b *bridge) pass(r hraft.RPC) (open bool) {
 	}
 	select {
 	case resp := <-done:
-		b.dropContradicted()
 		answer <- resp // has a capacity of one
 		return true
+	case <-b.closed:
+		return false
+	}
+}
+
+// forward gives a request to the library's main loop. It returns false after Close or a fault, which may have ended
+// that loop.
+func (b *bridge) forward(r hraft.RPC) bool {
+	select {
+	case b.requests <- r:
+		return true
+	case <-b.faulted:
+		return false
 	case <-b.closed:
 		return false
 	}
@@ -157,39 +158,50 @@ func (b *bridge) cut(a *hraft.AppendEntriesRequest) *hraft.AppendEntriesRequest 
 	short := *a
 	short.LeaderCommitIndex = min(a.LeaderCommitIndex, a.PrevLogEntry+uint64(len(a.Entries)))
 	last, err := b.logs.LastIndex()
-	if err != nil || a.PrevLogEntry == 0 || last != 0 && a.PrevLogEntry >= last {
+	if err != nil || last != 0 && a.PrevLogEntry >= last {
 		return &short // as a rule
 	}
-	list, err := b.snapshots.List() // the newest first
-	if err != nil || len(list) == 0 || !b.covers(a, list[0]) {
+	snapshot, ok := b.appliedSnapshot()
+	if !ok {
 		return &short
 	}
-	short.PrevLogEntry, short.PrevLogTerm = 0, 0
-	for len(short.Entries) > 0 && short.Entries[0].Index <= list[0].Index {
-		short.Entries = short.Entries[1:]
+	before, rest := Position{a.PrevLogTerm, a.PrevLogEntry}, a.Entries
+	for len(rest) > 0 && rest[0].Index <= snapshot.Index {
+		before = Position{rest[0].Term, rest[0].Index}
+		rest = rest[1:]
+	}
+	if snapshot.includes(before) {
+		short.PrevLogEntry, short.PrevLogTerm = 0, 0
+		short.Entries = rest
 	}
 	return &short
 }
 
-// covers says whether a request goes on from a snapshot that this member has applied, and that
-// its log does not contradict. The log may have the snapshot's last entries, and yet not the one
-// before the request's.
-func (b *bridge) covers(a *hraft.AppendEntriesRequest, s *hraft.SnapshotMeta) bool {
-	if a.PrevLogEntry > s.Index {
+// appliedSnapshot returns the end of the newest snapshot, if the Machine has got that far.
+func (b *bridge) appliedSnapshot() (end Position, ok bool) {
+	newest, err := newestSnapshot(b.snapshots)
+	if err != nil || newest == nil || b.applied() < newest.Index {
+		return end, false
+	}
+	return positionOf(newest), true
+}
+
+// answerUnneeded answers a request for a snapshot that must not be installed, and reports whether it did.
+func (b *bridge) answerUnneeded(r hraft.RPC, s *hraft.InstallSnapshotRequest) bool {
+	end := Position{s.LastLogTerm, s.LastLogIndex}
+	snapshot, ok := b.appliedSnapshot()
+	known := ok && snapshot.includes(end) || hasEntry(b.logs, end)
+	if !known && !b.behind(s) {
 		return false
 	}
-	term := a.PrevLogTerm
-	if at := s.Index - a.PrevLogEntry; at > uint64(len(a.Entries)) {
-		return false
-	} else if at > 0 {
-		term = a.Entries[at-1].Term
+	_, _ = io.Copy(io.Discard, r.Reader) // the leader reads the answer once it has sent all
+	if !known {
+		r.Respond(nil, errBehind)
+		return true
 	}
-	if term != s.Term || b.applied() < s.Index {
-		return false
-	}
-	var own hraft.Log
-	err := b.logs.GetLog(s.Index, &own)
-	return errors.Is(err, hraft.ErrLogNotFound) || err == nil && own.Term == s.Term
+	term := b.term()
+	r.Respond(&hraft.InstallSnapshotResponse{Term: term, Success: s.Term >= term}, nil)
+	return true
 }
 
 var errBehind = errors.New("the snapshot ends before this member's log begins")

@@ -8,8 +8,7 @@ import (
 	hraft "github.com/hashicorp/raft"
 )
 
-// A request is cut only if it proves that the leader has what the snapshot holds, and the
-// log says nothing else.
+// A request is cut where the snapshot ends, unless its terms show another history.
 func TestCut(t *testing.T) {
 	entries := func(from uint64, terms ...uint64) (list []*hraft.Log) {
 		for i, term := range terms {
@@ -31,8 +30,9 @@ func TestCut(t *testing.T) {
 		{"all of it is held", entries(11, 3, 3, 3), 10, hraft.AppendEntriesRequest{PrevLogEntry: 8, PrevLogTerm: 2, Entries: entries(9, 3, 3), LeaderCommitIndex: 20}, 0, 0, 10},
 		{"another history at the snapshot's end", entries(11, 3, 3, 3), 10, hraft.AppendEntriesRequest{PrevLogEntry: 10, PrevLogTerm: 4, Entries: entries(11, 4)}, 10, 11, 0},
 		{"another history within", entries(11, 3, 3, 3), 10, hraft.AppendEntriesRequest{PrevLogEntry: 8, PrevLogTerm: 2, Entries: entries(9, 4, 4)}, 8, 9, 0},
-		{"ends before it: nothing is proved", entries(11, 3, 3, 3), 10, hraft.AppendEntriesRequest{PrevLogEntry: 5, PrevLogTerm: 2, Entries: entries(6, 2, 2)}, 5, 6, 0},
-		{"the log contradicts the snapshot", entries(9, 2, 2, 2, 2), 10, hraft.AppendEntriesRequest{PrevLogEntry: 10, PrevLogTerm: 3, Entries: entries(11, 3)}, 10, 11, 0},
+		{"ends before it", entries(11, 3, 3, 3), 10, hraft.AppendEntriesRequest{PrevLogEntry: 5, PrevLogTerm: 2, Entries: entries(6, 2, 2)}, 0, 0, 0},
+		{"another history before it", entries(11, 3, 3, 3), 10, hraft.AppendEntriesRequest{PrevLogEntry: 5, PrevLogTerm: 2, Entries: entries(6, 2, 4)}, 5, 6, 0},
+		{"begins with the first entry", entries(11, 3, 3, 3), 10, hraft.AppendEntriesRequest{Entries: entries(1, 1, 2)}, 0, 0, 0},
 		{"the log begins within the request", entries(9, 3, 3, 3), 10, hraft.AppendEntriesRequest{PrevLogEntry: 7, PrevLogTerm: 2, Entries: entries(8, 2, 3, 3, 3, 3), LeaderCommitIndex: 12}, 0, 11, 12},
 		{"the snapshot is not applied", entries(11, 3, 3, 3), 7, hraft.AppendEntriesRequest{PrevLogEntry: 10, PrevLogTerm: 3, Entries: entries(11, 3)}, 10, 11, 0},
 		{"as a rule", entries(11, 3, 3, 3), 10, hraft.AppendEntriesRequest{PrevLogEntry: 13, PrevLogTerm: 3, Entries: entries(14, 3), LeaderCommitIndex: 13}, 13, 14, 13},
@@ -65,7 +65,7 @@ func TestSnapshotBehindTheLog(t *testing.T) {
 	if err := logs.StoreLogs([]*hraft.Log{{Index: 9}, {Index: 10}, {Index: 11}}); err != nil {
 		t.Fatal(err)
 	}
-	b := &bridge{logs: logs, applied: func() uint64 { return 10 }}
+	b := &bridge{logs: logs, snapshots: hraft.NewInmemSnapshotStore(), applied: func() uint64 { return 10 }}
 	for index, want := range map[uint64]bool{7: true, 8: false, 10: false, 50: false} {
 		if got := b.behind(&hraft.InstallSnapshotRequest{LastLogIndex: index}); got != want {
 			t.Errorf("a snapshot up to %d: behind is %t", index, got)

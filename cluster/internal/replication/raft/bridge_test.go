@@ -3,13 +3,17 @@ package raft_test
 import (
 	"errors"
 	"io"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	hraft "github.com/hashicorp/raft"
 
 	"rpp-node/cluster/internal/replication/raft"
+	"rpp-node/cluster/test/fakenet"
 )
 
 // mute loses the answers to entries that follow a snapshot.
@@ -156,4 +160,45 @@ func TestSnapshotsWhileAway(t *testing.T) {
 			t.Error(err)
 		}
 	})
+}
+
+// A follower acknowledges a snapshot that it does not need and the entries after it, and keeps its state and its members.
+func TestUnneededSnapshot(t *testing.T) {
+	for _, ownSnapshot := range []uint64{0, 280} {
+		bubble(t, func(t *testing.T) {
+			follower := newMember("b")
+			first := max(1, ownSnapshot)
+			if err := (stored{first, 300, 3, ownSnapshot}).write(follower); err != nil {
+				t.Fatal(err)
+			}
+			c := &cluster{t: t, net: fakenet.NewRaft(1), members: []*member{follower}}
+			defer c.close()
+			c.open(follower, nil)
+			leader := c.net.Transport(address("a"))
+			header := hraft.RPCHeader{ProtocolVersion: hraft.ProtocolVersionMax, ID: []byte("a"), Addr: []byte(address("a"))}
+			to := hraft.ServerAddress(address("b"))
+			commit := func(index uint64) {
+				var resp hraft.AppendEntriesResponse
+				req := &hraft.AppendEntriesRequest{RPCHeader: header, Term: 3, PrevLogEntry: index, PrevLogTerm: 3, LeaderCommitIndex: index}
+				if err := leader.AppendEntries("b", to, req, &resp); err != nil || !resp.Success {
+					t.Errorf("the follower refuses to go on from entry %d: %v", index, err)
+				}
+			}
+			commit(300)
+			state := "a,b,c\n" + strings.Join(history(210), "\n")
+			var resp hraft.InstallSnapshotResponse
+			err := leader.InstallSnapshot("b", to, &hraft.InstallSnapshotRequest{
+				RPCHeader: header, SnapshotVersion: hraft.SnapshotVersionMax, Term: 3, LastLogIndex: 210, LastLogTerm: 3,
+				Configuration: hraft.EncodeConfiguration(hraft.Configuration{}), Size: int64(len(state)),
+			}, &resp, strings.NewReader(state))
+			if err != nil || !resp.Success {
+				t.Errorf("the follower refuses the snapshot: %v", err)
+			}
+			commit(210)
+			synctest.Wait()
+			if got := follower.machine.all(); !slices.Equal(got, history(300)) || len(follower.node.Servers()) != 3 {
+				t.Errorf("the follower has gone back to %d commands and the members %v", len(got), follower.node.Servers())
+			}
+		})
+	}
 }

@@ -54,6 +54,7 @@ type Config struct {
 	Address string // where peers reach us
 	Machine Machine
 
+	// Logs must report a lost entry as damage. ErrLogNotFound means that the entry is outside the log.
 	Logs      hraft.LogStore
 	Stable    hraft.StableStore
 	Snapshots hraft.SnapshotStore
@@ -90,7 +91,7 @@ type Config struct {
 	ElectionTimeout   time.Duration // 300 ms without a result: campaign again; longer while votes are slow
 	LeaseTimeout      time.Duration // 150 ms without a majority: step down
 	CommitTimeout     time.Duration // 20 ms: followers learn of a commit after once to twice as long, if no entry follows it
-	RPCTimeout        time.Duration // 3 s for one exchange over a Stream
+	RPCTimeout        time.Duration // 3 s for an exchange over a Stream, unless it advances (progress.go)
 	SnapshotInterval  time.Duration // 30 s between looks at the log's length
 	SnapshotThreshold uint64        // 8192 entries since the last snapshot
 	TrailingLogs      uint64        // 4096 entries kept behind a snapshot

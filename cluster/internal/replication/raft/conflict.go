@@ -1,6 +1,10 @@
 package raft
 
-import hraft "github.com/hashicorp/raft"
+import (
+	"errors"
+
+	hraft "github.com/hashicorp/raft"
+)
 
 // A deposed leader keeps entries that were never committed, and its successor must find the last entry that both have.
 // The library steps back by one entry for each round trip, and starts again after every election. If the majority needs
@@ -26,22 +30,72 @@ func conflicts(req *hraft.AppendEntriesRequest, resp *hraft.AppendEntriesRespons
 	return !resp.Success && resp.NoRetryBackoff && resp.Term == req.Term && req.PrevLogEntry > 0 && resp.LastLog >= req.PrevLogEntry
 }
 
-// dropContradicted deletes the entries up to the end of the newest snapshot if the log has another entry there (Ongaro
-// and Ousterhout, Raft, section 7). The library keeps them when it installs a snapshot. It would then refuse everything
-// that follows the snapshot, and be sent the same snapshot again and again.
-//
-// The later entries stay, because the library caches the log's end. They conflict with the leader's next message, which
-// replaces them.
-func (b *bridge) dropContradicted() {
-	newest, err := newestSnapshot(b.snapshots)
-	if err != nil || newest == nil {
-		return
-	}
+// continuesSnapshot reports whether a log belongs to the history that a snapshot ends. It does not if it ends before
+// the snapshot, or has another entry at the snapshot's end (Ongaro and Ousterhout, Raft, section 7).
+func continuesSnapshot(logs hraft.LogStore, snapshot Position) (bool, error) {
 	var own hraft.Log
-	if b.logs.GetLog(newest.Index, &own) != nil || own.Term == newest.Term {
-		return
+	if err := logs.GetLog(snapshot.Index, &own); !errors.Is(err, hraft.ErrLogNotFound) {
+		return own.Term == snapshot.Term, err
 	}
-	if first, err := b.logs.FirstIndex(); err == nil {
-		_ = b.logs.DeleteRange(first, newest.Index) // If the entries remain, covers refuses to build on them.
+	// Version 0.9.0 kept the entries of another history that lay beyond the snapshot. A lower term reveals them.
+	if err := logs.GetLog(snapshot.Index+1, &own); !errors.Is(err, hraft.ErrLogNotFound) {
+		return own.Term >= snapshot.Term, err
 	}
+	last, err := logs.LastIndex()
+	return last == 0 || last >= snapshot.Index, err
+}
+
+// dropReplaced deletes the whole log unless it continues a snapshot. The library would keep it. As a follower, it would
+// then refuse everything that follows the snapshot, and be sent the same snapshot again and again. As a leader, it would
+// send entries as committed that never were.
+func (c cache) dropReplaced(snapshot Position) error {
+	if continues, err := continuesSnapshot(c.store, snapshot); continues || err != nil {
+		return err
+	}
+	first, err := c.FirstIndex()
+	if err != nil {
+		return err
+	}
+	last, err := c.LastIndex()
+	if err != nil {
+		return err
+	}
+	return c.DeleteRange(first, last)
+}
+
+// dropReplacedAtStart is for a process that has ended right after it stored a leader's snapshot.
+func (c cache) dropReplacedAtStart() error {
+	newest, err := newestSnapshot(c.snapshots)
+	if err != nil || newest == nil {
+		return err
+	}
+	return c.dropReplaced(positionOf(newest))
+}
+
+// replacingSnapshots drops a replaced log as soon as a snapshot is complete. For a leader's snapshot, that happens in the
+// library's main loop, so no election or compaction comes in between.
+type replacingSnapshots struct {
+	guardedSnapshots
+	logs cache
+}
+
+func (s replacingSnapshots) Create(version hraft.SnapshotVersion, index, term uint64, c hraft.Configuration, configurationIndex uint64, t hraft.Transport) (hraft.SnapshotSink, error) {
+	sink, err := s.guardedSnapshots.Create(version, index, term, c, configurationIndex, t)
+	if err != nil {
+		return nil, err
+	}
+	return replacingSink{sink, s.logs, Position{term, index}}, nil
+}
+
+type replacingSink struct {
+	hraft.SnapshotSink
+	logs cache
+	end  Position
+}
+
+func (s replacingSink) Close() error {
+	if err := s.SnapshotSink.Close(); err != nil {
+		return err
+	}
+	return s.logs.dropReplaced(s.end)
 }

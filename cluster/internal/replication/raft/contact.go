@@ -32,6 +32,7 @@ type contact struct {
 // another one has gone, would leave the cluster without one for so long.
 type contacts struct {
 	hraft.Transport
+	layer          *layer // nil without a Stream
 	now            func() time.Time
 	silenceTimeout time.Duration // how long a peer is silent before entries wait for it
 	failed         func() bool   // this member has
@@ -49,9 +50,9 @@ var (
 	_ hraft.WithClose   = (*contacts)(nil)
 )
 
-func newContacts(t hraft.Transport, c *Config, failed func() bool) *contacts {
+func newContacts(t hraft.Transport, l *layer, c *Config, failed func() bool) *contacts {
 	return &contacts{
-		Transport: t, now: c.Now, silenceTimeout: c.HeartbeatTimeout, failed: failed, peers: map[hraft.ServerID]contact{},
+		Transport: t, layer: l, now: c.Now, silenceTimeout: c.HeartbeatTimeout, failed: failed, peers: map[hraft.ServerID]contact{},
 		stall: newStall(c.Disk), election: electionTimer{configured: c.ElectionTimeout},
 	}
 }
@@ -67,7 +68,7 @@ func (c *contacts) InstallSnapshot(id hraft.ServerID, to hraft.ServerAddress, re
 	if c.awaitLife(id, to, heartbeat(req.RPCHeader, req.Term)) {
 		return errors.New("the follower was unreachable; a newer snapshot may have replaced this snapshot")
 	}
-	if c.stall.hasResigned(req.Term) {
+	if !c.leads(req.Term) {
 		return errResigned
 	}
 	return c.Transport.InstallSnapshot(id, to, req, resp, data)
@@ -85,11 +86,14 @@ func isHeartbeat(req *hraft.AppendEntriesRequest) bool {
 
 // send notes whether the peer answered.
 func (c *contacts) send(id hraft.ServerID, to hraft.ServerAddress, req *hraft.AppendEntriesRequest, resp *hraft.AppendEntriesResponse) error {
-	if c.stall.hasResigned(req.Term) {
+	if !c.leads(req.Term) {
 		return errResigned
 	}
 	began := c.now()
 	err := c.Transport.AppendEntries(id, to, req, resp)
+	if err == nil && isHeartbeat(req) {
+		c.noteProgress(id, resp)
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	p := c.peers[id]
@@ -124,13 +128,23 @@ func (c *contacts) awaitLife(id hraft.ServerID, to hraft.ServerAddress, beat *hr
 	}
 }
 
+// leads reports whether this member leads in a term. The library's goroutines of a term go on after it has ended. They
+// would send pieces of a log that the next leader is replacing, so each message is checked after it has been built.
+func (c *contacts) leads(term uint64) bool {
+	r := c.raft.Load()
+	if r == nil {
+		return true // it has just begun
+	}
+	return !c.stall.hasResigned(term) && r.State() == hraft.Leader && r.CurrentTerm() == term
+}
+
 // serves says whether this member leads in a term, and a peer is one of its followers.
 func (c *contacts) serves(id hraft.ServerID, term uint64) bool {
 	r := c.raft.Load()
 	if r == nil {
 		return true // it has just begun
 	}
-	return !c.failed() && !c.stall.hasResigned(term) && r.State() == hraft.Leader && r.CurrentTerm() == term &&
+	return !c.failed() && c.leads(term) &&
 		slices.ContainsFunc(r.GetConfiguration().Configuration().Servers, func(s hraft.Server) bool { return s.ID == id })
 }
 

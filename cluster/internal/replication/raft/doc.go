@@ -26,12 +26,19 @@
 //
 // # Workarounds
 //
-// Four behaviours of the library could leave a majority unable to commit, so this package wraps the
-// transport to correct them. The library backs off for a long time before it retries a follower
-// that has recovered (contact.go). After a lost response, a follower refuses the entries that
-// follow its snapshot (bridge.go). A follower's conflicting entries cost one round trip each, and
-// survive a snapshot that replaces them (conflict.go). And a voter that has missed a membership
-// change does not vote for the new member (vote.go).
+// Some behaviours of the library could leave a majority unable to commit, or break Raft's safety,
+// so this package wraps the transport and the stores to correct them. Version 1.8.0 has them all:
+//
+//   - It backs off for a long time before it retries a follower that has recovered, and it goes on
+//     sending in a term that has ended (contact.go).
+//   - After a lost response, a follower refuses the entries that its snapshot includes or precedes,
+//     and installs a snapshot that is older than its state (bridge.go).
+//   - A follower's conflicting entries cost one round trip each, and survive a snapshot that
+//     replaces them (conflict.go and cache.go).
+//   - A heartbeat changes the term beside the main loop (heartbeat.go).
+//   - A pipeline can deadlock after a refusal (pipeline_drain.go).
+//   - A transfer has a total time, however well it advances (progress.go).
+//   - A voter that has missed a membership change does not vote for the new member (vote.go).
 //
 // # Autopilot
 //

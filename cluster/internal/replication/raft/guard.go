@@ -84,7 +84,6 @@ func (g *guard) note(err error) error {
 type guardedLogs struct {
 	hraft.LogStore
 	*guard
-	snapshots guardedSnapshots
 }
 
 func (l guardedLogs) IsMonotonic() bool {
@@ -107,25 +106,11 @@ func (l guardedLogs) GetLog(index uint64, log *hraft.Log) error {
 	if err == nil && log.Index != index {
 		err = &OpenError{Step: "reading the log", Corrupt: true, Err: errors.New("a log entry has the wrong index")}
 	}
+	// Only the store can tell a lost entry from one that is being deleted or appended, and it reports that as damage.
 	if errors.Is(err, hraft.ErrLogNotFound) {
-		if !l.lost(index) {
-			return err
-		}
-		err = &OpenError{Step: "reading the log", Corrupt: true, Err: err}
+		return err
 	}
 	return l.check(err)
-}
-
-// lost says whether an entry that is not there should be. A peer may ask for one before our
-// first or after our last, and a restored backup leaves a hole behind its snapshot.
-func (l guardedLogs) lost(index uint64) bool {
-	first, err1 := l.FirstIndex()
-	last, err2 := l.LastIndex()
-	list, err3 := l.snapshots.List()
-	if err1 != nil || err2 != nil || err3 != nil || index < first || index > last {
-		return false
-	}
-	return len(list) == 0 || index > list[0].Index
 }
 
 func (l guardedLogs) StoreLog(log *hraft.Log) error { return l.check(l.LogStore.StoreLog(log)) }

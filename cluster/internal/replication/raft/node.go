@@ -43,7 +43,7 @@ func Open(c Config) (*Node, error) {
 	}
 	g := newGuard(&c)
 	n := &Node{
-		conf: c, guard: g, layer: l, shim: newShim(c.Machine, g), contacts: newContacts(t, &c, g.failed),
+		conf: c, guard: g, layer: l, shim: newShim(c.Machine, g), contacts: newContacts(t, l, &c, g.failed),
 		calls: newCalls(), changes: make(chan struct{}, 1), confirmations: newConfirmations(), leadership: make(chan bool, 1),
 		resignations: make(chan resignRequest),
 	}
@@ -72,20 +72,23 @@ func closeUnused(c Config) {
 func (n *Node) start() error {
 	c := n.conf
 	stable := guardedStable{c.Stable, n.guard}
-	snapshots := guardedSnapshots{c.Snapshots, n.guard}
-	logs := guardedLogs{c.Logs, n.guard, snapshots}
-	cache, err := newCache(endedLogs{logs, &n.contacts.end})
+	stored := guardedSnapshots{c.Snapshots, n.guard}
+	logs := guardedLogs{c.Logs, n.guard}
+	cache, err := newCache(endedLogs{logs, &n.contacts.end}, stored)
 	if err != nil {
 		return err
 	}
+	if err := cache.dropReplacedAtStart(); err != nil {
+		return n.openError("reading the store", err)
+	}
+	snapshots := replacingSnapshots{stored, cache}
 	if len(c.Bootstrap) > 0 {
 		err := hraft.BootstrapCluster(c.library(), logs, stable, snapshots, n.contacts, c.bootstrap())
 		if err != nil && !errors.Is(err, hraft.ErrCantBootstrap) {
 			return n.openError("writing the initial configuration", err)
 		}
 	}
-	transport := newBridge(n.contacts, &c)
-	transport.dropContradicted() // The process may have ended right after it stored a leader's snapshot.
+	transport := newBridge(n.contacts, &c, n.guard.done)
 	err = func() (err error) {
 		// The library panics when an entry that it has to read is missing.
 		defer func() {

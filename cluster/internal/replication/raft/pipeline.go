@@ -22,7 +22,7 @@ const briefWait = time.Millisecond
 type pipeline struct {
 	hraft.AppendPipeline
 	end    *logEnd
-	stall  *stall
+	leads  func(term uint64) bool
 	commit uint64    // what the last message told
 	sent   time.Time // when
 }
@@ -30,7 +30,7 @@ type pipeline struct {
 // AppendEntries returns no future for a message that was left out; the library reads those
 // that have been answered from Consumer.
 func (p *pipeline) AppendEntries(req *hraft.AppendEntriesRequest, resp *hraft.AppendEntriesResponse) (hraft.AppendFuture, error) {
-	if p.stall.hasResigned(req.Term) {
+	if !p.leads(req.Term) {
 		return nil, errResigned
 	}
 	now := time.Now()
@@ -51,5 +51,5 @@ func (c *contacts) AppendEntriesPipeline(id hraft.ServerID, to hraft.ServerAddre
 	if err != nil {
 		return nil, err
 	}
-	return &pipeline{AppendPipeline: drain(p), end: &c.end, stall: c.stall}, nil
+	return &pipeline{AppendPipeline: drain(p), end: &c.end, leads: c.leads}, nil
 }

@@ -2,6 +2,7 @@ package raft
 
 import (
 	"sync"
+	"time"
 
 	hraft "github.com/hashicorp/raft"
 )
@@ -17,13 +18,14 @@ type drainedPipeline struct {
 }
 
 func drain(p hraft.AppendPipeline) *drainedPipeline {
-	d := &drainedPipeline{AppendPipeline: p, responses: make(chan hraft.AppendFuture), closed: make(chan struct{})}
+	d := &drainedPipeline{AppendPipeline: p, responses: make(chan hraft.AppendFuture, 1), closed: make(chan struct{})}
 	go d.deliver()
 	return d
 }
 
 // deliver passes the responses on up to the first refusal, and discards the later responses.
 func (d *drainedPipeline) deliver() {
+	defer d.endReader()
 	for refused := false; ; {
 		var future hraft.AppendFuture
 		select {
@@ -43,6 +45,23 @@ func (d *drainedPipeline) deliver() {
 		}
 	}
 }
+
+// endReader leaves a refusal for the library's reader of responses. If a fault has ended the sending goroutine (guard.go),
+// nothing else would end that reader, and the node could not shut down.
+func (d *drainedPipeline) endReader() {
+	select {
+	case <-d.responses:
+	default:
+	}
+	d.responses <- refusal{}
+}
+
+// refusal has the methods that the library calls on a response.
+type refusal struct{ hraft.AppendFuture }
+
+func (refusal) Start() time.Time                       { return time.Now() }
+func (refusal) Request() *hraft.AppendEntriesRequest   { return new(hraft.AppendEntriesRequest) }
+func (refusal) Response() *hraft.AppendEntriesResponse { return new(hraft.AppendEntriesResponse) }
 
 func (d *drainedPipeline) Consumer() <-chan hraft.AppendFuture { return d.responses }
 

@@ -38,6 +38,22 @@ func (l memoryLayer) Dial(hraft.ServerAddress, time.Duration) (net.Conn, error) 
 	return near, nil
 }
 
+// After a fault has ended the sending goroutine, only a refusal ends the library's reader of responses.
+func TestClosedPipelineRefuses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		transport := hraft.NewNetworkTransport(memoryLayer{make(chan net.Conn), make(chan struct{})}, 1, 0, io.Discard)
+		defer transport.Close()
+		p, err := (&contacts{Transport: transport}).AppendEntriesPipeline("follower", "follower")
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = p.Close()
+		if last := <-p.Consumer(); last.Response().Success || last.Response().Term > last.Request().Term {
+			t.Errorf("the last response is %+v", last.Response())
+		}
+	})
+}
+
 // As the library does, the test reads no response after the first refusal. A send that blocks is a deadlock of the bubble.
 func TestSendsDoNotBlockAfterARefusal(t *testing.T) {
 	for _, refusal := range []hraft.AppendEntriesResponse{{Term: 1}, {Term: 2, Success: true}} {

@@ -22,7 +22,7 @@ func (c *counted) AppendEntries(*hraft.AppendEntriesRequest, *hraft.AppendEntrie
 func TestPipelineLeavesOutWhatIsNotNew(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		to := &counted{}
-		p := &pipeline{AppendPipeline: to, end: &logEnd{}, stall: newStall(soundDisk{})}
+		p := &pipeline{AppendPipeline: to, end: &logEnd{}, leads: func(uint64) bool { return true }}
 		for _, c := range []struct {
 			name    string
 			wait    time.Duration
@@ -67,7 +67,7 @@ func TestPipelineSleepsUntilThereIsNews(t *testing.T) {
 		{name: "a transfer is over", last: 7, commit: 7, before: func(e *logEnd) { e.hurry(1); e.hurry(-1) }, want: repeatAfter},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			p := &pipeline{AppendPipeline: &counted{}, end: &logEnd{}, stall: newStall(soundDisk{})}
+			p := &pipeline{AppendPipeline: &counted{}, end: &logEnd{}, leads: func(uint64) bool { return true }}
 			logs := endedLogs{guardedLogs{LogStore: hraft.NewInmemStore(), guard: newGuard(&Config{})}, p.end}
 			if err := logs.StoreLogs([]*hraft.Log{{Index: 6}, {Index: 7}}); err != nil {
 				t.Fatal(err)

@@ -15,6 +15,14 @@ func (p Position) After(other Position) bool {
 	return p.Term > other.Term || p.Term == other.Term && p.Index > other.Index
 }
 
+// includes reports whether a snapshot that ends at p includes an entry of a current leader. A snapshot is committed, so
+// every later leader has the same entries up to its end. The terms only reveal a restore of a backup that no majority got.
+func (p Position) includes(entry Position) bool {
+	return entry == p || entry.Index < p.Index && entry.Term <= p.Term
+}
+
+func positionOf(s *hraft.SnapshotMeta) Position { return Position{s.Term, s.Index} }
+
 // Storage is the log and the snapshots of a member.
 type Storage interface {
 	hraft.LogStore
@@ -42,7 +50,7 @@ func ReplayToEnd(s Storage, m Machine) (end Position, _ error) {
 		} else if err != nil {
 			return end, err
 		}
-		end = Position{meta.Term, meta.Index}
+		end = positionOf(meta)
 	}
 	return machine.replayEntries(s, end)
 }
@@ -65,13 +73,13 @@ func (s *shim) replayEntries(logs hraft.LogStore, end Position) (Position, error
 	if err != nil {
 		return end, err
 	}
+	if continues, err := continuesSnapshot(logs, end); err != nil || !continues {
+		return end, err
+	}
 	for end.Index < last {
 		l, err := readEntry(logs, end.Index+1)
 		if err != nil {
 			return end, err
-		}
-		if l.Term < end.Term { // A leader's snapshot has replaced the history that this entry belongs to.
-			break
 		}
 		if err := s.replayEntry(l); err != nil {
 			return end, err

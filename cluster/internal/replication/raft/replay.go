@@ -58,6 +58,9 @@ func replay(logs hraft.LogStore, snapshots hraft.SnapshotStore, state func(*hraf
 		if err := errors.Join(state(meta, r), r.Close()); err != nil {
 			return err
 		}
+		if continues, err := continuesSnapshot(logs, positionOf(meta)); err != nil || !continues {
+			return err
+		}
 		behind = meta.Index
 	}
 	first, err := logs.FirstIndex()

@@ -88,33 +88,6 @@ func (s *stall) lastHeard() heardLeader {
 	return s.heard
 }
 
-// answerHeartbeat passes a heartbeat to the library, unless the library would wait for a
-// stalled disk to store a new term. It then only notes the leader, to which calls are forwarded.
-//
-// While the disk is waiting, the answer has NoRetryBackoff set. The library neither sets nor
-// reads that field for heartbeats.
-func (b *bridge) answerHeartbeat(r hraft.RPC, a *hraft.AppendEntriesRequest, handle func(hraft.RPC)) {
-	if !b.stall.disk.Waiting() {
-		handle(r)
-		return
-	}
-	if own := b.raft.Load(); own != nil && a.Term > own.CurrentTerm() && b.stall.disk.Stalled() {
-		b.stall.hear(heardLeader{term: a.Term, id: string(a.ID), address: string(b.DecodePeer(a.Addr))})
-		r.Respond(nil, errStalled)
-		return
-	}
-	answered := make(chan hraft.RPCResponse, 1)
-	handle(hraft.RPC{Command: a, RespChan: answered})
-	select {
-	case answer := <-answered:
-		if resp, ok := answer.Response.(*hraft.AppendEntriesResponse); ok {
-			resp.NoRetryBackoff = true
-		}
-		r.Respond(answer.Response, answer.Error)
-	default: // the library has shut down
-	}
-}
-
 // resigned reports whether the library still leads in a term that this member has given up.
 func (n *Node) resigned() bool {
 	return n.raft.State() == hraft.Leader && n.contacts.stall.hasResigned(n.raft.CurrentTerm())

@@ -5,6 +5,7 @@ import (
 	"net"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	hraft "github.com/hashicorp/raft"
@@ -15,7 +16,8 @@ import (
 // wait for the peer to hang up.
 type layer struct {
 	stream  Stream
-	address staticAddr // the advertised one, which peers compare with the configuration's
+	address staticAddr    // the advertised one, which peers compare with the configuration's
+	timeout time.Duration // Config.RPCTimeout
 
 	mu       sync.Mutex
 	conns    map[*conn]struct{} // nil after Close
@@ -27,8 +29,8 @@ type staticAddr string
 func (a staticAddr) Network() string { return "tcp" }
 func (a staticAddr) String() string  { return string(a) }
 
-func newLayer(s Stream, address string) *layer {
-	return &layer{stream: s, address: staticAddr(address), conns: map[*conn]struct{}{}}
+func newLayer(s Stream, address string, timeout time.Duration) *layer {
+	return &layer{stream: s, address: staticAddr(address), timeout: timeout, conns: map[*conn]struct{}{}}
 }
 
 func (l *layer) Addr() net.Addr { return l.address }
@@ -41,7 +43,7 @@ func (l *layer) Accept() (net.Conn, error) {
 		if err != nil {
 			return nil, err
 		}
-		if t := l.track(c, true); t != nil {
+		if t := l.track(&conn{Conn: c, layer: l, accepted: true}); t != nil {
 			return t, nil
 		}
 	}
@@ -53,26 +55,25 @@ func (l *layer) Dial(target hraft.ServerAddress, timeout time.Duration) (net.Con
 	if err != nil {
 		return nil, err
 	}
-	if t := l.track(c, false); t != nil {
+	if t := l.track(&conn{Conn: c, layer: l, peer: id}); t != nil {
 		return t, nil
 	}
 	return nil, net.ErrClosed
 }
 
 // track takes a connection in, or closes it and returns nil.
-func (l *layer) track(c net.Conn, accepted bool) net.Conn {
+func (l *layer) track(c *conn) net.Conn {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.conns == nil || accepted && len(l.conns) >= ConnCountMax {
-		_ = c.Close()
+	if l.conns == nil || c.accepted && len(l.conns) >= ConnCountMax {
+		_ = c.Conn.Close()
 		return nil
 	}
-	t := &conn{Conn: c, layer: l, accepted: accepted}
-	l.conns[t] = struct{}{}
-	if accepted {
+	l.conns[c] = struct{}{}
+	if c.accepted {
 		l.handlers.Add(1)
 	}
-	return t
+	return c
 }
 
 // Close ends Accept and every connection.
@@ -93,7 +94,10 @@ type conn struct {
 	net.Conn
 	layer    *layer
 	accepted bool
+	peer     string // the member that was dialled
 	once     sync.Once
+	// requestBegan is when an accepted connection got the first byte of the request that it has not answered yet.
+	requestBegan atomic.Pointer[time.Time]
 }
 
 func (c *conn) Close() error {
@@ -155,7 +159,7 @@ func (a addressed) TimeoutNow(id hraft.ServerID, to hraft.ServerAddress, req *hr
 
 // networkTransport builds the library's transport over a Stream.
 func networkTransport(c *Config) (hraft.Transport, *layer) {
-	l := newLayer(c.Stream, c.Address)
+	l := newLayer(c.Stream, c.Address, c.RPCTimeout)
 	return addressed{hraft.NewNetworkTransportWithConfig(&hraft.NetworkTransportConfig{
 		Stream:                  l,
 		MaxPool:                 connPoolCount,
