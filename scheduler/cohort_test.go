@@ -83,6 +83,25 @@ func TestJobsOfACohortTimeOutOneByOne(t *testing.T) {
 	}
 }
 
+func TestSuspensionOfTheLeaderFailsNoWaitingJob(t *testing.T) {
+	c := DefaultConfig()
+	c.HoldOff, c.DeviceWait = 0, time.Minute
+	s := New(c, 1, start)
+	s.Step(start, JobAccepted{Job: jobNumber(0)})
+	var e Event = Resumed{}
+	for elapsed := time.Duration(0); elapsed <= c.DeviceWait; elapsed += 10 * time.Second {
+		failed := false
+		for _, a := range s.Step(start.Add(time.Hour+elapsed), e) {
+			_, isFail := a.(Fail)
+			failed = failed || isFail
+		}
+		if failed != (elapsed == c.DeviceWait) {
+			t.Errorf("%s after the suspension, the job has failed: %t", elapsed, failed)
+		}
+		e = Tick{}
+	}
+}
+
 func TestIdleDeviceFindsItsJobDeepInALongFlow(t *testing.T) {
 	const jobs = 4 * searchedJobsMax
 	c := DefaultConfig()

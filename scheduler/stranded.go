@@ -55,7 +55,8 @@ func (s *Scheduler) checkStranded(e Event) {
 		s.enqueue(j, explanation{wait: WaitWorker, detail: reason}) // A parked job gets the text, but stays out of the queue.
 		j.strandedSince = cmp.Or(j.strandedSince, s.now)
 		wait, code := s.strandedLimit(j)
-		waitedTooLong := wait > 0 && s.now.Sub(j.strandedSince) >= wait
+		// No worker could reach a leader that was suspended, so the wait begins again, as after an election.
+		waitedTooLong := wait > 0 && s.now.Sub(j.strandedSince) >= wait && s.now.Sub(s.resumedAt) >= wait
 		if waitedTooLong && failed < strandedFailuresMax {
 			failed++
 			s.failJob(j, code, fmt.Sprintf("the job has waited %s for a worker: %s", wait, reason))
