@@ -32,11 +32,11 @@ func (n *Node) upkeep(ctx context.Context) {
 			if err := n.commit.Upgraded(ctx); err != nil {
 				n.self.Log.Debug("the cluster accepts no changes yet", "error", err)
 			}
-			if now.Sub(expired) >= expirePause || n.deadlinePassed(now) {
+			if now.Sub(expired).Abs() >= expirePause || n.deadlinePassed(now) {
 				expired = now
 				n.expire(ctx)
 			}
-			if now.Sub(anchored) >= anchorPause && n.anchorAll(ctx, now) {
+			if now.Sub(anchored).Abs() >= anchorPause && n.anchorAll(ctx, now) {
 				anchored = now
 			}
 		}
@@ -63,9 +63,7 @@ func (n *Node) othersAreMajority() bool {
 
 // expire removes expired entries from the replicated state, and fails the jobs that are overdue or have lost their witness.
 func (n *Node) expire(ctx context.Context) {
-	for r := n.commit.Try(ctx, &fsm.Expire{}); r != nil && r.Expired > 0; {
-		r = n.commit.Try(ctx, &fsm.Expire{})
-	}
+	n.commit.Expire(ctx)
 	n.services.keys.FailOverdueJobs(ctx)
 	n.failLostJobs(ctx)
 }

@@ -206,9 +206,13 @@ func (t *transition) trimAggregations() {
 
 // expireAggregations forgets the finished aggregations whose retention period has ended.
 func (t *transition) expireAggregations() {
-	isExpired := func(a *Aggregation) bool { return !a.IsLive() && a.FinishedMS+t.config.RetentionMS <= t.nowMS }
+	isExpired := func(a *Aggregation) bool { return t.isAggregationExpired(a, t.nowMS) }
 	for _, a := range t.aggregationsWhere(isExpired) {
 		t.forgetAggregation(a)
 		t.result.Expired++
 	}
+}
+
+func (s *State) isAggregationExpired(a *Aggregation, atMS int64) bool {
+	return !a.IsLive() && a.FinishedMS+s.config.RetentionMS <= atMS
 }

@@ -82,8 +82,12 @@ func (s *State) advanceClock(nowMS int64) {
 }
 
 // WouldJumpClock reports whether a command with this timestamp would advance the clock further than a single
-// command may. If so, the proposer should first advance the clock with other commands, such as Expire.
+// command may. If so, the proposer should first advance the clock with commands from NewTick.
 // Otherwise the records of the command would get the old time. It returns false while the clock is still zero.
 func (s *State) WouldJumpClock(nowMS int64) bool {
 	return s.LogVersion() >= clockJumpsVersion && s.nowMS != 0 && nowMS > s.nowMS+maxJumpMS
 }
+
+// NewTick returns a command that only advances the clock. Every log version refuses an empty configuration, and a
+// refused command changes nothing else.
+func NewTick(h Header) Command { return &Configure{Header: h} }

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"iter"
+
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/base/wire"
 )
@@ -8,11 +10,15 @@ import (
 // Expire removes the records whose lifetime has ended by the state's clock, enforces deadlines and merges old usage
 // records. The leader proposes it periodically, because only a command can advance that clock or change the state. One
 // Expire forgets (removes from the state) at most maxJobsPerCommand expired jobs, so that it never takes long.
+// After an outage, NextExpiry says whether the leader may propose it.
 type Expire struct{ Header }
 
 func (*Expire) kind() kind { return kindExpire }
 
 func (*Expire) serialize(*wire.Coder) {}
+
+// IsExpire reports whether an encoded command is an Expire.
+func IsExpire(command []byte) bool { return effectiveKind(command) == kindExpire }
 
 func (c *Expire) apply(t *transition) *fault.Error {
 	t.expireTokens()
@@ -55,22 +61,11 @@ func (t *transition) expireIntakes() {
 	}
 }
 
-// expireJobs forgets the finished jobs whose retention period has ended. It keeps pinned jobs, which an aggregation or
-// a history still needs.
+// expireJobs forgets the first of the expired jobs.
 func (t *transition) expireJobs() {
 	var expired []*Job
-	for j := range t.finishedJobs.jobs() {
-		if t.isPinned(j.ID) {
-			continue
-		}
-		if j.FinishedMS+t.config.RetentionMS <= t.nowMS {
-			expired = append(expired, j)
-		} else if t.clockPeakMS == 0 || j.FinishedMS > t.clockPeakMS {
-			// The list is in the order of finishing, so the remaining jobs have not expired either. That does not
-			// hold for times up to clockPeakMS: a Rewind has set the clock back from there, so a job later in
-			// the list may have an earlier time.
-			break
-		}
+	for j := range t.expiredJobs(t.nowMS) {
+		expired = append(expired, j)
 		if len(expired) == maxJobsPerCommand {
 			break
 		}
@@ -78,6 +73,28 @@ func (t *transition) expireJobs() {
 	for _, j := range expired {
 		t.forgetJob(j)
 		t.result.Expired++
+	}
+}
+
+// expiredJobs yields the finished jobs whose retention period has ended at atMS. It skips pinned jobs, which an
+// aggregation or a history still needs.
+func (s *State) expiredJobs(atMS int64) iter.Seq[*Job] {
+	return func(yield func(*Job) bool) {
+		for j := range s.finishedJobs.jobs() {
+			if s.isPinned(j.ID) {
+				continue
+			}
+			if j.FinishedMS+s.config.RetentionMS <= atMS {
+				if !yield(j) {
+					return
+				}
+			} else if s.clockPeakMS == 0 || j.FinishedMS > s.clockPeakMS {
+				// The list is in the order of finishing, so the remaining jobs have not expired either. That does not
+				// hold for times up to clockPeakMS: a Rewind has set the clock back from there, so a job later in
+				// the list may have an earlier time.
+				return
+			}
+		}
 	}
 }
 

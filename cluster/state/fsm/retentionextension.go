@@ -5,9 +5,14 @@ import "time"
 // A finished job and its proof are deleted when the retention period has passed since the job ended. The proofs in an
 // old backup would therefore be deleted as soon as they were restored. This file gives them extra time.
 
-// maxRetentionExtension is how long a backup's expired proofs are kept after a restore or a recovery. That is long
-// enough to fetch them, or to raise the retention.
+// maxRetentionExtension is how long a backup's expired proofs are kept after a restore or a recovery, and the
+// longest hold after an outage (expiryhold.go). That is long enough to fetch them, or to raise the retention.
 const maxRetentionExtension = 24 * time.Hour
+
+// extensionMS returns the length of an extension, which is at most one retention period.
+func (s *State) extensionMS() int64 {
+	return min(s.config.RetentionMS, maxRetentionExtension.Milliseconds())
+}
 
 // RetentionExtension describes the proofs of a backup that are past their retention, or nearly so.
 type RetentionExtension struct {
@@ -26,7 +31,7 @@ type RetentionExtension struct {
 //
 // ExtendExpired changes the state outside the Raft log, so it must not be called on a state that is in use.
 func (s *State) ExtendExpired(isRestored func(JobID) bool) RetentionExtension {
-	e := RetentionExtension{UntilMS: s.nowMS + min(s.config.RetentionMS, maxRetentionExtension.Milliseconds())}
+	e := RetentionExtension{UntilMS: s.nowMS + s.extensionMS()}
 	endMS := e.UntilMS - s.config.RetentionMS
 	var due []*Job
 	for j := range s.finishedJobs.jobs() {
@@ -48,5 +53,5 @@ func (s *State) ExtendExpired(isRestored func(JobID) bool) RetentionExtension {
 // whole length, a retention of up to maxRetentionExtension would change the FinishedMS of every job.
 func (s *State) expiresSoon(j *Job) bool {
 	leftMS := j.FinishedMS + s.config.RetentionMS - s.nowMS
-	return leftMS < min(s.config.RetentionMS, maxRetentionExtension.Milliseconds())/2
+	return leftMS < s.extensionMS()/2
 }

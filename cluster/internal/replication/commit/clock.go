@@ -24,7 +24,7 @@ func (l *Log) apply(ctx context.Context, command []byte) (any, error) {
 	}
 	defer release()
 	for range 2 {
-		correction := l.clockCorrection()
+		correction := l.clockCorrection(command)
 		if correction == nil {
 			break
 		}
@@ -40,14 +40,15 @@ func (l *Log) apply(ctx context.Context, command []byte) (any, error) {
 	return result, err
 }
 
-// clockCorrection returns the command that sets the replicated clock to this node's clock. It returns nil if no
-// correction is needed, or if the log version does not allow the correction yet.
-func (l *Log) clockCorrection() (c fsm.Command) {
+// clockCorrection returns the command that sets the replicated clock to this node's clock before command. It returns nil
+// if no correction is needed, or if the log version does not allow the correction yet. The clock never jumps for an
+// Expire, because the leader has decided on that command before the jump.
+func (l *Log) clockCorrection(command []byte) (c fsm.Command) {
 	h := fsm.Header{NowMS: l.Now().UnixMilli(), Actor: l.Name}
 	l.Machine.View(func(s *fsm.State) {
 		switch rewind := (&fsm.Rewind{Header: h}); {
-		case s.WouldJumpClock(h.NowMS):
-			c = &fsm.Expire{Header: h}
+		case s.WouldJumpClock(h.NowMS) && !fsm.IsExpire(command):
+			c = fsm.NewTick(h)
 		case s.ClockAheadBy(h.NowMS) > 0 && s.CheckLogVersion(rewind) == nil:
 			c = rewind
 		}

@@ -50,9 +50,9 @@ func (tl *Timelines) Timeline(_ context.Context, _ api.Caller, req *internalv1.T
 	return &internalv1.TimelineResponse{Timeline: tl.stored(fsm.JobID(req.Job))}, nil
 }
 
-// Expire deletes the timelines of jobs whose retention period has ended.
+// Expire deletes the timelines of the jobs that have expired.
 func (tl *Timelines) Expire(now time.Time) error {
-	var retention int64
-	tl.Machine.View(func(s *fsm.State) { retention = s.Configuration().RetentionMS })
-	return tl.timelineStore().Expire(now.UnixMilli() - retention)
+	var sinceMS int64
+	tl.Machine.View(func(s *fsm.State) { sinceMS = s.RetainedSinceMS(now.UnixMilli()) })
+	return tl.timelineStore().Expire(sinceMS)
 }
