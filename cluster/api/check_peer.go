@@ -117,7 +117,8 @@ func checkReport(r *internalv1.ReportRequest) error {
 		optional(checkAddress)("api_address", r.ApiAddress),
 		optional(checkAddress)("gossip_address", r.GossipAddress),
 		checkEach("gossip_keys", r.GossipKeys, gossipKeysMax, checkDigest),
-		checkInstance(r.Instance),
+		checkInstance("instance", r.Instance),
+		checkInstance("later_instance", r.LaterInstance),
 		checkCount("settings.values", len(r.Settings.GetValues()), settingsMax),
 		checkCount("settings.unproposed", len(r.Settings.GetUnproposed()), settingsMax),
 		checkEach("settings.omitted", r.Settings.GetOmitted(), settingsMax, checkName),
@@ -142,9 +143,9 @@ const statusBytesMax = 16 << 10
 
 // checkInstance checks the ID of one run of a node's process. It may be empty, so that a node without one
 // learns why it is refused.
-func checkInstance(b []byte) error {
+func checkInstance(field string, b []byte) error {
 	if len(b) != 0 && len(b) != instanceBytes {
-		return badField("instance", "has %d bytes, but must have %d", len(b), instanceBytes)
+		return badField(field, "has %d bytes, but must have %d", len(b), instanceBytes)
 	}
 	return nil
 }

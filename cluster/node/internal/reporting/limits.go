@@ -19,6 +19,12 @@ const (
 	arrivalPause = 100 * time.Millisecond
 	// trustWaitMax is how long an answer waits for memory for the trust record. The whole report must take less than Interval.
 	trustWaitMax = Interval / 4
+	// runsMax limits the instances of one node that the leader remembers.
+	runsMax = 8
+	// returnsMax is how often an instance of 0.9.0 must report in turn with a later instance to count as running.
+	returnsMax = 5
+	// refusalsMax is how many refusals by a leader of 0.9.0 stop a node, if at most refusalPauseMax lies between them.
+	refusalsMax, refusalPauseMax = 5, 10 * Interval
 	// Interval is the time between two reports of a node to the leader.
 	Interval = 2 * time.Second
 )

@@ -2,6 +2,7 @@ package reporting
 
 import (
 	"context"
+	"crypto/x509"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -56,6 +57,7 @@ type Reporter struct {
 
 	began time.Time // the start of the latest report; guarded by Turn
 	ok    bool      // whether the leader answered that report; guarded by Turn
+	claim claim     // guarded by Turn
 
 	leaving atomic.Bool // the node is shutting down
 }
@@ -116,7 +118,7 @@ func (rp *Reporter) checkRemoved(ctx context.Context) error {
 	if err != nil {
 		return nil
 	}
-	http := transport.NewDialer(transport.DialerConfig{Base: rp.Self.Dial, Now: rp.Self.Now, Verifier: rp.Trust}).HTTPClient(transport.WantRole(identity.Voter))
+	http := transport.NewDialer(transport.DialerConfig{Base: rp.Self.Dial, Now: rp.Self.Now, Verifier: standingVerifier{rp.Trust}}).HTTPClient(transport.WantRole(identity.Voter))
 	defer http.CloseIdleConnections()
 	client := api.NewClient(api.ClientConfig{HTTP: http, Addresses: t.Seeds, Rand: rp.Self.NewRand()})
 	ctx, cancel := context.WithTimeout(ctx, Interval)
@@ -134,6 +136,18 @@ func (rp *Reporter) checkRemoved(ctx context.Context) error {
 	return fault.New(fault.CodeRevoked, "%s was removed from cluster %s; this data directory cannot rejoin, either by a restart or with --join", rp.Self.Name, rp.Self.Cluster)
 }
 
+// standingVerifier treats a server that this node refuses as unreachable. The refusal of a removed voter has the same
+// code as the leader's answer that this node was removed.
+type standingVerifier struct{ transport.Verifier }
+
+func (v standingVerifier) Server(chain []*x509.Certificate) (identity.Identity, error) {
+	id, err := v.Verifier.Server(chain)
+	if err != nil {
+		return id, fault.New(fault.CodeUnreachable, "%v", err)
+	}
+	return id, nil
+}
+
 // send sends one report and applies the response. It reports whether the leader answered. On the leader it does
 // nothing and returns true.
 func (rp *Reporter) send(ctx context.Context) bool {
@@ -142,8 +156,9 @@ func (rp *Reporter) send(ctx context.Context) bool {
 	}
 	req := &internalv1.ReportRequest{
 		Version: rp.Self.Version, CommandVersion: fsm.CommandVersion, ApiAddress: rp.Self.APIAddress, GossipAddress: rp.Self.GossipAddress,
-		Instance: rp.Instance[:], Devices: rp.Devices.DevicesReport(),
+		Devices: rp.Devices.DevicesReport(),
 	}
+	rp.claim.describe(rp.Instance, req)
 	for _, k := range rp.Keys.Held() {
 		req.Keys = append(req.Keys, k[:])
 	}
@@ -176,12 +191,13 @@ func (rp *Reporter) send(ctx context.Context) bool {
 	resp, err := rp.Peers.Leader().Peer.Report(ctx, req)
 	if err != nil {
 		rp.Self.Log.Debug("report", "error", err)
-		if e := api.FromError(err); fault.Is(e, fault.CodeTwin) {
+		if e := api.FromError(err); fault.Is(e, fault.CodeTwin) && rp.claim.refused(time.Now()) {
 			rp.Tasks.Fail(e)
 		}
 		rp.Peers.Leader().SetAddresses(rp.Peers.VoterHints())
 		return false
 	}
+	rp.claim.accepted(resp)
 	if rp.Self.Role == identity.Worker {
 		if resp.Trust != nil { // Without the leader's word, an empty record would admit everybody.
 			rp.View.AdoptTrust(record, record.Updated(resp.Trust))

@@ -61,16 +61,18 @@ func (rs *Responder) Report(ctx context.Context, caller api.Caller, req *interna
 	if len(req.AuditHead) == 32 {
 		rep.AuditHead = fsm.Digest(req.AuditHead)
 	}
-	if fsm.NodeID(caller.ID) == rs.Self.ID {
-		rs.Clones.Observe(rs.Self.ID, rs.Instance, rep.At)
+	instance := Instance(req.Instance).original()
+	if fsm.NodeID(caller.ID) == rs.Self.ID && instance != rs.Instance { // Any process that reads this refusal runs beside the leader.
+		return nil, twinError(rs.Self.ID)
 	}
-	settled, err := rs.Clones.Observe(fsm.NodeID(caller.ID), Instance(req.Instance), rep.At)
+	later, settled, err := rs.Clones.Observe(fsm.NodeID(caller.ID), instance, req.LaterInstance, rep.At)
 	if err != nil {
 		return nil, err
 	}
 	rep.Settled = settled
 	rs.Reports.Put(fsm.NodeID(caller.ID), rep)
 	resp := rs.clusterFacts()
+	resp.LaterInstance = later[:]
 	if caller.Role == identity.Worker {
 		rs.Manager.HeardWorker(fsm.NodeID(caller.ID), req.Leaving)
 		resp.Trust = rs.trustFor(ctx, req.TrustDigest)

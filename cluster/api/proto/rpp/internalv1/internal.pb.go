@@ -2554,8 +2554,10 @@ type ReportRequest struct {
 	SyncMicros uint32 `protobuf:"varint,42,opt,name=sync_micros,json=syncMicros,proto3" json:"sync_micros,omitempty"`
 	// For a voter that has recently been too slow as the leader: how long a sync took then.
 	LeaderSyncMicros uint32 `protobuf:"varint,43,opt,name=leader_sync_micros,json=leaderSyncMicros,proto3" json:"leader_sync_micros,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// The field of this name in the last response, or 16 zero bytes. It is empty from 0.9.0.
+	LaterInstance []byte `protobuf:"bytes,44,opt,name=later_instance,json=laterInstance,proto3" json:"later_instance,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ReportRequest) Reset() {
@@ -2747,6 +2749,13 @@ func (x *ReportRequest) GetLeaderSyncMicros() uint32 {
 		return x.LeaderSyncMicros
 	}
 	return 0
+}
+
+func (x *ReportRequest) GetLaterInstance() []byte {
+	if x != nil {
+		return x.LaterInstance
+	}
+	return nil
 }
 
 // SettingsProposal has the cluster settings in a voter's configuration.
@@ -2956,8 +2965,11 @@ type ReportResponse struct {
 	Settings map[string]uint64 `protobuf:"bytes,40,rep,name=settings,proto3" json:"settings,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	// The keys of the settings that an operator has set with a command.
 	OverriddenSettings []string `protobuf:"bytes,41,rep,name=overridden_settings,json=overriddenSettings,proto3" json:"overridden_settings,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// The instance of a process that has reported as the same node and has started later, or 16 zero bytes. A report that
+	// repeats it proves that both processes have run at the same time. It is empty from 0.9.0.
+	LaterInstance []byte `protobuf:"bytes,42,opt,name=later_instance,json=laterInstance,proto3" json:"later_instance,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ReportResponse) Reset() {
@@ -3077,6 +3089,13 @@ func (x *ReportResponse) GetSettings() map[string]uint64 {
 func (x *ReportResponse) GetOverriddenSettings() []string {
 	if x != nil {
 		return x.OverriddenSettings
+	}
+	return nil
+}
+
+func (x *ReportResponse) GetLaterInstance() []byte {
+	if x != nil {
+		return x.LaterInstance
 	}
 	return nil
 }
@@ -6284,7 +6303,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x06stored\x18\x01 \x03(\bR\x06stored\"\x12\n" +
 	"\x10ReadIndexRequest\")\n" +
 	"\x11ReadIndexResponse\x12\x14\n" +
-	"\x05index\x18\x01 \x01(\x04R\x05index\"\xc9\x06\n" +
+	"\x05index\x18\x01 \x01(\x04R\x05index\"\xf0\x06\n" +
 	"\rReportRequest\x12\x12\n" +
 	"\x04keys\x18\x01 \x03(\fR\x04keys\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12&\n" +
@@ -6314,7 +6333,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x0ecapacity_bytes\x18) \x01(\x04R\rcapacityBytes\x12\x1f\n" +
 	"\vsync_micros\x18* \x01(\rR\n" +
 	"syncMicros\x12,\n" +
-	"\x12leader_sync_micros\x18+ \x01(\rR\x10leaderSyncMicrosJ\x04\b\x15\x10\x16J\x04\b\x18\x10\x19\"\xc6\x02\n" +
+	"\x12leader_sync_micros\x18+ \x01(\rR\x10leaderSyncMicros\x12%\n" +
+	"\x0elater_instance\x18, \x01(\fR\rlaterInstanceJ\x04\b\x15\x10\x16J\x04\b\x18\x10\x19\"\xc6\x02\n" +
 	"\x10SettingsProposal\x12E\n" +
 	"\x06values\x18\x01 \x03(\v2-.rpp.internal.v1.SettingsProposal.ValuesEntryR\x06values\x12Q\n" +
 	"\n" +
@@ -6333,7 +6353,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x06prover\x18\x03 \x01(\v2\x14.rpp.v1.ProverReportR\x06prover\"W\n" +
 	"\fKeyInDevices\x12 \n" +
 	"\vfingerprint\x18\x01 \x01(\fR\vfingerprint\x12%\n" +
-	"\x05loads\x18\x02 \x03(\v2\x0f.rpp.v1.KeyLoadR\x05loads\"\xcc\x06\n" +
+	"\x05loads\x18\x02 \x03(\v2\x0f.rpp.v1.KeyLoadR\x05loads\"\xf3\x06\n" +
 	"\x0eReportResponse\x12.\n" +
 	"\x04keys\x18\x01 \x03(\v2\x1a.rpp.internal.v1.WantedKeyR\x04keys\x12-\n" +
 	"\x06voters\x18\x02 \x03(\v2\x15.rpp.internal.v1.PeerR\x06voters\x12%\n" +
@@ -6352,7 +6372,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x15preloaded_families_ms\x18\x19 \x03(\v28.rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntryR\x13preloadedFamiliesMs\x128\n" +
 	"\x05trust\x18\x1c \x01(\v2\".rpp.internal.v1.ReadTrustResponseR\x05trust\x12I\n" +
 	"\bsettings\x18( \x03(\v2-.rpp.internal.v1.ReportResponse.SettingsEntryR\bsettings\x12/\n" +
-	"\x13overridden_settings\x18) \x03(\tR\x12overriddenSettings\x1aF\n" +
+	"\x13overridden_settings\x18) \x03(\tR\x12overriddenSettings\x12%\n" +
+	"\x0elater_instance\x18* \x01(\fR\rlaterInstance\x1aF\n" +
 	"\x18PreloadedFamiliesMsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\x1a;\n" +
