@@ -63,6 +63,12 @@ const (
 
 const linkRemedy = "check the firewall and the MTU between NAME and the other voters (see \"A link between voters fails\" in the runbook)"
 
+// These parts of the reason of a VoterLink or CannotReplicate finding say that the network may not be at fault.
+const (
+	RefusedLink = "a clock may be wrong: certificates are refused"
+	SilentVoter = "it does not answer the leader"
+)
+
 // remedies says what to do about each cause. NAME stands for the subject of the finding. A node
 // sends only the cause of its problems, so it cannot suggest commands to an operator.
 var remedies = map[Cause]string{
@@ -140,6 +146,12 @@ func (f *Finding) usualRemedy() string {
 	}
 	if f.Cause == NotReady && strings.HasSuffix(f.Reason, "calibrating its devices") {
 		return "wait until " + f.Subject + " has measured the speed of its devices, which it does at each start; if this persists, read its log"
+	}
+	if strings.Contains(f.Reason, RefusedLink) {
+		return "compare the clocks of all voters, and correct the wrong clock; if they agree, see \"A certificate ends\" in the runbook"
+	}
+	if strings.HasSuffix(f.Reason, SilentVoter) {
+		return "read the log of " + f.Subject + ", and check its clock and its network (see \"A link between voters fails\" in the runbook)"
 	}
 	if action := gpuremedy.For(f.Reason); action != "" {
 		repair := "on the machine of " + cmp.Or(f.Subject, "this node") + ", " + action

@@ -13,6 +13,8 @@ type Link struct {
 	Name string
 	// Alive means that gossip reaches the other voter.
 	Alive bool
+	// Refused means that the latest probe has failed because one of the two voters has refused the other's certificate.
+	Refused bool
 
 	firstFailure, lastFailure time.Time // of the probes that have failed in a row
 }
@@ -37,21 +39,31 @@ func (l Link) Blocked() bool { return l.Alive && l.lastFailure.Sub(l.firstFailur
 
 // LinkFindings judges a voter by its links to all other voters.
 func LinkFindings(links []Link) []health.Finding {
-	var blocked []string
+	var refused, blocked []string
 	reached, voters := 1, len(links)+1
 	for _, l := range links {
-		if l.Blocked() {
+		switch {
+		case l.Blocked() && l.Refused:
+			refused = append(refused, l.Name)
+		case l.Blocked():
 			blocked = append(blocked, l.Name)
-		} else if l.Alive && !l.Failing() {
+		case l.Alive && !l.Failing():
 			reached++
 		}
 	}
-	if len(blocked) == 0 {
-		return nil
+	var findings []health.Finding
+	add := func(problem string, names []string) {
+		if len(names) == 0 {
+			return
+		}
+		f := health.Finding{Level: health.Degraded, Cause: health.VoterLink, Reason: problem + " between it and " + strings.Join(names, ", ")}
+		if reached <= voters/2 {
+			f.Level, f.Cause = health.Unhealthy, health.CannotReplicate
+			f.Reason += ", so it cannot replicate a job"
+		}
+		findings = append(findings, f)
 	}
-	reason := "large messages do not pass between it and " + strings.Join(blocked, ", ")
-	if reached <= voters/2 {
-		return []health.Finding{{Level: health.Unhealthy, Cause: health.CannotReplicate, Reason: reason + ", so it cannot replicate a job"}}
-	}
-	return []health.Finding{{Level: health.Degraded, Cause: health.VoterLink, Reason: reason}}
+	add(health.RefusedLink, refused)
+	add("large messages do not pass", blocked)
+	return findings
 }

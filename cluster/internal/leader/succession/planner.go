@@ -97,7 +97,9 @@ func (p *Planner) Judge(voters []Voter) {
 }
 
 func (p *Planner) obstacle(v Voter, leaderIsolated bool) *Obstacle {
+	const refused = health.RefusedLink + " between it and the leader"
 	own := OwnObstacle(v.Findings)
+	isSilent := !v.Heard && p.silent[v.ID] >= silentTicks
 	switch {
 	case v.Leads:
 		return own
@@ -105,10 +107,14 @@ func (p *Planner) obstacle(v Voter, leaderIsolated bool) *Obstacle {
 		return &Obstacle{Cause: health.NodeDown, Reason: "it is down"}
 	case own != nil:
 		return own
-	case !v.Heard && p.silent[v.ID] >= silentTicks:
-		return &Obstacle{Cause: health.VoterLink, Reason: "it does not answer the leader", Unreported: true}
+	case isSilent && v.Refused:
+		return &Obstacle{Cause: health.VoterLink, Reason: refused, Unreported: true}
+	case isSilent:
+		return &Obstacle{Cause: health.VoterLink, Reason: health.SilentVoter, Unreported: true}
 	case leaderIsolated:
 		return nil
+	case v.Blocked && v.Refused:
+		return &Obstacle{Cause: health.VoterLink, Reason: refused}
 	case v.Blocked:
 		return &Obstacle{Cause: health.VoterLink, Reason: "large messages do not pass between it and the leader"}
 	case v.Heard && len(p.commits) > lagTicks && v.LastIndex < p.commits[0]:

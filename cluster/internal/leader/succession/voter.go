@@ -18,6 +18,8 @@ type Voter struct {
 	LastIndex     uint64
 	// Blocked means that large messages do not pass between the leader and the voter.
 	Blocked bool
+	// Refused is Link.Refused of the leader's link to the voter.
+	Refused bool
 
 	// Level and Findings are what the voter says about itself. Without a report they come from gossip, which may
 	// lack the findings.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"rpp-node/cluster/api"
@@ -41,6 +42,8 @@ type Links struct {
 	Peers  *peers.Pool
 	View   *view.View
 
+	isUrgent atomic.Bool // the next probe must not wait for probePause
+
 	mu    sync.Mutex
 	links map[fsm.NodeID]succession.Link // guarded by mu; replaced as a whole
 }
@@ -49,15 +52,18 @@ type Links struct {
 func (ln *Links) Run(ctx context.Context) {
 	padding := make([]byte, probeBytes)
 	ln.Self.NewRand().Read(padding) // Random bytes stay large if a tunnel compresses them.
-	for pause := probePause; ; {
+	for due := time.Now().Add(probePause); ; {
 		select {
 		case <-ctx.Done():
 			return
-		case <-ln.Tasks.Next(pause):
+		case <-ln.Tasks.Next(probeAgain):
 		}
-		pause = probePause
+		if !ln.isUrgent.Swap(false) && time.Now().Before(due) {
+			continue
+		}
+		due = time.Now().Add(probePause)
 		if slices.ContainsFunc(ln.probeAll(ctx, padding), succession.Link.Failing) {
-			pause = probeAgain
+			ln.isUrgent.Store(true)
 		}
 	}
 }
@@ -71,7 +77,11 @@ func (ln *Links) probeAll(ctx context.Context, padding []byte) []succession.Link
 	for i, m := range voters {
 		if liveness := ln.liveness(m.ID); liveness == gossip.Alive || liveness == gossip.Suspect {
 			links[i] = ln.link(m.ID)
-			probes.Go(func() { links[i].Probed(ln.probe(ctx, m, padding), time.Now()) })
+			probes.Go(func() {
+				err := ln.probe(ctx, m, padding)
+				links[i].Probed(err == nil, time.Now())
+				links[i].Refused = fault.Is(err, fault.CodeUnauthenticated) || api.IsCertificateRefused(err)
+			})
 		}
 	}
 	probes.Wait()
@@ -86,20 +96,22 @@ func (ln *Links) probeAll(ctx context.Context, padding []byte) []succession.Link
 	return links
 }
 
-// probe reports whether a voter answers a large request. The answer has the padding too.
-func (ln *Links) probe(ctx context.Context, m *fsm.Member, padding []byte) bool {
+// probe returns nil if a voter answers a large request. The answer has the padding too.
+func (ln *Links) probe(ctx context.Context, m *fsm.Member, padding []byte) error {
 	// The probe has its own connection, so that it does not wait behind a witness on a slow link.
 	client := ln.Peers.At("probe-"+m.ID.String(), m.APIAddress, transport.WantNode(identity.NodeID(m.ID)))
 	ctx = api.WithStallLimit(ctx, api.StallLimit{After: stretch.Timeout(probeTimeout)})
 	digest := ln.View.Trust().Digest()
 	_, err := client.Peer.ReadTrust(ctx, &internalv1.ReadTrustRequest{Digest: digest[:], Padding: padding})
 	if err == nil {
-		return true
+		return nil
 	}
 	ln.Self.Log.Debug("a probe of the link to a voter has failed", "voter", m.Name, "error", err)
 	client.CloseIdleConnections()
-	err = api.FromError(err)
-	return fault.Is(err, fault.CodeOverload) // This is an answer.
+	if e := api.FromError(err); e.Code != fault.CodeOverload { // That code is an answer.
+		return e
+	}
+	return nil
 }
 
 func (ln *Links) liveness(id fsm.NodeID) gossip.Liveness {

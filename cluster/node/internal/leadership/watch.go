@@ -163,11 +163,15 @@ func (w *Watch) gather(own []health.Finding, availableBytes uint64) (voters []su
 			continue
 		}
 		unheard := now.Sub(m.LastContact) - w.Self.ElectionTimeout()
+		link := w.Links.link(fsm.NodeID(id))
 		v := succession.Voter{
 			ID: m.ID, Name: w.View.NameOf(m.ID), Leads: fsm.NodeID(id) == w.Self.ID, LastIndex: m.LastIndex,
-			Prompt: unheard <= 0, Heard: unheard <= stretch.Timeout(heardWithin), Blocked: w.Links.link(fsm.NodeID(id)).Blocked(),
+			Prompt: unheard <= 0, Heard: unheard <= stretch.Timeout(heardWithin), Blocked: link.Blocked(), Refused: link.Refused,
 		}
 		w.addGossip(&v, gossip.ID(id))
+		if v.Alive && !v.Heard && !v.Leads { // A probe shows why the voter does not answer.
+			w.Links.isUrgent.Store(true)
+		}
 		if r, reported := reports[fsm.NodeID(id)]; v.Leads {
 			v.Findings, v.AvailableBytes = own, availableBytes
 			v.SyncTime, _ = w.Disks.SyncTime()
