@@ -75,9 +75,7 @@ func TestRotationDoesNotHoldUpSubmits(t *testing.T) {
 			t.Errorf("in the grace: epoch %d, %v; want %d", k.Epoch, err, first.Epoch)
 		}
 		w.ahead.Store(int64(2 * time.Hour))
-		if _, err := n.commit.ProposeAs(t.Context(), "test", &fsm.Expire{}); err != nil {
-			t.Fatal(err)
-		}
+		n.commit.Expire(t.Context())
 		if k, err = n.services.keys.KeyToSubmit(t.Context(), id); err != nil || k.Epoch != first.Epoch+1 {
 			t.Errorf("after it: epoch %d, %v; want %d", k.Epoch, err, first.Epoch+1)
 		}
