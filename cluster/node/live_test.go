@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -64,6 +65,49 @@ func TestLiveStepsReachOnlyTheirTenantAlsoAfterAChangeOfLeader(t *testing.T) {
 		w.kill(w.leader().Name())
 		time.Sleep(8 * time.Second)
 		wantSteps()
+	})
+}
+
+// Only the voter that was the leader has the timeline of a job.
+func TestWorkersAreUnknownWhileTheFormerLeaderIsAway(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 3, 1)
+		acme := w.validator("acme")
+		released, _ := w.release(ctx, acme, w.witness())
+		read := func() (*rppv1.Job, *rppv1.ListResponse) {
+			got, err := acme.Jobs.Get(ctx, &rppv1.GetRequest{Id: released.Id})
+			check(t, err)
+			list, err := acme.Jobs.List(ctx, &rppv1.ListRequest{Worker: "worker-1"})
+			check(t, err)
+			return got.Job, list
+		}
+		wantKnown := func() {
+			t.Helper()
+			if job, list := read(); job.Workers != 1 || job.WorkersUnknown != "" || len(list.Jobs) != 1 || list.WorkersUnknownCount > 0 {
+				t.Errorf("the job is %v, and the worker has %v", job, list)
+			}
+		}
+		wantKnown()
+
+		former := w.leader().Name()
+		killedMS := w.now().UnixMilli()
+		w.kill(former)
+		time.Sleep(10 * time.Second)
+		job, list := read()
+		if job.Workers != 0 || !strings.Contains(job.WorkersUnknown, former) || list.WorkersUnknownCount != 1 || list.WorkersUnknown != job.WorkersUnknown {
+			t.Errorf("without %s, the job is %v, and the worker has %v", former, job, list)
+		}
+		foreign, err := w.validator("rival").Jobs.List(ctx, &rppv1.ListRequest{Worker: "worker-1"})
+		if err != nil || foreign.WorkersUnknownCount > 0 {
+			t.Errorf("another tenant sees %v, %v", foreign, err)
+		}
+		if since := w.status().LeaderSinceMs; since < killedMS {
+			t.Errorf("the status claims to know the decisions since %d, but the leader was killed at %d", since, killedMS)
+		}
+
+		w.open(former)
+		time.Sleep(2 * time.Minute)
+		wantKnown()
 	})
 }
 

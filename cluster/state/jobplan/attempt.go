@@ -3,10 +3,8 @@ package jobplan
 import (
 	"cmp"
 	"math"
-	"strings"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/scheduler"
 )
 
 // Attempt returns the lease in a timeline that made the job's proof, or else that of the latest attempt, or nil.
@@ -26,10 +24,20 @@ func Attempt(spans []*rppv1.Span) *rppv1.Span {
 		}
 		latest = s
 		switch {
-		case !strings.HasPrefix(s.Outcome, scheduler.Proved.String()):
+		case !isProved(s.Outcome):
 		case winner == nil, end(s) <= release && (end(winner) > release || end(s) > end(winner)):
 			winner = s
 		}
 	}
 	return cmp.Or(winner, latest)
+}
+
+// CountAttempts returns the number of attempts in a timeline that a device has begun.
+func CountAttempts(spans []*rppv1.Span) (count uint32) {
+	for _, s := range spans {
+		if s.Kind == "lease" && s.Name != "help" && s.Outcome != HandedBack {
+			count++
+		}
+	}
+	return count
 }

@@ -46,16 +46,28 @@ func TestDescribeCreditsEachLeaseWithItsShards(t *testing.T) {
 	}{
 		"nonces, checks of masks and comparisons are no work on shards": {[]*rppv1.Span{
 			leaseSpan("conduct", "a", 0, 10, "proved"), leaseSpan("help", "b", 0, 10, "helped"), leaseSpan("help", "c", 1, 10, "helped"),
-			stepSpan("commit-trace", "a", 2, "", 0, 1), stepSpan("commit-trace", "b", 2, "", 3), stepSpan("commit-trace", "c", 2, "stolen", 2),
+			stepSpan("commit-trace", "a", 1, "", 0), stepSpan("commit-trace", "a", 2, "", 1), stepSpan("commit-trace", "b", 2, "", 3), stepSpan("commit-trace", "c", 2, "stolen", 2),
 			stepSpan("confirm", "b", 3, "", 0), stepSpan("confirm", "c", 3, "", 0),
 			stepSpan("grind", "a", 4, "", 0), stepSpan("grind", "b", 4, "hedged", 1, 2), stepSpan("grind", "c", 4, "", 3),
 			stepSpan("compare", "b", 5, "", 0, 1, 2),
 		}, []string{"a [0 1] [] 0.5", "b [3] [] 0.25", "c [2] [2] 0.25"}},
-		"a takeover": {[]*rppv1.Span{
+		"a new attempt without a takeover": {[]*rppv1.Span{
 			leaseSpan("conduct", "a", 0, 5, "lost"), leaseSpan("help", "b", 0, 5, "orphaned"),
 			stepSpan("commit-trace", "a", 1, "", 0), stepSpan("commit-trace", "b", 1, "", 1), unfinished(stepSpan("open", "b", 3, "stolen", 0)),
 			leaseSpan("conduct", "b", 5, 10, "proved"), stepSpan("open", "b", 6, "inherited", 0), stepSpan("open", "b", 7, "", 1),
 		}, []string{"a [0] []", "b [1] []", "b [0 1] [] 1"}},
+		"a share follows the time, and a request with several spans counts once": {[]*rppv1.Span{
+			leaseSpan("conduct", "a", 0, 10, "proved"), leaseSpan("help", "b", 0, 10, "helped"),
+			stepSpan("commit-trace", "a", 1, "", 0), stepSpan("commit-trace", "a", 1, "stolen", 1, 2), stepSpan("commit-trace", "b", 1, "", 3),
+		}, []string{"a [0 1 2] [1 2] 0.5", "b [3] [] 0.5"}},
+		"a helper whose report came after the release": {[]*rppv1.Span{
+			leaseSpan("conduct", "a", 0, 5, "proved"), leaseSpan("help", "b", 0, 6, "revoked: the job has ended"),
+			stepSpan("open", "a", 1, "", 0), stepSpan("open", "b", 1, "", 1),
+		}, []string{"a [0] [] 0.5", "b [1] [] 0.5"}},
+		"a hedge that lost to the split": {[]*rppv1.Span{
+			leaseSpan("conduct", "a", 0, 5, "proved"), stepSpan("open", "a", 1, "", 0),
+			leaseSpan("prove", "c", 1, 5, "revoked: another attempt has proved the job"), stepSpan("open", "c", 2, "", 0),
+		}, []string{"a [0] [] 1", "c [] [] unneeded"}},
 		"a steal that is under way": {[]*rppv1.Span{
 			leaseSpan("conduct", "a", 0, 5, ""), stepSpan("commit-trace", "a", 1, "", 0),
 			unfinished(stepSpan("commit-trace", "b", 2, "stolen", 1)), leaseSpan("help", "b", 3, 5, ""),

@@ -357,7 +357,12 @@ func (r *rig) sign(q RequestReceipt) {
 // release has a proof reported, signed and released.
 func (r *rig) release(s *Session, g *internalv1.Grant) {
 	r.t.Helper()
-	r.hand(s, proof(g, "proof"))
+	r.releaseReport(s, proof(g, "proof"))
+}
+
+func (r *rig) releaseReport(s *Session, report *internalv1.PartReport) {
+	r.t.Helper()
+	r.hand(s, report)
 	for _, q := range take[RequestReceipt](r) {
 		r.sign(q)
 	}

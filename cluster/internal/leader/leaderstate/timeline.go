@@ -8,6 +8,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/internal/recording/timeline"
 	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobplan"
 	"rpp-node/scheduler"
 )
 
@@ -34,6 +35,8 @@ func (t *Term) beginLeaseSpan(p *part, reason string, other scheduler.JobID) {
 	}
 	p.span = &rppv1.Span{Kind: timeline.Lease, Name: p.role(), Device: string(p.device), Reason: reason, OtherJob: OtherJob(other)}
 	p.span.PlannedShards, p.span.Joined = p.plannedShards(), p.group.GetJoins()
+	// A group that resumes and is not open repeats all steps of an invalid proof, and keeps no results.
+	p.span.TookOver = p.group.GetResumes() && p.group.GetOpen() && p.group.GetSeat() == 0
 	t.addSpan(p.job, p.span, t.cfg.Now())
 }
 
@@ -93,7 +96,7 @@ func (t *Term) recordReport(p *part, e scheduler.Report, m *internalv1.PartRepor
 // effect that stores the timeline, and adds the job's work to the recent activity.
 func (t *Term) storeTimeline(id fsm.JobID, j *fsm.Job) {
 	if r := t.timelines[id]; r != nil && j != nil && !j.IsLive() {
-		t.emit(StoreTimeline{j, r.Timeline(t.cfg.Now(), timeline.NotReported)})
+		t.emit(StoreTimeline{j, r.Timeline(t.cfg.Now(), jobplan.NotReported)})
 		t.activity.Add(r.Work(id, t.cfg.Now()))
 	}
 	delete(t.timelines, id)

@@ -9,7 +9,6 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/state/jobplan"
-	"rpp-node/scheduler"
 )
 
 const (
@@ -154,19 +153,9 @@ func (w *Work) addLease(lease *rppv1.Span, state *leaseState, now time.Time) {
 	if strings.HasPrefix(lease.Reason, markStolen) {
 		w.mark(markStolen, lease.Device, began)
 	}
-	if isLoss(lease.Outcome) {
+	if jobplan.IsLoss(lease.Outcome) {
 		w.mark(markLost, lease.Device, end)
 	}
-}
-
-// NotReported is the outcome of a lease that was still active when its job ended.
-const NotReported = "not reported"
-
-// isLoss reports whether a lease has ended without a result although its job still needed it.
-func isLoss(outcome string) bool {
-	harmless := []string{scheduler.Proved.String(), scheduler.Helped.String(), NotReported}
-	isHarmless := slices.ContainsFunc(harmless, func(prefix string) bool { return strings.HasPrefix(outcome, prefix) })
-	return outcome != "" && !isHarmless && !jobplan.IsUnneeded(outcome)
 }
 
 // Stream keeps the work of the jobs that have ended during the last StreamWindow, or less in a very busy cluster.

@@ -9,26 +9,19 @@ import (
 )
 
 // Workers names the workers that have taken part in the attempt that made the proof, or else in the latest attempt,
-// starting with the coordinator. It returns nil if the timeline is nil or has no attempt.
-func Workers(line *rppv1.Timeline) []string {
-	attempt := jobplan.Attempt(line.GetSpans())
-	if attempt == nil {
-		return nil
+// starting with the coordinator. After a takeover, it also names the workers of the earlier groups. It returns nil if
+// the timeline is nil or has no attempt.
+func Workers(line *rppv1.Timeline) (workers []string) {
+	var devices []string
+	if split := jobplan.SplitOf(line.GetSpans()); split != nil {
+		devices = split.Devices()
+	} else if attempt := jobplan.Attempt(line.GetSpans()); attempt != nil {
+		devices = []string{attempt.Device}
 	}
-	workers := []string{workerOf(attempt)}
-	if attempt.Name != "conduct" {
-		return workers
-	}
-	for _, s := range line.Spans {
-		during := s.StartUs >= attempt.StartUs || s.StartUs+s.DurationUs > attempt.StartUs
-		if s.Kind == Lease && s.Name == "help" && during && !slices.Contains(workers, workerOf(s)) {
-			workers = append(workers, workerOf(s))
+	for _, device := range devices {
+		if worker, _, _ := strings.Cut(device, "/"); !slices.Contains(workers, worker) {
+			workers = append(workers, worker)
 		}
 	}
 	return workers
-}
-
-func workerOf(lease *rppv1.Span) string {
-	worker, _, _ := strings.Cut(lease.Device, "/")
-	return worker
 }

@@ -14,6 +14,8 @@ func TestWorkersNamesTheAttemptThatMadeTheProof(t *testing.T) {
 	failed := func(later ...*rppv1.Span) []*rppv1.Span {
 		return append([]*rppv1.Span{lease("conduct", "a/0", 0, 10, "crashed"), lease("help", "b/0", 0, 10, "orphaned"), lease("help", "c/0", 0, 10, "orphaned")}, later...)
 	}
+	takeover := lease("conduct", "b/0", 10, 20, "proved")
+	takeover.TookOver = true
 	for name, c := range map[string]struct {
 		spans []*rppv1.Span
 		want  string
@@ -21,7 +23,8 @@ func TestWorkersNamesTheAttemptThatMadeTheProof(t *testing.T) {
 		"no attempt":               {nil, ""},
 		"a group that failed":      {failed(), "a b c"},
 		"a whole proof after that": {failed(lease("prove", "d/0", 5, 20, "proved")), "d"},
-		"a takeover":               {failed(lease("conduct", "b/0", 10, 20, "proved"), lease("help", "c/0", 10, 20, "helped")), "b c"},
+		"a new group after that":   {failed(lease("conduct", "b/0", 10, 20, "proved"), lease("help", "c/0", 10, 20, "helped")), "b c"},
+		"a takeover":               {failed(takeover, lease("help", "c/0", 10, 20, "helped")), "b a c"},
 		"a late helper with two devices, and a hedge that lost": {[]*rppv1.Span{
 			lease("conduct", "a/0", 0, 10, "proved"), lease("help", "b/0", 3, 10, "helped"), lease("help", "b/1", 3, 10, "helped"), lease("prove", "c/0", 8, 10, "cancelled"),
 		}, "a b"},

@@ -35,7 +35,7 @@ func (js *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListReques
 	var list []*fsm.Job
 	var next uint64
 	if req.SortBy == "" {
-		list, next = js.pageOf(ctx, req, page, lookUntil)
+		list, next = js.pageOf(ctx, req, page, lookUntil, resp)
 		if len(list) > 0 {
 			resp.Page = strconv.FormatUint(list[0].AcceptIndex+1, 10)
 		}
@@ -54,7 +54,7 @@ func (js *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListReques
 		}
 		m.Subscriptions = subscriptions(job, req.Tenant)
 		if req.WithWorkers || req.Worker != "" {
-			setWorkers(m, js.workersOf(ctx, job, lookUntil))
+			js.workersOf(ctx, job, lookUntil).setIn(m)
 		}
 		resp.Jobs = append(resp.Jobs, m)
 	}
@@ -75,8 +75,9 @@ func filterOf(req *rppv1.ListRequest) fsm.Filter {
 
 func limitOf(req *rppv1.ListRequest) int { return cmp.Or(int(req.Limit), 100) }
 
-// pageOf returns the records of a page, and the next page, which is 0 after the last page.
-func (js *Service) pageOf(ctx context.Context, req *rppv1.ListRequest, page uint64, lookUntil time.Time) (list []*fsm.Job, next uint64) {
+// pageOf returns the records of a page, and the next page, which is 0 after the last page. It counts in resp
+// the jobs that it leaves out only because their workers are unknown.
+func (js *Service) pageOf(ctx context.Context, req *rppv1.ListRequest, page uint64, lookUntil time.Time, resp *rppv1.ListResponse) (list []*fsm.Job, next uint64) {
 	filter, limit := filterOf(req), limitOf(req)
 	if req.Worker == "" {
 		js.Machine.View(func(s *fsm.State) { list, next = s.Jobs(filter, page, limit) })
@@ -89,8 +90,11 @@ func (js *Service) pageOf(ctx context.Context, req *rppv1.ListRequest, page uint
 		if i > 0 && (len(list) == limit || js.Self.Now().After(lookUntil)) {
 			return list, candidates[i-1].AcceptIndex
 		}
-		if slices.Contains(js.workersOf(ctx, job, time.Time{}), req.Worker) {
+		if w := js.workersOf(ctx, job, time.Time{}); slices.Contains(w.names, req.Worker) {
 			list = append(list, job)
+		} else if w.unknown != "" {
+			resp.WorkersUnknownCount++
+			resp.WorkersUnknown = cmp.Or(resp.WorkersUnknown, w.unknown)
 		}
 	}
 	return list, next

@@ -11,7 +11,6 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/leader"
-	"rpp-node/cluster/internal/recording/timeline"
 	"rpp-node/cluster/internal/replication/replica"
 	"rpp-node/cluster/node/internal/lifecycle"
 	"rpp-node/cluster/node/internal/peers"
@@ -132,13 +131,17 @@ func (js *Service) Get(ctx context.Context, _ api.Caller, req *rppv1.GetRequest)
 		}
 	}
 	var line *rppv1.Timeline
+	var unknown string
 	if !req.Timeline && job.IsLive() {
 		line = js.Leader.Leases(ctx, job.ID)
 	}
 	if line == nil {
-		line = js.timelineOf(ctx, job)
+		line, unknown = js.timelineOf(ctx, job)
 	}
-	setWorkers(resp.Job, timeline.Workers(line))
+	workersIn(line, unknown).setIn(resp.Job)
+	if !job.IsLive() && !js.hasLedSince(job) { // The scheduler has counted only the attempts of this term.
+		resp.Job.Attempts = max(resp.Job.Attempts, jobplan.CountAttempts(line.GetSpans()))
+	}
 	resp.Job.NeverRan = wasWithdrawn(job.ViewFor(req.Tenant)) && line != nil && len(line.Spans) == 0 && js.hasLedSince(job)
 	if req.Timeline {
 		resp.Timeline = proto.CloneOf(line) // The leader may be storing the original.

@@ -2,6 +2,8 @@ package jobs
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
@@ -15,43 +17,63 @@ import (
 // timelineTimeout is how long to wait for another voter's response to a timeline request.
 const timelineTimeout = time.Second
 
+const unknownBeforeElection = "the leader has changed, and the job's attempts before that change are not recorded"
+
 // timelineOf returns a job's timeline. It looks in the leader's memory, then on the local disk, and then asks the
 // other voters, because the voter that was the leader when the job ended has stored it. The timeline is empty if no
-// attempt is recorded, and nil if it may be on a voter that does not answer, or is lost.
-func (js *Service) timelineOf(ctx context.Context, j *fsm.Job) *rppv1.Timeline {
+// attempt is recorded, and nil if it may be on a voter that does not answer, or is lost. unknown says why a timeline
+// that is nil or empty does not show that the job never ran.
+func (js *Service) timelineOf(ctx context.Context, j *fsm.Job) (line *rppv1.Timeline, unknown string) {
 	if t := js.Leader.Timeline(ctx, j.ID); t != nil {
-		return t
+		return t, ""
 	}
 	if t, err := timeline.Decode(js.Timelines.stored(j.ID)); err == nil {
-		return t
+		return t, ""
 	}
-	if j.IsLive() || wasWithdrawn(j) && js.hasLedSince(j) {
-		return &rppv1.Timeline{}
+	if j.State != fsm.Released && js.hasLedSince(j) {
+		return &rppv1.Timeline{}, ""
 	}
-	allAnswered := true
+	if j.IsLive() {
+		return &rppv1.Timeline{}, unknownBeforeElection
+	}
+	line, silent := js.askVoters(ctx, j)
+	switch {
+	case line != nil:
+		return line, ""
+	case len(silent) > 0:
+		return nil, "only the voter that was the leader has the job's timeline, and there is no answer from " + strings.Join(silent, ", ")
+	case wasWithdrawn(j):
+		return &rppv1.Timeline{}, unknownBeforeElection
+	}
+	return nil, "no voter has the job's timeline, because it was lost with an earlier leader or could not be stored"
+}
+
+// askVoters returns a job's timeline from another voter, or else the names of the voters that have not answered.
+func (js *Service) askVoters(ctx context.Context, j *fsm.Job) (line *rppv1.Timeline, silent []string) {
 	for _, voter := range js.Commit.Voters() {
 		if voter == js.Self.ID {
 			continue
 		}
-		c, ok := js.Peers.Of(voter)
-		if !ok {
-			allAnswered = false
-			continue
-		}
-		asking, cancel := context.WithTimeout(ctx, stretch.Timeout(timelineTimeout))
-		resp, err := c.Peer.Timeline(asking, &internalv1.TimelineRequest{Job: j.ID[:]})
-		if cancel(); err != nil {
-			allAnswered = false
-			continue
-		}
-		if t, err := timeline.Decode(resp.Timeline); err == nil {
-			return t
+		stored, answered := js.askVoter(ctx, voter, j)
+		if !answered {
+			silent = append(silent, js.View.NameOf(voter.String()))
+		} else if t, err := timeline.Decode(stored); err == nil {
+			return t, nil
 		}
 	}
-	if allAnswered && wasWithdrawn(j) {
-		return &rppv1.Timeline{}
+	slices.Sort(silent)
+	return nil, silent
+}
+
+func (js *Service) askVoter(ctx context.Context, voter fsm.NodeID, j *fsm.Job) (stored []byte, answered bool) {
+	c, ok := js.Peers.Of(voter)
+	if !ok {
+		return nil, false
 	}
-	return nil
+	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(timelineTimeout))
+	defer cancel()
+	resp, err := c.Peer.Timeline(ctx, &internalv1.TimelineRequest{Job: j.ID[:]})
+	return resp.GetTimeline(), err == nil
 }
 
 // wasWithdrawn reports whether a job has ended in a way that needs no attempt: by a cancellation or by its deadline.

@@ -8,6 +8,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/internal/recording/timeline"
 	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobplan"
 )
 
 const (
@@ -17,25 +18,43 @@ const (
 	workerRetry = time.Minute
 )
 
-func setWorkers(m *rppv1.Job, names []string) {
-	m.Workers, m.WorkerNames = uint32(len(names)), names
+// workers is what is known of the workers of a job.
+type workers struct {
+	names   []string
+	unknown string // why names may be incomplete; empty if it is complete
+}
+
+// workersIn reads the results of timelineOf.
+func workersIn(line *rppv1.Timeline, unknown string) workers {
+	if split := jobplan.SplitOf(line.GetSpans()); split != nil && split.Partial {
+		unknown = "the leader has changed, and the work of the job's earlier coordinator is not recorded"
+	}
+	return workers{timeline.Workers(line), unknown}
+}
+
+func (w workers) setIn(m *rppv1.Job) {
+	m.Workers, m.WorkerNames = uint32(len(w.names)), w.names
+	m.WorkersUnknown = w.unknown
 }
 
 // workersOf returns the workers of a job, as timeline.Workers does. After lookUntil, unless that is zero, it no longer
 // searches for the timeline of an ended job, because each search may wait for an unreachable voter.
-func (js *Service) workersOf(ctx context.Context, j *fsm.Job, lookUntil time.Time) []string {
+func (js *Service) workersOf(ctx context.Context, j *fsm.Job, lookUntil time.Time) workers {
 	if j.IsLive() {
-		return timeline.Workers(js.Leader.Leases(ctx, j.ID))
+		return workersIn(js.Leader.Leases(ctx, j.ID), "")
 	}
 	now := js.Self.Now()
-	if names, ok := js.Timelines.workers.get(j, now); ok || !lookUntil.IsZero() && now.After(lookUntil) {
-		return names
+	if cached, ok := js.Timelines.workers.get(j, now); ok {
+		return cached
 	}
-	names := timeline.Workers(js.timelineOf(ctx, j))
+	if !lookUntil.IsZero() && now.After(lookUntil) {
+		return workers{unknown: "the voters have not been asked for the job's timeline yet, because a voter responds slowly"}
+	}
+	found := workersIn(js.timelineOf(ctx, j))
 	if ctx.Err() == nil {
-		js.Timelines.workers.put(j, names, now)
+		js.Timelines.workers.put(j, found, now)
 	}
-	return names
+	return found
 }
 
 // workerCache remembers the workers of ended jobs. A console lists the same jobs every second, and a timeline
@@ -52,11 +71,11 @@ type jobEnd struct {
 }
 
 type cachedWorkers struct {
-	names []string
-	at    time.Time
+	workers
+	at time.Time
 }
 
-func (c *workerCache) get(j *fsm.Job, now time.Time) (names []string, ok bool) {
+func (c *workerCache) get(j *fsm.Job, now time.Time) (w workers, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	key := jobEnd{j.ID, j.FinishedMS}
@@ -64,11 +83,11 @@ func (c *workerCache) get(j *fsm.Job, now time.Time) (names []string, ok bool) {
 	if !ok {
 		entry, ok = c.older[key]
 	}
-	return entry.names, ok && (len(entry.names) > 0 || now.Sub(entry.at) < workerRetry)
+	return entry.workers, ok && (len(entry.names) > 0 || now.Sub(entry.at) < workerRetry)
 }
 
 // put never replaces known workers with none, because a search can miss a timeline that is being stored.
-func (c *workerCache) put(j *fsm.Job, names []string, now time.Time) {
+func (c *workerCache) put(j *fsm.Job, w workers, now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	key := jobEnd{j.ID, j.FinishedMS}
@@ -78,5 +97,5 @@ func (c *workerCache) put(j *fsm.Job, names []string, now time.Time) {
 	if c.newer == nil || len(c.newer) == workerCacheMax {
 		c.older, c.newer = c.newer, map[jobEnd]cachedWorkers{}
 	}
-	c.newer[key] = cachedWorkers{names, now}
+	c.newer[key] = cachedWorkers{w, now}
 }

@@ -72,6 +72,9 @@ func (cl *Cluster) assessed(v *leaderstate.View, voters []voter) *rppv1.StatusRe
 		cl.markUnknown(resp, voters)
 	} else {
 		resp.Leader = cl.Self.Name
+		if began, leads := cl.Leader.Began(); leads {
+			resp.LeaderSinceMs = began.UnixMilli()
+		}
 		queue(resp, v)
 		cl.deviceStates(resp, v)
 		own := cl.Local.Health()

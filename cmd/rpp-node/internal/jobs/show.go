@@ -109,9 +109,12 @@ func printSummary(w io.Writer, j *rppv1.Job, now time.Time) error {
 	if j.NeverRan {
 		addField(t, "device", "none: the job never ran")
 	}
-	if j.Workers == 1 {
+	switch {
+	case j.WorkersUnknown != "":
+		addField(t, "split", "unknown: "+j.WorkersUnknown)
+	case j.Workers == 1:
 		addField(t, "split", "no")
-	} else if j.Workers > 1 {
+	case j.Workers > 1:
 		addField(t, "split", fmt.Sprintf("over %d workers", j.Workers))
 		addField(t, "plan", splitGain(j.Decision))
 	}
@@ -176,7 +179,9 @@ func printDetails(w io.Writer, j *rppv1.Job) error {
 		addField(t, "witness", hex.EncodeToString(s.GetWitnessDigest()))
 	}
 	printTimes(t, j.AcceptedMs, j.FinishedMs)
-	if j.Attempts <= 1 {
+	if j.Attempts <= 1 && j.WorkersUnknown != "" {
+		t.Row("  attempts", "unknown")
+	} else if j.Attempts <= 1 {
 		t.Row("  attempts", j.Attempts)
 	}
 	if j.Revived > 0 {

@@ -50,12 +50,12 @@ func whyNoTimeline(m *rppv1.GetResponse) string {
 	switch {
 	case m.Job.NeverRan:
 		return "the job never ran"
-	case m.Timeline == nil:
-		return "no reachable voter has the timeline of this job"
+	case m.Job.WorkersUnknown != "":
+		return m.Job.WorkersUnknown
 	case !api.Final(m.Job.State):
 		return "the job has not been assigned to a device yet"
 	}
-	return "the job never ran, or ran only before a change of leader"
+	return "no attempt at the job is recorded"
 }
 
 // joinRuns makes one span of a device's run of like steps and the pauses between them.

@@ -129,36 +129,42 @@ func splitGain(decision string) string {
 	return gain
 }
 
-// printShares prints a line for each lease of a split proof. Until a step has ended, a device's share is the number of
-// shards that the scheduler has planned. line may be nil.
+// printShares prints a line for each device of a split proof. line may be nil.
 func printShares(w io.Writer, line *rppv1.Timeline) error {
-	attempt := jobplan.Attempt(line.GetSpans())
-	if !jobplan.InGroup(attempt) {
+	if len(line.GetParticipants()) == 0 {
 		return nil
 	}
-	leases := []*rppv1.Span{attempt}
+	gains := map[string]string{}
 	for _, s := range line.Spans {
-		if s.InFinalGroup && s != attempt {
-			leases = append(leases, s)
+		if s.InFinalGroup {
+			gains[s.Device] = cmp.Or(splitGain(s.Reason), gains[s.Device])
 		}
 	}
 	fmt.Fprintln(w)
 	t := output.NewTable(w, "DEVICE", "ROLE", "JOINED AFTER", "SHARE", "SHARDS", "STOLEN SHARDS", "PREDICTION")
 	said := ""
-	for _, s := range leases {
-		share := "unknown"
-		if s.Share != nil {
-			share = fmt.Sprintf("%.0f %%", math.Round(100*s.GetShare()))
-		} else if s.PlannedShards > 0 {
-			share = output.Count(s.PlannedShards, "shard") + " planned"
+	for _, p := range line.Participants {
+		role := output.StepName(p.Role)
+		if p.Left {
+			role += " (left)"
 		}
-		gain := splitGain(s.Reason)
+		gain := gains[p.Device]
 		if gain == said {
 			gain = ""
 		}
 		said = cmp.Or(gain, said)
-		joined := output.Duration((time.Duration(max(s.StartUs-attempt.StartUs, 0)) * time.Microsecond).Round(time.Millisecond))
-		t.Row(s.Device, output.StepName(s.Name), joined, share, output.Shards(s.ComputedShards), output.Shards(s.StolenShards), gain)
+		joined := output.Duration((time.Duration(p.JoinedAfterUs) * time.Microsecond).Round(time.Millisecond))
+		t.Row(p.Device, role, joined, describeShare(p), output.Shards(p.ComputedShards), output.Shards(p.StolenShards), gain)
 	}
 	return t.Flush()
+}
+
+func describeShare(p *rppv1.Participant) string {
+	switch {
+	case p.Share != nil:
+		return fmt.Sprintf("%.0f %%", math.Round(100*p.GetShare()))
+	case p.PlannedShards > 0:
+		return output.Count(p.PlannedShards, "shard") + " planned"
+	}
+	return "unknown"
 }

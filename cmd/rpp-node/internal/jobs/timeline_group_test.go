@@ -16,12 +16,12 @@ func TestSharesCountOnlyTheAttemptThatProved(t *testing.T) {
 		{Kind: "lease", Name: "conduct", Device: "lost/0", DurationUs: 1e6, Outcome: "lost"},
 		{Kind: "step", Name: "open", Device: "lost/0", DurationUs: 1e5, Shards: []uint32{0, 1, 2, 3}},
 		{Kind: "lease", Name: "conduct", Device: "w1/0", StartUs: 2e6, DurationUs: 9e6, Outcome: "proved"},
-		{Kind: "step", Name: "open", Device: "w1/0", StartUs: 3e6, Shards: []uint32{0, 1, 2}},
+		{Kind: "step", Name: "open", Device: "w1/0", StartUs: 3e6, DurationUs: 3e6, Shards: []uint32{0, 1, 2}},
 		{Kind: "lease", Name: "help", Device: "w2/0", StartUs: 5e6, DurationUs: 6e6, Reason: joinDecision},
-		{Kind: "step", Name: "open", Device: "w2/0", StartUs: 6e6, Shards: []uint32{3}, Reason: "stolen"},
-		{Kind: "step", Name: "fold", Device: "w2/0", StartUs: 6e6, Shards: []uint32{3}, Unfinished: true},
-		{Kind: "step", Name: "compare", Device: "w2/0", StartUs: 7e6, Shards: []uint32{0, 1, 2}},
-		{Kind: "step", Name: "grind", Device: "w2/0", StartUs: 8e6, Shards: []uint32{0, 1, 2, 3}},
+		{Kind: "step", Name: "open", Device: "w2/0", StartUs: 6e6, DurationUs: 1e6, Shards: []uint32{3}, Reason: "stolen"},
+		{Kind: "step", Name: "fold", Device: "w2/0", StartUs: 7e6, DurationUs: 1e6, Shards: []uint32{3}, Unfinished: true},
+		{Kind: "step", Name: "compare", Device: "w2/0", StartUs: 8e6, DurationUs: 1e6, Shards: []uint32{0, 1, 2}},
+		{Kind: "step", Name: "grind", Device: "w2/0", StartUs: 9e6, DurationUs: 1e6, Shards: []uint32{0, 1, 2, 3}},
 		{Kind: "lease", Name: "prove", Device: "w3/0", StartUs: 12e6},
 	}}
 	jobplan.Describe(line)
@@ -37,8 +37,21 @@ func TestSharesCountOnlyTheAttemptThatProved(t *testing.T) {
 	}
 	out.Reset()
 	line.Spans[2].Name = "prove"
+	jobplan.Describe(line)
 	if err := printShares(&out, line); err != nil || out.Len() > 0 {
 		t.Errorf("%v; a proof that was not split has the shares\n%s", err, &out)
+	}
+}
+
+func TestUnknownWorkersAreNotShownAsOneWorker(t *testing.T) {
+	job := &rppv1.Job{State: rppv1.JobState_JOB_STATE_RELEASED, Spec: &rppv1.Spec{}, Attempts: 1, Workers: 1, WorkersUnknown: "the leader has changed"}
+	var out strings.Builder
+	if err := printJob(&out, job, nil, true); err != nil {
+		t.Fatal(err)
+	}
+	words := strings.Join(strings.Fields(out.String()), " ")
+	if !strings.Contains(words, "split unknown: the leader has changed") || !strings.Contains(words, "attempts unknown") {
+		t.Error(&out)
 	}
 }
 

@@ -849,8 +849,10 @@ func (x *Value) GetValue() string {
 type Outline struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The field, the hash suite and the other parameters of its proofs.
-	Parameters    []*Value        `protobuf:"bytes,1,rep,name=parameters,proto3" json:"parameters,omitempty"`
-	Tables        []*OutlineTable `protobuf:"bytes,2,rep,name=tables,proto3" json:"tables,omitempty"`
+	Parameters []*Value        `protobuf:"bytes,1,rep,name=parameters,proto3" json:"parameters,omitempty"`
+	Tables     []*OutlineTable `protobuf:"bytes,2,rep,name=tables,proto3" json:"tables,omitempty"`
+	// The circuit's proofs hide their witness.
+	Hiding        bool `protobuf:"varint,3,opt,name=hiding,proto3" json:"hiding,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -897,6 +899,13 @@ func (x *Outline) GetTables() []*OutlineTable {
 		return x.Tables
 	}
 	return nil
+}
+
+func (x *Outline) GetHiding() bool {
+	if x != nil {
+		return x.Hiding
+	}
+	return false
 }
 
 type OutlineTable struct {
@@ -1555,12 +1564,13 @@ const file_rpp_consolev1_console_proto_rawDesc = "" +
 	"provenBits\"1\n" +
 	"\x05Value\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value\"v\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\"\x8e\x01\n" +
 	"\aOutline\x125\n" +
 	"\n" +
 	"parameters\x18\x01 \x03(\v2\x15.rpp.console.v1.ValueR\n" +
 	"parameters\x124\n" +
-	"\x06tables\x18\x02 \x03(\v2\x1c.rpp.console.v1.OutlineTableR\x06tables\"\xe5\x02\n" +
+	"\x06tables\x18\x02 \x03(\v2\x1c.rpp.console.v1.OutlineTableR\x06tables\x12\x16\n" +
+	"\x06hiding\x18\x03 \x01(\bR\x06hiding\"\xe5\x02\n" +
 	"\fOutlineTable\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\"\n" +
 	"\n" +

@@ -114,7 +114,9 @@ type StatusResponse struct {
 	// Absent if the node does not know the voters.
 	Quorum *Quorum `protobuf:"bytes,27,opt,name=quorum,proto3" json:"quorum,omitempty"`
 	// Empty while no leader responds.
-	Settings      []*Setting `protobuf:"bytes,28,rep,name=settings,proto3" json:"settings,omitempty"`
+	Settings []*Setting `protobuf:"bytes,28,rep,name=settings,proto3" json:"settings,omitempty"`
+	// When the leader was elected, or 0. It does not know the decisions before this time.
+	LeaderSinceMs int64 `protobuf:"varint,29,opt,name=leader_since_ms,json=leaderSinceMs,proto3" json:"leader_since_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -343,6 +345,13 @@ func (x *StatusResponse) GetSettings() []*Setting {
 		return x.Settings
 	}
 	return nil
+}
+
+func (x *StatusResponse) GetLeaderSinceMs() int64 {
+	if x != nil {
+		return x.LeaderSinceMs
+	}
+	return 0
 }
 
 // Setting is a configuration key of which one value applies to the whole cluster. Values are written as in the
@@ -5316,7 +5325,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\n" +
 	"\x14rpp/v1/cluster.proto\x12\x06rpp.v1\x1a\x15rpp/v1/capacity.proto\"?\n" +
 	"\rStatusRequest\x12.\n" +
-	"\ahistory\x18\x01 \x01(\v2\x14.rpp.v1.HistoryQueryR\ahistory\"\xbb\n" +
+	"\ahistory\x18\x01 \x01(\v2\x14.rpp.v1.HistoryQueryR\ahistory\"\xe3\n" +
 	"\n" +
 	"\x0eStatusResponse\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x19\n" +
@@ -5348,7 +5357,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x11expiring_pools_ms\x18\x19 \x03(\v2+.rpp.v1.StatusResponse.ExpiringPoolsMsEntryR\x0fexpiringPoolsMs\x12=\n" +
 	"\aunknown\x18\x1a \x03(\v2#.rpp.v1.StatusResponse.UnknownEntryR\aunknown\x12&\n" +
 	"\x06quorum\x18\x1b \x01(\v2\x0e.rpp.v1.QuorumR\x06quorum\x12+\n" +
-	"\bsettings\x18\x1c \x03(\v2\x0f.rpp.v1.SettingR\bsettings\x1a@\n" +
+	"\bsettings\x18\x1c \x03(\v2\x0f.rpp.v1.SettingR\bsettings\x12&\n" +
+	"\x0fleader_since_ms\x18\x1d \x01(\x03R\rleaderSinceMs\x1a@\n" +
 	"\x12FrozenSinceMsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\x1aB\n" +

@@ -702,8 +702,9 @@ type Job struct {
 	Priority   int32 `protobuf:"varint,25,opt,name=priority,proto3" json:"priority,omitempty"`
 	// The tenant's limit on the workers that share the proof, or 0. It is visible like the priority.
 	MaxWorkers uint32 `protobuf:"varint,26,opt,name=max_workers,json=maxWorkers,proto3" json:"max_workers,omitempty"`
-	// The number of workers that have taken part in the attempt that made the proof, or else in the latest attempt. More
-	// than 1 means that the proof was split. Set in the response of Get. It is 0 if no attempt is known.
+	// The number of workers that have taken part in the attempt that made the proof, or else in the latest attempt. If
+	// helpers have taken over from a lost coordinator, its group counts too. More than 1 means that the proof was split.
+	// Set in the response of Get. It is 0 if no attempt is known.
 	Workers uint32 `protobuf:"varint,27,opt,name=workers,proto3" json:"workers,omitempty"`
 	// The name under which the tenant has registered the job's circuit. It is empty for a built-in circuit, and for
 	// a circuit without a name.
@@ -719,6 +720,8 @@ type Job struct {
 	// The job was cancelled, or has missed its deadline, before any device got it. Set in the response of Get. It is
 	// false if the leader has changed since the job was accepted, because an earlier leader may have granted the job.
 	NeverRan bool `protobuf:"varint,32,opt,name=never_ran,json=neverRan,proto3" json:"never_ran,omitempty"`
+	// If this is set, the fields workers and worker_names and the timeline may lack some work, for this reason.
+	WorkersUnknown string `protobuf:"bytes,33,opt,name=workers_unknown,json=workersUnknown,proto3" json:"workers_unknown,omitempty"`
 	// The other job that decision mentions, if the caller may see that job. Otherwise decision says "another job".
 	OtherJob      []byte `protobuf:"bytes,40,opt,name=other_job,json=otherJob,proto3" json:"other_job,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -977,6 +980,13 @@ func (x *Job) GetNeverRan() bool {
 		return x.NeverRan
 	}
 	return false
+}
+
+func (x *Job) GetWorkersUnknown() string {
+	if x != nil {
+		return x.WorkersUnknown
+	}
+	return ""
 }
 
 func (x *Job) GetOtherJob() []byte {
@@ -1599,7 +1609,10 @@ type Timeline struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Spans []*Span                `protobuf:"bytes,1,rep,name=spans,proto3" json:"spans,omitempty"`
 	// The number of spans that were dropped because only 10,000 are kept.
-	Dropped       uint32 `protobuf:"varint,2,opt,name=dropped,proto3" json:"dropped,omitempty"`
+	Dropped uint32 `protobuf:"varint,2,opt,name=dropped,proto3" json:"dropped,omitempty"`
+	// The devices of the split that has made the proof, or else of the latest attempt if that is a split. The last
+	// coordinator comes first.
+	Participants  []*Participant `protobuf:"bytes,3,rep,name=participants,proto3" json:"participants,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1648,6 +1661,120 @@ func (x *Timeline) GetDropped() uint32 {
 	return 0
 }
 
+func (x *Timeline) GetParticipants() []*Participant {
+	if x != nil {
+		return x.Participants
+	}
+	return nil
+}
+
+// Participant sums up one device's work in a split, also before a takeover.
+type Participant struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Device string                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
+	// The device's last role: conduct or help.
+	Role string `protobuf:"bytes,2,opt,name=role,proto3" json:"role,omitempty"`
+	// The time from the start of the split until the device joined.
+	JoinedAfterUs int64 `protobuf:"varint,3,opt,name=joined_after_us,json=joinedAfterUs,proto3" json:"joined_after_us,omitempty"`
+	// The device's part of the time that all participants have spent on finished steps of shards, from 0 to 1. Absent
+	// until a step has ended, and if the start of the split is not recorded.
+	Share *float64 `protobuf:"fixed64,4,opt,name=share,proto3,oneof" json:"share,omitempty"`
+	// Until a step has ended: the number of shards that the scheduler has planned for the device. Otherwise 0.
+	PlannedShards  uint32   `protobuf:"varint,5,opt,name=planned_shards,json=plannedShards,proto3" json:"planned_shards,omitempty"`
+	ComputedShards []uint32 `protobuf:"varint,6,rep,packed,name=computed_shards,json=computedShards,proto3" json:"computed_shards,omitempty"`
+	StolenShards   []uint32 `protobuf:"varint,7,rep,packed,name=stolen_shards,json=stolenShards,proto3" json:"stolen_shards,omitempty"`
+	// The device's last lease has ended without a result, for example because its worker was lost.
+	Left          bool `protobuf:"varint,8,opt,name=left,proto3" json:"left,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Participant) Reset() {
+	*x = Participant{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Participant) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Participant) ProtoMessage() {}
+
+func (x *Participant) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Participant.ProtoReflect.Descriptor instead.
+func (*Participant) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *Participant) GetDevice() string {
+	if x != nil {
+		return x.Device
+	}
+	return ""
+}
+
+func (x *Participant) GetRole() string {
+	if x != nil {
+		return x.Role
+	}
+	return ""
+}
+
+func (x *Participant) GetJoinedAfterUs() int64 {
+	if x != nil {
+		return x.JoinedAfterUs
+	}
+	return 0
+}
+
+func (x *Participant) GetShare() float64 {
+	if x != nil && x.Share != nil {
+		return *x.Share
+	}
+	return 0
+}
+
+func (x *Participant) GetPlannedShards() uint32 {
+	if x != nil {
+		return x.PlannedShards
+	}
+	return 0
+}
+
+func (x *Participant) GetComputedShards() []uint32 {
+	if x != nil {
+		return x.ComputedShards
+	}
+	return nil
+}
+
+func (x *Participant) GetStolenShards() []uint32 {
+	if x != nil {
+		return x.StolenShards
+	}
+	return nil
+}
+
+func (x *Participant) GetLeft() bool {
+	if x != nil {
+		return x.Left
+	}
+	return false
+}
+
 type Span struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// queue, lease, step, pause or release. A pause is a time in which the device of a lease runs another job.
@@ -1685,14 +1812,17 @@ type Span struct {
 	// A shard that has moved is listed for each device that has worked on it.
 	ComputedShards []uint32 `protobuf:"varint,20,rep,packed,name=computed_shards,json=computedShards,proto3" json:"computed_shards,omitempty"`
 	StolenShards   []uint32 `protobuf:"varint,21,rep,packed,name=stolen_shards,json=stolenShards,proto3" json:"stolen_shards,omitempty"`
-	// The lease belongs to the split that has made the proof, or else to the latest attempt if that is a split.
+	// The lease belongs to the split that has made the proof, or else to the latest attempt if that is a split. That
+	// includes the leases before a takeover.
 	InFinalGroup bool `protobuf:"varint,22,opt,name=in_final_group,json=inFinalGroup,proto3" json:"in_final_group,omitempty"`
-	// For such a lease: its part of the group's finished steps of single shards, from 0 to 1. Absent until a step has ended.
+	// For such a lease: its part of its device's share, as defined in Participant.
 	Share *float64 `protobuf:"fixed64,23,opt,name=share,proto3,oneof" json:"share,omitempty"`
 	// For a lease: it has ended without a result because the job could do without it. That is not a failure.
 	Unneeded bool `protobuf:"varint,24,opt,name=unneeded,proto3" json:"unneeded,omitempty"`
 	// For a step: the numbers in the field shards are not shards. The step grind numbers ranges of nonces, and confirm has only 0.
 	NotShards bool `protobuf:"varint,25,opt,name=not_shards,json=notShards,proto3" json:"not_shards,omitempty"`
+	// For a coordinator's lease: it continues with the results of a group whose coordinator was lost.
+	TookOver bool `protobuf:"varint,26,opt,name=took_over,json=tookOver,proto3" json:"took_over,omitempty"`
 	// The other job that reason mentions, if the caller may see that job. Otherwise reason says "another job".
 	OtherJob      []byte `protobuf:"bytes,40,opt,name=other_job,json=otherJob,proto3" json:"other_job,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1701,7 +1831,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1713,7 +1843,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[16]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1726,7 +1856,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{16}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Span) GetKind() string {
@@ -1904,6 +2034,13 @@ func (x *Span) GetNotShards() bool {
 	return false
 }
 
+func (x *Span) GetTookOver() bool {
+	if x != nil {
+		return x.TookOver
+	}
+	return false
+}
+
 func (x *Span) GetOtherJob() []byte {
 	if x != nil {
 		return x.OtherJob
@@ -1927,7 +2064,7 @@ type GetActivityRequest struct {
 
 func (x *GetActivityRequest) Reset() {
 	*x = GetActivityRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1939,7 +2076,7 @@ func (x *GetActivityRequest) String() string {
 func (*GetActivityRequest) ProtoMessage() {}
 
 func (x *GetActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[17]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1952,7 +2089,7 @@ func (x *GetActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetActivityRequest.ProtoReflect.Descriptor instead.
 func (*GetActivityRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{17}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *GetActivityRequest) GetWindowMs() int64 {
@@ -1998,7 +2135,7 @@ type GetActivityResponse struct {
 
 func (x *GetActivityResponse) Reset() {
 	*x = GetActivityResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2010,7 +2147,7 @@ func (x *GetActivityResponse) String() string {
 func (*GetActivityResponse) ProtoMessage() {}
 
 func (x *GetActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[18]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2023,7 +2160,7 @@ func (x *GetActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetActivityResponse.ProtoReflect.Descriptor instead.
 func (*GetActivityResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{18}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *GetActivityResponse) GetFromMs() int64 {
@@ -2071,7 +2208,7 @@ type ActivityLane struct {
 
 func (x *ActivityLane) Reset() {
 	*x = ActivityLane{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2083,7 +2220,7 @@ func (x *ActivityLane) String() string {
 func (*ActivityLane) ProtoMessage() {}
 
 func (x *ActivityLane) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[19]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2096,7 +2233,7 @@ func (x *ActivityLane) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityLane.ProtoReflect.Descriptor instead.
 func (*ActivityLane) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{19}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ActivityLane) GetDevice() string {
@@ -2165,7 +2302,7 @@ type ActivityRun struct {
 
 func (x *ActivityRun) Reset() {
 	*x = ActivityRun{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2177,7 +2314,7 @@ func (x *ActivityRun) String() string {
 func (*ActivityRun) ProtoMessage() {}
 
 func (x *ActivityRun) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[20]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2190,7 +2327,7 @@ func (x *ActivityRun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityRun.ProtoReflect.Descriptor instead.
 func (*ActivityRun) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{20}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ActivityRun) GetJob() []byte {
@@ -2262,7 +2399,7 @@ type ActivityTransfer struct {
 
 func (x *ActivityTransfer) Reset() {
 	*x = ActivityTransfer{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2274,7 +2411,7 @@ func (x *ActivityTransfer) String() string {
 func (*ActivityTransfer) ProtoMessage() {}
 
 func (x *ActivityTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2287,7 +2424,7 @@ func (x *ActivityTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityTransfer.ProtoReflect.Descriptor instead.
 func (*ActivityTransfer) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ActivityTransfer) GetStartMs() int32 {
@@ -2323,7 +2460,7 @@ type ActivityStep struct {
 
 func (x *ActivityStep) Reset() {
 	*x = ActivityStep{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2335,7 +2472,7 @@ func (x *ActivityStep) String() string {
 func (*ActivityStep) ProtoMessage() {}
 
 func (x *ActivityStep) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2348,7 +2485,7 @@ func (x *ActivityStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityStep.ProtoReflect.Descriptor instead.
 func (*ActivityStep) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ActivityStep) GetName() string {
@@ -2384,7 +2521,7 @@ type ActivityMark struct {
 
 func (x *ActivityMark) Reset() {
 	*x = ActivityMark{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2396,7 +2533,7 @@ func (x *ActivityMark) String() string {
 func (*ActivityMark) ProtoMessage() {}
 
 func (x *ActivityMark) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2409,7 +2546,7 @@ func (x *ActivityMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityMark.ProtoReflect.Descriptor instead.
 func (*ActivityMark) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{23}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ActivityMark) GetKind() string {
@@ -2435,7 +2572,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2447,7 +2584,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2460,7 +2597,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{24}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *WatchRequest) GetId() []byte {
@@ -2481,7 +2618,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2493,7 +2630,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2506,7 +2643,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{25}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *WatchResponse) GetJob() *Job {
@@ -2557,7 +2694,7 @@ type ListRequest struct {
 
 func (x *ListRequest) Reset() {
 	*x = ListRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2569,7 +2706,7 @@ func (x *ListRequest) String() string {
 func (*ListRequest) ProtoMessage() {}
 
 func (x *ListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2582,7 +2719,7 @@ func (x *ListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRequest.ProtoReflect.Descriptor instead.
 func (*ListRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{26}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ListRequest) GetTenant() string {
@@ -2683,15 +2820,19 @@ type ListResponse struct {
 	// A token that requests this page again, without the jobs that were accepted in the meantime.
 	Page string `protobuf:"bytes,3,opt,name=page,proto3" json:"page,omitempty"`
 	// With sort_by: the number of jobs on all pages, and whether older jobs were left out.
-	Sorted        uint32 `protobuf:"varint,4,opt,name=sorted,proto3" json:"sorted,omitempty"`
-	OlderLeftOut  bool   `protobuf:"varint,5,opt,name=older_left_out,json=olderLeftOut,proto3" json:"older_left_out,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Sorted       uint32 `protobuf:"varint,4,opt,name=sorted,proto3" json:"sorted,omitempty"`
+	OlderLeftOut bool   `protobuf:"varint,5,opt,name=older_left_out,json=olderLeftOut,proto3" json:"older_left_out,omitempty"`
+	// With worker: the number of jobs that this page leaves out although the worker may have taken part in them, and
+	// why the workers of the newest such job are unknown.
+	WorkersUnknownCount uint32 `protobuf:"varint,6,opt,name=workers_unknown_count,json=workersUnknownCount,proto3" json:"workers_unknown_count,omitempty"`
+	WorkersUnknown      string `protobuf:"bytes,7,opt,name=workers_unknown,json=workersUnknown,proto3" json:"workers_unknown,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *ListResponse) Reset() {
 	*x = ListResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2703,7 +2844,7 @@ func (x *ListResponse) String() string {
 func (*ListResponse) ProtoMessage() {}
 
 func (x *ListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2716,7 +2857,7 @@ func (x *ListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListResponse.ProtoReflect.Descriptor instead.
 func (*ListResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{27}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ListResponse) GetJobs() []*Job {
@@ -2754,6 +2895,20 @@ func (x *ListResponse) GetOlderLeftOut() bool {
 	return false
 }
 
+func (x *ListResponse) GetWorkersUnknownCount() uint32 {
+	if x != nil {
+		return x.WorkersUnknownCount
+	}
+	return 0
+}
+
+func (x *ListResponse) GetWorkersUnknown() string {
+	if x != nil {
+		return x.WorkersUnknown
+	}
+	return ""
+}
+
 type CancelRequest struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
 	Id             []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -2765,7 +2920,7 @@ type CancelRequest struct {
 
 func (x *CancelRequest) Reset() {
 	*x = CancelRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2777,7 +2932,7 @@ func (x *CancelRequest) String() string {
 func (*CancelRequest) ProtoMessage() {}
 
 func (x *CancelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2790,7 +2945,7 @@ func (x *CancelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelRequest.ProtoReflect.Descriptor instead.
 func (*CancelRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{28}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *CancelRequest) GetId() []byte {
@@ -2823,7 +2978,7 @@ type CancelResponse struct {
 
 func (x *CancelResponse) Reset() {
 	*x = CancelResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2835,7 +2990,7 @@ func (x *CancelResponse) String() string {
 func (*CancelResponse) ProtoMessage() {}
 
 func (x *CancelResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2848,7 +3003,7 @@ func (x *CancelResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelResponse.ProtoReflect.Descriptor instead.
 func (*CancelResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{29}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *CancelResponse) GetJob() *Job {
@@ -2873,7 +3028,7 @@ type FetchProofRequest struct {
 
 func (x *FetchProofRequest) Reset() {
 	*x = FetchProofRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[30]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2885,7 +3040,7 @@ func (x *FetchProofRequest) String() string {
 func (*FetchProofRequest) ProtoMessage() {}
 
 func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[30]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2898,7 +3053,7 @@ func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofRequest.ProtoReflect.Descriptor instead.
 func (*FetchProofRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{30}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *FetchProofRequest) GetId() []byte {
@@ -2932,7 +3087,7 @@ type FetchProofResponse struct {
 
 func (x *FetchProofResponse) Reset() {
 	*x = FetchProofResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[31]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2944,7 +3099,7 @@ func (x *FetchProofResponse) String() string {
 func (*FetchProofResponse) ProtoMessage() {}
 
 func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[31]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2957,7 +3112,7 @@ func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofResponse.ProtoReflect.Descriptor instead.
 func (*FetchProofResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{31}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *FetchProofResponse) GetProofFile() []byte {
@@ -2984,7 +3139,7 @@ type GetBundleRequest struct {
 
 func (x *GetBundleRequest) Reset() {
 	*x = GetBundleRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[32]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2996,7 +3151,7 @@ func (x *GetBundleRequest) String() string {
 func (*GetBundleRequest) ProtoMessage() {}
 
 func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[32]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3009,7 +3164,7 @@ func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleRequest.ProtoReflect.Descriptor instead.
 func (*GetBundleRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{32}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *GetBundleRequest) GetIds() [][]byte {
@@ -3034,7 +3189,7 @@ type GetBundleResponse struct {
 
 func (x *GetBundleResponse) Reset() {
 	*x = GetBundleResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[33]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3046,7 +3201,7 @@ func (x *GetBundleResponse) String() string {
 func (*GetBundleResponse) ProtoMessage() {}
 
 func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[33]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3059,7 +3214,7 @@ func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleResponse.ProtoReflect.Descriptor instead.
 func (*GetBundleResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{33}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *GetBundleResponse) GetState() JobState {
@@ -3108,7 +3263,7 @@ type VerifyRequest struct {
 
 func (x *VerifyRequest) Reset() {
 	*x = VerifyRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[34]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3120,7 +3275,7 @@ func (x *VerifyRequest) String() string {
 func (*VerifyRequest) ProtoMessage() {}
 
 func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[34]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3133,7 +3288,7 @@ func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyRequest.ProtoReflect.Descriptor instead.
 func (*VerifyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{34}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *VerifyRequest) GetProofFile() []byte {
@@ -3192,7 +3347,7 @@ type VerifyResponse struct {
 
 func (x *VerifyResponse) Reset() {
 	*x = VerifyResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[35]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3204,7 +3359,7 @@ func (x *VerifyResponse) String() string {
 func (*VerifyResponse) ProtoMessage() {}
 
 func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[35]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3217,7 +3372,7 @@ func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyResponse.ProtoReflect.Descriptor instead.
 func (*VerifyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{35}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *VerifyResponse) GetAccepted() bool {
@@ -3294,7 +3449,7 @@ type VerifiedChild struct {
 
 func (x *VerifiedChild) Reset() {
 	*x = VerifiedChild{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[36]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3306,7 +3461,7 @@ func (x *VerifiedChild) String() string {
 func (*VerifiedChild) ProtoMessage() {}
 
 func (x *VerifiedChild) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[36]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3319,7 +3474,7 @@ func (x *VerifiedChild) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifiedChild.ProtoReflect.Descriptor instead.
 func (*VerifiedChild) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{36}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *VerifiedChild) GetSpec() *Spec {
@@ -3358,7 +3513,7 @@ type ErrorDetail struct {
 
 func (x *ErrorDetail) Reset() {
 	*x = ErrorDetail{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[37]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3370,7 +3525,7 @@ func (x *ErrorDetail) String() string {
 func (*ErrorDetail) ProtoMessage() {}
 
 func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[37]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3383,7 +3538,7 @@ func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErrorDetail.ProtoReflect.Descriptor instead.
 func (*ErrorDetail) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{37}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ErrorDetail) GetCode() string {
@@ -3471,7 +3626,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x11accept_weaknesses\x18\x13 \x03(\tR\x10acceptWeaknesses\"Q\n" +
 	"\x0eSubmitResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
-	"\bexisting\x18\x02 \x01(\bR\bexistingJ\x04\b\x03\x10\x04\"\xd1\b\n" +
+	"\bexisting\x18\x02 \x01(\bR\bexistingJ\x04\b\x03\x10\x04\"\xfa\b\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
 	"\x04spec\x18\x02 \x01(\v2\f.rpp.v1.SpecR\x04spec\x12&\n" +
@@ -3511,7 +3666,8 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\fworker_names\x18\x1d \x03(\tR\vworkerNames\x12,\n" +
 	"\bprogress\x18\x1e \x01(\v2\x10.rpp.v1.ProgressR\bprogress\x12!\n" +
 	"\fcancelled_by\x18\x1f \x01(\tR\vcancelledBy\x12\x1b\n" +
-	"\tnever_ran\x18  \x01(\bR\bneverRan\x12\x1b\n" +
+	"\tnever_ran\x18  \x01(\bR\bneverRan\x12'\n" +
+	"\x0fworkers_unknown\x18! \x01(\tR\x0eworkersUnknown\x12\x1b\n" +
 	"\tother_job\x18( \x01(\fR\botherJob\"\xbc\x01\n" +
 	"\bProgress\x12\x14\n" +
 	"\x05stage\x18\x01 \x01(\tR\x05stage\x12\x18\n" +
@@ -3558,10 +3714,21 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\rpublic_values\x18\x05 \x01(\bR\fpublicValues\"Z\n" +
 	"\vGetResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12,\n" +
-	"\btimeline\x18\x02 \x01(\v2\x10.rpp.v1.TimelineR\btimeline\"H\n" +
+	"\btimeline\x18\x02 \x01(\v2\x10.rpp.v1.TimelineR\btimeline\"\x81\x01\n" +
 	"\bTimeline\x12\"\n" +
 	"\x05spans\x18\x01 \x03(\v2\f.rpp.v1.SpanR\x05spans\x12\x18\n" +
-	"\adropped\x18\x02 \x01(\rR\adropped\"\xa0\x06\n" +
+	"\adropped\x18\x02 \x01(\rR\adropped\x127\n" +
+	"\fparticipants\x18\x03 \x03(\v2\x13.rpp.v1.ParticipantR\fparticipants\"\x8f\x02\n" +
+	"\vParticipant\x12\x16\n" +
+	"\x06device\x18\x01 \x01(\tR\x06device\x12\x12\n" +
+	"\x04role\x18\x02 \x01(\tR\x04role\x12&\n" +
+	"\x0fjoined_after_us\x18\x03 \x01(\x03R\rjoinedAfterUs\x12\x19\n" +
+	"\x05share\x18\x04 \x01(\x01H\x00R\x05share\x88\x01\x01\x12%\n" +
+	"\x0eplanned_shards\x18\x05 \x01(\rR\rplannedShards\x12'\n" +
+	"\x0fcomputed_shards\x18\x06 \x03(\rR\x0ecomputedShards\x12#\n" +
+	"\rstolen_shards\x18\a \x03(\rR\fstolenShards\x12\x12\n" +
+	"\x04left\x18\b \x01(\bR\x04leftB\b\n" +
+	"\x06_share\"\xbd\x06\n" +
 	"\x04Span\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x16\n" +
@@ -3596,6 +3763,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\bunneeded\x18\x18 \x01(\bR\bunneeded\x12\x1d\n" +
 	"\n" +
 	"not_shards\x18\x19 \x01(\bR\tnotShards\x12\x1b\n" +
+	"\ttook_over\x18\x1a \x01(\bR\btookOver\x12\x1b\n" +
 	"\tother_job\x18( \x01(\fR\botherJobB\b\n" +
 	"\x06_share\"~\n" +
 	"\x12GetActivityRequest\x12\x1b\n" +
@@ -3657,13 +3825,15 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\asort_by\x18\f \x01(\tR\x06sortBy\x12\x1e\n" +
 	"\n" +
 	"descending\x18\r \x01(\bR\n" +
-	"descending\"\x9e\x01\n" +
+	"descending\"\xfb\x01\n" +
 	"\fListResponse\x12\x1f\n" +
 	"\x04jobs\x18\x01 \x03(\v2\v.rpp.v1.JobR\x04jobs\x12\x1b\n" +
 	"\tnext_page\x18\x02 \x01(\tR\bnextPage\x12\x12\n" +
 	"\x04page\x18\x03 \x01(\tR\x04page\x12\x16\n" +
 	"\x06sorted\x18\x04 \x01(\rR\x06sorted\x12$\n" +
-	"\x0eolder_left_out\x18\x05 \x01(\bR\folderLeftOut\"`\n" +
+	"\x0eolder_left_out\x18\x05 \x01(\bR\folderLeftOut\x122\n" +
+	"\x15workers_unknown_count\x18\x06 \x01(\rR\x13workersUnknownCount\x12'\n" +
+	"\x0fworkers_unknown\x18\a \x01(\tR\x0eworkersUnknown\"`\n" +
 	"\rCancelRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12'\n" +
 	"\x0fidempotency_key\x18\x02 \x01(\tR\x0eidempotencyKey\x12\x16\n" +
@@ -3750,7 +3920,7 @@ func file_rpp_v1_jobs_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_v1_jobs_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 38)
+var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 39)
 var file_rpp_v1_jobs_proto_goTypes = []any{
 	(JobState)(0),               // 0: rpp.v1.JobState
 	(*Spec)(nil),                // 1: rpp.v1.Spec
@@ -3769,28 +3939,29 @@ var file_rpp_v1_jobs_proto_goTypes = []any{
 	(*GetRequest)(nil),          // 14: rpp.v1.GetRequest
 	(*GetResponse)(nil),         // 15: rpp.v1.GetResponse
 	(*Timeline)(nil),            // 16: rpp.v1.Timeline
-	(*Span)(nil),                // 17: rpp.v1.Span
-	(*GetActivityRequest)(nil),  // 18: rpp.v1.GetActivityRequest
-	(*GetActivityResponse)(nil), // 19: rpp.v1.GetActivityResponse
-	(*ActivityLane)(nil),        // 20: rpp.v1.ActivityLane
-	(*ActivityRun)(nil),         // 21: rpp.v1.ActivityRun
-	(*ActivityTransfer)(nil),    // 22: rpp.v1.ActivityTransfer
-	(*ActivityStep)(nil),        // 23: rpp.v1.ActivityStep
-	(*ActivityMark)(nil),        // 24: rpp.v1.ActivityMark
-	(*WatchRequest)(nil),        // 25: rpp.v1.WatchRequest
-	(*WatchResponse)(nil),       // 26: rpp.v1.WatchResponse
-	(*ListRequest)(nil),         // 27: rpp.v1.ListRequest
-	(*ListResponse)(nil),        // 28: rpp.v1.ListResponse
-	(*CancelRequest)(nil),       // 29: rpp.v1.CancelRequest
-	(*CancelResponse)(nil),      // 30: rpp.v1.CancelResponse
-	(*FetchProofRequest)(nil),   // 31: rpp.v1.FetchProofRequest
-	(*FetchProofResponse)(nil),  // 32: rpp.v1.FetchProofResponse
-	(*GetBundleRequest)(nil),    // 33: rpp.v1.GetBundleRequest
-	(*GetBundleResponse)(nil),   // 34: rpp.v1.GetBundleResponse
-	(*VerifyRequest)(nil),       // 35: rpp.v1.VerifyRequest
-	(*VerifyResponse)(nil),      // 36: rpp.v1.VerifyResponse
-	(*VerifiedChild)(nil),       // 37: rpp.v1.VerifiedChild
-	(*ErrorDetail)(nil),         // 38: rpp.v1.ErrorDetail
+	(*Participant)(nil),         // 17: rpp.v1.Participant
+	(*Span)(nil),                // 18: rpp.v1.Span
+	(*GetActivityRequest)(nil),  // 19: rpp.v1.GetActivityRequest
+	(*GetActivityResponse)(nil), // 20: rpp.v1.GetActivityResponse
+	(*ActivityLane)(nil),        // 21: rpp.v1.ActivityLane
+	(*ActivityRun)(nil),         // 22: rpp.v1.ActivityRun
+	(*ActivityTransfer)(nil),    // 23: rpp.v1.ActivityTransfer
+	(*ActivityStep)(nil),        // 24: rpp.v1.ActivityStep
+	(*ActivityMark)(nil),        // 25: rpp.v1.ActivityMark
+	(*WatchRequest)(nil),        // 26: rpp.v1.WatchRequest
+	(*WatchResponse)(nil),       // 27: rpp.v1.WatchResponse
+	(*ListRequest)(nil),         // 28: rpp.v1.ListRequest
+	(*ListResponse)(nil),        // 29: rpp.v1.ListResponse
+	(*CancelRequest)(nil),       // 30: rpp.v1.CancelRequest
+	(*CancelResponse)(nil),      // 31: rpp.v1.CancelResponse
+	(*FetchProofRequest)(nil),   // 32: rpp.v1.FetchProofRequest
+	(*FetchProofResponse)(nil),  // 33: rpp.v1.FetchProofResponse
+	(*GetBundleRequest)(nil),    // 34: rpp.v1.GetBundleRequest
+	(*GetBundleResponse)(nil),   // 35: rpp.v1.GetBundleResponse
+	(*VerifyRequest)(nil),       // 36: rpp.v1.VerifyRequest
+	(*VerifyResponse)(nil),      // 37: rpp.v1.VerifyResponse
+	(*VerifiedChild)(nil),       // 38: rpp.v1.VerifiedChild
+	(*ErrorDetail)(nil),         // 39: rpp.v1.ErrorDetail
 }
 var file_rpp_v1_jobs_proto_depIdxs = []int32{
 	3,  // 0: rpp.v1.Spec.publics:type_name -> rpp.v1.Values
@@ -3806,46 +3977,47 @@ var file_rpp_v1_jobs_proto_depIdxs = []int32{
 	6,  // 10: rpp.v1.AttendResponse.job:type_name -> rpp.v1.Job
 	6,  // 11: rpp.v1.GetResponse.job:type_name -> rpp.v1.Job
 	16, // 12: rpp.v1.GetResponse.timeline:type_name -> rpp.v1.Timeline
-	17, // 13: rpp.v1.Timeline.spans:type_name -> rpp.v1.Span
-	20, // 14: rpp.v1.GetActivityResponse.lanes:type_name -> rpp.v1.ActivityLane
-	24, // 15: rpp.v1.ActivityLane.marks:type_name -> rpp.v1.ActivityMark
-	21, // 16: rpp.v1.ActivityLane.runs:type_name -> rpp.v1.ActivityRun
-	23, // 17: rpp.v1.ActivityLane.steps:type_name -> rpp.v1.ActivityStep
-	22, // 18: rpp.v1.ActivityLane.transfers:type_name -> rpp.v1.ActivityTransfer
-	6,  // 19: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
-	0,  // 20: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
-	6,  // 21: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
-	6,  // 22: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
-	0,  // 23: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
-	6,  // 24: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
-	1,  // 25: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
-	37, // 26: rpp.v1.VerifyResponse.children:type_name -> rpp.v1.VerifiedChild
-	1,  // 27: rpp.v1.VerifiedChild.spec:type_name -> rpp.v1.Spec
-	4,  // 28: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
-	14, // 29: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
-	25, // 30: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
-	10, // 31: rpp.v1.JobService.Attend:input_type -> rpp.v1.AttendRequest
-	27, // 32: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
-	18, // 33: rpp.v1.JobService.GetActivity:input_type -> rpp.v1.GetActivityRequest
-	29, // 34: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
-	31, // 35: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
-	35, // 36: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
-	33, // 37: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
-	5,  // 38: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
-	15, // 39: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
-	26, // 40: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
-	11, // 41: rpp.v1.JobService.Attend:output_type -> rpp.v1.AttendResponse
-	28, // 42: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
-	19, // 43: rpp.v1.JobService.GetActivity:output_type -> rpp.v1.GetActivityResponse
-	30, // 44: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
-	32, // 45: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
-	36, // 46: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
-	34, // 47: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
-	38, // [38:48] is the sub-list for method output_type
-	28, // [28:38] is the sub-list for method input_type
-	28, // [28:28] is the sub-list for extension type_name
-	28, // [28:28] is the sub-list for extension extendee
-	0,  // [0:28] is the sub-list for field type_name
+	18, // 13: rpp.v1.Timeline.spans:type_name -> rpp.v1.Span
+	17, // 14: rpp.v1.Timeline.participants:type_name -> rpp.v1.Participant
+	21, // 15: rpp.v1.GetActivityResponse.lanes:type_name -> rpp.v1.ActivityLane
+	25, // 16: rpp.v1.ActivityLane.marks:type_name -> rpp.v1.ActivityMark
+	22, // 17: rpp.v1.ActivityLane.runs:type_name -> rpp.v1.ActivityRun
+	24, // 18: rpp.v1.ActivityLane.steps:type_name -> rpp.v1.ActivityStep
+	23, // 19: rpp.v1.ActivityLane.transfers:type_name -> rpp.v1.ActivityTransfer
+	6,  // 20: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
+	0,  // 21: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
+	6,  // 22: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
+	6,  // 23: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
+	0,  // 24: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
+	6,  // 25: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
+	1,  // 26: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
+	38, // 27: rpp.v1.VerifyResponse.children:type_name -> rpp.v1.VerifiedChild
+	1,  // 28: rpp.v1.VerifiedChild.spec:type_name -> rpp.v1.Spec
+	4,  // 29: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
+	14, // 30: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
+	26, // 31: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
+	10, // 32: rpp.v1.JobService.Attend:input_type -> rpp.v1.AttendRequest
+	28, // 33: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
+	19, // 34: rpp.v1.JobService.GetActivity:input_type -> rpp.v1.GetActivityRequest
+	30, // 35: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
+	32, // 36: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
+	36, // 37: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
+	34, // 38: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
+	5,  // 39: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
+	15, // 40: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
+	27, // 41: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
+	11, // 42: rpp.v1.JobService.Attend:output_type -> rpp.v1.AttendResponse
+	29, // 43: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
+	20, // 44: rpp.v1.JobService.GetActivity:output_type -> rpp.v1.GetActivityResponse
+	31, // 45: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
+	33, // 46: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
+	37, // 47: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
+	35, // 48: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
+	39, // [39:49] is the sub-list for method output_type
+	29, // [29:39] is the sub-list for method input_type
+	29, // [29:29] is the sub-list for extension type_name
+	29, // [29:29] is the sub-list for extension extendee
+	0,  // [0:29] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_jobs_proto_init() }
@@ -3854,13 +4026,14 @@ func file_rpp_v1_jobs_proto_init() {
 		return
 	}
 	file_rpp_v1_jobs_proto_msgTypes[16].OneofWrappers = []any{}
+	file_rpp_v1_jobs_proto_msgTypes[17].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_jobs_proto_rawDesc), len(file_rpp_v1_jobs_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   38,
+			NumMessages:   39,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
