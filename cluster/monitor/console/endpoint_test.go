@@ -84,6 +84,7 @@ func TestSession(t *testing.T) {
 			want(403, "GET", path, "")
 		}
 		want(403, "POST", base+"call/Console/Viewer", "guessed")
+		want(403, "POST", "/earlier-run/call/Console/Viewer", c.Value)
 		want(200, "GET", base+"events", c.Value) // for longer than it may be idle
 		want(200, "POST", base+"call/Console/Viewer", c.Value)
 		time.Sleep(2 * time.Second)

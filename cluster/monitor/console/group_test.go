@@ -36,6 +36,9 @@ func simulatedJob(req *rppv1.GetRequest) (*rppv1.GetResponse, error) {
 	if bytes.HasPrefix(req.Id, []byte{4}) {
 		return cancelledJob(req.Id), nil
 	}
+	if bytes.HasPrefix(req.Id, []byte{6}) {
+		return jobWithoutTimeline(req.Id), nil
+	}
 	var r timeline.Recorder
 	accepted := time.Now().Truncate(time.Hour)
 	began := accepted.Add(30 * time.Millisecond)
@@ -43,6 +46,8 @@ func simulatedJob(req *rppv1.GetRequest) (*rppv1.GetResponse, error) {
 	var proved time.Time
 	if bytes.HasPrefix(req.Id, []byte{2}) {
 		proved = stolenAttempt(&r, began)
+	} else if bytes.HasPrefix(req.Id, []byte{5}) {
+		proved = takenOverAttempt(&r, began)
 	} else { // This is the largest proving group. After a zero byte, the group has also compared its results.
 		proved, _ = timelinetest.Attempt(&r, began, bytes.HasPrefix(req.Id, []byte{0}))
 	}
@@ -68,6 +73,7 @@ func runningJob(id []byte) *rppv1.GetResponse {
 	}
 	return &rppv1.GetResponse{Timeline: &rppv1.Timeline{Spans: spans}, Job: &rppv1.Job{
 		Id: id, State: rppv1.JobState_JOB_STATE_RUNNING, AcceptedMs: time.Now().UnixMilli() - 170e3, Device: "worker-1/0",
+		Workers: 2, WorkerNames: []string{"worker-1", "worker-2"},
 		Spec:     &rppv1.Spec{Family: "state", Variant: "block-512", Profile: "production", Hash: "poseidon2"},
 		Progress: &rppv1.Progress{Stage: "quotient", Percent: 42, LeftMs: 203e3},
 	}}
@@ -97,6 +103,38 @@ func stolenAttempt(r *timeline.Recorder, at time.Time) time.Time {
 		at = at.Add(time.Second)
 	}
 	return at
+}
+
+// takenOverAttempt records a split over three devices, whose coordinator is lost halfway. The job ends before the last
+// helper has reported. It returns the end.
+func takenOverAttempt(r *timeline.Recorder, at time.Time) time.Time {
+	for _, group := range [][]*rppv1.Span{{
+		{Name: "conduct", Device: "worker-1/0", Outcome: "lost: the lease has expired"},
+		{Name: "help", Device: "worker-2/0", Outcome: "orphaned"},
+		{Name: "help", Device: "worker-3/0", Outcome: "orphaned"},
+	}, {
+		{Name: "conduct", Device: "worker-2/0", Outcome: "proved", TookOver: true},
+		{Name: "help", Device: "worker-3/0", Outcome: "revoked: the job has ended"},
+	}} {
+		end := at.Add(10 * time.Second)
+		for shard, lease := range group {
+			lease.Kind = timeline.Lease
+			r.Add(lease, at, end)
+			r.Add(&rppv1.Span{Kind: timeline.Step, Name: "evaluate", Device: lease.Device, Shards: []uint32{uint32(shard)}}, at, end)
+		}
+		at = end
+	}
+	return at
+}
+
+// jobWithoutTimeline has ended under a leader that is now stopped.
+func jobWithoutTimeline(id []byte) *rppv1.GetResponse {
+	now := time.Now().UnixMilli()
+	return &rppv1.GetResponse{Job: &rppv1.Job{
+		Id: id, State: rppv1.JobState_JOB_STATE_RELEASED, AcceptedMs: now - 5e3, FinishedMs: now, Device: "worker-1",
+		Spec:           &rppv1.Spec{Family: "state", Variant: "block-512", Profile: "production", Hash: "poseidon2"},
+		WorkersUnknown: "only the voter that was the leader has the job's timeline, and there is no answer from voter-2",
+	}}
 }
 
 // recordedSplit is a real job: the sample circuit on a local cluster, which a further worker joined during the proof.

@@ -35,6 +35,8 @@ func (d Endpoint) Private(ctx context.Context, idle time.Duration, invite func(p
 	mux := d.routes(ctx, s.base, s.admit)
 	mux.Handle("GET /enter/{ticket}", guarded(http.HandlerFunc(s.enter)))
 	mux.Handle("GET /", guarded(http.HandlerFunc(s.enter)))
+	// A page of an earlier run of the command calls below that run's path.
+	mux.Handle("POST /", guarded(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { refuse(w, errNoSession) })))
 	s.renew()
 	return mux
 }
@@ -52,7 +54,7 @@ func matches(secret, shown string) bool {
 	return secret != "" && subtle.ConstantTimeCompare([]byte(secret), []byte(shown)) == 1
 }
 
-var errNoSession = denied(fault.CodeUnauthenticated, "This browser has no session. A login URL works only once, and an idle session expires.",
+var errNoSession = denied(fault.CodeUnauthenticated, "This browser has no session. A login URL works only once, and a session ends when it is idle or the command restarts.",
 	"open the latest login URL that the command printed, or restart 'rpp-node console'")
 
 func (s *session) enter(w http.ResponseWriter, r *http.Request) {

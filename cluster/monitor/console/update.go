@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/consolev1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/monitor/health"
+	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/state/keys"
 )
 
@@ -117,7 +118,9 @@ func nodeOf(s *rppv1.StatusResponse, m *rppv1.Member, keyStates []map[string]str
 	} else {
 		n.SeenMs = m.SeenMs
 	}
-	if m.Quarantined {
+	hasUsableDevice := slices.ContainsFunc(m.Devices, func(d *rppv1.Device) bool { return !d.Quarantined })
+	// A voter has other work than proving, so it keeps its own state.
+	if m.Quarantined || m.Role == identity.Worker.String() && len(m.Devices) > 0 && !hasUsableDevice {
 		n.State = "quarantined"
 	} else if m.Draining {
 		n.State = "drained"

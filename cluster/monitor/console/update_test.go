@@ -84,3 +84,16 @@ func TestNodeHasItsResourcesAndFindings(t *testing.T) {
 		t.Errorf("findings %v, want only the first to belong to w1", u.Findings)
 	}
 }
+
+func TestWorkerWithoutAUsableDeviceIsQuarantined(t *testing.T) {
+	u := updateOf(&rppv1.StatusResponse{Members: []*rppv1.Member{
+		{Name: "w1", Role: "worker", Health: "healthy", Devices: []*rppv1.Device{{Quarantined: true}}},
+		{Name: "w2", Role: "worker", Health: "healthy", Devices: []*rppv1.Device{{Quarantined: true}, {}}},
+		{Name: "w3", Role: "worker", Health: "healthy"},
+	}}, nil)
+	for i, want := range []string{"quarantined", "healthy", "healthy"} {
+		if n := u.Changed[i]; n.State != want {
+			t.Errorf("%s is %s, want %s", n.Name, n.State, want)
+		}
+	}
+}

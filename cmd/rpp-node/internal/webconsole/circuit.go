@@ -39,7 +39,7 @@ func formatOutline(s custom.Circuit) *consolev1.Outline {
 			hiding += ". " + warning
 		}
 	}
-	out := &consolev1.Outline{Parameters: []*consolev1.Value{
+	out := &consolev1.Outline{Hiding: p.Hides(), Parameters: []*consolev1.Value{
 		{Name: "Protocol", Value: fmt.Sprintf("%s in format %s", o.Kind, o.Format)},
 		{Name: "Field", Value: fmt.Sprintf("%s, with an extension of degree %d", o.Field, o.Degree)},
 		{Name: "Hash suite", Value: hash},

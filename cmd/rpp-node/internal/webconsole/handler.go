@@ -71,6 +71,7 @@ func (v *viewer) handler() console.Endpoint {
 		"Cluster/LiftQuarantine":  console.Pass(v.Cluster.LiftQuarantine),
 		"Key/Rotate":              console.Pass(v.Keys.Rotate),
 		"Incident/ListIncidents":  console.Pass(prompt(v.Incidents.ListIncidents)),
+		"Incident/Quarantine":     console.Pass(v.Incidents.Quarantine),
 		"Incident/Lift":           console.Pass(v.Incidents.Lift),
 		"Control/GetControl":      console.Pass(prompt(v.Control.GetControl)),
 		"Control/Approve":         console.Pass(v.Control.Approve),

@@ -43,7 +43,7 @@ func (v *viewer) trace(ctx context.Context, req *rppv1.GetRequest) (*consolev1.D
 	if err != nil {
 		return nil, err
 	} else if resp.Timeline == nil {
-		return nil, fault.New(fault.CodeNotFound, "no reachable voter has the timeline of this job")
+		return nil, fault.New(fault.CodeNotFound, "the timeline is unknown: %s", resp.Job.GetWorkersUnknown())
 	}
 	file, err := jobs.ChromeTrace(resp.Timeline)
 	return &consolev1.Download{Data: file}, err

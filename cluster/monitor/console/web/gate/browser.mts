@@ -10,11 +10,16 @@ export const waitTimeout = 300e3;
 export const phone = { width: 390, height: 664 };
 export const desk = { width: 1280, height: 720 };
 
-export async function open(address: string): Promise<Page> {
-  const page = await browser.newPage({ viewport: desk });
+/** Counts a page's uncaught errors and violations of its policy as faults. */
+export function watch(page: Page): Page {
   page.setDefaultTimeout(waitTimeout);
   page.on("pageerror", (error) => faults.push(String(error)));
   page.on("console", (message) => message.text().includes("Content Security Policy") && faults.push(message.text()));
+  return page;
+}
+
+export async function open(address: string): Promise<Page> {
+  const page = watch(await browser.newPage({ viewport: desk }));
   await page.goto(address);
   await page.locator(".card").first().waitFor();
   return page;
@@ -48,13 +53,18 @@ export async function judge(page: Page, name: string) {
   for (const v of violations) if (v.impact === "serious" || v.impact === "critical") faults.push(`${name}: ${v.id}: ${v.nodes[0]?.html}`);
 }
 
-/** A phone shows a view's content without scrolling, below a short header. */
+/** A finger needs a link of this height. */
+const touchPx = 44;
+
+/** A phone shows a view's content without scrolling, below a header of one line and at most two rows of links. */
 async function checkFirstScreen(page: Page, name: string, content: string) {
   await page.setViewportSize(phone);
   await page.evaluate("scrollTo(0, 0)");
   await drawn(page);
   if (await page.locator("header nav").evaluate((nav) => nav.scrollWidth > nav.clientWidth)) faults.push(`${name}: on a phone, a part of the navigation is hidden`);
-  for (const [what, most] of [["header", 90], [content, phone.height]] as const) {
+  const lowest = await page.locator("header nav a").evaluateAll((links) => Math.min(...links.map((link) => link.getBoundingClientRect().height)));
+  if (lowest < touchPx) faults.push(`${name}: on a phone, a link of the navigation is ${lowest} px high`);
+  for (const [what, most] of [["header", 28 + 2 * touchPx], [content, phone.height]] as const) {
     const { y, height } = (await page.locator(what).first().boundingBox())!;
     if (y + height > most) faults.push(`${name}: on a phone, ${what} ends at ${y + height} px, want at most ${most}`);
   }

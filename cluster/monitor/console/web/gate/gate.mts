@@ -10,6 +10,7 @@ import { browser, card, checkTitle, confirm, drawn, faults, go, inspect, judge, 
 import { folder, found, nodes, operator, run, start, witness } from "./cluster.mts";
 import { checkAxis, checkFleet } from "./fleet.mts";
 import { checkGroups } from "./groups.mts";
+import { checkInteraction } from "./interaction.mts";
 import { leaderOn, successorOn } from "./leader.mts";
 import { visitUnderLoad } from "./load.mts";
 import { checkNodePages, checkPlan } from "./operations.mts";
@@ -46,6 +47,7 @@ async function download(page: Page, button: string): Promise<string> {
   return join(folder, file.suggestedFilename());
 }
 
+await checkInteraction(process.env.SIMULATED!);
 await visitUnderLoad(async (page, view, updates) => {
   await updates(2);
   await shot(page, `load-${view.toLowerCase()}`);
@@ -78,7 +80,8 @@ const foreign = /"id": "(\w{64})"/.exec(submit(2))![1]!;
 const acme = await consoleOf("--as", "acme");
 const own = await drop(acme, witness("consensus", 1), markup);
 await figure(acme).getByText("released").waitFor();
-assert.match(run("verify", await download(acme, "download proof")), /^verified consensus/);
+await download(acme, "download proof");
+assert.match(run(...(await acme.locator("code", { hasText: "rpp-node verify" }).innerText()).split(" ").slice(1)), /^verified consensus/);
 assert.ok(JSON.parse(readFileSync(await download(acme, "Download timeline"), "utf8")).traceEvents.length > 5);
 await sees(acme, /bits of proven security/);
 await sees(acme, markup);
@@ -94,6 +97,10 @@ const damaged = witness("pruning", 4);
 writeFileSync(damaged, readFileSync(damaged, "utf8").replace(/("parent": ?")[0-9a-fx]+/, `$1${"f".repeat(64)}`));
 await dropFile(acme, damaged, "");
 await sees(acme, /parent.*invalid digest/);
+await dropFile(acme, join(folder, "hostile.traces"), "");
+await sees(acme, /^hostile\.traces is a traces file/);
+await go(acme, "the circuit's page");
+await sees(acme, "rpp-node circuits register");
 const second = await drop(acme, witness("consensus", 2), "height-903627");
 await figure(acme).getByText("released").waitFor();
 await sees(acme, /bits of proven security/);
@@ -215,6 +222,7 @@ await drawn(acme);
 writeFileSync(join(folder, "empty.traces"), "");
 await submitTraces("empty.traces");
 await sees(acme, "The file empty.traces is empty.");
+assert.equal(await acme.locator(":focus").innerText(), "Submit");
 await acme.route("**/call/Job/Submit", async (route) => {
   await sees(acme, /^Uploading hostile\.traces/);
   await route.continue();
@@ -229,6 +237,12 @@ await sees(op, "their-secret");
 await op.getByLabel("Name, fingerprint or tenant").fill("acme");
 await op.getByText("their-secret").waitFor({ state: "detached" });
 await sees(op, markup);
+
+// A hiding circuit has a command in place of the form.
+run("circuits", "sample", "hiding", "--hiding", "--log-rows", "8");
+await acme.evaluate((id) => (location.hash = `circuit/acme/${id}`), register("hiding.circuit", "--as", "acme"));
+await card(acme, "Submit a job").getByText("rpp-node submit --circuit").waitFor();
+assert.equal(await acme.locator("input[type=file]").count(), 0);
 
 // The address accepts the short IDs that the page prints, and a job's key.
 await resolves(acme, `circuit/${mine.slice(0, 12)}`, `circuit/acme/${mine}`);
@@ -308,9 +322,14 @@ assert.doesNotMatch(await acme.locator("main").innerText(), /What the proof stat
 await shot(acme, "job-without-proof");
 await sees(acme, /^The job was cancelled by validator [0-9a-f]{16} at /);
 await acme.close();
-operator("cluster", "quarantine", "add", "device", "worker-2/0", "--reason", "its memory fails");
 await go(op, "Cluster");
-await sees(op, "its memory fails");
+await op.getByLabel(/^Subject/).selectOption("worker-2/0");
+await op.getByLabel("Reason for the quarantine").fill("its memory fails");
+await drawn(op);
+assert.match(await confirm(op, "Add to quarantine"), /^rpp-node cluster quarantine add device worker-2\/0 '--reason=its memory fails' --data /);
+assert.match(operator("cluster", "quarantine", "list"), /worker-2\/0.*its memory fails/);
+await card(op, "Quarantine").getByRole("cell", { name: "its memory fails" }).waitFor();
+await rowOf(op, "worker-2").locator(".mark").getByText("quarantined").waitFor();
 await inspect(op, "cluster", ".node");
 await sees(door, "no device takes work");
 await shot(door, "staged-2");
@@ -333,6 +352,8 @@ await op.reload();
 await sees(op, /^Proofs released: \d+\./); // the history has outlasted the leader that took it
 await op.locator(".plots canvas").nth(3).waitFor();
 await inspect(op, "now", ".finding p");
+await go(op, "Cluster");
+await sees(op, /^The decisions before the leader's election at .*Z are unknown/);
 
 // A worker dies, and another is removed once its name has been typed.
 nodes.get("worker-1")!.child.kill("SIGKILL");

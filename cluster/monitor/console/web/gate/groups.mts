@@ -29,6 +29,8 @@ export async function checkGroups(address: string) {
   await checkStolenJob(address);
   await checkRunningJob(address);
   await checkJobThatNeverRan(address);
+  await checkTakeover(address);
+  await checkUnknownWorkers(address);
 }
 
 /** A job of minutes has its progress, exact times, and one bar and one row for a run of stolen shards. */
@@ -70,5 +72,24 @@ async function checkJobThatNeverRan(address: string): Promise<void> {
   await sees(page, "The job was cancelled by operator 0123456789abcdef at");
   await page.locator(".figures > div", { hasText: "Worker" }).getByText("none", { exact: true }).waitFor();
   await shot(page, "job-never-ran");
+  await page.close();
+}
+
+/** After a takeover, the page counts the work of both groups. */
+async function checkTakeover(address: string): Promise<void> {
+  const page = await open(`${address}/#job/05${"0".repeat(62)}`);
+  await sees(page, "split over 3");
+  assert.deepEqual(await page.locator(".gantt > span:has(small)").allTextContents(), ["worker-1/0 20 %", "worker-2/0 40 %", "worker-3/0 40 %"]);
+  assert.doesNotMatch(await page.locator("main").innerText(), /no longer needed/);
+  await shot(page, "job-taken-over");
+  await page.close();
+}
+
+/** A job without a timeline is not shown as the work of the worker that has completed it. */
+async function checkUnknownWorkers(address: string): Promise<void> {
+  const page = await open(`${address}/#job/06${"0".repeat(62)}`);
+  await page.locator(".figures > div", { hasText: "Workers" }).getByText("unknown").waitFor();
+  await sees(page, "no answer from voter-2");
+  await shot(page, "job-unknown");
   await page.close();
 }

@@ -10,6 +10,8 @@ interface Span {
   reason?: string;
   shards?: number[];
   unfinished?: boolean;
+  start_us: string;
+  duration_us?: string;
 }
 
 /** The steps that work on the rows of a shard. The product lists the other steps, so a new step fails the comparison. */
@@ -18,6 +20,12 @@ const list = "\\d+(?:-\\d+|, \\d+)*";
 
 const distinct = (shards: number[]): number[] => [...new Set(shards)].sort((a, b) => a - b);
 const shardsOf = (steps: Span[]): number[] => steps.flatMap((s) => s.shards ?? []);
+
+/** The time of some requests. A request whose shards have moved for different reasons has several spans. */
+function timeOf(steps: Span[]): number {
+  const requests = new Map(steps.map((s) => [`${s.device} ${s.start_us}`, Number(s.duration_us ?? 0)]));
+  return [...requests.values()].reduce((sum, us) => sum + us, 0);
+}
 
 /** Reads the list of shards that a pattern captures in a text, such as "0-2, 5". */
 function listed(text: string, pattern: string): number[] {
@@ -46,7 +54,7 @@ export async function compareShards(page: Page, show: (...flags: string[]) => st
     assert.deepEqual(listed(summary, `^${device} +${role} .*? % +(${list})`), computed, `the summary's shards of ${device}`);
     assert.deepEqual(listed(timeline, `${device} +${role} +(${list}) .*\\(`), computed, `the timeline's shards of ${device}`);
 
-    const share = `${Math.round((100 * shardsOf(own).length) / shardsOf(results).length)} %`;
+    const share = `${Math.round((100 * timeOf(own)) / timeOf(results))} %`;
     await sees(page, `${device} ${share}`);
     assert.match(summary, new RegExp(`^${device} .* ${share} `, "m"));
     console.log(`shards of ${device}: ${computed.join(" ")} (${share})`);

@@ -1,7 +1,8 @@
 import { render } from "preact";
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { call, problemOf } from "./client";
 import type { Calls, Problem } from "./contracts";
+import { rememberFocus } from "./focus";
 import { commandLine, visible } from "./format";
 import { type Live, may } from "./live";
 import { Field, Trouble } from "./parts";
@@ -29,9 +30,20 @@ function Confirm<K extends keyof Calls>({ action, close }: { action: Action<K>; 
   const [typed, setTyped] = useState("");
   const sure = !action.destroys || typed.trim() === action.destroys;
   const title = action.title ?? `${action.label} ${action.destroys ?? ""}`;
-  const go = () => {
+  // The state changes the button only with the next frame, which a second click or key can precede.
+  const sent = useRef(false), closeButton = useRef<HTMLButtonElement>(null);
+  const go = async (event: MouseEvent): Promise<void> => {
+    if (sent.current || event.detail > 1) return; // The first click of a double click may have opened this dialog.
+    sent.current = true;
     set({ busy: true });
-    call(action.name, action.request).then((answer) => set({ done: action.said?.(answer) ?? "Done." }), (error) => set({ problem: problemOf(error) }));
+    try {
+      const answer = await call(action.name, action.request);
+      set({ done: action.said?.(answer) ?? "Done." });
+      closeButton.current?.focus();
+    } catch (error) {
+      sent.current = false;
+      set({ problem: problemOf(error) });
+    }
   };
   return (
     <>
@@ -41,11 +53,11 @@ function Confirm<K extends keyof Calls>({ action, close }: { action: Action<K>; 
       <pre>{visible(commandLine(action.command, action.live.viewer.flags, action.operand))}</pre>
       {action.destroys && !state.done && <Field label={`Type ${action.destroys} to confirm`} value={typed} set={setTyped} />}
       <Trouble problem={state.problem} />
-      <output>{state.busy ? "Working…" : state.done}</output>
+      <output>{state.busy ? "Working…" : visible(state.done ?? "")}</output>
       <div class="row">
-        <button disabled={state.busy} onClick={close}>Close</button>
+        <button ref={closeButton} aria-disabled={state.busy} onClick={() => !state.busy && close()}>Close</button>
         {!state.done && (
-          <button class={action.destroys ? "primary danger" : "primary"} disabled={state.busy || !sure} onClick={go}>
+          <button class={action.destroys ? "primary danger" : "primary"} disabled={!sure} aria-disabled={state.busy} onClick={go}>
             {state.problem ? "Try again" : action.destroys ? `${title} permanently` : "Confirm"}
           </button>
         )}
@@ -59,7 +71,14 @@ export function Act<K extends keyof Calls>(action: Action<K>) {
   const ask = () => {
     const dialog = document.body.appendChild(document.createElement("dialog"));
     dialog.ariaLabel = action.label;
-    dialog.addEventListener("close", () => dialog.remove());
+    const restoreFocus = rememberFocus(), closed = new AbortController();
+    addEventListener("hashchange", () => dialog.close(), closed); // The action belongs to the view that the user has left.
+    dialog.addEventListener("close", () => {
+      closed.abort();
+      render(null, dialog);
+      dialog.remove();
+      restoreFocus();
+    });
     render(<Confirm action={action} close={() => dialog.close()} />, dialog);
     dialog.showModal();
   };

@@ -36,7 +36,7 @@ export function useAddress(): Address {
   useEffect(() => {
     addEventListener("hashchange", () => {
       setHash(location.hash);
-      document.querySelector("h1")?.focus();
+      document.querySelector("h1")?.focus({ preventScroll: true });
     });
   }, []);
   const [place, query] = split(hash), [path = "", id = ""] = place.split(/\/(.*)/);
@@ -50,7 +50,7 @@ export function useAddress(): Address {
       }
       const text = `#${newPlace}${next.size ? `?${next}` : ""}`;
       setHash(text);
-      history.replaceState(null, "", text);
+      history.replaceState(history.state, "", text);
     };
     return { change: (changes: Changes) => write(place, changes), replaceId: (whole: string) => write(`${path}/${whole}`, {}) };
   }, [place]);

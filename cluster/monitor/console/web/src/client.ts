@@ -9,7 +9,10 @@ export class Refusal extends Error {
 
 export function problemOf(error: unknown): Problem {
   if (error instanceof Refusal) return error.problem;
-  return { code: "C509-unreachable", message: "The program that serves this page does not respond.", remedy: "restart the program, or open the console of another node" };
+  // Only the pages of 'rpp-node console' lie below a path, and each run of the command has a new path.
+  const remedy = location.pathname === "/" ? "start the node again, or open the console of another node"
+    : "start 'rpp-node console' again if it has stopped, and open the new link that it has printed; this page cannot reconnect after a restart";
+  return { code: "C509-unreachable", message: "The program that serves this page does not respond.", remedy };
 }
 
 export async function call<K extends keyof Calls>(name: K, request: Partial<Calls[K][0]>): Promise<Calls[K][1]> {

@@ -2,10 +2,12 @@ import { type ComponentType, options, render } from "preact";
 import { useCallback, useMemo, useState } from "preact/hooks";
 import { CurrentAddress, useAddress } from "./address";
 import type { Calls } from "./contracts";
+import { rememberFocus } from "./focus";
 import { moment, visible } from "./format";
 import { led, type Live, may, useLive } from "./live";
 import { aggregationFinder, circuitFinder, type Finder, fingerprintFinder, jobFinder, Lookup } from "./lookup";
 import { Mark, Trouble } from "./parts";
+import { keepScrollPositions } from "./scroll";
 import { ItemName } from "./title";
 import { Aggregation } from "./views/aggregation";
 import { Aggregations } from "./views/aggregations";
@@ -102,7 +104,12 @@ function Console() {
   );
 }
 
-options.debounceRendering = (draw) => void requestAnimationFrame(draw);
+options.debounceRendering = (draw) => void requestAnimationFrame(() => {
+  const restoreFocus = rememberFocus();
+  draw();
+  restoreFocus();
+});
+keepScrollPositions();
 const root = document.createElement("div");
 document.body.replaceChildren(root);
 render(<Console />, root);

@@ -1,18 +1,12 @@
 import type { VNode } from "preact";
 import type { Job } from "./contracts";
-import { brief, clock, hex, lasted, stateName, tenantsOf, visible } from "./format";
+import { brief, clock, hex, lasted, stateName, tenantsOf, unknown, visible } from "./format";
 import { circuitOf, JobLink, Mark, NodeLink } from "./parts";
 import { progressText } from "./progress";
-import { type Sorting, Table } from "./table";
+import { keyed, type Sorting, Table } from "./table";
 
 /** A list names this many workers of a split job, and counts the rest. */
 const workersNamed = 2;
-
-/** The workers of a job. If its timeline is not available, only the job's devices or the node that proved it are known. */
-export function workersOf(job: Job): string[] {
-  if (job.workerNames.length) return job.workerNames;
-  return [...new Set(job.device.split(", ").filter(Boolean).map((device) => device.split("/")[0]!))];
-}
 
 /** Links to nodes. The names are one string, separated by spaces, so that a table can tell that the cell has not changed. */
 export function NodeLinks({ names, most = Infinity }: { names: string; most?: number }): VNode {
@@ -28,6 +22,11 @@ export function NodeLinks({ names, most = Infinity }: { names: string; most?: nu
 const Workers = ({ names, split }: { names: string; split: boolean }): VNode => (
   <>{split && <><span class="badge">split</span> </>}<NodeLinks names={names} most={workersNamed} /></>
 );
+
+function workersCell(job: Job): VNode {
+  if (job.workersUnknown) return <span class="quiet" title={`Unknown: ${visible(job.workersUnknown)}.`}>{unknown}</span>;
+  return <Workers names={job.workerNames.join(" ")} split={job.workers > 1} />;
+}
 
 /** The progress stands below the circuit, because only that cell has the whole width on a phone. */
 function circuitAndProgress(job: Job): VNode {
@@ -47,10 +46,10 @@ const JobName = ({ id, keys }: { id: string; keys: string }): VNode => (
 
 export const JobTable = ({ jobs, nowMs, none, sorting }: { jobs?: Job[]; nowMs: string; none: string; sorting?: Sorting }): VNode => (
   <Table layout="jobs" heads={["Job", "State", "Duration", "Circuit", "Workers", "Tenant", "Accepted"]} none={none} sorting={sorting}
-    rows={jobs?.map((j) => [
+    rows={jobs?.map((j) => keyed(j.id, [
       <JobName id={j.id} keys={chosenKeys(j)} />, <Mark is={stateName(j.state)} />, <div class="lasted">{lasted(j, nowMs)}</div>, circuitAndProgress(j),
-      <Workers names={workersOf(j).join(" ")} split={j.workers > 1} />, tenantsOf(j), clock(j.acceptedMs, nowMs),
-    ])} />
+      workersCell(j), tenantsOf(j), clock(j.acceptedMs, nowMs),
+    ]))} />
 );
 
 interface JobPagesProps {

@@ -6,7 +6,7 @@ import type { Job, Problem } from "./contracts";
 import { hex, tenantsOf, visible } from "./format";
 import type { Live } from "./live";
 import { Card, pageRows, Trouble } from "./parts";
-import { Table } from "./table";
+import { keyed, Table } from "./table";
 
 /** An item that a short ID, a key or a name may stand for. */
 interface Match {
@@ -108,7 +108,7 @@ export function Lookup({ live, finder }: { live: Live; finder: Finder }): VNode 
   if (!matches?.length) return <Trouble problem={matches ? finder.none : problem} />;
   return (
     <Card title={`Several items match ${visible(text)}`} wide>
-      <Table heads={["ID", "Tenant"]} none="" rows={matches.map(({ id, tenant }) => [<a class="id" href={`#${path}/${id}`}>{id.slice(-64, -40)}</a>, tenant])} />
+      <Table heads={["ID", "Tenant"]} none="" rows={matches.map(({ id, tenant }) => keyed(id, [<a class="id" href={`#${path}/${id}`}>{id.slice(-64, -40)}</a>, tenant]))} />
     </Card>
   );
 }

@@ -14,6 +14,19 @@ function same(a: Children, b: Children): boolean {
   return true;
 }
 
+type Text = string | number | undefined;
+
+/** A row that may have links or buttons. The key names its item, so that the row and the focus in it stay with that item. */
+interface KeyedRow {
+  key: string | number;
+  cells: Children[];
+}
+
+/** Only a row of text may go without a key. */
+type Row = KeyedRow | Text[];
+
+export const keyed = (key: KeyedRow["key"], cells: Children[]): KeyedRow => ({ key, cells });
+
 interface DrawnRow {
   row: Children[];
   cells: VNode[];
@@ -21,10 +34,10 @@ interface DrawnRow {
 }
 
 /** Most updates change few cells. An unchanged cell or row keeps its element, so that Preact skips it. */
-function drawRow(row: Children[], heads: string[], before?: DrawnRow): DrawnRow {
+function drawRow({ key, cells: row }: KeyedRow, heads: string[], before?: DrawnRow): DrawnRow {
   const cells = row.map((cell, i) =>
     before && i < before.row.length && same(before.row[i], cell) ? before.cells[i]! : <td data-head={heads[i]}>{typeof cell === "string" ? visible(cell) : cell}</td>);
-  return before?.cells.length === cells.length && cells.every((cell, i) => cell === before.cells[i]) ? before : { row, cells, element: <tr>{cells}</tr> };
+  return before?.cells.length === cells.length && cells.every((cell, i) => cell === before.cells[i]) ? before : { row, cells, element: <tr key={key}>{cells}</tr> };
 }
 
 /** The order of a table. */
@@ -75,7 +88,7 @@ export function SortField({ order, columns, set }: Sorting): VNode {
 
 interface TableProps {
   heads: string[];
-  rows?: Children[][];
+  rows?: Row[];
   none: string;
   layout?: "jobs" | "workers" | "audit" | "grid" | "tiled" | "steps" | "failures";
   sorting?: Sorting;
@@ -83,7 +96,7 @@ interface TableProps {
 
 /** On a phone, a table of more than four columns stacks the cells of each row, unless it has a layout of its own. */
 export function Table({ heads, rows, none, layout, sorting }: TableProps) {
-  const kept = useRef<{ names: string; head: VNode; rows: DrawnRow[] }>(undefined);
+  const kept = useRef<{ names: string; head: VNode; rows: Map<KeyedRow["key"], DrawnRow> }>(undefined);
   const names = [...heads, sorting?.order.column, sorting?.order.descending].join("\n");
   if (!rows?.length) {
     kept.current = undefined;
@@ -91,6 +104,8 @@ export function Table({ heads, rows, none, layout, sorting }: TableProps) {
   }
   const before = kept.current?.names === names ? kept.current : undefined;
   const head = before?.head ?? <thead><tr>{heads.map((name) => <Head name={name} sorting={sorting} />)}</tr></thead>;
-  kept.current = { names, head, rows: rows.map((row, i) => drawRow(row, heads, before?.rows[i])) };
-  return <table class={layout ?? (heads.length > 4 ? "stacked" : "")}>{head}<tbody>{kept.current.rows.map((row) => row.element)}</tbody></table>;
+  const all = rows.map((row, i) => (Array.isArray(row) ? keyed(i, row) : row));
+  const drawn = all.map((row) => drawRow(row, heads, before?.rows.get(row.key)));
+  kept.current = { names, head, rows: new Map(all.map((row, i) => [row.key, drawn[i]!])) };
+  return <table class={layout ?? (heads.length > 4 ? "stacked" : "")}>{head}<tbody>{drawn.map((row) => row.element)}</tbody></table>;
 }

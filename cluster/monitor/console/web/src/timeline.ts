@@ -1,4 +1,4 @@
-import type { Span } from "./contracts";
+import type { Participant, Span } from "./contracts";
 import { percent, unknown } from "./format";
 import { kindOf, wordFor } from "./steps";
 
@@ -22,18 +22,16 @@ export interface Activity {
   joined: boolean;
   /** The server derives the remaining fields of a lease, as for 'jobs show'. */
   stolenShards: number[];
-  inFinalGroup: boolean;
-  share?: number | null;
   unneeded: boolean;
 }
 
 export function activitiesOf(spans: Span[]): Activity[] {
   const first = spans.reduce((least, s) => Math.min(least, +s.startUs), Infinity);
   return spans.map((s) => {
-    const { kind, device, reason, outcome, unfinished, plannedShards, joined, stolenShards, inFinalGroup, share, unneeded } = s;
+    const { kind, device, reason, outcome, unfinished, plannedShards, joined, stolenShards, unneeded } = s;
     const request = s.shards.length > 0;
     return {
-      kind, device, request, reason, outcome, unfinished, plannedShards, joined, stolenShards, inFinalGroup, share, unneeded,
+      kind, device, request, reason, outcome, unfinished, plannedShards, joined, stolenShards, unneeded,
       name: request ? wordFor(s.name) : s.name || kind, // Steps that share a word are joined.
       shards: kind === "lease" ? s.computedShards : s.notShards ? [] : s.shards,
       start: +s.startUs - first, took: +s.durationUs, bytes: +s.sentBytes + +s.receivedBytes,
@@ -62,19 +60,13 @@ function extend(run: Activity, a: Activity): void {
   run.unfinished = a.unfinished;
 }
 
-/** Returns each device's share of a split. Until a step has ended, it is the number of shards that the scheduler has planned. */
-export function sharesOf(all: Activity[]): Map<string, string> {
-  const shares = new Map<string, string>(), sums = new Map<string, number>();
-  for (const { device, share, plannedShards } of all.filter((a) => a.inFinalGroup)) {
-    if (typeof share === "number") {
-      sums.set(device, (sums.get(device) ?? 0) + share); // A device that has left a group may join it again.
-      shares.set(device, percent(sums.get(device)!));
-    } else {
-      shares.set(device, plannedShards ? `${shardCount(plannedShards)} planned` : unknown);
-    }
-  }
-  return shares;
+function shareOf({ share, plannedShards }: Participant): string {
+  if (typeof share === "number") return percent(share);
+  return plannedShards ? `${shardCount(plannedShards)} planned` : unknown;
 }
+
+/** Returns the text of each device's share of a split. The server computes the shares, as for 'jobs show'. */
+export const sharesOf = (participants: Participant[]): Map<string, string> => new Map(participants.map((p) => [p.device, shareOf(p)]));
 
 /**
  * Returns the leases with the bytes of their devices, the shards that moved to each device in each step, and each step of a

@@ -7,7 +7,7 @@ import { Download, UncheckedLeaves } from "../download";
 import { clock, hex, lasted, progressOf, stateOf } from "../format";
 import { type Live, stateStamp } from "../live";
 import { AggregationLink, Card, Field, firstWithin, JobLink, Mark, Pages, pageRows, Trouble, usePage } from "../parts";
-import { Table } from "../table";
+import { keyed, Table } from "../table";
 
 // The API lists at most this many aggregations.
 const mostListed = 1000;
@@ -15,10 +15,10 @@ const states = ["running", "released", "failed", "cancelled"];
 
 export const AggregationTable = ({ of, nowMs, none }: { of?: Aggregation[]; nowMs: string; none: string }) => (
   <Table heads={["Aggregation", "State", "Inputs released", "Nodes released", "Duration", "History", "Tenant", "Accepted"]} none={none}
-    rows={of?.map((a) => [
+    rows={of?.map((a) => keyed(`${a.tenant}/${a.id}`, [
       <><AggregationLink id={a.id} />{a.seal && <span class="quiet"> sealed</span>}</>, <Mark is={progressOf(a)} />,
       `${a.inputsReleased} of ${a.inputs}`, `${a.nodesReleased} of ${a.nodes}`, lasted(a, nowMs), a.history, a.tenant, clock(a.acceptedMs, nowMs),
-    ])} />
+    ]))} />
 );
 
 /** The heads are read only while the list is open. */
@@ -44,12 +44,12 @@ function Histories({ live, tenant }: { live: Live; tenant: string }) {
     <Card title="Histories" wide>
       <Trouble problem={failed ?? problem} />
       <Table heads={["History", "Tenant", "Proofs covered", "Head", "Updated", "Actions"]} none="There is no history. A history is a named aggregate that grows with each aggregation."
-        rows={answer?.histories.slice(first, first + pageRows).map((h) => [
+        rows={answer?.histories.slice(first, first + pageRows).map((h) => keyed(`${h.tenant}/${h.name}`, [
           h.name, h.tenant, h.leaves,
           <div>
             {h.head ? <JobLink id={h.head.id} /> : "none yet"}
             {h.appending && <p>appending <AggregationLink id={h.appending} /></p>}
-            {h.head && <EarlierHeads key={`${h.tenant}/${h.name}`} live={live} of={h} />}
+            {h.head && <EarlierHeads live={live} of={h} />}
           </div>,
           clock(h.updatedMs, live.status.nowMs),
           <div class="row">
@@ -58,7 +58,7 @@ function Histories({ live, tenant }: { live: Live; tenant: string }) {
               command={["validator", "histories", "remove", h.name, ...(live.viewer.tenant ? [] : [`--tenant=${h.tenant}`])]} operand={h.name}
               effect="The head of the history will then expire like any other job. Download the head first if you want to keep it." />
           </div>,
-        ])} />
+        ]))} />
       <Pages first={first} count={answer?.histories.length ?? 0} set={setFirst} />
       {answer?.histories.some((h) => h.head) && <UncheckedLeaves live={live} file="FILE" />}
     </Card>

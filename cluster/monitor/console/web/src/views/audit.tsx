@@ -5,7 +5,7 @@ import { useCall } from "../client";
 import { brief, moment } from "../format";
 import { type Live, may, stateStamp } from "../live";
 import { Card, Field, JobLink, Mark, Trouble } from "../parts";
-import { Table } from "../table";
+import { keyed, Table } from "../table";
 import { FamilyActions } from "./actions";
 
 function Approvals({ live }: { live: Live }) {
@@ -15,11 +15,11 @@ function Approvals({ live }: { live: Live }) {
       <Trouble problem={problem} />
       <Table heads={["Request", "Requested by", "Approved by", "Expires", "Action"]}
         none={answer?.approvers.length ? `Dual control is on. Dangerous commands need two of these approvers: ${answer.approvers.join(", ")}. No request is waiting.` : "Dual control is off. Any operator can run dangerous commands without approval."}
-        rows={answer?.requests.map(({ id, act, by, consents, untilMs, approved }) => [act, by, consents.join(", "), moment(untilMs), <>
+        rows={answer?.requests.map(({ id, act, by, consents, untilMs, approved }) => keyed(id, [act, by, consents.join(", "), moment(untilMs), <>
           {approved ? "Approved. " : <Act live={live} label="Approve" name="Control/Approve" request={{ id }} command={["cluster", "dual-control", "approve", id]}
             effect={`You allow ${by} to run this command once: ${act}. Your approval does not run the command.`} />}
           <Act live={live} label="Reject" name="Control/Reject" request={{ id }} command={["cluster", "dual-control", "reject", id]} effect={`You reject this request: ${act}.`} />
-        </>])} />
+        </>]))} />
     </Card>
   );
 }
@@ -32,14 +32,14 @@ function Incidents({ live }: { live: Live }) {
     <Card title="Incidents" wide>
       <Trouble problem={problem} />
       <Table heads={["Incident", "Family", "Reason", "Invalid proofs", "State"]} none="No incident has been recorded."
-        rows={answer?.incidents.map(({ id, family, reason, suspects, aggregates, proofs, checkedMs, liftedMs }) => [
+        rows={answer?.incidents.map(({ id, family, reason, suspects, aggregates, proofs, checkedMs, liftedMs }) => keyed(id, [
           id, family, reason, <div>
             {+checkedMs ? <>{suspects.length} of {proofs}{links(suspects)}</> : "not checked yet"}
             {aggregates.length > 0 && <details><summary>Aggregates in doubt: {aggregates.length}</summary>{links(aggregates)}</details>}
           </div>, +liftedMs ? `lifted ${moment(liftedMs)}` : <>
             <Mark is="frozen" /> <Act live={live} label="Lift" name="Incident/Lift" request={{ id }} command={["incident", "lift", id]} operand={id}
               effect={`The cluster resumes ${family} jobs, unless another incident also freezes this family. If dual control is on, this action needs approval.`} />
-          </>])} />
+          </>]))} />
     </Card>
   );
 }

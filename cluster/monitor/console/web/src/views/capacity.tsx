@@ -5,7 +5,7 @@ import type { Curve } from "../contracts";
 import { duration, percent, unknown } from "../format";
 import { type Live, may, whyUnknown } from "../live";
 import { Card, Facts, Trouble } from "../parts";
-import { Table } from "../table";
+import { keyed, Table } from "../table";
 import { axis, colour, Plot } from "../plot";
 
 function CurvePlot({ curve: { points } }: { curve: Curve }) {
@@ -32,10 +32,10 @@ function Forecast() {
           <h3>{c.kind}: {c.knee < 0 ? "each added device still lowers the latency" : `more than ${c.knee} ${c.knee === 1 ? "device" : "devices"} would hardly lower the latency`}</h3>
           <CurvePlot curve={c} />
           <Table layout="grid" heads={["Devices", "Simulated p95", "Refused", "Busy", "Proving times"]} none=""
-            rows={c.points.map((p) => [
+            rows={c.points.map((p) => keyed(p.count, [
               p.count === c.present ? <b>{p.count} (now)</b> : p.count,
               p.p95Ms ? duration(p.p95Ms) : "–", percent(p.refused), percent(p.busy), p.assumed ? "assumed" : "measured",
-            ])} />
+            ]))} />
         </>
       ))}
       {answer?.notes.map((note) => <p class="quiet">{note}</p>)}

@@ -2,9 +2,9 @@ import { useCall } from "../client";
 import { bits, fromHex, hasProof, lasted, moment, size, stateName, typicalDuration, unknown } from "../format";
 import { jobStamp, type Live, may, stateStamp } from "../live";
 import { Card, Facts, JobLink, Mark, Trouble } from "../parts";
-import { Table } from "../table";
+import { keyed, Table } from "../table";
 import { useItemName } from "../title";
-import { SubmitTraces } from "./submit";
+import { SubmitHiding, SubmitTraces } from "./submit";
 
 const limit = 20;
 
@@ -20,6 +20,7 @@ export function Circuit({ live, id }: { live: Live; id: string }) {
   if (!circuit) return <Trouble problem={problem} />;
   const jobs = listed.answer?.jobs, tables = outline.answer?.tables;
   const proved = jobs?.find(hasProof);
+  const Form = outline.answer?.hiding ? SubmitHiding : SubmitTraces;
   const lookups = tables?.flatMap((t) => t.lookups.map((l) => [t.name, l.bus, l.kind, l.columns, l.messages]));
   return (
     <>
@@ -46,13 +47,13 @@ export function Circuit({ live, id }: { live: Live; id: string }) {
       </Card>
       <Card title="Newest jobs" wide>
         <Table heads={["Job", "State", "Duration", "Rows", "Bits", "Traces", "Accepted"]} none="The circuit has no recent jobs."
-          rows={jobs?.map((j) => [
+          rows={jobs?.map((j) => keyed(j.id, [
             <JobLink id={j.id} />, <Mark is={stateName(j.state)} />, lasted(j, live.status.nowMs), j.spec?.logHeights.map((h) => `2^${h}`).join(", "), bits(j),
             `${size(+j.witnessBytes)}, ${j.spec?.attached ? "attached" : "stored"}`, moment(j.acceptedMs),
-          ])} />
+          ]))} />
         <p><a href={`#jobs/${text}`}>All jobs of this circuit</a></p>
       </Card>
-      {may(live, "Job/Submit") && <SubmitTraces live={live} tenant={circuit.tenant} fingerprint={fingerprint} />}
+      {may(live, "Job/Submit") && outline.answer && <Form live={live} tenant={circuit.tenant} fingerprint={fingerprint} />}
     </>
   );
 }

@@ -3,8 +3,8 @@ import { useCall } from "../client";
 import type { CircuitSettings } from "../contracts";
 import { bits, hasProof, hex, moment, typicalDuration } from "../format";
 import { jobStamp, type Live, stateStamp } from "../live";
-import { Card, CircuitLink, Field, Pages, pageRows, Trouble, usePage } from "../parts";
-import { Table } from "../table";
+import { Card, CircuitLink, Field, Pages, pageRows, Remedy, Trouble, usePage } from "../parts";
+import { keyed, Table } from "../table";
 
 // The tables, bits and durations come from this many of the newest jobs.
 const recentJobs = 100;
@@ -12,6 +12,11 @@ const recentJobs = 100;
 function policy({ enabled, floorConjecturedBits, floorProvenBits }: CircuitSettings): string {
   if (!enabled) return "This cluster does not accept users' circuits.";
   return `A job needs at least ${floorConjecturedBits} conjectured and ${floorProvenBits} proven bits of security.`;
+}
+
+function howToRegister(settings?: CircuitSettings | null): string {
+  const register = "register a circuit with 'rpp-node circuits register FILE'";
+  return settings?.enabled ? register : `have an operator run 'rpp-node circuits enable', and then ${register}`;
 }
 
 export function Circuits({ live }: { live: Live }) {
@@ -34,11 +39,12 @@ export function Circuits({ live }: { live: Live }) {
         rows={found?.slice(first, first + pageRows).map((c) => {
           const own = jobs.filter((j) => j.spec?.keyFingerprint === c.fingerprint && j.spec.tenant === c.tenant);
           const proved = own.find(hasProof);
-          return [
+          return keyed(`${c.tenant}/${c.fingerprint}`, [
             <CircuitLink tenant={c.tenant} fingerprint={c.fingerprint} name={c.name} />, c.tenant, own[0]?.spec?.logHeights.length, proved && bits(proved),
             `${c.liveJobs} unfinished, ${c.finishedJobs} ended`, typicalDuration(own), moment(c.lastUsedMs),
-          ];
+          ]);
         })} />
+      {answer?.circuits.length === 0 && <Remedy text={howToRegister(answer.settings)} flags={live.viewer.flags} />}
       <Pages first={first} count={found?.length ?? 0} set={setFirst} />
       <p class="quiet">Tables, bits and durations come from the {recentJobs} newest jobs of all listed circuits. {answer?.settings && policy(answer.settings)}</p>
     </Card>

@@ -1,11 +1,10 @@
 import { useMemo } from "preact/hooks";
-import { Act } from "../act";
-import { useCall } from "../client";
-import { duration, moment, person, unknown, visible } from "../format";
-import { type Live, may, quorumText, stateStamp, whyUnknown } from "../live";
-import { Card, Mark, pageRows, Pages, Trouble, usePage } from "../parts";
-import { Table } from "../table";
+import { duration, moment, unknown, visible } from "../format";
+import { type Live, may, quorumText, whyUnknown } from "../live";
+import { Card, Mark, pageRows, Pages, usePage } from "../parts";
+import { keyed, Table } from "../table";
 import { Voters } from "./nodes";
+import { Quarantine } from "./quarantine";
 import { Workers } from "./workers";
 
 const certificatesShown = 5;
@@ -19,30 +18,16 @@ function Keys({ live }: { live: Live }) {
   return useMemo(() => (
     <>
       <Table heads={["Node", ...viewer.families]} none={why || "No node is known."}
-        rows={nodes.map((n) => [n.name, ...n.keys.map((state) => (state ? <Mark is={state} /> : "–"))])} />
+        rows={nodes.map((n) => keyed(n.name, [n.name, ...n.keys.map((state) => (state ? <Mark is={state} /> : "–"))]))} />
       <Pages first={first} count={count} set={setFirst} />
     </>
   ), [why, count, first, nodes.map((n) => n.name + n.keys.join()).join()]);
 }
 
-function Quarantine({ live }: { live: Live }) {
-  const { answer, problem } = useCall("Cluster/ListQuarantine", {}, stateStamp(live));
-  return (
-    <Card title="Quarantine" wide>
-      <Trouble problem={problem} />
-      <Table heads={["Subject", "Evidence", "Added by", "Since", "Action"]} none="Nothing is in quarantine."
-        rows={answer?.entries.map(({ kind, subject, tenant, reason, by, atMs }) => [`${kind} ${subject} ${tenant}`, reason, person(by), moment(atMs),
-          <Act live={live} label="Lift" name="Cluster/LiftQuarantine" request={{ kind, subject, tenant }}
-            effect={`The cluster will use the ${kind} ${subject} again. Fix the cause first. If dual control is on, this action needs approval.`}
-            command={["cluster", "quarantine", "lift", kind, subject, ...(tenant ? [`--tenant=${tenant}`] : [])]} operand={subject} />])} />
-    </Card>
-  );
-}
-
 export function Cluster({ live }: { live: Live }) {
   const { nodes, status } = live;
   const noMembers = whyUnknown(live, "members"), noDecisions = whyUnknown(live, "decisions");
-  const quorum = quorumText(live);
+  const quorum = quorumText(live), elected = moment(status.leaderSinceMs);
   const ending = nodes.filter((n) => +n.certificateEndMs).sort((a, b) => +a.certificateEndMs - +b.certificateEndMs);
   return (
     <>
@@ -53,8 +38,9 @@ export function Cluster({ live }: { live: Live }) {
       </Card>
       <Workers live={live} rows={pageRows} />
       <Card title="Steals, hedges and splits">
-        <Table heads={["Time", "Decision", "From", "To"]} none={noDecisions || "No job was stolen, hedged or split recently."}
+        <Table heads={["Time", "Decision", "From", "To"]} none={noDecisions || "This leader has no recent steal, hedge or split."}
           rows={status.decisions.map((d) => [moment(d.atMs).slice(11), d.kind, d.from || (sources[d.kind] ?? unknown), d.device || "the queue"])} />
+        {!noDecisions && <p class="quiet">The decisions before the leader's election{elected && ` at ${elected}`} are unknown, because only a leader keeps them.</p>}
       </Card>
       <Card title="Certificates that expire first">
         <Table heads={["Node", "Expires in"]} none={noMembers || "No node has reported its certificate."}

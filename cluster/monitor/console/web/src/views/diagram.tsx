@@ -2,7 +2,7 @@ import { useMemo, useRef } from "preact/hooks";
 import { useIndex } from "../address";
 import { hex, lasted, visible } from "../format";
 import { Card, Mark, Program } from "../parts";
-import { Table } from "../table";
+import { keyed, Table } from "../table";
 import { type Branch, drawnInputs, drawnJoins, inputsBelow, nameOf, range, surrounding } from "../tree";
 import { Overview } from "./overview";
 
@@ -87,10 +87,10 @@ export function Diagram({ all, start, nowMs }: { all: Branch[]; start: number; n
       {active.length > 0 && (
         <Card title="Failed, cancelled and running jobs" wide>
           <Table heads={["Job", "State", "Device", "Time", "Position"]} none=""
-            rows={active.slice(0, listedJobs).map((b) => [
+            rows={active.slice(0, listedJobs).map((b) => keyed(b.place, [
               <a href={`#job/${hex(b.entry.job)}`}>{nameOf(b)}</a>, <Mark is={b.state} />, b.entry.device, lasted(b.entry, nowMs),
               <button class="small" aria-label={`Show in the tree: ${nameOf(b)}`} onClick={() => show(surrounding(b))}>Show in the tree</button>,
-            ])} />
+            ]))} />
           {active.length > listedJobs && <p class="quiet">{active.length - listedJobs} more are not listed.</p>}
         </Card>
       )}

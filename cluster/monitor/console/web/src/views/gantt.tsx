@@ -120,23 +120,18 @@ const precise = (ms: number, rangeMs: number): string => (rangeMs < 400 && ms >=
 interface GanttProps {
   of?: Timeline | null;
   running: boolean;
-  neverRan: boolean;
+  /** Says why there are no spans. */
+  none: string;
 }
 
-function whyEmpty({ of, running, neverRan }: GanttProps): string {
-  if (neverRan) return "The job never ran.";
-  if (!of) return "No reachable voter has the timeline of this job.";
-  return running ? "The job has not been assigned to a device yet." : "The job never ran, or ran only before a change of leader.";
-}
-
-export function Gantt({ of, running, neverRan }: GanttProps): VNode {
+export function Gantt({ of, running, none }: GanttProps): VNode {
   const [every, setEvery] = useFlag("steps");
   const [chosen, choose] = useText("device");
   const [zoom, setZoom] = useZoom(wholeJob, leastMs);
   const all = useMemo(() => activitiesOf(of?.spans ?? []), [of]);
   return useMemo(() => {
-    if (!of?.spans.length) return <p class="quiet">{whyEmpty({ of, running, neverRan })}</p>;
-    const lanes = [...new Set(all.map((a) => a.device))], shares = sharesOf(all);
+    if (!of?.spans.length) return <p class="quiet">{none}</p>;
+    const lanes = [...new Set(all.map((a) => a.device))], shares = sharesOf(of.participants);
     const devices = lanes.filter(Boolean), dense = devices.length > roomyDevices, device = devices.includes(chosen) ? chosen : devices[0]!;
     const rows = every ? all.filter((a) => !dense || a.device === device) : summarise(all);
     const bounds: Range = [0, all.reduce((most, a) => Math.max(most, a.start + a.took), 1) / 1e3], range = rangeOf(zoom, bounds);
@@ -154,9 +149,9 @@ export function Gantt({ of, running, neverRan }: GanttProps): VNode {
           <button aria-pressed={every} onClick={() => setEvery(!every)}>List every step</button>
           {every && dense && <Field label="Steps of" options={devices} value={device} set={choose} />}
         </div>
-        <Table layout="steps" heads={["Activity", "Device", "Start", "Duration", "Transferred", "Reason and outcome"]} none="The job has not been assigned to a device yet."
+        <Table layout="steps" heads={["Activity", "Device", "Start", "Duration", "Transferred", "Reason and outcome"]} none=""
           rows={rows.map((a) => [what(a), a.device, exact(a.start / 1e3), exact(a.took / 1e3), a.bytes ? size(a.bytes) : "", why(a)])} />
       </>
     );
-  }, [of, every, chosen, zoom, running, neverRan]);
+  }, [of, every, chosen, zoom, running, none]);
 }

@@ -1,10 +1,11 @@
+import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { Act } from "../act";
 import { useCall } from "../client";
-import type { Problem } from "../contracts";
+import type { Job as JobMessage, Problem } from "../contracts";
 import { Download, UncheckedLeaves } from "../download";
 import { bits, bothMoments, fromHex, hasProof, lasted, moment, size, stateName, unfinished, unknown, visible } from "../format";
-import { NodeLinks, workersOf } from "../jobtable";
+import { NodeLinks } from "../jobtable";
 import { jobStamp, led, type Live, may } from "../live";
 import { isMissing, jobFinder, Lookup } from "../lookup";
 import { Card, circuitOf, Facts, Mark, Trouble } from "../parts";
@@ -16,6 +17,19 @@ import { Children, Uses } from "./relatives";
 const withdrawal = "This withdraws your request. The job is cancelled unless another tenant has requested the same proof.";
 const cancellation = "This cancels the job for every tenant that has requested it.";
 const manySpans = 500, endedMs = 15e3;
+
+function workersFigure(job: JobMessage): [name: string, value: ComponentChildren] {
+  if (job.workersUnknown) return ["Workers", unknown];
+  if (job.workers > 1) return ["Workers", `split over ${job.workers}`];
+  if (job.workers) return ["Worker", <NodeLinks names={job.workerNames[0]!} />];
+  return ["Worker", unfinished(job.state) ? "none yet" : job.neverRan ? "none" : "none recorded"];
+}
+
+function whyNoTimeline(job: JobMessage): string {
+  if (job.neverRan) return "The job never ran.";
+  if (job.workersUnknown) return "The timeline is unknown.";
+  return unfinished(job.state) ? "The job has not been assigned to a device yet." : "No attempt at the job is recorded.";
+}
 
 export function Job({ live, id: text }: { live: Live; id: string }) {
   const id = fromHex(text);
@@ -32,16 +46,17 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
   if (isMissing(problem)) return <Lookup live={live} finder={jobFinder} />; // A key may look like an ID.
   if (!job) return <Trouble problem={problem} />;
   const proved = hasProof(job), weakness = job.spec?.weakness && `Circuit version ${job.spec.version} is superseded: ${job.spec.weakness}`;
-  const saved = { live, id, failed: setFailed }, workers = workersOf(job), file = stem + (node ? ".aggregate" : ".proof");
-  const noWorker = unfinished(job.state) ? "none yet" : job.neverRan ? "none" : answer.timeline ? "none recorded" : unknown;
+  const saved = { live, id, failed: setFailed }, workers = job.workerNames, file = stem + (node ? ".aggregate" : ".proof");
+  const verify = registered ? "--circuit FILE --statement FILE" : `--chain-id ${live.status.chainId}`;
   return (
     <>
       <Facts large of={[
         ["State", <output><Mark is={stateName(job.state)} /></output>],
         ["Circuit", circuitOf(job)],
         [unfinished(job.state) ? "Time so far" : "Duration", lasted(job, live.status.nowMs)],
-        workers.length > 1 ? ["Workers", job.workers > 1 ? `split over ${workers.length}` : workers.length] : ["Worker", workers.length ? <NodeLinks names={workers[0]!} /> : noWorker],
+        workersFigure(job),
       ]} />
+      {job.workersUnknown && <p class="wide">It is unknown which workers have taken part: {visible(job.workersUnknown)}.</p>}
       {job.cancelledBy && <p class="wide">The job was cancelled by {visible(job.cancelledBy)} at {moment(job.finishedMs)}.</p>}
       {job.progress && <ProgressBar of={job.progress} />}
       <Trouble problem={failed ?? (job.code ? { code: job.code, message: job.reason, remedy: job.remedy } : undefined)} />
@@ -60,7 +75,7 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
         </p>
       )}
       <Card title="Timeline" wide>
-        <Gantt of={answer.timeline} running={unfinished(job.state)} neverRan={job.neverRan} />
+        <Gantt of={answer.timeline} running={unfinished(job.state)} none={whyNoTimeline(job)} />
         {!!answer.timeline?.spans.length && may(live, "Console/Trace") && (
           <div class="row">
             <Download {...saved} label="Download timeline" name="Console/Trace" file={`${stem}.timeline.json`} />
@@ -78,13 +93,14 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
       <Card title={proved ? "Request and soundness" : "Request"}>
         <Facts of={[
           ["Job", text], ["Accepted", bothMoments(job.acceptedMs)], ["Deadline", bothMoments(job.deadlineMs)], ["Priority", job.priority || ""],
-          ["Scheduler", job.decision], ["Device", unfinished(job.state) ? job.device : ""],
-          ["Workers", workers.length > 1 ? <NodeLinks names={workers.join(" ")} /> : ""], [node ? "Voters that checked its proof" : "Voters that verified it", job.receipts.length || ""],
+          ["Scheduler", job.decision], ["Device", unfinished(job.state) ? job.device : ""], ["Completed by", proved && job.workersUnknown ? job.device : ""],
+          [job.workersUnknown ? "Known workers" : "Workers", workers.length > (job.workersUnknown ? 0 : 1) ? <NodeLinks names={workers.join(" ")} /> : ""], [node ? "Voters that checked its proof" : "Voters that verified it", job.receipts.length || ""],
           ...job.subscriptions.map((s): [string, string] => [`Idempotency key of ${s.tenant}`, s.idempotencyKey]),
           node ? ["Merkle hash", job.spec?.hash] : ["Profile", `${job.spec?.profile}, ${job.spec?.hash} tree`],
           ["Traces", registered ? `${size(+job.witnessBytes)}, ${job.spec?.attached ? "attached: the caller sends them to the worker, and no voter stores them" : "stored by the voters"}` : ""],
           ["Bits", registered && proved ? bits(job) : ""], ["Warning", job.securityWarning || weakness || ""],
         ]} />
+        {proved && !node && !weakness && <p>Anyone can check the downloaded file with: <code>rpp-node verify {file} {verify}</code></p>}
         {proved && !!statement.answer?.provenBits && !job.securityWarning && !weakness && (
           <p>
             The proof has at least <b>{Math.floor(statement.answer.provenBits)} bits</b> of proven security: an attempt to prove a false statement succeeds with a probability of at most 1 in

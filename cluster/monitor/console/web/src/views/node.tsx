@@ -3,12 +3,12 @@ import { useMemo } from "preact/hooks";
 import { Act } from "../act";
 import { usePageTokens } from "../address";
 import { useCall } from "../client";
-import type { NodeUpdate } from "../contracts";
+import type { ListResponse, NodeUpdate } from "../contracts";
 import { moment, size, timeLeft, unknown, visible } from "../format";
 import { JobPages, JobTable } from "../jobtable";
 import { type Live, may, slowJobStamp, whyUnknown } from "../live";
 import { Card, Facts, JobLink, Mark, Trouble } from "../parts";
-import { Table } from "../table";
+import { keyed, Table } from "../table";
 import { Findings } from "./findings";
 import { contactOf, outdated, stateOf } from "./nodes";
 import { isProver } from "./workers";
@@ -27,26 +27,32 @@ function Devices({ live, of: n }: NodeProps): VNode {
       <Table layout="tiled" heads={["Device", "Kind", "State", "Threads", "Memory limit", "Running job", "Time left", "Jobs waiting"]} none="This node has reported no device."
         rows={n.devices.map((d) => {
           const running = d.state === "running";
-          return [
+          return keyed(d.name, [
             d.name, d.kind, d.state, d.threads || unknown, d.memoryBytes ? size(d.memoryBytes) : "none reported",
             !running ? "–" : d.job ? <JobLink id={d.job} /> : "not shown", running && d.leftMs ? timeLeft(d.leftMs) : "–", queueKnown ? d.queued : unknown,
-          ];
+          ]);
         })} />
     </Card>
   );
 }
 
+function whyNoJobs(list?: ListResponse): string {
+  const found = list?.workersUnknownCount ? "is known to have run here" : "has run here";
+  return list?.nextPage ? `No job on this page ${found}. Choose Older to search further.` : `No job that you may see ${found}.`;
+}
+
 function RecentJobs({ live, of: { name } }: NodeProps): VNode {
   const [pages, setPages] = usePageTokens();
   const { answer, problem } = useCall("Job/List", { worker: name, limit, page: pages.at(-1) }, slowJobStamp(live));
-  const table = useMemo(() => (
-    <JobTable jobs={answer?.jobs} nowMs={live.status.nowMs}
-      none={answer?.nextPage ? "No job on this page ran here. Choose Older to search further." : "No job that you may see has run here."} />
-  ), [answer]);
+  const table = useMemo(() => <JobTable jobs={answer?.jobs} nowMs={live.status.nowMs} none={whyNoJobs(answer)} />, [answer]);
+  const unknownCount = answer?.workersUnknownCount;
   return (
     <Card title="Recent jobs" wide>
       <Trouble problem={problem} />
       {table}
+      {!!unknownCount && (
+        <p>It is unknown whether {unknownCount === 1 ? "1 job" : `${unknownCount} jobs`} ran here: {visible(answer.workersUnknown)}.</p>
+      )}
       <JobPages pages={pages} next={answer?.nextPage} set={setPages} />
     </Card>
   );
@@ -66,6 +72,7 @@ function Maintenance({ live, of: { name: node, draining: undo, role, devices } }
           effect={`The certificate of ${node} is revoked, and the machine can only join again as a new node.${
             voter ? " The cluster will have one voter fewer. If dual control is on, this action needs approval." : ""}`} />
       </div>
+      {devices.length > 0 && <p class="quiet">To keep work off a faulty device, add it to the quarantine on the page <a href="#cluster">Cluster</a>.</p>}
     </Card>
   );
 }
@@ -96,9 +103,11 @@ export function Node({ live, id }: { live: Live; id: string }): VNode {
           ["Certificate", +n.certificateEndMs ? `expires at ${moment(n.certificateEndMs)}` : unknown], ["Last contact", contactOf(n, live.status.nowMs)],
         ]} />
       </Card>
-      <Card title="Circuit keys">
-        {noKeys ? <p class="quiet">{visible(noKeys)}</p> : <Facts of={live.viewer.families.map((family, i) => [family, n.keys[i] ? <Mark is={n.keys[i]} /> : ""])} />}
-      </Card>
+      {(noKeys || n.keys.some(Boolean)) && (
+        <Card title="Circuit keys">
+          {noKeys ? <p class="quiet">{visible(noKeys)}</p> : <Facts of={live.viewer.families.map((family, i) => [family, n.keys[i] ? <Mark is={n.keys[i]} /> : ""])} />}
+        </Card>
+      )}
       {may(live, "Cluster/Drain") && <Maintenance live={live} of={n} />}
     </>
   );

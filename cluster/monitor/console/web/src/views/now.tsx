@@ -2,7 +2,7 @@ import { className, duration, percent, timeLeft, unknown, visible } from "../for
 import { NodeLinks } from "../jobtable";
 import { type Live, may, quorumText, whyUnknown } from "../live";
 import { Card, Facts, JobLink, Mark } from "../parts";
-import { Table } from "../table";
+import { keyed, Table } from "../table";
 import { Findings } from "./findings";
 import { LastHour } from "./history";
 import { NewestJobs, RecentFailures } from "./recent";
@@ -45,7 +45,7 @@ export function Now({ live }: { live: Live }) {
       </Card>
       <Card title="Running">
         <Table heads={["Device", "Job", "Time left"]} none={noQueue || "No job is running."}
-          rows={running.slice(0, runningShown).map((d) => [d.name, d.job ? <JobLink id={d.job} /> : "not shown", d.leftMs ? timeLeft(d.leftMs) : unknown])} />
+          rows={running.slice(0, runningShown).map((d) => keyed(`${d.name} ${d.job}`, [d.name, d.job ? <JobLink id={d.job} /> : "not shown", d.leftMs ? timeLeft(d.leftMs) : unknown]))} />
         {running.length > runningShown && <p><a href="#fleet">{running.length - runningShown} more</a></p>}
       </Card>
       {may(live, "Job/List") && <NewestJobs live={live} />}

@@ -5,7 +5,7 @@ import { clock, tenantsOf } from "../format";
 import { JobTable } from "../jobtable";
 import { type Live, slowJobStamp, whyUnknown } from "../live";
 import { Card, circuitOf, JobLink, Trouble } from "../parts";
-import { Table } from "../table";
+import { keyed, Table } from "../table";
 
 const limit = 5;
 const dayMs = 864e5;
@@ -23,9 +23,9 @@ export function RecentFailures({ live }: { live: Live }): VNode {
     const jobs = why ? [] : all?.filter((j) => +j.finishedMs > +nowMs - dayMs).sort((a, b) => +b.finishedMs - +a.finishedMs);
     return (
       <Table layout="failures" heads={["Job", "Circuit", "Tenant", "Ended", "Reason"]} none={why || "No recent job has failed."}
-        rows={jobs?.slice(0, limit).map((j) => [
+        rows={jobs?.slice(0, limit).map((j) => keyed(j.id, [
           <JobLink id={j.id} />, circuitOf(j), tenantsOf(j), clock(j.finishedMs, nowMs), `${j.reason} (${j.code})`,
-        ])} />
+        ]))} />
     );
   }, [why, failed.answer, quarantined.answer]);
   return <Card title="Recent failures" wide><Trouble problem={failed.problem ?? quarantined.problem} />{table}</Card>;

@@ -4,7 +4,7 @@ import { lasted, stateName } from "../format";
 import { type Live, may, stateStamp } from "../live";
 import { isMissing } from "../lookup";
 import { Card, circuitOf, JobLink, Mark, pageRows } from "../parts";
-import { Table } from "../table";
+import { keyed, Table } from "../table";
 import { AggregationTable } from "./aggregations";
 
 /** The one or two jobs whose proofs a node of an aggregation verifies. */
@@ -15,8 +15,8 @@ export function Children({ live, ids }: { live: Live; ids: string[] }) {
       <Table heads={["Job", "State", "Circuit", "Device", "Duration"]} none=""
         rows={ids.map((id, i) => {
           const { answer, problem } = answers[i]!, job = answer?.job;
-          if (!job) return [<JobLink id={id} />, isMissing(problem) ? <Mark is="expired" /> : problem?.message, "", "", ""];
-          return [<JobLink id={id} />, <Mark is={stateName(job.state)} />, circuitOf(job), job.device, lasted(job, live.status.nowMs)];
+          if (!job) return keyed(i, [<JobLink id={id} />, isMissing(problem) ? <Mark is="expired" /> : problem?.message, "", "", ""]);
+          return keyed(i, [<JobLink id={id} />, <Mark is={stateName(job.state)} />, circuitOf(job), job.device, lasted(job, live.status.nowMs)]);
         })} />
     </Card>
   );

@@ -1,12 +1,12 @@
 import type { VNode } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { call, problemOf, Refusal } from "../client";
-import type { Problem } from "../contracts";
-import { hex, size } from "../format";
-import type { Live } from "../live";
+import type { Problem, SubmitRequest } from "../contracts";
+import { commandLine, hex, size, visible } from "../format";
+import { type Live, may } from "../live";
 import { Card, Field, Trouble } from "../parts";
 
-const refuse = (code: string, message: string) => new Refusal({ code, message, remedy: "" });
+const refuse = (code: string, message: string, remedy = "") => new Refusal({ code, message, remedy });
 
 const base64Of = (file: File) =>
   new Promise<string>((resolve, reject) => {
@@ -17,39 +17,79 @@ const base64Of = (file: File) =>
     reader.readAsDataURL(file);
   });
 
-export function Submit({ live: { viewer, status } }: { live: Live }) {
+/** The files of a user's circuit, by their first bytes. */
+const circuitFiles = new Map([["RPPCIRC", "a circuit definition"], ["RPPSTMT", "a statement"], ["RPPTRCS", "a traces file"]]);
+
+/** Refuses a file of a user's circuit before it is uploaded, because its traces may be secret. */
+async function checkIsWitness(file: File): Promise<void> {
+  const kind = circuitFiles.get(await file.slice(0, 7).text().catch(() => "")); // base64Of reports a file that cannot be read.
+  if (!kind) return;
+  throw refuse("E200-usage", `${file.name} is ${kind}, but this form takes only the witness of a built-in family.`,
+    "open your circuit from Circuits, and submit the statement and the traces on its page; register a new circuit first with 'rpp-node circuits register'");
+}
+
+interface Submission {
+  busy: boolean;
+  /** Submits the request that prepare returns, unless a submission is under way. */
+  submit: (text: string, prepare: () => Promise<Partial<SubmitRequest>>) => Promise<void>;
+  /** Shows the progress or the problem. */
+  outcome: VNode;
+}
+
+/** Submits a job, and opens its page unless the user has left the form in the meantime. */
+function useSubmission(): Submission {
+  const [state, set] = useState<{ busy?: string; problem?: Problem }>({});
+  const sending = useRef(false), left = useRef(false), element = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => () => void (left.current = true), []);
+  // The form is at the end of its page, and a file can be dropped anywhere on the page.
+  useEffect(() => {
+    if (state.busy || state.problem) element.current?.scrollIntoView({ block: "nearest" });
+  }, [state]);
+  const submit: Submission["submit"] = async (text, prepare) => {
+    if (sending.current) return;
+    sending.current = true;
+    set({ busy: text });
+    try {
+      const { job } = await call("Job/Submit", await prepare());
+      if (!left.current) location.hash = `job/${hex(job!.id)}`;
+    } catch (error) {
+      sending.current = false;
+      set({ problem: problemOf(error) });
+    }
+  };
+  const outcome = (
+    <div ref={element} class="outcome">
+      <output>{visible(state.busy ?? "")}</output>
+      <Trouble problem={state.problem} />
+    </div>
+  );
+  return { busy: !!state.busy, submit, outcome };
+}
+
+export function Submit({ live }: { live: Live }): VNode {
+  const { viewer, status } = live;
   const [family, setFamily] = useState("");
   const [key, setKey] = useState("");
   const [tenant, setTenant] = useState("");
-  const [state, set] = useState<{ busy?: string; problem?: Problem }>({});
-  const submit = async ([file, ...more]: File[]) => {
-    if (!file || state.busy) return;
-    set({ busy: `Submitting ${file.name}…` });
-    try {
+  const { submit, outcome } = useSubmission();
+  const take = ([file, ...more]: File[]): void => {
+    if (!file) return;
+    void submit(`Submitting ${file.name}…`, async () => {
       if (more.length) throw refuse("E200-usage", "Submit only one file at a time.");
+      await checkIsWitness(file);
       if (file.size > viewer.witnessBytes) throw refuse("E200-usage", `${file.name} exceeds the size limit for a witness, which is ${viewer.witnessBytes >> 20} MiB.`);
-      const { job } = await call("Job/Submit", {
-        family, idempotencyKey: key.trim(), tenant: tenant.trim().toLowerCase(), chainId: status.chainId, witness: await base64Of(file),
-      });
-      location.hash = `job/${hex(job!.id)}`;
-    } catch (error) {
-      set({ problem: problemOf(error) });
-    }
+      return { family, idempotencyKey: key.trim(), tenant: tenant.trim().toLowerCase(), chainId: status.chainId, witness: await base64Of(file) };
+    });
   };
   useLayoutEffect(() => {
     const over = new AbortController();
     addEventListener("dragover", (e) => e.preventDefault(), over);
     addEventListener("drop", (e) => {
       e.preventDefault();
-      void submit([...(e.dataTransfer?.files ?? [])]);
+      take([...(e.dataTransfer?.files ?? [])]);
     }, over);
     return () => over.abort();
-  }, [family, key, tenant, state]);
-  // The form is below the list, but a file can be dropped anywhere on the page.
-  const outcome = useRef<HTMLDivElement>(null);
-  useEffect(() => {
-    if (state.busy || state.problem) outcome.current?.scrollIntoView({ block: "nearest" });
-  }, [state]);
+  }, [family, key, tenant]);
   return (
     <Card title="Submit a job" wide>
       <div class="row">
@@ -59,36 +99,34 @@ export function Submit({ live: { viewer, status } }: { live: Live }) {
         <label class="drop">
           Drop a witness file on this page, or choose a file
           <input type="file" onChange={({ currentTarget: input }) => {
-            void submit([...(input.files ?? [])]);
+            take([...(input.files ?? [])]);
             input.value = "";
           }} />
         </label>
       </div>
-      <div ref={outcome}>
-        <output>{state.busy}</output>
-        <Trouble problem={state.problem} />
-      </div>
+      {may(live, "Circuit/List") && <p class="quiet">Submit the traces of your own circuit on <a href="#circuits">the circuit's page</a>.</p>}
+      {outcome}
     </Card>
   );
 }
 
+interface TracesProps {
+  live: Live;
+  tenant: string;
+  fingerprint: string;
+}
+
 /** Submits a job of a registered circuit. The cluster stores its traces. */
-export function SubmitTraces({ live: { viewer }, tenant, fingerprint }: { live: Live; tenant: string; fingerprint: string }): VNode {
+export function SubmitTraces({ live: { viewer }, tenant, fingerprint }: TracesProps): VNode {
   const [files, setFiles] = useState<{ statement?: File; traces?: File }>({});
-  const [state, set] = useState<{ busy?: string; problem?: Problem }>({});
-  const submit = async (statement: File, traces: File): Promise<void> => {
-    set({ busy: `Uploading ${traces.name} (${size(traces.size)})…` });
-    try {
+  const { busy, submit, outcome } = useSubmission();
+  const send = (statement: File, traces: File): Promise<void> =>
+    submit(`Uploading ${traces.name} (${size(traces.size)})…`, async () => {
       if (statement.size + traces.size > viewer.witnessBytes) {
-        throw refuse("E200-usage", `The files exceed ${viewer.witnessBytes >> 20} MiB. Send larger traces with the command rpp-node submit.`);
+        throw refuse("E200-usage", `The files exceed ${viewer.witnessBytes >> 20} MiB.`, "send larger traces with 'rpp-node submit'");
       }
-      const seed = btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(32))));
-      const { job } = await call("Job/Submit", { tenant, circuitFingerprint: fingerprint, statement: await base64Of(statement), traces: await base64Of(traces), seed });
-      location.hash = `job/${hex(job!.id)}`;
-    } catch (error) {
-      set({ problem: problemOf(error) });
-    }
-  };
+      return { tenant, circuitFingerprint: fingerprint, statement: await base64Of(statement), traces: await base64Of(traces) };
+    });
   const field = (name: keyof typeof files, label: string): VNode => (
     <label class="drop">{label}<input type="file" onChange={(e) => setFiles({ ...files, [name]: e.currentTarget.files?.[0] })} /></label>
   );
@@ -98,11 +136,23 @@ export function SubmitTraces({ live: { viewer }, tenant, fingerprint }: { live: 
       <div class="row">
         {field("statement", "Statement file")}
         {field("traces", "Traces file")}
-        <button class="primary" disabled={!statement || !traces || !!state.busy} onClick={() => void submit(statement!, traces!)}>Submit</button>
+        <button class="primary" disabled={!statement || !traces} aria-disabled={busy} onClick={() => void send(statement!, traces!)}>Submit</button>
       </div>
-      <p class="quiet">The voters store the traces and can read them, so this form refuses a hiding circuit. Use <code>rpp-node submit</code> for such a circuit.</p>
-      <output>{state.busy}</output>
-      <Trouble problem={state.problem} />
+      <p class="quiet">The voters store the traces, and can read them.</p>
+      {outcome}
+    </Card>
+  );
+}
+
+/** Takes the place of SubmitTraces for a circuit that hides its witness. */
+export function SubmitHiding({ live: { viewer }, tenant }: Omit<TracesProps, "fingerprint">): VNode {
+  const command = ["submit", "--circuit", "FILE", "--statement", "FILE", "--traces", "FILE", "-o", "PROOF", ...(viewer.tenant ? [] : [`--tenant=${tenant}`])];
+  return (
+    <Card title="Submit a job" wide>
+      <p>
+        This circuit hides its witness, but the voters could read traces that this page uploads. This command sends the traces only to the workers:{" "}
+        <code>{visible(commandLine(command, viewer.flags))}</code>
+      </p>
     </Card>
   );
 }

@@ -6,7 +6,7 @@ import type { Tenant as TenantState, User } from "../contracts";
 import { moment, person, size, visible } from "../format";
 import { jobStamp, type Live, may } from "../live";
 import { Card, Facts, Field, Mark, Pages, pageRows, TenantLink, Trouble, usePage } from "../parts";
-import { Table } from "../table";
+import { keyed, Table } from "../table";
 import { Usage } from "./usage";
 
 /** Shows how much of a limit is used. A limit of 0 means that there is no limit. */
@@ -28,7 +28,7 @@ function Users({ title, users }: { title: string; users: User[] }) {
   return (
     <Card title={title} wide>
       <Table heads={["User", "Role", "Joined"]} none="There are no users."
-        rows={users.slice(first, first + pageRows).map((u) => [u.name, <span class="whole">{u.role}</span>, moment(u.joinedMs)])} />
+        rows={users.slice(first, first + pageRows).map((u) => keyed(`${u.name} ${u.joinedMs}`, [u.name, <span class="whole">{u.role}</span>, moment(u.joinedMs)]))} />
       <Pages first={first} count={users.length} set={setFirst} />
     </Card>
   );
@@ -82,7 +82,7 @@ function AllTenants({ live }: { live: Live }) {
   const [first, setFirst] = usePage("row", found?.length ?? 0);
   const table = useMemo(() => (
     <Table layout="tiled" heads={["Tenant", ...figureNames, "Users"]} none={words ? "No tenant matches." : "There is no tenant. A tenant exists as soon as a validator joins under its name."}
-      rows={found?.slice(first, first + pageRows).map((t) => [<TenantLink name={t.name} />, ...figuresOf(t), t.users])} />
+      rows={found?.slice(first, first + pageRows).map((t) => keyed(t.name, [<TenantLink name={t.name} />, ...figuresOf(t), t.users]))} />
   ), [found, first]);
   const users = useMemo(() => answer && <Users title="Operators and auditors" users={answer.users.filter((u) => !u.tenant)} />, [answer]);
   return (

@@ -5,7 +5,7 @@ import type { NodeUpdate } from "../contracts";
 import { byName, size, unknown, visible } from "../format";
 import { type Live, whyUnknown } from "../live";
 import { Card, Field, firstWithin, JobLink, Mark, NodeLink, Pages } from "../parts";
-import { type Order, SortField, Table, useSorting } from "../table";
+import { keyed, type Order, SortField, Table, useSorting } from "../table";
 import { outdated, stateOf } from "./nodes";
 
 /** A voter with devices proves like a worker. */
@@ -76,12 +76,12 @@ export function Workers({ live, rows }: { live: Live; rows: number }): VNode {
     <Card title="Workers" wide>
       {filters}
       <Table layout="workers" heads={heads} sorting={sorting} none={all.length ? "No worker matches." : whyUnknown(live, "members") || "The cluster has no worker."}
-        rows={matching.slice(first, first + rows).map((n) => [
+        rows={matching.slice(first, first + rows).map((n) => keyed(n.name, [
           <NodeLink name={n.name} />, <Mark is={stateOf(n)} />, devicesOf(n) || "none",
           <Doing text={activityOf(n)} job={n.devices.length === 1 && n.devices[0]!.state === "running" ? n.devices[0]!.job : ""} />,
           n.measured ? <Busy percent={n.busyPercent} /> : unknown, <Figure text={n.measured ? n.proofsPerHour : unknown} />,
           <Figure text={n.residentBytes ? size(n.residentBytes) : unknown} />, n.version || unknown,
-        ])} />
+        ]))} />
       {pages}
     </Card>
   );
