@@ -297,7 +297,17 @@ func (a *aggregateWorld) incident(ctx context.Context, t *testing.T) {
 func (a *aggregateWorld) historySurvives(ctx context.Context, t *testing.T) {
 	head := a.history(ctx, t, "chain").Head.Id
 	leafProof := fsm.DigestOf(a.fetch(ctx, t, a.leaves[0]))
+	retained := len(must(a.acme.Jobs.List(ctx, &rppv1.ListRequest{}))(t).Jobs)
 	a.ahead.Store(int64(2 * keepProofs))
+	poll.Until(ctx, t, "the jobs without an unfetched proof expire", waitLimit, func() error {
+		resp, err := a.acme.Jobs.List(ctx, &rppv1.ListRequest{})
+		if err == nil && len(resp.Jobs) == retained {
+			err = fmt.Errorf("all %d jobs are retained", retained)
+		}
+		return err
+	})
+	// The unfetched proofs outlast the jump, unless an operator shortens the retention.
+	must(a.op.Cluster.SetSetting(ctx, &rppv1.SetSettingRequest{Key: fsm.RetentionKey, Value: (keepProofs / 2).String(), Confirm: true}))(t)
 	poll.Until(ctx, t, "all other jobs expire", waitLimit, func() error {
 		resp, err := a.acme.Jobs.List(ctx, &rppv1.ListRequest{})
 		if err == nil && (len(resp.Jobs) != 1 || !bytes.Equal(resp.Jobs[0].Id, head)) {
