@@ -32,10 +32,7 @@ func entriesConfig(seed uint64) Config {
 		DelayMin: 200 * time.Microsecond, DelayMax: time.Duration(1+rng.IntN(5)) * time.Millisecond,
 		Loss: rng.Float64() * 0.005, SkewMax: time.Hour,
 		SnapshotThreshold: uint64(50 + rng.IntN(1000)),
-		// More than there are commands on the way: a follower that has taken a snapshot and
-		// keeps fewer entries behind it than it has uncommitted ones cannot be brought up to
-		// date before the leader's next snapshot.
-		TrailingLogs: uint64(100 + rng.IntN(300)),
+		TrailingLogs:      uint64(100 + rng.IntN(300)), // TestChaos of package raft has fewer.
 	}
 	if rng.IntN(8) == 0 {
 		c.Voters = 5

@@ -72,6 +72,10 @@ func TestSlowTransfersEnd(t *testing.T) {
 				if err := l.late.node.WaitApplied(within(50*time.Second), last); err != nil {
 					t.Fatalf("the follower has applied entry %d of %d", l.late.node.AppliedIndex(), last)
 				}
+				// The leader sends the next entry only if it has waited for the answer.
+				if err := l.late.node.WaitApplied(short(), l.apply(l.leading, "next")); err != nil {
+					t.Error("the follower does not get the next entry")
+				}
 				if l.restores != test.snapshots {
 					t.Errorf("the follower has restored %d snapshots, want %d", l.restores, test.snapshots)
 				}
