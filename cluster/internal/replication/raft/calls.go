@@ -87,6 +87,9 @@ func (n *Node) callAndWait(ctx context.Context, mayPropose bool, call func() ans
 	if !n.calls.begin() {
 		return answer{}, closed()
 	}
+	if mayPropose {
+		call = n.proposal(call)
+	}
 	done := make(chan answer, 1)
 	go func() {
 		defer n.calls.end()

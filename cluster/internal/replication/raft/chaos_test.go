@@ -252,6 +252,11 @@ func (c *chaos) catchUp() {
 	if !caughtUp {
 		c.oracle.fail("the voters do not catch up within %v: %v", catchUpTime, c.voters)
 	}
+	// A heartbeat that was lost before may still cost the leader its lease.
+	commits := c.await(catchUpTime, func() bool { return c.leader().node.Barrier(short()) == nil })
+	if !commits {
+		c.oracle.fail("the leader commits nothing after the faults have ended: %v", c.voters)
+	}
 	for _, v := range c.voters {
 		c.drawSyncTime(v)
 	}

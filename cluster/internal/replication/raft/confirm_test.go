@@ -89,7 +89,8 @@ func readAfterOldHeartbeat(t *testing.T) {
 	defer letGo()
 	<-transports["a"].held
 	c.net.Cut(address("c"), address("a"))
-	go a.TransferLeadership(ctx, "c")
+	campaign := &hraft.TimeoutNowRequest{RPCHeader: hraft.RPCHeader{ProtocolVersion: hraft.ProtocolVersionMax}}
+	go transports["a"].TimeoutNow("c", hraft.ServerAddress(address("c")), campaign, new(hraft.TimeoutNowResponse))
 	for next.State() != raft.Leader && ctx.Err() == nil {
 		time.Sleep(100 * time.Microsecond)
 	}

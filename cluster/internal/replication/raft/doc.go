@@ -37,7 +37,9 @@
 //     replaces them (conflict.go and cache.go).
 //   - A heartbeat changes the term beside the main loop (heartbeat.go).
 //   - A pipeline can deadlock after a refusal (pipeline_drain.go).
-//   - A transfer has a total time, however well it advances (progress.go).
+//   - A repeated transfer of leadership can make a member refuse all commands (transfer.go).
+//   - It takes the snapshot that was stored last for the newest, even if that is older (machine.go).
+//   - An exchange has a total time, however well it advances (progress.go).
 //   - A voter that has missed a membership change does not vote for the new member (vote.go).
 //
 // # Autopilot

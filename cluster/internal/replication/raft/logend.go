@@ -11,7 +11,7 @@ import (
 type logEnd struct {
 	mu      sync.Mutex
 	index   uint64        // under mu; of the last entry that was stored
-	hurried int           // under mu; sleeps are brief while it is positive
+	hurried bool          // under mu; sleeps are brief
 	stirred chan struct{} // under mu; closed to wake those who sleep, nil if nobody has
 }
 
@@ -22,7 +22,7 @@ func (e *logEnd) awaitMore(index uint64, most time.Duration) {
 		e.mu.Unlock()
 		return
 	}
-	if e.hurried > 0 {
+	if e.hurried {
 		most = min(most, briefWait)
 	}
 	if e.stirred == nil {
@@ -46,11 +46,11 @@ func (e *logEnd) stored(index uint64) {
 	e.stir()
 }
 
-// hurry counts those who need the library's attention for something else than an entry.
-func (e *logEnd) hurry(more int) {
+// hurry keeps all sleeps brief from now on, so that the library notices its shutdown.
+func (e *logEnd) hurry() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.hurried += more
+	e.hurried = true
 	e.stir()
 }
 

@@ -2,10 +2,12 @@ package raft
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	hraft "github.com/hashicorp/raft"
 )
@@ -15,6 +17,11 @@ import (
 type shim struct {
 	user  Machine
 	guard *guard
+
+	// The library records the end of each snapshot that it stores or restores. If its own, older snapshot came last, it would
+	// later look for the entry at the end of the newer snapshot in vain, and send that snapshot again and again.
+	snapshotting chan struct{} // full from Persist to Release, and during Restore
+	restores     atomic.Uint64
 
 	mu      sync.Mutex
 	applied uint64        // last entry that the Machine has seen
@@ -27,7 +34,7 @@ var (
 )
 
 func newShim(m Machine, g *guard) *shim {
-	return &shim{user: m, guard: g, changed: make(chan struct{})}
+	return &shim{user: m, guard: g, snapshotting: make(chan struct{}, 1), changed: make(chan struct{})}
 }
 
 // ApplyBatch executes committed entries in order. After a fault it executes none.
@@ -80,13 +87,16 @@ func (s *shim) Snapshot() (hraft.FSMSnapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	return snapshot{w}, nil
+	return &snapshot{shim: s, state: w, restores: s.restores.Load()}, nil
 }
 
 // Restore replaces the state with a snapshot's. The configuration that the store keeps
 // beside it is repeated to the Machine: in a restored backup, the state still names the
 // voters of the cluster that it came from.
 func (s *shim) Restore(rc io.ReadCloser) error {
+	s.snapshotting <- struct{}{}
+	defer func() { <-s.snapshotting }()
+	s.restores.Add(1)
 	r, ok := rc.(*snapshotReader)
 	if w, wrapped := rc.(hraft.ReadCloserWrapper); wrapped && !ok {
 		r, ok = w.WrappedReadCloser().(*snapshotReader)
@@ -138,11 +148,28 @@ func (s *shim) wait(ctx context.Context, index uint64) error {
 }
 
 // snapshot writes a captured state. The library closes or cancels the sink.
-type snapshot struct{ state io.WriterTo }
+type snapshot struct {
+	shim       *shim
+	state      io.WriterTo
+	restores   uint64 // before the state was captured
+	persisting bool
+}
 
-func (s snapshot) Persist(sink hraft.SnapshotSink) error {
+var errStateReplaced = errors.New("another snapshot has replaced the state meanwhile")
+
+func (s *snapshot) Persist(sink hraft.SnapshotSink) error {
+	s.shim.snapshotting <- struct{}{}
+	s.persisting = true
+	if s.shim.restores.Load() != s.restores {
+		return errStateReplaced
+	}
 	_, err := s.state.WriteTo(sink)
 	return err
 }
 
-func (s snapshot) Release() {}
+// Release is called after the library has recorded the snapshot's end.
+func (s *snapshot) Release() {
+	if s.persisting {
+		<-s.shim.snapshotting
+	}
+}

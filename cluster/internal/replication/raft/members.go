@@ -1,10 +1,7 @@
 package raft
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"time"
 
 	hraft "github.com/hashicorp/raft"
@@ -194,22 +191,6 @@ func (n *Node) CheckRemoval(ctx context.Context, id string) error {
 	return n.soon(ctx, refusal, func(members []Member, up map[string]bool) bool { return keepsMajority(members, id, up) })
 }
 
-// successor finds the voter that answers and whose log goes furthest, or the one that is
-// named if it answers. The library would wait for a silent one.
-func (n *Node) successor(ctx context.Context, id string) (s Server, err error) {
-	refusal := fault.New(fault.CodeUnreachable, "leadership transfer: %s does not respond", cmp.Or(id, "another voter"))
-	err = n.soon(ctx, refusal, func(members []Member, up map[string]bool) bool {
-		last := uint64(0)
-		for _, m := range members {
-			if m.Voter && up[m.ID] && m.ID != n.conf.ID && (m.ID == id || id == "" && m.LastIndex >= last) {
-				s, last = m.Server, m.LastIndex
-			}
-		}
-		return s.ID != ""
-	})
-	return s, err
-}
-
 // soon waits until something holds for the members and those of them that answer. A leader
 // that has just been elected gives them two heartbeats, then it refuses.
 func (n *Node) soon(ctx context.Context, refusal error, holds func(members []Member, up map[string]bool) bool) error {
@@ -256,34 +237,4 @@ func (n *Node) change(ctx context.Context, f func(time.Duration) hraft.IndexFutu
 		n.contacts.keep(n.Servers())
 	}
 	return err
-}
-
-// TransferLeadership hands over to a voter, or with an empty id to the one that is furthest.
-// Nobody is asked to vote for less than what is committed, so it is safe at any time.
-func (n *Node) TransferLeadership(ctx context.Context, id string) error {
-	if n.State() != Leader {
-		return n.notLeader()
-	}
-	if id == n.conf.ID {
-		return nil
-	}
-	if s, ok := n.server(id); id != "" && !(ok && s.Voter) {
-		return fault.New(fault.CodeNoMember, "%w among the voters: %s", ErrNoServer, id)
-	}
-	n.contacts.end.hurry(1) // the library has one election's time to bring the successor up to date
-	defer n.contacts.end.hurry(-1)
-	s, err := n.successor(ctx, id)
-	if err != nil {
-		return err
-	}
-	a, err := n.callAndWait(ctx, false, func() answer {
-		return answer{err: n.raft.LeadershipTransferToServer(hraft.ServerID(s.ID), hraft.ServerAddress(s.Address)).Error()}
-	})
-	switch {
-	case err == nil || a.err == nil || errors.Is(err, ErrNotLeader):
-		return err
-	case n.State() == Follower: // The library reports a timeout if a slow disk has delayed the storing of the new term.
-		return nil
-	}
-	return fault.New(fault.CodeUnreachable, "%w", fmt.Errorf("leadership transfer: %w", a.err))
 }

@@ -23,6 +23,9 @@ type Node struct {
 	term     atomic.Uint64 // last term of which ReadBarrier saw the first commit
 	pilot    *pilotRun     // nil without a Pilot
 
+	transferring atomic.Bool  // the leadership is being handed over
+	proposals    atomic.Int64 // calls that may append to the log
+
 	storedEnd     uint64 // the last index that the node had when it was opened
 	confirmations *confirmations
 	leadership    chan bool          // holds the latest change; written by supervise
@@ -140,7 +143,7 @@ func (n *Node) Close() error {
 	if !n.calls.close() {
 		return nil
 	}
-	n.contacts.end.hurry(1) // for good
+	n.contacts.end.hurry()
 	if n.pilot != nil {
 		n.pilot.stop()
 	}

@@ -10,8 +10,7 @@ import (
 // library learns that a follower has to be brought up to date from the start.
 const repeatAfter = 250 * time.Millisecond
 
-// briefWait is the shortest wait after a message that was left out. During a leadership transfer, the library sends
-// without a pause until the successor has answered.
+// briefWait is the shortest wait after a message that was left out.
 const briefWait = time.Millisecond
 
 // pipeline carries entries to a follower. The library also sends an empty message whenever

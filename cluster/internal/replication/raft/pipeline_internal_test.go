@@ -62,9 +62,8 @@ func TestPipelineSleepsUntilThereIsNews(t *testing.T) {
 		{name: "an entry comes", last: 7, commit: 7, then: func(e *logEnd) { e.stored(8) }, want: news},
 		{name: "an entry has come", last: 6, commit: 6},
 		{name: "a commit is to come", last: 7, commit: 6, want: briefWait},
-		{name: "a transfer begins", last: 7, commit: 7, then: func(e *logEnd) { e.hurry(1) }, want: news},
-		{name: "a transfer has begun", last: 7, commit: 7, before: func(e *logEnd) { e.hurry(1) }, want: briefWait},
-		{name: "a transfer is over", last: 7, commit: 7, before: func(e *logEnd) { e.hurry(1); e.hurry(-1) }, want: repeatAfter},
+		{name: "the shutdown begins", last: 7, commit: 7, then: (*logEnd).hurry, want: news},
+		{name: "the shutdown has begun", last: 7, commit: 7, before: (*logEnd).hurry, want: briefWait},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			p := &pipeline{AppendPipeline: &counted{}, end: &logEnd{}, leads: func(uint64) bool { return true }}

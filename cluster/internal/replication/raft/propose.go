@@ -44,9 +44,9 @@ func untilDeadline(ctx context.Context) time.Duration {
 // Barrier waits until the Machine has executed everything that was in the leader's log
 // before. Leader only.
 func (n *Node) Barrier(ctx context.Context) error {
-	_, err := n.callAndWait(ctx, false, func() answer {
+	_, err := n.callAndWait(ctx, false, n.proposal(func() answer {
 		return answer{err: n.raft.Barrier(untilDeadline(ctx)).Error()}
-	})
+	}))
 	return err
 }
 
