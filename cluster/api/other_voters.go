@@ -2,6 +2,7 @@ package api
 
 import (
 	"slices"
+	"time"
 
 	"rpp-node/cluster/fault"
 )
@@ -31,15 +32,17 @@ func mayBeLocal(e *fault.Error, rt *route) bool {
 	return false
 }
 
-// askOtherVoter takes the failure of an attempt at address. It reports true if the next attempt should follow at once.
-// Otherwise it returns the error to act on, which after the last voter is the round's first refusal.
-func (r *retryState) askOtherVoter(address string, err error) (again bool, verdict error) {
+// askOtherVoter takes the failure and the duration of an attempt at address. It reports true if the next attempt should
+// follow at once. Otherwise it returns the error to act on, which after the last voter is the round's first refusal.
+func (r *retryState) askOtherVoter(address string, err error, lasted time.Duration) (again bool, verdict error) {
 	round, e := &r.round, FromError(err)
 	switch {
 	case r.client.noRetry:
 		return false, err
 	case mayBeLocal(e, r.route):
-	case round.first == nil:
+	// An attempt that has lasted long, such as a watch, was accepted. The earlier refusals are then obsolete.
+	case round.first == nil, lasted > stallLimitDefault:
+		*round = refusalRound{}
 		return false, err
 	// This voter cannot overrule the refusal, because it is down or refers to a voter that has refused.
 	case e.Code == fault.CodeUnreachable && r.isSafeToRepeat(e, err), slices.Contains(round.asked, LeaderIn(err)):

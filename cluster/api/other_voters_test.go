@@ -2,16 +2,20 @@ package api
 
 import (
 	"context"
+	"errors"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"connectrpc.com/connect/v2"
 	"connectrpc.com/connect/v2/connecthttp"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/network/identity"
 )
 
 // votersThat returns the voters a, b and c, which fail with the given codes. An empty code is success. A voter without
@@ -99,6 +103,43 @@ func TestFollowerWithAWrongClockStopsNoCall(t *testing.T) {
 		wantFault(t, submitBytes(client, 100), fault.CodeUnauthenticated)
 		client.UpdateAddresses([]string{c.follower.address, c.leader.address})
 		if err := submitBytes(client, 100); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+func TestRefusalDoesNotHideAnUncertainAttempt(t *testing.T) {
+	for _, code := range []fault.Code{fault.CodeWrongCluster, fault.CodeVersion, fault.CodeOverload} {
+		voters := votersThat(code, "", code)
+		refuse := voters.answer
+		voters.answer = func(host string, w http.ResponseWriter, r *http.Request) error {
+			if host == "b:1" { // The connection breaks after the request was sent.
+				return io.ErrUnexpectedEOF
+			}
+			return refuse(host, w, r)
+		}
+		virtual(t, voters, false, func(c *Client) {
+			if _, err := c.Jobs.Submit(ctx, &rppv1.SubmitRequest{}); !errors.Is(err, ErrUncertain) {
+				t.Errorf("after %s: %v", code, err)
+			}
+		})
+	}
+}
+
+func TestAcceptedStreamForgetsEarlierRefusals(t *testing.T) {
+	virtual(t, votersThat(), false, func(c *Client) {
+		attempts := 0
+		err := c.Stream(ctx, string(identity.JobWatch), func(context.Context) error {
+			switch attempts++; attempts {
+			case 1, 2:
+				return fault.New(fault.CodeOverload, "the voter is busy")
+			case 3:
+				time.Sleep(time.Hour)
+				return connect.NewError(connect.CodeUnavailable, "the voter has restarted")
+			}
+			return nil
+		})
+		if err != nil {
 			t.Error(err)
 		}
 	})

@@ -126,7 +126,7 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 		}
 		if !renewed && !stalled && ctx.Err() == nil {
 			var again bool
-			if again, err = r.askOtherVoter(a.address, err); again {
+			if again, err = r.askOtherVoter(a.address, err, time.Since(sent)); again {
 				r.deadline.update()
 				failures--
 				continue
@@ -289,7 +289,7 @@ func (r *retryState) withUncertainty(last *fault.Error) *fault.Error {
 	e := *r.uncertainErr
 	switch last.Code {
 	case fault.CodeNoQuorum, fault.CodeUnreachable, fault.CodeRevoked, fault.CodeUnauthenticated, fault.CodeOverload,
-		fault.CodeApproval, fault.CodeFilesMissing:
+		fault.CodeApproval, fault.CodeFilesMissing, fault.CodeWrongCluster, fault.CodeVersion:
 		// These codes say nothing about the outcome of an earlier attempt.
 		e = *last
 	case fault.CodeNoLeader, fault.CodeStarting:
