@@ -3,6 +3,7 @@ package worker
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"fmt"
 	"time"
 
@@ -127,8 +128,8 @@ func (w *Worker) fetchWitness(p *part, g *internalv1.Grant) ([]byte, error) {
 	b := g.Witness
 	g.Witness = nil // The caller becomes the only holder of the witness.
 	if len(b) == 0 {
-		err := w.downloadWithRetry(p, g, func(current *internalv1.Grant) (err error) {
-			b, err = w.cfg.Witnesses.Fetch(p.ctx, current)
+		err := w.downloadWithRetry(p, g, func(ctx context.Context, current *internalv1.Grant) (err error) {
+			b, err = w.cfg.Witnesses.Fetch(ctx, current)
 			return err
 		})
 		if err != nil {
@@ -151,8 +152,8 @@ func (w *Worker) fetchWitness(p *part, g *internalv1.Grant) ([]byte, error) {
 func (w *Worker) fetchChildProofs(p *part, g *internalv1.Grant) (witness []byte, err error) {
 	for i, digest := range g.ChildProofs {
 		var file []byte
-		err := w.downloadWithRetry(p, g, func(current *internalv1.Grant) (err error) {
-			file, err = w.cfg.Children.Proof(p.ctx, current, digest)
+		err := w.downloadWithRetry(p, g, func(ctx context.Context, current *internalv1.Grant) (err error) {
+			file, err = w.cfg.Children.Proof(ctx, current, digest)
 			return err
 		})
 		if err != nil {
@@ -175,8 +176,8 @@ func (w *Worker) fetchKey(p *part, g *internalv1.Grant, t *Task) (err error) {
 	case jobspec.CompiledKey, jobspec.NoKey: // The device compiles the key itself, or needs no key.
 		return nil
 	case jobspec.RegisteredKey:
-		err = w.downloadWithRetry(p, g, func(current *internalv1.Grant) (err error) {
-			t.Key, t.Values, err = w.cfg.Circuits.Leased(p.ctx, current)
+		err = w.downloadWithRetry(p, g, func(ctx context.Context, current *internalv1.Grant) (err error) {
+			t.Key, t.Values, err = w.cfg.Circuits.Leased(ctx, current)
 			return err
 		})
 		if err != nil {

@@ -115,8 +115,8 @@ func (w *Worker) abortFeed(p *part, cause error) {
 
 // downloadPiece downloads one piece for a part, with retries.
 func (w *Worker) downloadPiece(p *part, digest fsm.Digest) (piece []byte, err error) {
-	err = w.downloadWithRetry(p, &internalv1.Grant{Job: p.Job[:]}, func(current *internalv1.Grant) (err error) {
-		piece, err = w.cfg.Circuits.Download(p.ctx, current, digest)
+	err = w.downloadWithRetry(p, &internalv1.Grant{Job: p.Job[:]}, func(ctx context.Context, current *internalv1.Grant) (err error) {
+		piece, err = w.cfg.Circuits.Download(ctx, current, digest)
 		return err
 	})
 	return piece, err

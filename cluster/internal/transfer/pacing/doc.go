@@ -10,4 +10,6 @@
 // WorkerEnd and LeaderEnd wrap the two ends of a session. While a report or a grant is in transit,
 // they add its fence to the heartbeats, so that the scheduler keeps the lease. Each end has one
 // goroutine, which has exited when Close returns.
+//
+// WithProgress tells a caller that the transfers of its context still advance.
 package pacing
