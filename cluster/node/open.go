@@ -162,7 +162,7 @@ func (n *Node) announceDeparture() {
 func (n *Node) openArtifacts() error {
 	s := n.self
 	n.replica = &replica.Replica{
-		Name: s.Name, ID: s.ID, Role: s.Role, Now: s.Now, Logger: s.Log, Machine: n.machine, Data: n.stores.Data, Artifacts: n.stores.Artifacts,
+		Name: s.Name, ID: s.ID, Now: s.Now, Logger: s.Log, Machine: n.machine, Data: n.stores.Data, Artifacts: n.stores.Artifacts,
 		Peers: n.peers, Observer: n.telemetry,
 	}
 	n.keys = keys.New(keys.Config{

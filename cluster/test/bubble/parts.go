@@ -12,7 +12,6 @@ import (
 	"rpp-node/cluster/internal/leader/majority"
 	"rpp-node/cluster/internal/replication/commit"
 	"rpp-node/cluster/internal/replication/replica"
-	pki "rpp-node/cluster/network/identity"
 	"rpp-node/cluster/state/fsm"
 )
 
@@ -30,7 +29,7 @@ func (l *life) openJobs() {
 	c, machine := l.c, l.machine.Machine
 	l.replica = &replica.Replica{
 		Policy: func() replica.Policy { return replica.Policy{} }, // The bubble has no quota, and keeps no witness of an ended job.
-		Name:   l.name, ID: l.id, Role: pki.Voter, Now: l.now, Logger: c.conf.Log, Machine: machine, Data: l.dataDB, Artifacts: l.artifacts,
+		Name:   l.name, ID: l.id, Now: l.now, Logger: c.conf.Log, Machine: machine, Data: l.dataDB, Artifacts: l.artifacts,
 		Peers: peers{l}, CatchUp: l.commit.CatchUp, Observer: observer{l}, KeysChanged: func() {}, // The bubble has no key cache.
 	}
 	l.server = &replica.Server{Replica: l.replica}

@@ -8,34 +8,27 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/transfer/pacing"
-	"rpp-node/cluster/network/identity"
 	"rpp-node/store/artifact"
 )
 
-// pieceTime is how long one piece of a worker's download, or of a repair, should take.
+// pieceTime is how long one piece of a download should take.
 const pieceTime = time.Second
 
-// download reads the chunks of one artifact. A worker requests each chunk in pieces that suit the speed of its
-// link, because a whole chunk could delay the lease renewals of the worker's session.
+// download reads the chunks of one artifact. It requests each chunk in pieces that suit the speed of the link. A whole
+// chunk could delay the lease renewals of a worker's session, and its large HTTP/2 frames show no progress until they end.
 type download struct {
 	client *api.Client
-	window *pacing.Window // if nil, whole chunks are requested
-	// untrusted is true if the holder may be a worker, which could send a piece byte by byte. Each piece then has a
-	// deadline, so the download needs a window.
+	window *pacing.Window
+	// untrusted is true if the holder may be a worker, which could send a piece byte by byte. Each piece must then
+	// also average pacing.PieceMin in each chunkTimeout.
 	untrusted bool
 }
 
-func (rep *Replica) newDownload(client *api.Client) download {
-	return download{client: client, window: rep.newWindow()}
+func newDownload(client *api.Client) download {
+	return download{client: client, window: newWindow()}
 }
 
-// newWindow returns nil on a voter, which requests whole chunks while a caller waits.
-func (rep *Replica) newWindow() *pacing.Window {
-	if rep.Role != identity.Worker {
-		return nil
-	}
-	return &pacing.Window{Target: pieceTime}
-}
+func newWindow() *pacing.Window { return &pacing.Window{Target: pieceTime} }
 
 // chunk returns the whole chunk that req names. It changes the offset and the length of req.
 func (d download) chunk(ctx context.Context, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
@@ -50,7 +43,7 @@ func (d download) chunk(ctx context.Context, req *internalv1.ChunkRequest) (*int
 			return resp, nil
 		}
 		size := int64(len(data)) + int64(len(resp.Data)) + int64(resp.Remaining)
-		if size > artifact.ChunkBytes || resp.Remaining > 0 && (req.Length == 0 || len(resp.Data) != int(req.Length)) {
+		if size > artifact.ChunkBytes || resp.Remaining > 0 && len(resp.Data) != int(req.Length) {
 			return nil, fault.New(fault.CodeCorrupt, "a piece of chunk %d has the wrong size: %w", req.Index, artifact.ErrDigest)
 		}
 		if data == nil {
@@ -66,25 +59,22 @@ func (d download) chunk(ctx context.Context, req *internalv1.ChunkRequest) (*int
 
 func (d download) piece(ctx context.Context, req *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error) {
 	ctx = api.WithStallLimit(ctx, api.StallLimit{After: chunkTimeout})
+	sent := time.Now()
+	req.Length = uint32(d.window.Size(sent))
+	limit := chunkTimeout * time.Duration(req.Length/pacing.PieceMin)
 	if d.untrusted {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, chunkTimeout)
+		ctx, cancel = context.WithTimeout(ctx, limit)
 		defer cancel()
 	}
-	sent := time.Now()
-	if d.window != nil {
-		req.Length = uint32(d.window.Size(sent))
-	}
 	resp, err := d.client.Peer.Chunk(ctx, req)
-	if err != nil && d.untrusted && time.Since(sent) >= chunkTimeout {
-		return nil, fault.New(fault.CodeUnreachable, "the limit of %s for one piece of a download has expired: %w", chunkTimeout, err)
+	if err != nil && d.untrusted && time.Since(sent) >= limit {
+		return nil, fault.New(fault.CodeUnreachable, "the limit of %s for one piece of a download has expired: %w", limit, err)
 	}
 	if err != nil {
 		return nil, api.FromError(err)
 	}
-	if d.window != nil {
-		d.window.Delivered(len(resp.Data), sent, time.Now())
-	}
+	d.window.Delivered(len(resp.Data), sent, time.Now())
 	return resp, nil
 }
 

@@ -16,7 +16,6 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1/internalv1connect"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/internal/base/wait"
-	"rpp-node/cluster/network/identity"
 	"rpp-node/store/artifact"
 )
 
@@ -43,8 +42,7 @@ func TestSlowDownload(t *testing.T) {
 			chunk[i] = byte(i % 251)
 		}
 		get := func(answer func(*internalv1.ChunkRequest) ([]byte, uint32, error)) ([]byte, error) {
-			worker := &Replica{Role: identity.Worker}
-			resp, err := worker.newDownload(&api.Client{Peer: slowHolder{answer: answer}}).chunk(t.Context(), &internalv1.ChunkRequest{})
+			resp, err := newDownload(&api.Client{Peer: slowHolder{answer: answer}}).chunk(t.Context(), &internalv1.ChunkRequest{})
 			return resp.GetData(), err
 		}
 		if got, err := get(func(r *internalv1.ChunkRequest) ([]byte, uint32, error) { return pieceOf(chunk, r) }); err != nil || !bytes.Equal(got, chunk) {
@@ -96,12 +94,51 @@ func TestChunkFromAVoterFailsOnlyWithoutProgress(t *testing.T) {
 	}{{33, false, true, 33 * time.Second}, {10, false, false, 10*time.Second + chunkTimeout}, {33, true, false, chunkTimeout}} {
 		synctest.Test(t, func(t *testing.T) {
 			holder := &http.Client{Transport: tricklingVoter{32 << 10, c.pieces}}
-			from := download{client: api.NewClient(api.ClientConfig{HTTP: holder, Addresses: []string{"a:1"}, Once: true}), untrusted: c.untrusted}
+			from := download{client: api.NewClient(api.ClientConfig{HTTP: holder, Addresses: []string{"a:1"}, Once: true}), window: newWindow(), untrusted: c.untrusted}
 			began := time.Now()
 			_, err := from.chunk(t.Context(), &internalv1.ChunkRequest{})
 			if (err == nil) != c.arrives || time.Since(began) != c.took {
 				t.Errorf("%+v: %v after %s", c, err, time.Since(began))
 			}
 		})
+	}
+}
+
+// A holder that is a worker must average the smallest piece in each chunkTimeout, whatever the size of the piece.
+func TestPieceOfAKeyOutlastsAFallInSpeed(t *testing.T) {
+	for pieceBytes, arrives := range map[int]bool{1 << 10: true, 1 << 9: false} {
+		synctest.Test(t, func(t *testing.T) {
+			holder := &http.Client{Transport: tricklingVoter{pieceBytes, 1 << 20}}
+			window := newWindow()
+			for window.Size(time.Now()) < artifact.ChunkBytes {
+				window.Delivered(window.Size(time.Now()), time.Now(), time.Now())
+			}
+			from := download{api.NewClient(api.ClientConfig{HTTP: holder, Addresses: []string{"a:1"}, Once: true}), window, true}
+			if _, err := from.chunk(t.Context(), &internalv1.ChunkRequest{}); (err == nil) != arrives {
+				t.Errorf("at %d bytes a second: %v", pieceBytes, err)
+			}
+		})
+	}
+}
+
+// endlessHolder answers with many chunks of bytes, and counts those that are read.
+type endlessHolder struct{ sentBytes int }
+
+func (h *endlessHolder) Read(p []byte) (int, error) {
+	if h.sentBytes += len(p); h.sentBytes > 16*artifact.ChunkBytes {
+		return 0, io.ErrUnexpectedEOF
+	}
+	return len(p), nil
+}
+
+func (h *endlessHolder) RoundTrip(*http.Request) (*http.Response, error) {
+	return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/proto"}}, Body: io.NopCloser(h)}, nil
+}
+
+func TestHolderCannotSendMoreThanAChunk(t *testing.T) {
+	holder := new(endlessHolder)
+	from := newDownload(api.NewClient(api.ClientConfig{HTTP: &http.Client{Transport: holder}, Addresses: []string{"a:1"}, Once: true}))
+	if _, err := from.chunk(t.Context(), &internalv1.ChunkRequest{}); err == nil || holder.sentBytes > 2*artifact.ChunkBytes {
+		t.Errorf("%v after %d bytes", err, holder.sentBytes)
 	}
 }

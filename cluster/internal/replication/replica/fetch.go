@@ -24,7 +24,7 @@ func (rep *Replica) Fetch(ctx context.Context, kind artifact.Kind, digest fsm.Di
 // it is unknown. Only a whole artifact can be checked, so bytes from two holders are never mixed. A holder that
 // serves wrong bytes therefore costs only one attempt.
 func (rep *Replica) FetchSized(ctx context.Context, kind artifact.Kind, digest fsm.Digest, size int64) error {
-	return rep.fetch(ctx, transfer{kind: kind, digest: digest, size: size, window: rep.newWindow()})
+	return rep.fetch(ctx, transfer{kind: kind, digest: digest, size: size, window: newWindow()})
 }
 
 // transfer describes the download of an artifact from any holder.
@@ -103,7 +103,7 @@ func (rep *Replica) otherVoters() (addresses []string) {
 func (rep *Replica) fetchFrom(ctx context.Context, address string, t transfer) (began bool, err error) {
 	from := download{client: rep.Peers.VoterAt(address), window: t.window}
 	if t.kind == artifact.Key {
-		from = download{client: rep.Peers.AnyAt(address), window: &pacing.Window{Target: pieceTime}, untrusted: true}
+		from = download{client: rep.Peers.AnyAt(address), window: t.window, untrusted: true}
 	}
 	ask := func(index int) (*internalv1.ChunkResponse, error) {
 		return from.chunk(ctx, &internalv1.ChunkRequest{Digest: t.digest[:], Index: uint32(index)})
@@ -143,14 +143,14 @@ func (rep *Replica) FetchLeased(ctx context.Context, leader *api.Client, g *inte
 // FetchUnderLease downloads the witness of a grant's job, a blob of its registered circuit, or the proof of one
 // of its children. The caller must check the digest.
 func (rep *Replica) FetchUnderLease(ctx context.Context, leader *api.Client, g *internalv1.Grant, digest []byte) ([]byte, error) {
-	return rep.newDownload(leader).whole(ctx, &internalv1.ChunkRequest{Digest: digest, Job: g.Job, Fence: g.Fence})
+	return newDownload(leader).whole(ctx, &internalv1.ChunkRequest{Digest: digest, Job: g.Job, Fence: g.Fence})
 }
 
 // readRemote reads an artifact from another voter without storing it, so that a voter with a full disk still serves
 // proofs. It returns failure if no voter sends the artifact.
 func (rep *Replica) readRemote(ctx context.Context, digest fsm.Digest, failure error) ([]byte, error) {
 	for _, address := range rep.suspects.last(rep.Peers.Holders(false), rep.Now()) {
-		b, err := rep.newDownload(rep.Peers.VoterAt(address)).whole(ctx, &internalv1.ChunkRequest{Digest: digest[:]})
+		b, err := newDownload(rep.Peers.VoterAt(address)).whole(ctx, &internalv1.ChunkRequest{Digest: digest[:]})
 		if err == nil && fsm.DigestOf(b) == digest {
 			return b, nil
 		}

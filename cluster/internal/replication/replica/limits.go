@@ -20,7 +20,8 @@ const (
 	replicateTimeout = 30 * time.Second
 	// suspectPause is how long a node that has served wrong bytes, or has not answered, is asked last.
 	suspectPause = 10 * time.Minute
-	// chunkTimeout is how long the download of a chunk may make no progress, and how long a piece of a key may take.
+	// chunkTimeout is how long the download of a chunk may make no progress, and how long the smallest piece of a
+	// key may take.
 	chunkTimeout = 20 * time.Second
 	// relayTimeout replaces chunkTimeout for a piece on behalf of a worker, which leaves time to ask other voters.
 	relayTimeout = chunkTimeout / 4

@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"rpp-node/cluster/internal/transfer/pacing"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/store/artifact"
 )
@@ -63,7 +62,7 @@ func (rep *Replica) repairBatch(ctx context.Context, batch map[owner]need) bool 
 		streams.Go(func() {
 			// Streams that shared this check would wait on a lock during a call, which stops the virtual time of tests.
 			current := sync.OnceValue(func() bool { return rep.CatchUp(ctx) == nil && slices.Equal(voters, rep.otherVoters()) })
-			t := transfer{window: &pacing.Window{Target: pieceTime}, silent: map[string]bool{}}
+			t := transfer{window: newWindow(), silent: map[string]bool{}}
 			for o := range queue {
 				t.kind, t.digest = batch[o].kind, batch[o].digest
 				if ctx.Err() == nil && rep.repair(ctx, o, t, current) {

@@ -10,7 +10,6 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fault"
-	"rpp-node/cluster/network/identity"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/store"
 	"rpp-node/store/artifact"
@@ -23,7 +22,6 @@ type Replica struct {
 	ID        fsm.NodeID
 	Now       func() time.Time
 	Logger    *slog.Logger
-	Role      identity.Role
 	Data      *store.DB
 	Artifacts *artifact.Store
 	Peers     Peers
