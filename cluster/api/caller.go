@@ -40,6 +40,8 @@ type call struct {
 
 	chargeRecord func() error // see ChargeAuditRecord; nil unless the route has chargesLate
 
+	reporter *progressReporter // nil unless the caller has asked for reports
+
 	admission *admission   // the server's limits on concurrent calls and their bytes
 	large     *permit      // the slot that the call holds for a large answer, or nil; see AdmitLargeAnswer
 	answer    *share.Claim // the memory that the call holds for its answer, or nil; see ReserveAnswer

@@ -148,8 +148,12 @@ func (s *Server) forward(w *responseWriter, r *http.Request, rt *route, c Caller
 	defer cancel()
 	r = r.WithContext(ctx)
 	target := &url.URL{Scheme: "https", Host: address}
+	toLeader := s.Transport
+	if rt.movesFiles() {
+		toLeader = reportRelay{toLeader, ctx, w}
+	}
 	proxy := httputil.ReverseProxy{
-		Transport: s.Transport,
+		Transport: toLeader,
 		Rewrite: func(p *httputil.ProxyRequest) {
 			p.SetURL(target)
 			if callOf(ctx).resent { // The client has marked the call as a repetition, which the leader must know too.
@@ -160,6 +164,10 @@ func (s *Server) forward(w *responseWriter, r *http.Request, rt *route, c Caller
 				p.Out.Header.Set(headerChain, encodeChain(chain))
 			}
 			p.Out.Header.Set(headerOrigin, c.Origin)
+			p.Out.Header.Del(headerProgress)
+			if rt.movesFiles() {
+				p.Out.Header.Set(headerProgress, progressForVoter)
+			}
 		},
 		ModifyResponse: func(res *http.Response) error { return checkFiltered(res, c) },
 		ErrorLog:       s.httpLog,

@@ -86,6 +86,7 @@ const (
 	restoreBodyMax    = restoreChunkMax + bodyOverheadBytes // for each message of the stream
 	profileBodyMax    = profiling.MaxBytes + bodyOverheadBytes
 	journalBytesMax   = 1 << 20
+	chunkBodyMax      = 1<<20 + bodyOverheadBytes // for artifact.ChunkBytes
 
 	valuesPieceBodyMax = valuesPieceBytesMax + bodyOverheadBytes
 	aggregationBodyMax = 128 << 10
@@ -168,7 +169,7 @@ const (
 // Timeouts of the server. The timeout of a call starts when its whole request has arrived.
 const (
 	smallTimeout    = 30 * time.Second
-	largeTimeout    = 2 * time.Minute  // parses and replicates up to 72 MiB
+	largeTimeout    = 2 * time.Minute  // parses and stores up to 72 MiB
 	longWaitTimeout = 10 * time.Minute // for slow calls, such as those that wait for other nodes
 
 	// readTimeout applies to each uploadStepBytes of a request body.

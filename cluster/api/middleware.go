@@ -85,6 +85,7 @@ func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 	r = r.WithContext(ctx)
 	w.largeFrames = caller.Role.Node() && (s.LargeFrames == nil || s.LargeFrames(ctx))
 	w.reportProgress(r, rt, caller)
+	c.reporter = w.reporter
 	defer w.reporter.stop()
 	address, mustForward, err := s.destination(rt, caller, r.Header)
 	if err != nil {

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -61,16 +62,21 @@ func (tricklingPage) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func TestPageFailsOnlyWithoutProgress(t *testing.T) {
+	t.Run("the client's limit", func(t *testing.T) { readTricklingPage(t, ctx, stallLimitDefault) })
+	t.Run("the context's limit", func(t *testing.T) { readTricklingPage(t, WithStallLimit(ctx, testLimit), testLimit.After) })
+}
+
+func readTricklingPage(t *testing.T, ctx context.Context, limit time.Duration) {
 	synctest.Test(t, func(t *testing.T) {
 		client := NewClient(ClientConfig{HTTP: &http.Client{Transport: tricklingPage{}}})
-		request, _ := http.NewRequest(http.MethodGet, "https://a:1/metrics", nil)
+		request, _ := http.NewRequestWithContext(ctx, http.MethodGet, "https://a:1/metrics", nil)
 		began := time.Now()
 		resp, err := client.Do(request)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer resp.Body.Close()
-		if n, err := io.Copy(io.Discard, resp.Body); n != 120 || err == nil || time.Since(began) != 2*time.Minute+stallLimitDefault {
+		if n, err := io.Copy(io.Discard, resp.Body); n != 120 || err == nil || time.Since(began) != 2*time.Minute+limit {
 			t.Errorf("%d bytes after %s: %v", n, time.Since(began), err)
 		}
 	})

@@ -6,50 +6,80 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptrace"
+	"net/textproto"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"connectrpc.com/connect/v2"
 
+	"rpp-node/cluster/internal/transfer/pacing"
 	"rpp-node/cluster/network/identity"
 )
 
 // This file keeps slow transfers from being mistaken for stalled calls. A progressReporter tells the client that its
-// upload is still arriving, and a route's timeout does not count the time in which bytes are transferred.
+// upload, or a transfer between voters on its behalf, still advances. A route's timeout does not count that time either.
 
 // headerProgress asks a node to send the informational response 102 (Processing) repeatedly while the request's body
-// arrives. The client's watchdog counts these responses as progress.
+// arrives, or while the node moves files for the call. The client's watchdog counts these responses as progress.
 const headerProgress = "Rpp-Progress"
+
+// progressForVoter is the value of headerProgress in a forwarded call. A voter of 0.9.0 passes its client's value on, and
+// would take a report for the beginning of the answer.
+const progressForVoter = "voter"
 
 // progressReporter is a request body that sends those responses as it is read, at most one in each progressInterval.
 type progressReporter struct {
 	io.ReadCloser
+	isDue atomic.Bool // reportSoon has started a timer
 
 	mu         sync.Mutex          // guards the following; the body of a forwarded call is read by another goroutine
 	writer     http.ResponseWriter // nil once the answer may have begun
 	lastReport time.Time
 }
 
-// reportProgress wraps the body of an upload if its client has asked for reports. Only the node that has the client's
-// connection reports. A leader therefore does not report on a call that another voter has forwarded.
+// reportProgress begins the reports if the client has asked for them. Only the node that has the client's connection
+// reports on the body. A leader therefore reports only its own transfers for a call that another voter has forwarded.
 func (w *responseWriter) reportProgress(r *http.Request, rt *route, c Caller) {
-	isUpload := rt.class == classLarge || rt.class == classPeer || rt.action == identity.ClusterRestore
-	wantsReports := r.Header.Get(headerProgress) != "" && r.ProtoMajor == 2
-	if isUpload && wantsReports && !c.Forwarded {
-		w.reporter = &progressReporter{ReadCloser: r.Body, writer: w.ResponseWriter, lastReport: time.Now()}
+	hasTransfer := rt.movesFiles() || rt.class == classPeer || rt.action == identity.ClusterRestore
+	asked := r.Header.Get(headerProgress)
+	wantsReports := asked != "" && r.ProtoMajor == 2 && (!c.Forwarded || asked == progressForVoter)
+	if !hasTransfer || !wantsReports {
+		return
+	}
+	w.reporter = &progressReporter{ReadCloser: r.Body, writer: w.ResponseWriter, lastReport: time.Now()}
+	if !c.Forwarded {
 		r.Body = w.reporter
 	}
 }
 
 func (p *progressReporter) Read(b []byte) (int, error) {
 	n, err := p.ReadCloser.Read(b)
+	if n > 0 {
+		p.report()
+	}
+	return n, err
+}
+
+func (p *progressReporter) report() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if n > 0 && p.writer != nil && time.Since(p.lastReport) >= progressInterval {
+	if p.writer != nil && time.Since(p.lastReport) >= progressInterval {
 		p.lastReport = time.Now()
 		p.writer.WriteHeader(http.StatusProcessing)
 	}
-	return n, err
+}
+
+// reportSoon reports from another goroutine, so that a client that does not read cannot block a connection between
+// voters. It does nothing if p is nil.
+func (p *progressReporter) reportSoon() {
+	if p != nil && p.isDue.CompareAndSwap(false, true) {
+		time.AfterFunc(progressInterval, func() {
+			p.report()
+			p.isDue.Store(false)
+		})
+	}
 }
 
 // stop ends the reports. It does nothing if p is nil.
@@ -62,14 +92,15 @@ func (p *progressReporter) stop() {
 }
 
 // withHandlerTimeout is an interceptor that applies the route's timeout to a unary handler. The timeout starts when the
-// request has arrived, and does not cover the sending of the answer, so a slow link uses none of it.
+// request has arrived, and does not cover the sending of the answer, so a slow link uses none of it. If the route moves
+// files between voters, the timeout starts again whenever such a transfer advances.
 func withHandlerTimeout(next connect.ServerFunc) connect.ServerFunc {
 	return func(ctx context.Context, spec connect.Spec, stream connect.ServerStream) error {
 		rt := callOf(ctx).route
 		if rt.timeout == 0 {
 			return next(ctx, spec, stream)
 		}
-		call := &timedCall{Context: ctx, ServerStream: stream, timeout: rt.timeout, cancel: func() {}}
+		call := &timedCall{Context: ctx, ServerStream: stream, route: rt, cancel: func() {}}
 		defer func() { call.cancel() }()
 		err := next(call, spec, call)
 		// If the route's timeout has expired, and not the caller's deadline, the error names the node's limit.
@@ -86,21 +117,77 @@ func withHandlerTimeout(next connect.ServerFunc) connect.ServerFunc {
 type timedCall struct {
 	context.Context
 	connect.ServerStream
-	timeout time.Duration
-	cancel  context.CancelFunc
+	route  *route
+	cancel context.CancelFunc
 }
 
 func (c *timedCall) Receive(request any) error {
 	if err := c.ServerStream.Receive(request); err != nil {
 		return err
 	}
-	c.Context, c.cancel = context.WithTimeout(c.Context, c.timeout)
+	if c.route.movesFiles() {
+		c.Context, c.cancel = withIdleTimeout(c.Context, c.route.timeout, callOf(c).reporter)
+	} else {
+		c.Context, c.cancel = context.WithTimeout(c.Context, c.route.timeout)
+	}
 	return decodeBulk(c, request)
 }
 
 func (c *timedCall) Send(response any) error {
 	c.cancel()
 	return c.ServerStream.Send(response)
+}
+
+// withIdleTimeout returns a context that expires once none of its transfers has advanced for the given time. It passes
+// their progress on to reporter. The function cancel also stops the reports, because they read the answer's headers.
+func withIdleTimeout(parent context.Context, limit time.Duration, reporter *progressReporter) (_ context.Context, cancel func()) {
+	running, end := context.WithCancelCause(parent)
+	timer := time.AfterFunc(limit, func() { end(context.DeadlineExceeded) })
+	ctx := pacing.WithProgress(idleContext{parent, running}, func(int) {
+		if running.Err() == nil { // A copy for a slow voter may outlast the call.
+			timer.Reset(limit)
+			reporter.reportSoon()
+		}
+	})
+	return ctx, func() {
+		end(nil)
+		timer.Stop()
+		reporter.stop()
+	}
+}
+
+// idleContext ends with running, and has the error of a deadline if that is the cause. Its values are the parent's,
+// because derived contexts would otherwise find running, and take its error.
+type idleContext struct {
+	context.Context
+	running context.Context
+}
+
+func (c idleContext) Done() <-chan struct{} { return c.running.Done() }
+
+func (c idleContext) Err() error {
+	err := c.running.Err()
+	if err != nil && context.Cause(c.running) == context.DeadlineExceeded {
+		return context.DeadlineExceeded
+	}
+	return err
+}
+
+// reportRelay is the transport of a forwarded call. It takes the leader's reports for progress, and passes them on.
+type reportRelay struct {
+	http.RoundTripper
+	ctx context.Context // the call's, without the trace by which the proxy would write to the client itself
+	to  *responseWriter
+}
+
+func (t reportRelay) RoundTrip(r *http.Request) (*http.Response, error) {
+	return t.RoundTripper.RoundTrip(r.WithContext(httptrace.WithClientTrace(t.ctx, &httptrace.ClientTrace{
+		Got1xxResponse: func(int, textproto.MIMEHeader) error {
+			t.to.onProgress()
+			t.to.reporter.reportSoon()
+			return nil
+		},
+	})))
 }
 
 var errForwardingStalled = errors.New("the forwarded call made no progress")

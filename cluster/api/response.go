@@ -12,8 +12,7 @@ import (
 // fault code, because the connect library distinguishes too few statuses. It also sets a deadline for each write, so
 // that a client that stops reading cannot keep a call open for ever.
 //
-// While a request's body arrives, the reporter may send the client reports on the upload. They must stop before the
-// response begins.
+// The reporter may send the client reports on the call's progress. They must stop before the response begins.
 type responseWriter struct {
 	http.ResponseWriter
 	control   *http.ResponseController
@@ -23,7 +22,7 @@ type responseWriter struct {
 
 	largeFrames bool              // the caller is a node whose connection may have large frames
 	forwarded   bool              // the call is forwarded, so another goroutine reads the request's body
-	reporter    *progressReporter // nil unless the caller has requested reports on its upload
+	reporter    *progressReporter // nil unless the caller has requested reports
 	onProgress  func()            // if not nil, it is called after each piece that Write sends
 }
 

@@ -125,6 +125,12 @@ func profileRoute(target routeTarget) route {
 	return r
 }
 
+func chunkRoute() route {
+	r := shortRoute(anyNode, sideEffectFree)
+	r.responseBytesMax = chunkBodyMax // The holder of a key may be a hostile worker.
+	return r
+}
+
 func streamRoute(target routeTarget, bodyMax int64, safety retrySafety) route {
 	return route{target: target, class: classStream, bodyBytesMax: bodyMax, safety: safety}
 }
@@ -225,7 +231,7 @@ var routes = routesByPath(map[identity.Action]route{
 	identity.PeerStoreWitness:  witnessRoute(anyNode, classPeer, sideEffectFree),
 	identity.PeerReceipt:       largeBodyRoute(anyNode, classPeer, peerProofBodyMax, sideEffectFree),
 	identity.PeerStoreCircuit:  largeBodyRoute(anyNode, classPeer, circuitBodyMax, sideEffectFree),
-	identity.PeerChunk:         shortRoute(anyNode, sideEffectFree),
+	identity.PeerChunk:         chunkRoute(),
 	identity.PeerTimeline:      shortRoute(anyNode, sideEffectFree),
 	identity.PeerTakeProfile:   profileRoute(anyNode),
 	identity.PeerReadIndex:     shortRoute(leaderDirect, sideEffectFree),
@@ -251,6 +257,9 @@ func (r *route) awaitsUpgrade() bool {
 	}
 	return r.safety.mutates()
 }
+
+// movesFiles reports whether the handler may wait for a file that it sends to other voters, or fetches from them.
+func (r *route) movesFiles() bool { return r.class == classLarge || r.readsRecent }
 
 // routesByPath sets the action of each route, and indexes the routes by their URL paths.
 func routesByPath(rows map[identity.Action]route) map[string]*route {

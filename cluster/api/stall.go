@@ -10,6 +10,8 @@ import (
 	"net/textproto"
 	"sync"
 	"time"
+
+	"rpp-node/cluster/internal/transfer/pacing"
 )
 
 // A fixed deadline would end a large transfer on a slow link, so a Client limits the time without progress instead. A
@@ -125,6 +127,7 @@ func (t *transferTracker) lastProgress(address string) time.Time {
 type watchdog struct {
 	stallErr  *stallError
 	traffic   *attemptTraffic
+	progress  pacing.Progress // of the request's context
 	transfers *transferTracker
 	cancel    context.CancelCauseFunc
 	ctx       context.Context
@@ -135,18 +138,20 @@ type watchdog struct {
 	paused   bool // the caller is not waiting for the node
 }
 
-// Do sends a plain HTTP request once. It ends the request after ClientConfig.StallLimit without progress.
+// Do sends a plain HTTP request once. It ends the request after the limit of [WithStallLimit] without progress, or
+// otherwise after ClientConfig.StallLimit.
 func (c *Client) Do(r *http.Request) (*http.Response, error) {
-	return c.doWithWatchdog(r, attempt{}, c.stallLimit)
+	return c.doWithWatchdog(r, attempt{}, cmp.Or(stallLimitOf(r.Context()), c.stallLimit))
 }
 
 // doWithWatchdog sends a request, and ends it if it makes no progress within the limit.
 func (c *Client) doWithWatchdog(r *http.Request, current attempt, limit StallLimit) (*http.Response, error) {
 	w := &watchdog{stallErr: &stallError{r.URL.Host, limit}, traffic: current.traffic, transfers: &c.transfers}
+	w.progress = pacing.ProgressOf(r.Context())
 	w.ctx, w.cancel = context.WithCancelCause(r.Context())
 	r = r.WithContext(httptrace.WithClientTrace(w.ctx, &httptrace.ClientTrace{
 		GotConn: func(httptrace.GotConnInfo) { w.traffic.markConnected() },
-		// The node reports that more of the request's body has arrived (see headerProgress).
+		// The node reports that the request's body, or its own transfer for the call, has advanced (see headerProgress).
 		Got1xxResponse: func(int, textproto.MIMEHeader) error {
 			w.transfers.recordProgress(w.stallErr.address)
 			w.recordProgress(0) // watchedUpload has already counted the bytes.
@@ -155,8 +160,14 @@ func (c *Client) doWithWatchdog(r *http.Request, current attempt, limit StallLim
 	}))
 	hasBody := r.Body != nil && r.Body != http.NoBody
 	fitsOneFrame := r.ContentLength > 0 && r.ContentLength <= frameBytes
-	if hasBody && !fitsOneFrame {
+	isUpload := hasBody && !fitsOneFrame
+	if isUpload {
 		w.watchUpload(r)
+	}
+	// The client sees neither the last megabytes of a body, which wait in buffers, nor the transfers between voters.
+	if rt := routes[r.URL.Path]; isUpload || rt != nil && rt.movesFiles() {
+		r.Header = r.Header.Clone()
+		r.Header.Set(headerProgress, "1")
 	}
 	w.start(cmp.Or(current.timeout, limit.After))
 	resp, err := c.http.Do(r)
@@ -170,11 +181,8 @@ func (c *Client) doWithWatchdog(r *http.Request, current attempt, limit StallLim
 	return resp, nil
 }
 
-// watchUpload makes the request's body report its progress. The last megabytes of a body wait in buffers that the
-// client cannot see, so the node is also asked to report their arrival.
+// watchUpload makes the request's body report its progress.
 func (w *watchdog) watchUpload(r *http.Request) {
-	r.Header = r.Header.Clone()
-	r.Header.Set(headerProgress, "1")
 	r.Body = &watchedUpload{ReadCloser: r.Body, watchdog: w}
 	if open := r.GetBody; open != nil {
 		r.GetBody = func() (io.ReadCloser, error) {
@@ -196,6 +204,7 @@ func (w *watchdog) start(timeout time.Duration) {
 
 func (w *watchdog) recordProgress(bytes int) {
 	w.traffic.add(bytes)
+	w.progress(bytes)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.deadline = time.Now().Add(w.stallErr.limit.After)
@@ -281,8 +290,9 @@ func (a *watchedResponse) Read(p []byte) (int, error) {
 	w.pause()
 	a.received += int64(n)
 	// Only a large response counts as a transfer. A short response, such as an error, is no progress for the retries.
-	if n > 0 && a.received >= frameBytes {
+	if n > 0 && a.received >= pacing.PieceMin {
 		w.traffic.add(n)
+		w.progress(n)
 		w.transfers.recordProgress(w.stallErr.address)
 	}
 	return n, w.translateError(err)

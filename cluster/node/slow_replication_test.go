@@ -1,12 +1,17 @@
 package node
 
 import (
+	"bytes"
 	"context"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"rpp-node/cluster/api"
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/state/fsm"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/platform/testenv"
 )
 
 func TestReplicationOverASlowLink(t *testing.T) {
@@ -30,5 +35,38 @@ func TestReplicationOverASlowLink(t *testing.T) {
 				t.Errorf("%s: %v after %v", name, err, took)
 			}
 		}
+	})
+}
+
+func TestSubmissionOutlastsASlowReplication(t *testing.T) {
+	testenv.Long(t)
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 2, 1)
+		v := w.validator("acme")
+		f, err := circuit.ByName("pruning")
+		check(t, err)
+		sample, err := f.Sample(2048, 1)
+		check(t, err)
+		w.intake.Store(5 << 10) // The upload and the replication each take 13 seconds.
+		_, err = submit(api.WithStallLimit(ctx, api.StallLimit{After: 10 * time.Second}), v, sample.Binary(), "")
+		check(t, err)
+		w.intake.Store(0)
+	})
+}
+
+func TestFollowerFetchesAProofOverASlowLink(t *testing.T) {
+	testenv.Long(t)
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := start(t, 3, 1)
+		w.stop("voter-3")
+		job, proof := w.release(ctx, w.validator("acme"), w.witness())
+		w.rate.Store(int64(len(proof)) / 45)
+		follower := w.open("voter-3")
+		began := time.Now()
+		got, err := w.callAt(w.data("acme"), follower.APIAddress()).Jobs.FetchProof(t.Context(), &rppv1.FetchProofRequest{Id: job.Id})
+		if err != nil || !bytes.Equal(got.ProofFile, proof) {
+			t.Errorf("after %s: %v", time.Since(began), err)
+		}
+		w.rate.Store(0)
 	})
 }

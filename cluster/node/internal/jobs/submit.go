@@ -18,6 +18,7 @@ import (
 	"rpp-node/cluster/internal/base/wait"
 	"rpp-node/cluster/internal/leader"
 	"rpp-node/cluster/internal/recording/tracing"
+	"rpp-node/cluster/internal/transfer/pacing"
 	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/cluster/node/internal/verify"
 	"rpp-node/cluster/state/fsm"
@@ -273,6 +274,7 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 				defer o.secret.removeReader()
 				storing, cancel := js.lateCopies.outlastCall(running, ctx, int64(len(o.witness)), js.Self.Pressure)
 				defer cancel()
+				storing = pacing.WithProgress(storing, pacing.ProgressOf(ctx))
 				done(js.Replica.StoreWitnessOn(storing, voter, c.Tenant, id, digest, o.witness))
 			}
 			if !js.Tasks.Go(store) {

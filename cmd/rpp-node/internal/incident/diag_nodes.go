@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
 
+	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/client/caller"
 	"rpp-node/cluster/monitor/health"
@@ -23,7 +24,7 @@ import (
 )
 
 const (
-	// answerTimeout is how long a node may take to answer or to report. Nodes report every two seconds.
+	// answerTimeout is how long a node may take to report, or make no progress with a page. Nodes report every two seconds.
 	answerTimeout = 5 * time.Second
 	// reportPause is the time between two checks for new reports.
 	reportPause = 250 * time.Millisecond
@@ -82,8 +83,7 @@ func awaitReports(ctx context.Context, to *caller.Caller, timeout time.Duration)
 
 // nodesOf returns the figures of the voters and of the nodes with devices.
 func nodesOf(ctx context.Context, to *caller.Caller, s *rppv1.StatusResponse, asked int64) []nodeLatency {
-	ctx, cancel := context.WithTimeout(ctx, remote.Stretched(answerTimeout))
-	defer cancel()
+	ctx = api.WithStallLimit(ctx, api.StallLimit{After: remote.Stretched(answerTimeout)})
 	members := slices.DeleteFunc(slices.Clone(s.Members), func(m *rppv1.Member) bool { return m.Role != "voter" && !proves(m) })
 	list := make([]nodeLatency, len(members))
 	var asking sync.WaitGroup
