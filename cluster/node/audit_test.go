@@ -116,7 +116,8 @@ func TestRolledBackNodeContinuesOnceTheLossIsAccepted(t *testing.T) {
 func TestEachNodeDeletesItsOwnOldAuditRecords(t *testing.T) {
 	testenv.Long(t)
 	synctest.Test(t, func(t *testing.T) {
-		l := newLife(t, 2, 1)
+		const hold = time.Minute // The hold after an outage lasts for at most one retention.
+		l := newLife(t, 2, 1, func(c *config.Config) { c.Store.KeepProofs = config.Duration(hold) })
 		keeping := []string{"voter-2", "worker-1"}
 		l.adapt = append(l.adapt, func(c *config.Config) {
 			if slices.Contains(keeping, c.Node.Name) {
@@ -135,7 +136,11 @@ func TestEachNodeDeletesItsOwnOldAuditRecords(t *testing.T) {
 			l.anchored(name, 1)
 		}
 		l.jump(time.Hour) // A first deletion may have stopped at an old anchor.
-		time.Sleep(15 * time.Second)
+		time.Sleep(hold / 2)
+		if l.audited(l.node("voter-2"), audit.ActionPrune) > 0 {
+			t.Error("voter-2 has deleted records before the clock could be corrected")
+		}
+		time.Sleep(hold)
 		deletions := l.audited(l.node("voter-2"), audit.ActionPrune)
 		if deletions == 0 {
 			t.Fatal("voter-2 has recorded no deletion")

@@ -247,7 +247,7 @@ func (t *transition) markCircuitUsed(tenant string, fingerprint Digest) {
 func (t *transition) expireCircuits() {
 	before := len(t.circuits)
 	for key, c := range t.circuits {
-		if t.isCircuitExpired(c, t.nowMS) {
+		if c.LastUsedMS+CircuitLifetime.Milliseconds() <= t.nowMS && t.jobsByCircuit[key].isEmpty() {
 			t.deleteCircuit(key)
 		}
 	}
@@ -255,8 +255,4 @@ func (t *transition) expireCircuits() {
 		t.result.Expired += n
 		t.emit(Event{Kind: CircuitsChanged})
 	}
-}
-
-func (s *State) isCircuitExpired(c *Circuit, atMS int64) bool {
-	return c.LastUsedMS+CircuitLifetime.Milliseconds() <= atMS && s.jobsByCircuit[c.key()].isEmpty()
 }

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -17,7 +18,7 @@ import (
 // unused circuits do not expire.
 //
 // Further outages prolong the hold, so it never ends on a cluster that is down more often than it runs. It therefore
-// stops covering the records that the cluster has served for a whole extension during the hold.
+// stops covering a record once the cluster has served for a whole extension since that record was due to expire.
 
 const (
 	// recordPauseMS is the time between two records. During a hold, every round of the leader makes a record.
@@ -33,7 +34,7 @@ type expiryHold struct {
 	leftMS      int64 // the time that the cluster has yet to serve
 	// The cluster has served for servedMS since sinceMS. When that is a whole extension, sinceMS becomes coversAfterMS.
 	sinceMS, servedMS int64
-	coversAfterMS     int64 // the hold covers only the jobs that ended later, and the circuits that were used later
+	coversAfterMS     int64 // the hold covers only the records that are due to expire later
 }
 
 // fields returns each field by the key of the setting that stores it.
@@ -56,7 +57,7 @@ func (s *State) storedHold() (h expiryHold) {
 	return h
 }
 
-func (h expiryHold) covers(ms int64) bool { return ms > h.coversAfterMS }
+func (h expiryHold) covers(dueMS int64) bool { return dueMS > h.coversAfterMS }
 
 // holdAt returns the record for the time atMS, which follows the record h.
 func (s *State) holdAt(h expiryHold, atMS int64) expiryHold {
@@ -64,6 +65,7 @@ func (s *State) holdAt(h expiryHold, atMS int64) expiryHold {
 	if s.config.RetentionMS < h.retentionMS {
 		h.leftMS = 0
 	}
+	isNewCluster := h.recordedMS == 0 && len(s.jobs)+len(s.circuits) == 0
 	elapsedMS := atMS - h.recordedMS
 	if h.leftMS == 0 || elapsedMS < 0 { // The dates of a clock that has been set back mean nothing.
 		h = expiryHold{leftMS: h.leftMS, sinceMS: atMS}
@@ -77,7 +79,7 @@ func (s *State) holdAt(h expiryHold, atMS int64) expiryHold {
 	if h.servedMS >= s.extensionMS() {
 		h = expiryHold{leftMS: h.leftMS, sinceMS: atMS, coversAfterMS: h.sinceMS}
 	}
-	if h.leftMS <= 0 || len(s.jobs)+len(s.circuits) == 0 {
+	if h.leftMS <= 0 || isNewCluster {
 		h = expiryHold{}
 	}
 	h.recordedMS, h.retentionMS = atMS, s.config.RetentionMS
@@ -124,25 +126,27 @@ func (s *State) NextExpiry(nowMS int64) Command {
 // isExpiryHeld reports whether an Expire at atMS would remove a record that the hold covers.
 func (s *State) isExpiryHeld(h expiryHold, atMS int64) bool {
 	for j := range s.expiredJobs(atMS) {
-		if h.keeps(j) {
+		if s.isJobHeld(h, j) {
 			return true
 		}
 	}
 	for _, a := range s.aggregations {
 		root := s.jobs[a.Root]
-		if s.isAggregationExpired(a, atMS) && h.covers(a.FinishedMS) && root != nil && root.AwaitsFetch() {
+		if s.isAggregationExpired(a, atMS) && h.covers(a.FinishedMS+s.config.RetentionMS) && root != nil && root.AwaitsFetch() {
 			return true
 		}
 	}
-	for _, c := range s.circuits {
-		if s.isCircuitExpired(c, atMS) && h.covers(c.LastUsedMS) {
+	for _, c := range s.circuits { // Jobs do not protect a circuit, because the same Expire may remove them first.
+		if dueMS := c.LastUsedMS + CircuitLifetime.Milliseconds(); dueMS <= atMS && h.covers(dueMS) {
 			return true
 		}
 	}
 	return false
 }
 
-func (h expiryHold) keeps(j *Job) bool { return h.covers(j.FinishedMS) && j.AwaitsFetch() }
+func (s *State) isJobHeld(h expiryHold, j *Job) bool {
+	return h.covers(j.FinishedMS+s.config.RetentionMS) && j.AwaitsFetch()
+}
 
 // jobPastAllDeadlines returns a live job that no tenant wants any more at atMS, or nil. Only Expire can end a single
 // subscription of a job that other tenants still want.
@@ -162,7 +166,7 @@ func (s *State) jobPastAllDeadlines(atMS int64) *Job {
 func (s *State) deleteUncovered(h expiryHold, atMS int64) Command {
 	var c *DeleteJobs
 	for j := range s.expiredJobs(atMS) {
-		if h.keeps(j) || len(j.Subscriptions) == 0 {
+		if s.isJobHeld(h, j) || len(j.Subscriptions) == 0 {
 			continue
 		}
 		tenant := j.Subscriptions[0].Tenant
@@ -181,6 +185,16 @@ func (s *State) deleteUncovered(h expiryHold, atMS int64) Command {
 		return nil
 	}
 	return c
+}
+
+// ConfirmedMS returns the time by which a voter deletes its own old records. It follows a jump of the clock only after
+// the hold, which leaves time to correct the clock. Without a record of the leader, it is the state's clock.
+func (s *State) ConfirmedMS() int64 {
+	h := s.storedHold()
+	if h.leftMS > 0 {
+		return h.coversAfterMS
+	}
+	return cmp.Or(h.recordedMS, s.nowMS)
 }
 
 // RetainedSinceMS returns the time from which the data of finished jobs is needed at nowMS. That is one retention ago,

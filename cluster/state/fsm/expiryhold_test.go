@@ -117,6 +117,38 @@ func TestProofsExpireOnAClusterThatIsMostlyDown(t *testing.T) {
 	}
 }
 
+// The first hold lasts for more than a day, but the proof is not due before the last stop.
+func TestLongHoldCoversAProofThatExpiresLater(t *testing.T) {
+	const day = 24 * time.Hour
+	l := servingLab(t)
+	l.configure(t, 100, (30 * day).Milliseconds())
+	for range 2 {
+		l.skip(day)
+		l.serve(t, 13*time.Hour)
+	}
+	l.skip(60 * day)
+	l.serve(t, day-time.Minute)
+	l.wantRemembered(t, "after the last stop", 0)
+	l.serve(t, 2*time.Minute)
+	l.wantRemembered(t, "a day later")
+}
+
+func TestConfirmedTimeWaitsForTheEndOfAHold(t *testing.T) {
+	l := newLab()
+	l.configure(t, 100, hourMS)
+	l.round(t)
+	beforeMS := l.nowMS
+	l.skip(5 * time.Hour)
+	l.serve(t, 59*time.Minute)
+	if got := l.s.ConfirmedMS(); got > beforeMS {
+		t.Errorf("during the hold, the confirmed time is %d ms after the jump's start", got-beforeMS)
+	}
+	l.serve(t, 2*time.Minute)
+	if lagMS := l.nowMS - l.s.ConfirmedMS(); lagMS > recordPauseMS {
+		t.Errorf("after the hold, the confirmed time lags by %d ms", lagMS)
+	}
+}
+
 func TestElectionsDoNotDelayExpiry(t *testing.T) {
 	l := servingLab(t)
 	for range 61 * 4 {
@@ -163,6 +195,11 @@ func TestHoldKeepsAggregatesAndCircuits(t *testing.T) {
 		}, func(s *State) bool { return len(s.aggregations) == 1 && s.jobs[p.job(2)] != nil }},
 		"circuit": {func(t *testing.T, l *lab) {
 			l.accept(t, &SetCircuitPolicy{CircuitPolicy: CircuitPolicy{Enabled: true}}, putCircuit("a", 1))
+		}, func(s *State) bool { return len(s.circuits) == 1 }},
+		"circuit with a finished job": {func(t *testing.T, l *lab) {
+			c := submitCircuit(1, "a", 1)
+			l.accept(t, &SetCircuitPolicy{CircuitPolicy: CircuitPolicy{Enabled: true}}, putCircuit("a", 1), c)
+			l.accept(t, &FailJob{Job: JobIDOf(c.Spec), Code: fault.CodeLost})
 		}, func(s *State) bool { return len(s.circuits) == 1 }},
 	} {
 		t.Run(name, func(t *testing.T) {

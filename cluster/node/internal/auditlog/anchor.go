@@ -57,12 +57,12 @@ func (rec *Recorder) latestAnchor() (anchor audit.Head, known bool) {
 	return anchor, reported != nil || rec.Raft != nil && rec.Raft.State() == raft.Leader
 }
 
-// anchorInState returns the anchor and the time in a voter's replicated state. Both are zero on a worker.
+// anchorInState returns the anchor and the confirmed time in a voter's replicated state. Both are zero on a worker.
 func (rec *Recorder) anchorInState() (anchor audit.Head, now time.Time) {
 	if rec.Machine != nil {
 		rec.Machine.View(func(s *fsm.State) {
 			if m, ok := s.Member(rec.Self.ID); ok {
-				anchor, now = anchorOf(m), time.UnixMilli(s.NowMS())
+				anchor, now = anchorOf(m), time.UnixMilli(s.ConfirmedMS())
 			}
 		})
 	}
