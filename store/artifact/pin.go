@@ -38,7 +38,7 @@ func (s *Store) Unpin(info Info) error {
 }
 
 // Repin pins an artifact as if it were put now, even if that shortens its pin. It is for
-// artifacts that were put while the clock was ahead.
+// artifacts that were put while the clock was wrong.
 func (s *Store) Repin(d Digest) error {
 	release := s.claims.claim(d)
 	defer release()

@@ -93,8 +93,10 @@ func usedOnce(t *testing.T) (figures string) {
 	for _, j := range jobs {
 		needed += j.ProofBytes
 	}
-	ahead.Store(int64(3 * time.Hour))
+	jumped := time.Now()
 	poll.Until(ctx, t, "the voter stores only the registered circuits and their proofs", 2*time.Minute, func() error {
+		// The clock keeps running fast, because the first jump does not count for the newest files.
+		ahead.Store(int64(3*time.Hour + 300*time.Since(jumped)))
 		var page health.NodeStatus
 		err := json.Unmarshal([]byte(get(t, "http://"+w.Node("voter-1").HTTPAddress()+"/status/node")), &page)
 		if err == nil && page.Node.Disk.Artifacts != needed {

@@ -261,6 +261,7 @@ func TestDue(t *testing.T) {
 type follower struct {
 	behind           error
 	rounds, expiries int
+	expiredAt        time.Time // of the last call, which is that for the load records
 }
 
 func (f *follower) CatchUp(context.Context) error {
@@ -268,8 +269,9 @@ func (f *follower) CatchUp(context.Context) error {
 	return f.behind
 }
 
-func (f *follower) Expire(time.Time) error {
+func (f *follower) Expire(now time.Time) error {
 	f.expiries++
+	f.expiredAt = now
 	return nil
 }
 
@@ -304,6 +306,33 @@ func TestVoterThatIsBehindDeletesNothing(t *testing.T) {
 	if v.has(proof) || f.expiries != 2 {
 		t.Error("the voter keeps expired data after it has caught up")
 	}
+}
+
+func TestJumpOfTheClockDeletesNoRecentData(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		v, f := newVoter(t, 0, time.Hour), &follower{}
+		ex := v.expiry(f)
+		before := v.now
+		witness, proof := v.put(artifact.Witness, []byte("witness")), v.put(artifact.Proof, []byte("proof"))
+		began, jump := time.Now(), time.Duration(0)
+		ex.Self.Now = func() time.Time {
+			v.now = before.Add(time.Since(began) + jump)
+			jump = 30 * 24 * time.Hour
+			return v.now
+		}
+		go ex.Run(t.Context())
+		synctest.Sleep(2 * time.Minute)
+		if !v.has(witness) || !v.has(proof) {
+			t.Error("a file is deleted while its job may be on its way")
+		}
+		if f.expiries == 0 || f.expiredAt.After(before) {
+			t.Errorf("the load records expire at %v, a time that only this voter's clock has shown", f.expiredAt)
+		}
+		synctest.Sleep(time.Minute)
+		if v.has(witness) {
+			t.Error("a witness without a job stays for more than three minutes")
+		}
+	})
 }
 
 // A round must see each job before the state forgets it.

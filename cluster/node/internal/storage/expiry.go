@@ -27,7 +27,9 @@ type Expiry struct {
 // Run deletes expired data. It has its own goroutine, so that a long round does not delay
 // the leader's housekeeping.
 func (ex *Expiry) Run(ctx context.Context) {
-	for last := ex.Self.Now(); ; {
+	last := ex.Self.Now()
+	previous, previousAt := last, time.Now()
+	for {
 		select {
 		case <-ctx.Done():
 			return
@@ -39,6 +41,10 @@ func (ex *Expiry) Run(ctx context.Context) {
 		var keepMS int64
 		ex.Machine.View(func(s *fsm.State) { keepMS = s.Configuration().RetentionMS })
 		now := ex.Self.Now()
+		if now.Round(0).Sub(previous)-time.Since(previousAt) > jumpMin { // Round drops the monotonic reading.
+			ex.Retention.noteJump(previous)
+		}
+		previous, previousAt = now, time.Now()
 		pause := roundPause(time.Duration(keepMS) * time.Millisecond)
 		if ex.Retention.dueSoon.Load() {
 			pause = pauseMin
@@ -62,7 +68,9 @@ func (ex *Expiry) Collect(ctx context.Context, now time.Time) error {
 	if err := ex.Timelines.Expire(now); err != nil {
 		ex.Self.Log.Warn("failed to delete expired timelines", "error", err)
 	}
-	if err := ex.Load.Expire(now); err != nil {
+	var confirmedMS int64
+	ex.Machine.View(func(s *fsm.State) { confirmedMS = s.ConfirmedMS() })
+	if err := ex.Load.Expire(time.UnixMilli(min(now.UnixMilli(), confirmedMS))); err != nil {
 		ex.Self.Log.Warn("failed to delete expired load records", "error", err)
 	}
 	cached, err := ex.Stores.KeyIndex.Blobs()

@@ -19,6 +19,8 @@ const (
 	// jobWait is how long a witness waits for its job to appear in the state. A submission stores its
 	// witness and commits its job within two minutes, or fails.
 	jobWait = 150 * time.Second
+	// jumpMin is the least jump of the clock that must not count towards the wait for a job.
+	jumpMin = 10 * time.Second
 	// holdTime is how long one call of Hold suspends the collection.
 	holdTime = 10 * time.Minute
 	// The bounds of the pause between two rounds.
@@ -48,6 +50,22 @@ type Retention struct {
 	uses        map[artifact.Digest]use // only of the candidates
 	// dueSoon says that a witness without a job is about to become due, so the next round must come early.
 	dueSoon atomic.Bool
+	// jumpedFrom is the time before the clock jumped ahead. It is zero once a round has dealt with the jump.
+	jumpedFrom time.Time
+}
+
+// noteJump tells the next round that the clock has jumped ahead from a time.
+func (c *Retention) noteJump(from time.Time) { c.jumpedFrom = cmp.Or(c.jumpedFrom, from) }
+
+// waitedAtJump reports whether a witness or a proof may have been waiting for its job when the clock jumped. It
+// goes by the creation, which a new pin does not change, so that further jumps cannot keep a witness for ever.
+func (c *Retention) waitedAtJump(r Round, info *artifact.Info) (bool, error) {
+	isRecent := !c.jumpedFrom.IsZero() && c.jumpedFrom.Sub(info.Created) < jobWait
+	if !isRecent || info.Kind == artifact.Key || c.uses[info.Digest].seenMS != 0 {
+		return false, nil
+	}
+	isCircuit, err := r.isCircuitBlob(info.Digest)
+	return !isCircuit, err
 }
 
 // use is what the jobs in the state have told about an artifact.
@@ -165,7 +183,7 @@ func (c *Retention) observe(r Round) (map[artifact.Digest]bool, error) {
 // decision. endedMS is 0 if the job was live.
 func (c *Retention) noteUse(r Round, d artifact.Digest, endedMS int64, seen time.Time) {
 	endedMS = cmp.Or(endedMS, seen.UnixMilli())
-	if endedMS < r.Now.Add(-r.KeepWitnesses).Add(-artifact.DefaultPin).UnixMilli() {
+	if endedMS < cmp.Or(c.jumpedFrom, r.Now).Add(-r.KeepWitnesses).Add(-artifact.DefaultPin).UnixMilli() {
 		return
 	}
 	if endedMS > r.Now.Add(artifact.DefaultPin).UnixMilli() { // the date is of a clock that was ahead
@@ -202,6 +220,7 @@ func (c *Retention) plan(r Round, shared map[artifact.Digest]bool, isHeld func(a
 		}
 	}
 	c.uses = kept
+	c.jumpedFrom = time.Time{}
 	return r.planDeletion(doomed)
 }
 
@@ -209,7 +228,11 @@ func (c *Retention) plan(r Round, shared map[artifact.Digest]bool, isHeld func(a
 // matters.
 func (c *Retention) judge(r Round, info *artifact.Info, keepJobs time.Duration, isHeld bool, kept map[artifact.Digest]use) (bool, error) {
 	u, put := c.uses[info.Digest], r.Store.LastPut(*info)
-	if future := r.Now.Add(artifact.DefaultPin); put.After(future) { // the clock was ahead
+	waited, err := c.waitedAtJump(r, info)
+	if err != nil {
+		return false, err
+	}
+	if future := r.Now.Add(artifact.DefaultPin); waited || put.After(future) { // The date is of a wrong clock.
 		c.candidates.infos[info.Digest] = nil
 		return false, r.Store.Repin(info.Digest)
 	} else if u.endedMS > future.UnixMilli() {
