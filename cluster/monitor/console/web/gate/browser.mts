@@ -64,7 +64,8 @@ async function checkFirstScreen(page: Page, name: string, content: string) {
   if (await page.locator("header nav").evaluate((nav) => nav.scrollWidth > nav.clientWidth)) faults.push(`${name}: on a phone, a part of the navigation is hidden`);
   const lowest = await page.locator("header nav a").evaluateAll((links) => Math.min(...links.map((link) => link.getBoundingClientRect().height)));
   if (lowest < touchPx) faults.push(`${name}: on a phone, a link of the navigation is ${lowest} px high`);
-  for (const [what, most] of [["header", 28 + 2 * touchPx], [content, phone.height]] as const) {
+  const hasTwoRows = (await page.locator("header nav a").count()) > 6;
+  for (const [what, most] of [["header", hasTwoRows ? 28 + 2 * touchPx : 90], [content, phone.height]] as const) {
     const { y, height } = (await page.locator(what).first().boundingBox())!;
     if (y + height > most) faults.push(`${name}: on a phone, ${what} ends at ${y + height} px, want at most ${most}`);
   }
