@@ -54,7 +54,7 @@ func simulatedJob(req *rppv1.GetRequest) (*rppv1.GetResponse, error) {
 	released := proved.Add(60 * time.Millisecond)
 	r.Add(&rppv1.Span{Kind: timeline.Release}, proved, released)
 	line := r.Timeline(released, "")
-	workers := timeline.Workers(line)
+	workers := jobplan.WorkersIn(line, "").Names
 	return &rppv1.GetResponse{Timeline: line, Job: &rppv1.Job{
 		Id: req.Id, State: rppv1.JobState_JOB_STATE_RELEASED, AcceptedMs: accepted.UnixMilli(), FinishedMs: released.UnixMilli(),
 		Spec:    &rppv1.Spec{Family: "state", Variant: "block-512", Profile: "production", Hash: "poseidon2"},

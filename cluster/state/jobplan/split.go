@@ -3,6 +3,7 @@ package jobplan
 import (
 	"math"
 	"slices"
+	"strings"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
@@ -38,7 +39,7 @@ func SplitOf(spans []*rppv1.Span) *Split {
 	}
 	coordinators := withPredecessors(last, spans)
 	first := coordinators[len(coordinators)-1]
-	sp := &Split{Leases: []*rppv1.Span{last}, Partial: first.TookOver}
+	sp := &Split{Leases: []*rppv1.Span{last}, Partial: tookOver(first)}
 	whole := period{first.StartUs, periodOf(last).untilUs}
 	if sp.Partial { // The helpers' earlier leases may be known.
 		whole.fromUs = math.MinInt64
@@ -63,11 +64,17 @@ func SplitOf(spans []*rppv1.Span) *Split {
 	return sp
 }
 
+// tookOver reports whether a coordinator's lease continues the work of a lost coordinator. In the timelines that 0.9.0
+// has stored, only the lease's reason says so.
+func tookOver(lease *rppv1.Span) bool {
+	return lease.TookOver || strings.HasPrefix(lease.Reason, "the coordinator is lost:")
+}
+
 // withPredecessors returns a coordinator's lease, the lease from which it has taken over, and so on.
 func withPredecessors(last *rppv1.Span, spans []*rppv1.Span) []*rppv1.Span {
 	leases := []*rppv1.Span{last}
 	for _, s := range slices.Backward(spans[:slices.Index(spans, last)]) {
-		if s.Kind == "lease" && s.Name == "conduct" && leases[len(leases)-1].TookOver {
+		if s.Kind == "lease" && s.Name == "conduct" && tookOver(leases[len(leases)-1]) {
 			leases = append(leases, s)
 		}
 	}

@@ -11,7 +11,6 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/internal/recording/timeline"
 	"rpp-node/cluster/state/jobplan"
 	"rpp-node/scheduler"
 )
@@ -177,7 +176,7 @@ func figures(line *rppv1.Timeline) string {
 		shares = append(shares, p.Device+" "+share)
 	}
 	slices.Sort(shares)
-	return fmt.Sprintf("%d workers: %s", len(timeline.Workers(line)), strings.Join(shares, ", "))
+	return fmt.Sprintf("%d workers: %s", len(jobplan.WorkersIn(line, "").Names), strings.Join(shares, ", "))
 }
 
 func TestSharesAfterFailures(t *testing.T) {

@@ -54,7 +54,7 @@ func (js *Service) List(ctx context.Context, _ api.Caller, req *rppv1.ListReques
 		}
 		m.Subscriptions = subscriptions(job, req.Tenant)
 		if req.WithWorkers || req.Worker != "" {
-			js.workersOf(ctx, job, lookUntil).setIn(m)
+			js.workersOf(ctx, job, lookUntil).SetIn(m)
 		}
 		resp.Jobs = append(resp.Jobs, m)
 	}
@@ -90,11 +90,11 @@ func (js *Service) pageOf(ctx context.Context, req *rppv1.ListRequest, page uint
 		if i > 0 && (len(list) == limit || js.Self.Now().After(lookUntil)) {
 			return list, candidates[i-1].AcceptIndex
 		}
-		if w := js.workersOf(ctx, job, time.Time{}); slices.Contains(w.names, req.Worker) {
+		if w := js.workersOf(ctx, job, time.Time{}); slices.Contains(w.Names, req.Worker) {
 			list = append(list, job)
-		} else if w.unknown != "" {
+		} else if w.Unknown != "" {
 			resp.WorkersUnknownCount++
-			resp.WorkersUnknown = cmp.Or(resp.WorkersUnknown, w.unknown)
+			resp.WorkersUnknown = cmp.Or(resp.WorkersUnknown, w.Unknown)
 		}
 	}
 	return list, next

@@ -138,7 +138,7 @@ func (js *Service) Get(ctx context.Context, _ api.Caller, req *rppv1.GetRequest)
 	if line == nil {
 		line, unknown = js.timelineOf(ctx, job)
 	}
-	workersIn(line, unknown).setIn(resp.Job)
+	jobplan.WorkersIn(line, unknown).SetIn(resp.Job)
 	if !job.IsLive() && !js.hasLedSince(job) { // The scheduler has counted only the attempts of this term.
 		resp.Job.Attempts = max(resp.Job.Attempts, jobplan.CountAttempts(line.GetSpans()))
 	}

@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/storage"
 	"rpp-node/cluster/state/fsm"
+	"rpp-node/cluster/state/jobplan"
 )
 
 // Timelines stores the timeline of each finished job on the voter that was the leader when the job finished.
@@ -27,7 +28,7 @@ func (tl *Timelines) timelineStore() timeline.Store { return timeline.Store{DB: 
 
 // Store saves the timeline of a finished job. A failure is only logged.
 func (tl *Timelines) Store(j *fsm.Job, t *rppv1.Timeline) {
-	tl.workers.put(j, workersIn(t, ""), tl.Self.Now())
+	tl.workers.put(j, jobplan.WorkersIn(t, ""), tl.Self.Now())
 	if err := tl.timelineStore().Put(j.ID, j.FinishedMS, t); err != nil {
 		tl.Self.Log.Warn("failed to store a job's timeline", "job", j.ID, "error", err)
 	}

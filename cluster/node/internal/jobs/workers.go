@@ -5,8 +5,6 @@ import (
 	"sync"
 	"time"
 
-	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
-	"rpp-node/cluster/internal/recording/timeline"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/cluster/state/jobplan"
 )
@@ -18,39 +16,20 @@ const (
 	workerRetry = time.Minute
 )
 
-// workers is what is known of the workers of a job.
-type workers struct {
-	names   []string
-	unknown string // why names may be incomplete; empty if it is complete
-}
-
-// workersIn reads the results of timelineOf.
-func workersIn(line *rppv1.Timeline, unknown string) workers {
-	if split := jobplan.SplitOf(line.GetSpans()); split != nil && split.Partial {
-		unknown = "the leader has changed, and the work of the job's earlier coordinator is not recorded"
-	}
-	return workers{timeline.Workers(line), unknown}
-}
-
-func (w workers) setIn(m *rppv1.Job) {
-	m.Workers, m.WorkerNames = uint32(len(w.names)), w.names
-	m.WorkersUnknown = w.unknown
-}
-
-// workersOf returns the workers of a job, as timeline.Workers does. After lookUntil, unless that is zero, it no longer
-// searches for the timeline of an ended job, because each search may wait for an unreachable voter.
-func (js *Service) workersOf(ctx context.Context, j *fsm.Job, lookUntil time.Time) workers {
+// workersOf returns the workers of a job. After lookUntil, unless that is zero, it no longer searches for the timeline
+// of an ended job, because each search may wait for an unreachable voter.
+func (js *Service) workersOf(ctx context.Context, j *fsm.Job, lookUntil time.Time) jobplan.Workers {
 	if j.IsLive() {
-		return workersIn(js.Leader.Leases(ctx, j.ID), "")
+		return jobplan.WorkersIn(js.Leader.Leases(ctx, j.ID), "")
 	}
 	now := js.Self.Now()
 	if cached, ok := js.Timelines.workers.get(j, now); ok {
 		return cached
 	}
 	if !lookUntil.IsZero() && now.After(lookUntil) {
-		return workers{unknown: "the voters have not been asked for the job's timeline yet, because a voter responds slowly"}
+		return jobplan.Workers{Unknown: "the voters have not been asked for the job's timeline yet, because a voter responds slowly"}
 	}
-	found := workersIn(js.timelineOf(ctx, j))
+	found := jobplan.WorkersIn(js.timelineOf(ctx, j))
 	if ctx.Err() == nil {
 		js.Timelines.workers.put(j, found, now)
 	}
@@ -71,11 +50,11 @@ type jobEnd struct {
 }
 
 type cachedWorkers struct {
-	workers
+	jobplan.Workers
 	at time.Time
 }
 
-func (c *workerCache) get(j *fsm.Job, now time.Time) (w workers, ok bool) {
+func (c *workerCache) get(j *fsm.Job, now time.Time) (w jobplan.Workers, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	key := jobEnd{j.ID, j.FinishedMS}
@@ -83,15 +62,15 @@ func (c *workerCache) get(j *fsm.Job, now time.Time) (w workers, ok bool) {
 	if !ok {
 		entry, ok = c.older[key]
 	}
-	return entry.workers, ok && (len(entry.names) > 0 || now.Sub(entry.at) < workerRetry)
+	return entry.Workers, ok && (len(entry.Names) > 0 || now.Sub(entry.at) < workerRetry)
 }
 
 // put never replaces known workers with none, because a search can miss a timeline that is being stored.
-func (c *workerCache) put(j *fsm.Job, w workers, now time.Time) {
+func (c *workerCache) put(j *fsm.Job, w jobplan.Workers, now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	key := jobEnd{j.ID, j.FinishedMS}
-	if len(c.newer[key].names) > 0 {
+	if len(c.newer[key].Names) > 0 {
 		return
 	}
 	if c.newer == nil || len(c.newer) == workerCacheMax {

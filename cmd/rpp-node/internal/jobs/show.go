@@ -45,14 +45,11 @@ func (c *showCmd) Run(e *cli.Env) error {
 		if c.JSON {
 			return output.WriteJSON(e.Out, output.ProtoJSON(job))
 		}
-		if job.Workers < 2 {
-			return printJob(e.Out, job, nil, c.Verbose)
-		}
-		resp, err := to.Jobs.Get(ctx, &rppv1.GetRequest{Id: job.Id, Timeline: true})
+		resp, err := Get(ctx, to, &rppv1.GetRequest{Id: job.Id, Tenant: c.Tenant, Timeline: true})
 		if err != nil {
 			return err
 		}
-		return printJob(e.Out, job, resp.Timeline, c.Verbose)
+		return printJob(e.Out, resp.Job, resp.Timeline, c.Verbose)
 	})
 }
 

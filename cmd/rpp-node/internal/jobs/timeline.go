@@ -20,7 +20,7 @@ import (
 
 // withTimeline shows a job with its timeline, or writes that to a file.
 func (c *showCmd) withTimeline(ctx context.Context, e *cli.Env, from *caller.Caller, id []byte) error {
-	m, err := from.Jobs.Get(ctx, &rppv1.GetRequest{Id: id, Timeline: true})
+	m, err := Get(ctx, from, &rppv1.GetRequest{Id: id, Timeline: true})
 	if err != nil {
 		return err
 	}

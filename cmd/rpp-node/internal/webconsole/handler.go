@@ -49,7 +49,7 @@ func (v *viewer) handler() console.Endpoint {
 	}
 	for name, c := range map[string]console.Call{
 		"Job/Submit":              console.Pass(v.submit),
-		"Job/Get":                 console.Pass(prompt(v.Jobs.Get)),
+		"Job/Get":                 console.Pass(prompt(v.job)),
 		"Job/List":                console.Pass(prompt(v.Jobs.List)),
 		"Job/GetActivity":         console.Pass(prompt(v.Jobs.GetActivity)),
 		"Job/Cancel":              console.Pass(v.Jobs.Cancel),

@@ -24,6 +24,10 @@ func (v *viewer) submit(ctx context.Context, req *rppv1.SubmitRequest) (*rppv1.S
 	return v.Jobs.Submit(ctx, req)
 }
 
+func (v *viewer) job(ctx context.Context, req *rppv1.GetRequest) (*rppv1.GetResponse, error) {
+	return jobs.Get(ctx, v.Caller, req)
+}
+
 // proof is checked here, as by every client: a superseded circuit version is refused, and an aggregate's leaves are not checked.
 func (v *viewer) proof(ctx context.Context, req *rppv1.GetRequest) (*consolev1.Download, error) {
 	resp, err := v.Jobs.Get(ctx, req)
@@ -39,7 +43,7 @@ func (v *viewer) proof(ctx context.Context, req *rppv1.GetRequest) (*consolev1.D
 }
 
 func (v *viewer) trace(ctx context.Context, req *rppv1.GetRequest) (*consolev1.Download, error) {
-	resp, err := v.Jobs.Get(ctx, &rppv1.GetRequest{Id: req.Id, Timeline: true})
+	resp, err := v.job(ctx, &rppv1.GetRequest{Id: req.Id, Timeline: true})
 	if err != nil {
 		return nil, err
 	} else if resp.Timeline == nil {
