@@ -146,9 +146,12 @@ func TestJobFailsThatNoWorkerCanTake(t *testing.T) {
 	if v := r.View(); v.Queued != 1 || v.Classes[0].Queued != 1 || v.Reserved != 0 {
 		t.Errorf("the queue: %+v", v)
 	}
-	r.wait(30 * time.Second)
+	r.wait(time.Hour) // The time in which the leader is suspended does not count.
+	for range 59 {
+		r.wait(time.Second)
+	}
 	none(t, take[Propose](r))
-	r.wait(time.Minute)
+	r.wait(time.Second)
 	if c, _ := proposal[*fsm.FailJob](r); c.Code != fault.CodeNoDevice {
 		t.Errorf("fails with %s", c.Code)
 	}
