@@ -25,8 +25,8 @@ type bridge struct {
 	*contacts
 	logs      hraft.LogStore
 	snapshots hraft.SnapshotStore
-	applied   func() uint64 // the last entry that this member has applied
-	term      func() uint64
+	applied   func() uint64 // the last entry that this member has applied; set by serve
+	term      func() uint64 // set by serve
 	judge     *judge
 	check     func(io.Reader) error // of snapshots; nil: none
 
@@ -40,24 +40,12 @@ type bridge struct {
 }
 
 func newBridge(c *contacts, conf *Config, faulted <-chan struct{}) *bridge {
-	applied := func() uint64 {
-		if r := c.raft.Load(); r != nil {
-			return r.AppliedIndex()
-		}
-		return 0 // it has just begun
-	}
-	term := func() uint64 {
-		if r := c.raft.Load(); r != nil {
-			return r.CurrentTerm()
-		}
-		return 0
-	}
 	doubt := func(err error) {
 		conf.Log.Error("this voter refuses to acknowledge the leader's entries", "error", err)
 	}
 	holds := func(l *hraft.Log) bool { return hasEntry(conf.Logs, Position{l.Term, l.Index}) }
 	return &bridge{
-		contacts: c, logs: conf.Logs, snapshots: conf.Snapshots, applied: applied, term: term,
+		contacts: c, logs: conf.Logs, snapshots: conf.Snapshots,
 		judge: &judge{accept: conf.Accept, fresh: conf.AcceptFresh, holds: holds, note: doubt, now: conf.Now, rest: 10 * conf.HeartbeatTimeout},
 		check: conf.CheckSnapshot, entriesMax: uint64(conf.AppendEntriesMax), requests: make(chan hraft.RPC), faulted: faulted, closed: make(chan struct{}),
 	}
@@ -68,15 +56,20 @@ func hasEntry(logs hraft.LogStore, entry Position) bool {
 	return logs.GetLog(entry.Index, &own) == nil && own.Term == entry.Term
 }
 
-// Consumer implements the library's Transport, which asks for it once. Its goroutine has
-// ended when Close returns.
-func (b *bridge) Consumer() <-chan hraft.RPC {
+// Consumer implements the library's Transport.
+func (b *bridge) Consumer() <-chan hraft.RPC { return b.requests }
+
+// serve begins to pass requests on. They wait until the library has restored its snapshot, because they are judged by
+// the member's state and term. The goroutine has ended when Close returns.
+func (b *bridge) serve(r *hraft.Raft) {
+	b.applied = r.AppliedIndex
+	b.term = r.CurrentTerm
 	from := b.contacts.Consumer()
 	b.passing.Go(func() {
 		for {
 			select {
-			case r := <-from:
-				if !b.pass(r) {
+			case request := <-from:
+				if !b.pass(request) {
 					return
 				}
 			case <-b.closed:
@@ -84,7 +77,6 @@ func (b *bridge) Consumer() <-chan hraft.RPC {
 			}
 		}
 	})
-	return b.requests
 }
 
 // pass hands a request to the library. It waits for the end of an installation, because what

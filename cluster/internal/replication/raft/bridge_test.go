@@ -175,23 +175,16 @@ func TestUnneededSnapshot(t *testing.T) {
 			defer c.close()
 			c.open(follower, nil)
 			leader := c.net.Transport(address("a"))
-			header := hraft.RPCHeader{ProtocolVersion: hraft.ProtocolVersionMax, ID: []byte("a"), Addr: []byte(address("a"))}
 			to := hraft.ServerAddress(address("b"))
 			commit := func(index uint64) {
 				var resp hraft.AppendEntriesResponse
-				req := &hraft.AppendEntriesRequest{RPCHeader: header, Term: 3, PrevLogEntry: index, PrevLogTerm: 3, LeaderCommitIndex: index}
+				req := &hraft.AppendEntriesRequest{RPCHeader: headerOfA, Term: 3, PrevLogEntry: index, PrevLogTerm: 3, LeaderCommitIndex: index}
 				if err := leader.AppendEntries("b", to, req, &resp); err != nil || !resp.Success {
 					t.Errorf("the follower refuses to go on from entry %d: %v", index, err)
 				}
 			}
 			commit(300)
-			state := "a,b,c\n" + strings.Join(history(210), "\n")
-			var resp hraft.InstallSnapshotResponse
-			err := leader.InstallSnapshot("b", to, &hraft.InstallSnapshotRequest{
-				RPCHeader: header, SnapshotVersion: hraft.SnapshotVersionMax, Term: 3, LastLogIndex: 210, LastLogTerm: 3,
-				Configuration: hraft.EncodeConfiguration(hraft.Configuration{}), Size: int64(len(state)),
-			}, &resp, strings.NewReader(state))
-			if err != nil || !resp.Success {
+			if resp, err := c.offerSnapshot(3, 210); err != nil || !resp.Success {
 				t.Errorf("the follower refuses the snapshot: %v", err)
 			}
 			commit(210)
@@ -201,4 +194,55 @@ func TestUnneededSnapshot(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A follower cannot judge a snapshot while it is still restoring its own, so the request waits for the end of its start.
+func TestSnapshotDuringTheStart(t *testing.T) {
+	for name, test := range map[string]struct {
+		first, leaderTerm uint64
+		acknowledged      bool
+	}{
+		"older than the follower's log": {first: 280, leaderTerm: 3, acknowledged: true},
+		"from a deposed leader":         {first: 1, leaderTerm: 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble(t, func(t *testing.T) {
+				follower := newMember("b")
+				if err := (stored{test.first, 300, 3, 280}).write(follower); err != nil {
+					t.Fatal(err)
+				}
+				c := &cluster{t: t, net: fakenet.NewRaft(1), members: []*member{follower}}
+				c.net.Timeout(3 * time.Second)
+				c.change = func(conf *raft.Config) { conf.Machine = slowRestore{conf.Machine, time.Second, new(int)} }
+				defer c.close()
+				var resp hraft.InstallSnapshotResponse
+				answered := make(chan error)
+				go func() {
+					time.Sleep(time.Second / 2)
+					var err error
+					resp, err = c.offerSnapshot(test.leaderTerm, 150)
+					answered <- err
+				}()
+				c.open(follower, nil)
+				if err := <-answered; err != nil || resp.Success != test.acknowledged || resp.Term != 3 {
+					t.Errorf("the follower answers with success=%t in term %d: %v", resp.Success, resp.Term, err)
+				}
+				if got := follower.machine.all(); !slices.Equal(got, history(280)) || len(follower.node.Servers()) != 3 {
+					t.Errorf("the follower has gone back to %d commands and the members %v", len(got), follower.node.Servers())
+				}
+			})
+		})
+	}
+}
+
+var headerOfA = hraft.RPCHeader{ProtocolVersion: hraft.ProtocolVersionMax, ID: []byte("a"), Addr: []byte(address("a"))}
+
+// offerSnapshot sends b a snapshot of the committed history, as the leader a would. The snapshot names no members.
+func (c *cluster) offerSnapshot(term, index uint64) (resp hraft.InstallSnapshotResponse, err error) {
+	state := "a,b,c\n" + strings.Join(history(index), "\n")
+	err = c.net.Transport("sender").InstallSnapshot("b", hraft.ServerAddress(address("b")), &hraft.InstallSnapshotRequest{
+		RPCHeader: headerOfA, SnapshotVersion: hraft.SnapshotVersionMax, Term: term, LastLogIndex: index, LastLogTerm: termAt(index, 3),
+		Configuration: hraft.EncodeConfiguration(hraft.Configuration{}), Size: int64(len(state)),
+	}, &resp, strings.NewReader(state))
+	return resp, err
 }

@@ -123,6 +123,7 @@ func (n *Node) start() error {
 	}
 	n.contacts.raft.Store(n.raft)
 	n.guard.running.Store(true)
+	transport.serve(n.raft)
 	return nil
 }
 
