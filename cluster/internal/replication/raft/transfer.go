@@ -54,12 +54,15 @@ func (n *Node) TransferLeadership(ctx context.Context, id string) error {
 	return fault.New(fault.CodeUnreachable, "leadership transfer: %w", err)
 }
 
-// handOver gives the successor one election timeout to catch up and to be asked, and another to begin a new term.
+// handOver gives the commands in flight one election timeout to end, or as long as this member's disk needs. The successor
+// then has one timeout to catch up and to be asked, and another to begin a new term.
 func (n *Node) handOver(ctx context.Context, s Server, term uint64) error {
-	if err := poll(ctx, func() bool { return n.proposals.Load() == 0 || !n.contacts.leads(term) || n.guard.failed() }); err != nil {
+	timeout := n.raft.ReloadableConfig().ElectionTimeout
+	began := time.Now()
+	settled := func() bool { return n.proposals.Load() == 0 || time.Since(began) >= timeout && !n.conf.Disk.Waiting() }
+	if err := poll(ctx, func() bool { return settled() || !n.contacts.leads(term) || n.guard.failed() }); err != nil {
 		return err
 	}
-	timeout := n.raft.ReloadableConfig().ElectionTimeout
 	asking, cancel := context.WithTimeoutCause(ctx, timeout, errTransferTimeout)
 	defer cancel()
 	a, err := n.callAndWait(asking, false, func() answer { return answer{err: n.askToCampaign(asking, s, term)} })

@@ -52,3 +52,27 @@ func TestFailedTransfersStopNoCommands(t *testing.T) {
 		c.apply(l, "last")
 	})
 }
+
+// A command that cannot commit does not hold up the failure of a transfer, after which the leader can resign.
+func TestTransferFailsSoonIfNothingCommits(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		var blocked atomic.Bool
+		free := make(chan struct{})
+		c := newCluster(t, 3, func(c *raft.Config) {
+			isBusy := func(hraft.ServerID) bool { return blocked.Load() }
+			c.Transport = busy{c.Transport, c.Transport.(hraft.WithPreVote), isBusy, free}
+		})
+		defer c.close()
+		defer close(free)
+		l := c.leader()
+		blocked.Store(true)
+		if _, _, err := l.node.Apply(short(), []byte("stuck")); !errors.Is(err, raft.ErrUncertain) {
+			t.Fatal(err)
+		}
+		began := time.Now()
+		err := l.node.TransferLeadership(within(10*time.Second), "")
+		if took := time.Since(began); !fault.Is(err, fault.CodeUnreachable) || took > 3*electionTimeout {
+			t.Errorf("the transfer has ended after %v: %v", took, err)
+		}
+	})
+}
