@@ -45,14 +45,14 @@ func (n *Node) snapshot(ctx context.Context) (*hraft.SnapshotMeta, io.ReadCloser
 }
 
 func (n *Node) newest() (*hraft.SnapshotMeta, io.ReadCloser, error) {
-	list, err := n.conf.Snapshots.List()
+	meta, err := newestSnapshot(n.conf.Snapshots)
 	if err != nil {
 		return nil, nil, err
 	}
-	if len(list) == 0 {
+	if meta == nil {
 		return nil, nil, ErrNothing
 	}
-	return n.conf.Snapshots.Open(list[0].ID)
+	return n.conf.Snapshots.Open(meta.ID)
 }
 
 // Backup writes the state with WriteBackup, and returns its index. contents announces the files that the caller appends.

@@ -90,7 +90,12 @@ func (b *bridge) pass(r hraft.RPC) (open bool) {
 			r.Respond(nil, errDoubted)
 			return true
 		}
-		r.Command = b.cut(c)
+		short, fits := b.cut(c)
+		if !fits && c.Term >= b.term() { // A deposed leader learns the term from the library's refusal.
+			r.Respond(nil, errLoneRestore)
+			return true
+		}
+		r.Command = short
 	case *hraft.RequestPreVoteRequest:
 		known := *c
 		b.asKnownVoter(&known.RPCHeader)
@@ -146,28 +151,33 @@ func (b *bridge) forward(r hraft.RPC) bool {
 
 // cut returns a request without what the newest snapshot holds, and that commits nothing
 // behind its own entries: what follows them in the log of a follower may be another leader's.
-func (b *bridge) cut(a *hraft.AppendEntriesRequest) *hraft.AppendEntriesRequest {
+// fits is false if the request contradicts the snapshot.
+func (b *bridge) cut(a *hraft.AppendEntriesRequest) (_ *hraft.AppendEntriesRequest, fits bool) {
 	short := *a
 	short.LeaderCommitIndex = min(a.LeaderCommitIndex, a.PrevLogEntry+uint64(len(a.Entries)))
 	last, err := b.logs.LastIndex()
 	if err != nil || last != 0 && a.PrevLogEntry >= last {
-		return &short // as a rule
+		return &short, true // as a rule
 	}
 	snapshot, ok := b.appliedSnapshot()
 	if !ok {
-		return &short
+		return &short, true
 	}
 	before, rest := Position{a.PrevLogTerm, a.PrevLogEntry}, a.Entries
 	for len(rest) > 0 && rest[0].Index <= snapshot.Index {
 		before = Position{rest[0].Term, rest[0].Index}
 		rest = rest[1:]
 	}
-	if snapshot.includes(before) {
-		short.PrevLogEntry, short.PrevLogTerm = 0, 0
-		short.Entries = rest
+	if !snapshot.includes(before) {
+		return &short, before.Index > snapshot.Index
 	}
-	return &short
+	short.PrevLogEntry, short.PrevLogTerm = 0, 0
+	short.Entries = rest
+	return &short, true
 }
+
+// errLoneRestore makes the leader pause. After an ordinary refusal, it would search for a common entry without end.
+var errLoneRestore = errors.New("this member has restored a backup that no majority has received; repeat the restore")
 
 // appliedSnapshot returns the end of the newest snapshot, if the Machine has got that far.
 func (b *bridge) appliedSnapshot() (end Position, ok bool) {

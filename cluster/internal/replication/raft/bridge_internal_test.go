@@ -49,7 +49,11 @@ func TestCut(t *testing.T) {
 			t.Fatal(err)
 		}
 		b := &bridge{logs: logs, snapshots: snapshots, applied: func() uint64 { return c.applied }}
-		got, first := b.cut(&c.request), uint64(0)
+		got, fits := b.cut(&c.request)
+		if fits == strings.HasPrefix(c.name, "another history") {
+			t.Errorf("%s: fits is %t", c.name, fits)
+		}
+		var first uint64
 		if len(got.Entries) > 0 {
 			first = got.Entries[0].Index
 		}

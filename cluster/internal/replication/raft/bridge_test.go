@@ -235,6 +235,70 @@ func TestSnapshotDuringTheStart(t *testing.T) {
 	}
 }
 
+// counted counts the messages with entries.
+type counted struct {
+	hraft.Transport
+	hraft.WithPreVote
+	messages *atomic.Int64
+}
+
+func (c counted) AppendEntries(id hraft.ServerID, to hraft.ServerAddress, req *hraft.AppendEntriesRequest, resp *hraft.AppendEntriesResponse) error {
+	if len(req.Entries) > 0 {
+		c.messages.Add(1)
+	}
+	return c.Transport.AppendEntries(id, to, req, resp)
+}
+
+// verbatim is a state that can be written more than once.
+type verbatim string
+
+func (v verbatim) WriteTo(w io.Writer) (int64, error) { return strings.NewReader(string(v)).WriteTo(w) }
+
+// A deposed leader that alone has restored a backup takes no entries, is not flooded with them, and follows the next restore.
+func TestRestoreThatNoMajorityHas(t *testing.T) {
+	const backup = verbatim("a,b,c\nbackup")
+	for _, restart := range []bool{false, true} {
+		bubble(t, func(t *testing.T) {
+			var messages atomic.Int64
+			c := newCluster(t, 3, func(c *raft.Config) {
+				c.Transport = counted{c.Transport, c.Transport.(hraft.WithPreVote), &messages}
+			})
+			defer c.close()
+			c.net.Delay(5*time.Millisecond, 5*time.Millisecond)
+			deposed := c.leader()
+			for i := range 100 { // more than one message holds
+				c.apply(deposed, numbered("before", i))
+			}
+			c.agree()
+			c.net.Isolate(address(deposed.id))
+			if err := deposed.node.Restore(short(), 1, backup); !errors.Is(err, raft.ErrUncertain) {
+				t.Fatal(err)
+			}
+			if restart {
+				_ = deposed.node.Close()
+				c.open(deposed, nil)
+			}
+			next := c.leader(c.others(deposed)...)
+			c.apply(next, "after")
+			messages.Store(0)
+			c.net.Heal()
+			time.Sleep(5 * time.Second)
+			if got := deposed.machine.all(); !slices.Equal(got, []string{"backup"}) || messages.Load() > 20 {
+				t.Errorf("restart=%t: the deposed leader has %q after %d messages", restart, got, messages.Load())
+			}
+			if err := next.node.Restore(short(), 1, backup); err != nil {
+				t.Fatal(err)
+			}
+			if err := deposed.node.WaitApplied(within(catchUpTime), c.apply(next, "restored")); err != nil {
+				t.Fatal(err)
+			}
+			if got := c.agree(); !slices.Equal(got, []string{"backup", "restored"}) {
+				t.Errorf("the voters have %q", got)
+			}
+		})
+	}
+}
+
 var headerOfA = hraft.RPCHeader{ProtocolVersion: hraft.ProtocolVersionMax, ID: []byte("a"), Addr: []byte(address("a"))}
 
 // offerSnapshot sends b a snapshot of the committed history, as the leader a would. The snapshot names no members.
