@@ -110,7 +110,7 @@ func (rep *Replica) Has(digest fsm.Digest) bool {
 
 // Ensure fetches an artifact, unless this node has it.
 func (rep *Replica) Ensure(ctx context.Context, kind artifact.Kind, digest fsm.Digest) error {
-	return rep.ensure(ctx, transfer{kind: kind, digest: digest})
+	return rep.ensure(ctx, transfer{kind: kind, digest: digest, window: newWindow()})
 }
 
 func (rep *Replica) ensure(ctx context.Context, t transfer) error {
