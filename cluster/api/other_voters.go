@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/network/identity"
 )
 
 // A voter may refuse a call that the cluster would accept, because its clock is wrong, its state lags, it runs an older
@@ -22,8 +23,10 @@ type refusalRound struct {
 // mayBeLocal reports whether another voter may accept a call that has failed with e. rt may be nil.
 func mayBeLocal(e *fault.Error, rt *route) bool {
 	switch e.Code {
-	case fault.CodeUnauthenticated, fault.CodeRevoked, fault.CodeWrongCluster, fault.CodeVersion:
+	case fault.CodeUnauthenticated, fault.CodeWrongCluster, fault.CodeVersion:
 		return true
+	case fault.CodeRevoked: // A join shows no certificate, so that refusal comes from the leader's current state.
+		return rt == nil || rt.action != identity.Join
 	case fault.CodeOverload: // The caller's other calls would follow it to any voter.
 		return !isOwnLimit(e) || isOwnConnectionLimit(e)
 	case fault.CodeIssuer, fault.CodeDiskFull, fault.CodeCorrupt, fault.CodeStore, fault.CodeInternal:
