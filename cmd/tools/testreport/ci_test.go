@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -99,5 +100,26 @@ func TestCargoReusesOnlyABuildOfTheSameSources(t *testing.T) {
 				t.Errorf("the file's time was %v and is %v", first, second)
 			}
 		})
+	}
+}
+
+func TestCargoIgnoresAnotherClonesBuildDuringARun(t *testing.T) {
+	sysroot, err := exec.Command("rustc", "--print", "sysroot").Output()
+	if err != nil {
+		testenv.SkipMissing(t, "Rust is not installed")
+	}
+	c := newScratchClone(t, "mtimes")
+	for folder, text := range map[string]string{"prover/rust": "ours", "other": "theirs"} {
+		c.write(folder+"/Cargo.toml", "[package]\nname = \"program\"\nedition = \"2024\"\n")
+		c.write(folder+"/src/main.rs", `fn main() { print!("`+text+`"); }`)
+	}
+	c.mustRun("git init -q && git add prover")
+	// The scratch clone's home has no settings for rustup.
+	path := "PATH=" + strings.TrimSpace(string(sysroot)) + "/bin:$PATH "
+	const ours = "cargo run -q --manifest-path prover/rust/Cargo.toml"
+	const theirs = "touch other/src/main.rs && env -u RUSTC_WORKSPACE_WRAPPER cargo build -q --manifest-path other/Cargo.toml"
+	c.mustRun(path + ".ci/mtimes sh -c '" + ours + " && " + theirs + "'")
+	if out, err := c.run(path + ".ci/mtimes " + ours); out != "ours" {
+		t.Errorf("the program printed %q: %v", out, err)
 	}
 }
