@@ -138,7 +138,11 @@ func (c *cluster) join(command, role string) *exec.Cmd {
 func (c *cluster) startWorker() {
 	c.worker = c.join("worker", "worker")
 	device := fmt.Sprintf(`"worker-%d/0"`, c.started)
-	c.awaitStatus("the device "+device+" has joined", func(status []byte) bool { return bytes.Contains(status, []byte(device)) })
+	c.awaitStatus("the device "+device+" is calibrated", func(status []byte) bool {
+		// The status lists a device during its calibration, which moves bytes too. The worker's session begins afterwards.
+		log, _ := os.ReadFile(filepath.Join(c.dir, fmt.Sprint("node-", c.started, ".log")))
+		return bytes.Contains(status, []byte(device)) && bytes.Contains(log, []byte("session with the leader"))
+	})
 }
 
 // awaitStatus waits until the cluster's status in JSON is as wanted.
