@@ -22,8 +22,8 @@ import (
 //     recomputing extended rows instead of storing them. In a split, this process is the coordinator, and shares the
 //     rows, in ranges called shards, with the helpers of Options.Group.
 //  2. It makes an attempt that follows the plan.
-//  3. It verifies the proof if a GPU or a helper may have contributed, or if the circuit is a user's circuit in a
-//     cluster (the policy Tenant).
+//  3. It verifies the proof if a GPU or a helper may have contributed, if the circuit is a user's circuit in a
+//     cluster (the policy Tenant), or if Options.OnVerified asks for that.
 //  4. If there is no valid proof, it finds the cause (see blame.go).
 //
 // Key, Statement and Traces are required. An error from one of the job's callbacks ends the job, and is returned unchanged.
@@ -138,8 +138,12 @@ func (e *execution) prove(o stark.Options) ([]byte, error) {
 		o = soloOptions
 	}
 	verify := mode.GPU || mode.Split || e.Policy == Tenant
-	first, err := e.attempt(mode, o, verify)
-	if err != nil || first.proofErr == nil {
+	onVerified := e.options.OnVerified
+	first, err := e.attempt(mode, o, verify || onVerified != nil)
+	if err == nil && first.proofErr == nil && onVerified != nil {
+		onVerified()
+	}
+	if err != nil || first.proofErr == nil || !verify && first.proof != nil {
 		return first.proof, err
 	}
 	return e.blame(mode, first, soloOptions)

@@ -25,6 +25,10 @@ type Options struct {
 	// before each stage, and between the shards of a split or frugal proof, perhaps concurrently.
 	Progress func(done, begun float64)
 
+	// OnVerified, if set, makes the job verify its proof in every mode, and is called if the verifier accepts the proof.
+	// It changes no result, so the policy Local still returns a CPU's proof that the verifier refuses.
+	OnVerified func()
+
 	// Accepted has the weaknesses of the traces that the user accepts. Only weakness.RevealedBus is one.
 	Accepted weakness.Set
 

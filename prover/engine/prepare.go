@@ -73,7 +73,7 @@ func (p *preparation) run(witnessBytes int64) error {
 	for i, section := range sections {
 		_, offset, size := section.Outer()
 		offsets[i] = offset
-		traces = append(traces, matrix.Matrix{Width: s.Circuit.Tables[i].Width, Values: wordsOf(p.file.bytes[offset:][:size])})
+		traces = append(traces, matrix.Matrix{Width: s.Circuit.Tables[i].Width, Values: wordsOf(p.file.Bytes[offset:][:size])})
 	}
 	w := NewWitnessOn(p.options.Device, s, p.Statement, traces, nil /* seed */)
 	supplied := AttemptTraces{Traces: traces}

@@ -15,12 +15,24 @@ type FileTraces struct {
 	LogHeights []int
 	Each       func(n int, body func(from, to int)) // a parallel loop over [0, n), for the copying
 	Mapped     bool                                 // Source is in memory outside the Go heap, so Memory counts it
+	// Bytes has the contents of Source if these are in memory. An attempt on a GPU then reads them without a copy.
+	Bytes []byte
 }
 
 // Supply implements Traces. If the attempt stores the whole low-degree extension (LDE), the buffers get spare capacity,
 // so that the prover can extend the traces in place.
 func (f FileTraces) Supply(m Mode) (AttemptTraces, error) {
-	traces, err := f.read(!m.HoldsPartialLDE())
+	return f.supply(m, m.GPU && !m.Split)
+}
+
+// supply lends the attempt the file's own bytes if it may borrow them, and otherwise gives it a copy.
+func (f FileTraces) supply(m Mode, mayBorrow bool) (AttemptTraces, error) {
+	if mayBorrow && CanBorrow(f.Bytes) {
+		if traces, valid := borrowTraces(f.Bytes, f.Sys, f.LogHeights, f.Each); valid {
+			return AttemptTraces{Traces: traces}, nil
+		}
+	}
+	traces, err := f.read(!m.HoldsPartialLDE()) // For an invalid file, this produces the precise error.
 	return AttemptTraces{Traces: traces, Consume: true}, err
 }
 
@@ -56,36 +68,23 @@ func (f FileTraces) Memory() (m TraceMemory) {
 func (FileTraces) Reclaim() {}
 func (FileTraces) Release() {}
 
-// SharedFileTraces saves the copy when the file is already in memory and the proof is split among several processes.
-// The matrices then point into the file's bytes, and the prover only reads them. An attempt that is not split still
-// gets its own copy.
+// SharedFileTraces also saves the copy when the proof is split among several processes. The matrices then point into the
+// file's bytes, and the prover only reads them.
 //
 // The bytes must not change until the SplitState, which is this process's data of the split proof, is released.
-type SharedFileTraces struct {
-	FileTraces
-	bytes []byte
-}
+type SharedFileTraces struct{ FileTraces }
 
-// SharedWith returns traces that a split proof reads directly from bytes, the contents of f.Source. It returns f itself
-// if there is no group, if its state's hook OnTraces might change the traces, or if bytes is empty or misaligned.
-func (f FileTraces) SharedWith(bytes []byte, g *Group) Traces {
-	if g == nil || SplitStateIn(g.State).OnTraces != nil || !CanBorrow(bytes) {
+// SharedWith returns traces that a split proof reads directly from f.Bytes. It returns f itself if there is no group,
+// if its state's hook OnTraces might change the traces, or if the bytes are empty or misaligned.
+func (f FileTraces) SharedWith(g *Group) Traces {
+	if g == nil || SplitStateIn(g.State).OnTraces != nil || !CanBorrow(f.Bytes) {
 		return f
 	}
-	return SharedFileTraces{f, bytes}
+	return SharedFileTraces{f}
 }
 
 // Supply implements Traces.
-func (f SharedFileTraces) Supply(m Mode) (AttemptTraces, error) {
-	if !m.Split {
-		return f.FileTraces.Supply(m)
-	}
-	traces, valid := borrowTraces(f.bytes, f.Sys, f.LogHeights, f.Each)
-	if !valid {
-		return f.FileTraces.Supply(m) // Reading the file produces the precise error.
-	}
-	return AttemptTraces{Traces: traces}, nil
-}
+func (f SharedFileTraces) Supply(m Mode) (AttemptTraces, error) { return f.supply(m, m.GPU || m.Split) }
 
 // Memory implements Traces.
 func (f SharedFileTraces) Memory() TraceMemory {

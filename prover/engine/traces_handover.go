@@ -21,16 +21,15 @@ import (
 // they are, and can recompute them from the attempt's extended rows. Supply does one of three things:
 //
 //	witness     attempt          Supply
-//	intact      ordinary         copies the traces, and leaves the witness intact (FileTraces.Supply)
+//	intact      ordinary         leaves the witness intact (FileTraces.Supply)
 //	intact      split or frugal  moves the traces out of the witness (takeOver)
 //	taken over  any              gets them back from the witnessOwner (recoverTraces)
 //
 // Releasing the witness frees the traces, wherever they are.
 type HandoverTraces struct {
-	FileTraces
-	Bytes   []byte // the file of traces, which lies within Witness
-	Witness *handover.Witness
-	Digest  [32]byte // the expected digest of the whole witness
+	FileTraces // Its Bytes lie within Witness.
+	Witness    *handover.Witness
+	Digest     [32]byte // the expected digest of the whole witness
 }
 
 // owner returns the witnessOwner of the traces, or nil until an attempt has taken the witness over.

@@ -45,7 +45,7 @@ func (c *traceCase) copies() (traces []matrix.Matrix) {
 
 func (c *traceCase) fileOf(data []byte) FileTraces {
 	source := definition.TraceFile{Data: bytes.NewReader(data), Size: int64(len(data))}
-	return FileTraces{Source: source, Sys: c.key.Sys, LogHeights: LogHeights(c.traces), Each: device.NewCPU(1).For}
+	return FileTraces{Source: source, Sys: c.key.Sys, LogHeights: LogHeights(c.traces), Each: device.NewCPU(1).For, Bytes: data}
 }
 
 // traceKind is a kind of Traces. Its function also returns what frees the memory that the owner has been lent, or nil.
@@ -71,12 +71,12 @@ var traceKinds = map[string]traceKind{
 	"file": {make: func(c *traceCase) (Traces, func()) { return c.fileOf(c.file), nil }},
 	"shared file": {make: func(c *traceCase) (Traces, func()) {
 		data := bytes.Clone(c.file)
-		return c.fileOf(data).SharedWith(data, &Group{State: new(StateHolder)}).(SharedFileTraces), nil
+		return c.fileOf(data).SharedWith(&Group{State: new(StateHolder)}).(SharedFileTraces), nil
 	}},
 	"handover": {make: func(c *traceCase) (Traces, func()) {
 		data := overwritten(bytes.Clone(c.file))
 		w := handover.New(data, data)
-		return HandoverTraces{FileTraces: c.fileOf(data), Bytes: data, Witness: w, Digest: blake3.Sum256(data)}, w.Release
+		return HandoverTraces{FileTraces: c.fileOf(data), Witness: w, Digest: blake3.Sum256(data)}, w.Release
 	}},
 	"a new kind": {make: func(c *traceCase) (Traces, func()) { return &mastered{c, LentTraces(c.copies())}, nil }},
 }
@@ -201,6 +201,28 @@ func TestEveryKindOfTracesInEveryMode(t *testing.T) {
 					}
 				})
 			}
+		}
+	}
+}
+
+func TestAGPUReadsTracesInMemoryWithoutACopy(t *testing.T) {
+	c := &traceCase{design: shapetest.Design{
+		Ext: field.KoalaBear4, Hash: merkle.Keccak, LogBlowup: 1, LogArity: 3, Queries: 4,
+		Tables: []shapetest.Table{{LogRows: 4, Free: 2, Derived: 1, Terms: 1, Degree: 2}},
+	}}
+	c.key, c.traces = stark.NewKey(c.design.System(t), nil), c.design.Traces(rand.New(rand.NewPCG(1, 2)))
+	_, _, file := c.design.Files(t)
+	data := overwritten(file)
+	witness := handover.New(data, data)
+	defer witness.Release()
+	for _, owner := range []Traces{c.fileOf(data), HandoverTraces{FileTraces: c.fileOf(data), Witness: witness}} {
+		supplied, err := owner.Supply(Mode{GPU: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		last := field.Bytes(supplied.Traces[len(supplied.Traces)-1].Values)
+		if supplied.Consume || &last[len(last)-1] != &data[len(data)-1] {
+			t.Errorf("%T gives the attempt a copy", owner)
 		}
 	}
 }

@@ -83,6 +83,7 @@ func (r *run) quotient(values driver.Buffer, first, table int, rows stripes) {
 			mats = append(mats, v)
 		}
 	}
+	r.flush() // The earlier kernels run while the host computes the weights.
 	e := j.Constraints(table, &r.seen.Challenges, r.terminals[table])
 	coefficients := constantsOf(field.Words(slices.Concat(e.Coefficients...)))
 	r.interpret("quotient", e, table, mats, rows,

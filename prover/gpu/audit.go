@@ -27,7 +27,7 @@ type paths struct {
 // audit has the CPU hash samples of a subtree again, whose top level has the given width. Trees need this most:
 // a wrong number makes a proof invalid, but a wrong node that no query meets gives another proof that is valid.
 //
-// The samples arrive with the top, so the tree is checked before its result is given out. They are drawn from
+// The samples arrive with the top, and run.Do decides when they are checked. They are drawn from
 // the trees that the device has made before, which is enough against faults, but not against an enemy.
 func (r *run) audit(t *subtree, suite merkle.Suite, top int) {
 	p := paths{leaves: make([]uint32, gpusize.AuditPaths), rows: map[int]matrix.Matrix{}}
@@ -48,7 +48,7 @@ func (r *run) audit(t *subtree, suite merkle.Suite, top int) {
 	}
 	p.pairs = r.pick(t.nodes, children)
 	r.then(func() {
-		r.err = p.check(suite, t)
+		r.checkLater(func() error { return p.check(suite, t) })
 		r.samples ^= sequence(t.top[0][0])<<32 | sequence(t.top[0][1])
 	})
 }

@@ -21,6 +21,9 @@ import (
 // result, for each extension of the field and both hashes, and then the kernels that these proofs do not need.
 // That also compiles the kernels. The error for a difference wraps shard.ErrWrong.
 func (d *Device) Check(f *field.Field) error {
+	if err := d.load(slices.DeleteFunc(source.Programs(), func(p source.Program) bool { return !p.Serves(f) })...); err != nil {
+		return err
+	}
 	extensions := slices.DeleteFunc(source.Extensions(), func(x *field.Ext) bool { return x.Base != f })
 	for i, x := range extensions {
 		for _, hash := range []merkle.Kind{merkle.Poseidon2, merkle.Keccak} {
@@ -45,8 +48,13 @@ func (d *Device) CheckOnce(f *field.Field) error {
 	if d.passed[f] {
 		return nil
 	}
+	return d.uncounted(func() error { return d.Check(f) })
+}
+
+// uncounted runs a known-answer test whose work does not count as Usage.
+func (d *Device) uncounted(test func() error) error {
 	defer func(before Usage) { d.usage = before }(d.usage)
-	if err := d.Check(f); err != nil {
+	if err := test(); err != nil {
 		return fmt.Errorf("the known-answer test of %s failed: %w", d.Name, err)
 	}
 	return nil
@@ -62,6 +70,7 @@ type exam struct {
 	draw         func() field.Elem
 	protocol     *system.Protocol // of a user's circuit; nil for that of the built-in families
 	smallStrips  bool             // if set, even small matrices are uploaded in strips
+	loads        bool             // if set, its programs are compiled together, and not when they are first needed
 }
 
 // standardExam has an even plan with one of the hashes, so that a check covers both kinds of plans.
@@ -127,6 +136,11 @@ func (d *Device) examine(e *exam) error {
 		return err
 	}
 	defer k.Release()
+	if e.loads {
+		if err := d.load(programsOf(k.Sys)...); err != nil {
+			return err
+		}
+	}
 	d.dropResidents() // An exam computes its own twiddles, and leaves none that may be wrong.
 	defer d.dropResidents()
 	if e.smallStrips {

@@ -17,7 +17,11 @@ func (d *Device) checkBase(x *field.Ext) error {
 	if err := d.checkPermutations(x, 3, 2, 3); err != nil {
 		return err
 	}
-	// Long runs give this transform the three passes that otherwise begin at 2^22 rows.
+	return d.checkTallNTT(x)
+}
+
+// checkTallNTT tests a transform whose long runs give it the three passes that otherwise begin at 2^22 rows.
+func (d *Device) checkTallNTT(x *field.Ext) error {
 	return d.checkNTT(x, nttCase{log: source.TileBits + 2, logBlowup: 1, sideMin: source.TileBits - 1, values: true})
 }
 

@@ -2,6 +2,7 @@ package gpu
 
 import (
 	"cmp"
+	"sync"
 	"time"
 
 	"rpp-node/prover/gpu/internal/driver"
@@ -19,6 +20,9 @@ type stopwatch struct {
 	copied    time.Duration // by all timed copies
 	computed  time.Duration // by all launches
 	compiling time.Duration // by the host's clock
+
+	mu         sync.Mutex // orders concurrent calls of Build
+	builtUntil time.Time  // the end of the latest call of Build
 }
 
 // command is a launch, or else a copy.
@@ -67,8 +71,11 @@ func unitOf(kernel string) string {
 
 // workOf returns the work of a launch with so many threads.
 func workOf(kernel string, threads int64, args []driver.Arg) int64 {
-	const leafWidth = 7 // The items, the tree and the five words of a view precede this argument.
+	const leafWidth = 7  // The items, the tree and the five words of a view precede this argument.
+	const nodeLevels = 3 // The items, the tree and the rows precede this argument.
 	switch kernel {
+	case "nodes":
+		return 2 * (threads - threads>>args[nodeLevels].Value)
 	case "leaves":
 		return threads * int64(args[leafWidth].Value)
 	case "interpolate", "extend", "evaluate":
@@ -82,7 +89,11 @@ func workOf(kernel string, threads int64, args []driver.Arg) int64 {
 func (s *stopwatch) Build(name, text string) (driver.Program, error) {
 	began := s.now()
 	p, err := s.Timer.Build(name, text)
-	s.compiling += s.now().Sub(began)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	ended := s.now()
+	s.compiling += min(ended.Sub(began), ended.Sub(s.builtUntil)) // Calls that overlap count once.
+	s.builtUntil = ended
 	s.programs[p] = name
 	return p, err
 }

@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/poseidon2"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/challenger"
 )
 
 // checkUsers runs the known-answer test for the kernels that only users' circuits need.
@@ -31,18 +32,32 @@ func (d *Device) checkUsers(f *field.Field) error {
 // usersExams returns a user's circuit for each hash that has programs of its own. The first circuit hides.
 func usersExams(f *field.Field) (exams []*exam, err error) {
 	for _, hash := range []merkle.Kind{merkle.Poseidon2, merkle.Poseidon2W16, merkle.KeccakBytes} {
-		e := standardExam(field.ChallengeExt(f, 5), hash)
-		e.logs, e.widths, e.protocol = []int{6, 5}, []int{37, 3}, new(system.DefaultProtocol(hash, e.fri))
-		e.smallStrips = true
-		if hash == merkle.Poseidon2 {
-			e.protocol.Format, e.protocol.Hiding = system.Format08, system.Hiding{RandomCodewords: 5, Salt: 4, FoldSalt: 4}
-			if err := e.drawPermutations(2, 3); err != nil {
-				return nil, err
-			}
+		first := hash == merkle.Poseidon2
+		e, err := Scheme{Ext: field.ChallengeExt(f, 5), Hash: hash, Challenger: challenger.KindOf(hash), OwnConstants: first, Hides: first}.exam()
+		if err != nil {
+			return nil, err
 		}
 		exams = append(exams, e)
 	}
 	return exams, nil
+}
+
+// exam returns a proof that needs the kernels of the scheme.
+func (s Scheme) exam() (*exam, error) {
+	e := standardExam(s.Ext, s.Hash)
+	if s.BuiltIn {
+		return e, nil
+	}
+	e.logs, e.widths, e.protocol = []int{6, 5}, []int{37, 3}, new(system.DefaultProtocol(s.Hash, e.fri))
+	e.protocol.Challenger = s.Challenger
+	e.smallStrips = true
+	if s.Hides {
+		e.protocol.Format, e.protocol.Hiding = system.Format08, system.Hiding{RandomCodewords: s.Ext.D, Salt: 4, FoldSalt: 4}
+	}
+	if s.OwnConstants {
+		return e, e.drawPermutations(2, 3)
+	}
+	return e, nil
 }
 
 // drawPermutations gives the exam's protocol five different permutations with so many rounds.

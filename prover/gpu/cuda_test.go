@@ -40,6 +40,7 @@ func TestOnStandIn(t *testing.T) {
 		t.Run("compute mode", testComputeMode)
 		t.Run("MIG", testMIG)
 		t.Run("known answers", testKnownAnswersPrecedeTheFirstProof)
+		t.Run("schemes", testSchemesPrepareTheirOwnKernels)
 		t.Run("losses", lossesGate)
 		return
 	} else if !d.Emulated {

@@ -30,13 +30,14 @@ type Device struct {
 	usage      Usage
 	takeTurn   func() (give func())  // nil unless the GPU is shared
 	samples    sequence              // chooses the leaves to audit, and the point of checksums
-	passed     map[*field.Field]bool // the known-answer test
+	passed     map[*field.Field]bool // the known-answer test of all their kernels
+	prepared   map[Scheme]bool       // the schemes that have passed their own test
 }
 
 func newDevice(info Info, d driver.Driver) *Device {
 	return &Device{
 		Info: info, driver: d, programs: map[source.Program]driver.Program{}, kernels: map[kernelKey]driver.Kernel{},
-		pool: newPool(UsableBytes(info)), stripWords: gpusize.StripWords, passed: map[*field.Field]bool{},
+		pool: newPool(UsableBytes(info)), stripWords: gpusize.StripWords, passed: map[*field.Field]bool{}, prepared: map[Scheme]bool{},
 	}
 }
 
@@ -86,10 +87,10 @@ func (d *Device) Close() error {
 
 func (d *Device) kernel(p source.Program, name string) (k driver.Kernel, err error) {
 	key := kernelKey{p, name}
-	if d.programs[p] == 0 {
-		d.programs[p], err = d.driver.Build(p.Name(), p.Text())
+	if d.kernels[key] != 0 {
+		return d.kernels[key], nil
 	}
-	if err == nil && d.kernels[key] == 0 {
+	if err = d.load(p); err == nil {
 		d.kernels[key], err = d.driver.Kernel(d.programs[p], name)
 	}
 	return d.kernels[key], err

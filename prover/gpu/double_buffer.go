@@ -2,14 +2,14 @@ package gpu
 
 import "rpp-node/prover/gpu/internal/driver"
 
-// A hiding proof uploads many times as much as the staging area holds, and that area is used again only after all kernels
-// have ended. Its large uploads therefore pass through two pinned blocks of their own. The host fills one block while the
+// Matrices, masks and salts can be many times as large as the staging area, and that area is used again only after all
+// kernels have ended. They therefore pass through two pinned blocks of their own. The host fills one block while the
 // other is uploaded, and waits only for uploads. The blocks also stay in the host's cache, and are soon wiped.
 
 // doubleBlocks is the number of blocks of a doubleBuffer.
 const doubleBlocks = 2
 
-// doubleBuffer is the pinned memory for the traces, masks and salts of a hiding proof.
+// doubleBuffer is the pinned memory for matrices, masks and salts.
 type doubleBuffer struct {
 	blocks    [doubleBlocks][]uint32 // nil until they are needed
 	dirty     [doubleBlocks]int      // words since the last Wipe

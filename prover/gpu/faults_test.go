@@ -2,6 +2,7 @@ package gpu
 
 import (
 	"errors"
+	"fmt"
 	"net"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/engine/split"
+	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
@@ -77,6 +79,30 @@ func TestWrongResults(t *testing.T) {
 	}
 }
 
+// The CPU must not go on from a wrong tree, even if the driver fails before that tree is audited.
+func TestWrongTreeBeforeAFailure(t *testing.T) {
+	d, e := open(t), standardExam(field.KoalaBear4, merkle.Keccak)
+	e.plan.LogShards = 0
+	k, witness, err := e.set()
+	must(t, err)
+	defer k.Release()
+	leaves, err := d.kernel(source.Keccak.For(e.x), "leaves")
+	must(t, err)
+	w := watch(d)
+	d.driver = faulty{w, func(k driver.Kernel, args []driver.Arg) error {
+		if w.waits > 0 {
+			return errors.New("fallen off the bus")
+		} else if k == leaves {
+			args[len(args)-1].Value-- // the width
+		}
+		return nil
+	}}
+	_, err = stark.Prove(k, witness, stark.Options{Device: cpu, Plan: e.plan, Force: true, Accelerator: d})
+	if d.driver = w.Driver; !errors.Is(err, shard.ErrWrong) {
+		t.Errorf("got %v, want %v", err, shard.ErrWrong)
+	}
+}
+
 // A GPU coordinates, a processor helps.
 func TestSharedWithAProcessor(t *testing.T) {
 	d, s := open(t), smallest(t, "pruning", "fast", merkle.Keccak)
@@ -93,7 +119,7 @@ func TestSharedWithAProcessor(t *testing.T) {
 	}
 }
 
-// The first proof over a field runs that field's known-answer test, and so does every proof until the device has passed.
+// The first proof of a scheme runs that scheme's known-answer test, and so does every proof until the device has passed.
 func testKnownAnswersPrecedeTheFirstProof(t *testing.T) {
 	d := open(t)
 	delete(d.passed, field.BabyBear)
@@ -121,5 +147,26 @@ func testKnownAnswersPrecedeTheFirstProof(t *testing.T) {
 	for _, d.driver = range []driver.Driver{sound, broken} {
 		o.same(t, d)
 		wantOnGPU(t, d, "after the test was passed")
+	}
+}
+
+// A new process loads only the programs of its circuit, and tests every kernel that the proof launches.
+func testSchemesPrepareTheirOwnKernels(t *testing.T) {
+	for seed := range 12 { // each field with each hash suite
+		d, e := open(t), userExam(t, seed)
+		clear(d.passed)
+		k, _, err := e.set()
+		must(t, err)
+		defer k.Release()
+		must(t, d.Prepare(SchemeOf(k.Sys)))
+		tested := len(d.kernels)
+		compareExam(t, d, e, fmt.Sprint("seed ", seed))
+		used := map[source.Program]bool{}
+		for key := range d.kernels {
+			used[key.program] = true
+		}
+		if len(d.kernels) != tested || len(d.programs) != len(used) {
+			t.Errorf("seed %d: %d of %d kernels were tested, and %d of %d programs are used", seed, tested, len(d.kernels), len(used), len(d.programs))
+		}
 	}
 }

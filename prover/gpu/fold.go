@@ -63,15 +63,15 @@ func (r *run) codeword(rounds int, shards shardRange) driver.Buffer {
 		squares = append(squares, r.x.Exp2(r.seen.Betas[rounds-1], level))
 	}
 	betas := r.extConstants(squares...)
-	for level := range arity {
-		length := r.shardLength(log + arity - 1 - level)
+	for level := 0; level < arity; level += groupLevels {
+		length, levels := r.shardLength(log+arity-1-level), min(arity-level, groupLevels)
 		n := shards.count() * length
-		half := r.alloc(n * r.x.D)
-		r.launch(source.FRI.For(r.x), "fold", n, 1, half, word, r.inverses, shards.from*length, betas, level, input, roll && level == arity-1)
+		folded := r.alloc(n >> (levels - 1) * r.x.D)
+		r.launch(source.FRI.For(r.x), "fold", n, 1, folded, word, r.inverses, shards.from*length, betas, level, levels, input, roll && level+levels == arity)
 		if level > 0 {
 			r.free(word)
 		}
-		word = half
+		word = folded
 	}
 	r.words[wordKey{log, shards}] = word
 	return word

@@ -103,7 +103,7 @@ var mutants = []mutant{
 	{nil, "keccak_koalabear", "c - i % LANE < width", "0"},
 	{nil, "air_koalabear5", "onLast[n] = mul(both, notFirst)", "onLast[n] = both"},
 	{nil, "air_koalabear5", "far[k * items] = PACKED(last)", "far[k * items] = (uint4)(last[0])"},
-	{nil, "fri_koalabear5", "2 * (first + i)", "2 * i"},
+	{nil, "fri_koalabear5", "2 * ((start >> level) + i)", "2 * i"},
 }
 
 func TestGPUGate(t *testing.T) {

@@ -33,7 +33,8 @@ func (d *Device) Halt(wiping context.Context) {
 
 // guard is a driver that Halt can take over between two calls.
 type guard struct {
-	mu       sync.Mutex
+	mu       sync.RWMutex              // Calls of Build share it.
+	built    sync.Mutex                // orders their writes to programs
 	driver   driver.Driver             // guarded by mu
 	programs map[string]driver.Program // guarded by mu
 	buffers  map[driver.Buffer]int     // guarded by mu; the words of each allocated buffer
@@ -45,10 +46,12 @@ func newGuard(d driver.Driver) *guard {
 }
 
 func (g *guard) Build(name, text string) (driver.Program, error) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
+	g.mu.RLock()
+	defer g.mu.RUnlock()
 	p, err := g.driver.Build(name, text)
 	if err == nil {
+		g.built.Lock()
+		defer g.built.Unlock()
 		g.programs[name] = p
 	}
 	return p, err
@@ -93,6 +96,24 @@ func (g *guard) Unpin(pinned []uint32) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.driver.Unpin(pinned)
+}
+
+func (g *guard) Register(words []uint32) error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.driver.Register(words)
+}
+
+func (g *guard) Unregister(words []uint32) error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.driver.Unregister(words)
+}
+
+func (g *guard) UploadRows(dst driver.Buffer, registered []uint32, height, width, stride int) error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.driver.UploadRows(dst, registered, height, width, stride)
 }
 
 func (g *guard) Upload(dst driver.Buffer, at int, pinned []uint32, overlap bool) error {

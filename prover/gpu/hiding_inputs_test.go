@@ -106,6 +106,7 @@ func (c *blankGPU) commit(masks oneMask) *run {
 // verdict returns the error with which the run would answer its next step.
 func (r *run) verdict() error {
 	r.wait()
+	r.runChecks()
 	return r.err
 }
 

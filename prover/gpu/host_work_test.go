@@ -86,7 +86,15 @@ func (l *callLog) Launch(k driver.Kernel, groups, columns int, _ []driver.Arg) e
 func (l *callLog) Wait() error {
 	for i, sequel := range l.device.sequels {
 		l.device.sequels[i] = func() {
+			earlier := len(l.device.checks)
 			sequel()
+			for i := earlier; i < len(l.device.checks); i++ {
+				check := l.device.checks[i]
+				l.device.checks[i] = func() error {
+					_ = check()
+					return l.note(loggedCall{name: "audit"})
+				}
+			}
 			if errors.Is(l.device.err, shard.ErrWrong) {
 				l.device.err = nil
 			}
@@ -169,6 +177,26 @@ func TestFewLaunchesLeaveALargeGPUIdle(t *testing.T) {
 	}
 	if small > limit {
 		t.Errorf("%d launches leave multiprocessors without a group, but the limit is %d", small, limit)
+	}
+}
+
+func TestEveryTreeIsAuditedWhileTheGPUHasWork(t *testing.T) {
+	p := newLightProof(t, 16, false, true)
+	must(t, p.prove(cpu, nil))
+	trees, audits, queued := 0, 0, 0
+	for _, c := range p.calls {
+		switch {
+		case c.name == "leaves":
+			trees++
+		case c.name == "audit" && queued > 0:
+			audits++
+		case c.name == "Wait":
+			queued = 0
+		}
+		queued += c.groups
+	}
+	if trees < 4 || audits != trees {
+		t.Errorf("%d of %d trees are audited beside the kernels", audits, trees)
 	}
 }
 

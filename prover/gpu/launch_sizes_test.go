@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"rpp-node/prover/engine/gpusize"
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
@@ -76,8 +77,8 @@ func TestEachLaunchFillsAGPU(t *testing.T) {
 		s := benchmarkSystem(t, name, logRows)
 		for _, c := range []struct{ logRows, logShards, owned int }{{logRows, 0, 1}, {logRows, 5, 32}, {logRows + 2, 5, 32}, {logRows + 2, 5, 8}} {
 			grids := launchSizesOf(t, s, c.logRows, c.logShards, c.owned)
-			if levels := c.logRows + 1 - shard.DefaultPlan().LogCrown; len(grids["nodes"]) != levels*len(grids["leaves"]) {
-				t.Errorf("%s, %+v: %d launches of leaves have %d launches of nodes", name, c, len(grids["leaves"]), len(grids["nodes"]))
+			if slices.Min(grids["nodes"]) < gpusize.FillThreads/2 || len(grids["nodes"]) > (c.logRows-15)*len(grids["leaves"]) {
+				t.Errorf("%s, %+v: %d launches of leaves have launches of %v nodes", name, c, len(grids["leaves"]), grids["nodes"])
 			}
 			for kernel, threadRows := range map[string]int{"leaves": 1, "quotient": source.Rows} {
 				rows := 0

@@ -11,6 +11,7 @@ import (
 func (r *run) Terminal(c *shard.Challenges, table int) (field.E, error) {
 	r.seen.Challenges = *c
 	if r.awaitTerminals(); r.err != nil {
+		r.runChecks()
 		return field.E{}, r.err
 	} else if r.unsound[table] {
 		clear(r.started) // nobody will ask for these results

@@ -165,6 +165,12 @@ func (d *Device) wipeBuffer(b driver.Buffer, words int) {
 
 // wipeIdle overwrites the idle buffers, and waits until that is done.
 func (d *Device) wipeIdle() {
+	d.beginWipe()
+	d.despiteFailure(d.drain)
+}
+
+// beginWipe queues the launches that overwrite the idle buffers.
+func (d *Device) beginWipe() {
 	d.submit()
 	for words, idle := range d.idle {
 		for _, b := range idle {
@@ -177,7 +183,6 @@ func (d *Device) wipeIdle() {
 			})
 		}
 	}
-	d.despiteFailure(d.drain)
 }
 
 // freeIdle gives back the buffers that no job has, including residents. They are overwritten first, because a driver
@@ -201,8 +206,13 @@ func (d *Device) freeIdle() {
 // meanwhile, the next job reports that.
 func (d *Device) Wipe() {
 	d.dropOrphans()
-	d.wipeIdle()
+	d.submit()
+	d.despiteFailure(d.drain) // A job that has ended early may have left copies in the queue.
+	if d.beginWipe(); d.queued {
+		d.despiteFailure(d.flush)
+	}
 	d.wipeStaging()
+	d.despiteFailure(d.drain)
 }
 
 // Trim is Wipe, but spares nothing, and also gives that memory back.

@@ -18,6 +18,8 @@ var withoutBarrier = []mutant{
 	{nil, "move", "BARRIER;", ""},
 	{nil, "ntt_koalabear", "round = 0;\n  BARRIER;", "round = 0;"},
 	{nil, "ntt_koalabear", "forward);\n    BARRIER;", "forward);"},
+	{nil, "poseidon2_koalabear", "if (level > 0) GLOBAL_BARRIER;", ""},
+	{nil, "fri_koalabear5", "if (level > 0) BARRIER;", ""},
 }
 
 // useOclgrind makes Oclgrind the only OpenCL platform. Oclgrind is a simulator that reports data races,
@@ -64,11 +66,14 @@ func TestRacesGate(t *testing.T) {
 	}
 	useOclgrind(t)
 	x, kernels, caught := field.KoalaBear5, 0, 0
+	smallExam := func() *exam { // Oclgrind is slow.
+		e := standardExam(x, merkle.Poseidon2)
+		e.fri.LogBlowup, e.fri.QueryPoWBits, e.logs, e.widths = 1, 1, []int{4}, []int{source.Strip + 1}
+		return e
+	}
 	t.Run("kernels", func(t *testing.T) {
 		report := simulate(t, func(d *Device) {
-			e := standardExam(x, merkle.Poseidon2) // made smaller, because Oclgrind is slow
-			e.fri.LogBlowup, e.fri.QueryPoWBits, e.logs, e.widths = 1, 1, []int{4}, []int{source.Strip + 1}
-			must(t, d.examine(e))
+			must(t, d.examine(smallExam()))
 			must(t, d.checkNTT(x, nttCase{source.TileBits + 1, 1, sectorBits, true}))
 			must(t, d.checkPermutations(x, 1, 2, 3))
 			kernels = len(d.kernels)
@@ -82,7 +87,11 @@ func TestRacesGate(t *testing.T) {
 			report := simulate(t, func(d *Device) {
 				m.Driver = d.driver
 				d.driver = m
-				t.Log(d.checkNTT(x, nttCase{8, 1, sectorBits, true})) // the result may be right by chance
+				if strings.Contains(m.old, "level") { // The results may be right by chance.
+					t.Log(d.examine(smallExam()))
+				} else {
+					t.Log(d.checkNTT(x, nttCase{8, 1, sectorBits, true}))
+				}
 			})
 			if strings.Contains(report, "data race") {
 				caught++

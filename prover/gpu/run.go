@@ -57,13 +57,13 @@ type taskKey struct {
 }
 
 // Take implements shard.Accelerator. It may decline a user's circuit, which then goes to the CPU.
-// It runs the known-answer test for the job's field, unless the device has passed it. A failure is the job's failure.
+// It runs the known-answer test for the job's scheme, unless the device has passed it. A failure is the job's failure.
 func (d *Device) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
 	if reason := d.declines(j); reason != nil {
 		d.usage.Declined = reason.Error()
 		return declined{reason}
 	}
-	if err := d.CheckOnce(j.Sys.Ext.Base); err != nil {
+	if err := d.Prepare(SchemeOf(j.Sys)); err != nil {
 		d.err = err
 	}
 	return d.begin(j, traces)
@@ -78,7 +78,7 @@ func (d *Device) begin(j *shard.Job, traces []matrix.Matrix) *run {
 		quotients: map[int]view{}, started: map[taskKey]*shard.Result{}, claimed: map[residentKey]*resident{},
 		allocated: map[system.RoundKind]*commitment{},
 	}
-	if d.hides = j.Sys.Hides(); d.hides {
+	if j.Sys.Hides() {
 		r.weights, r.shipped = newLineWeights(&d.samples), map[maskKey]checksum{}
 	}
 	d.plan(gpusize.Footprint(j))
@@ -89,7 +89,7 @@ func (d *Device) begin(j *shard.Job, traces []matrix.Matrix) *run {
 // Release implements shard.Accelerated. After a hiding proof, it wipes the device.
 func (r *run) Release() {
 	r.endTurn()
-	r.arrivals, r.sequels, r.host, r.hides = nil, nil, nil, false
+	r.arrivals, r.sequels, r.checks, r.host = nil, nil, nil, nil
 	r.leaveResidents()
 	if r.reclaim(); r.job.Sys.Hides() {
 		r.Wipe()
@@ -139,6 +139,11 @@ func (r *run) Do(s *shard.Step, at int) (_ shard.Result, err error) {
 	delete(r.started, taskKey{s, at})
 	if r.wait(); r.err == nil && s.Kind == shard.Grind {
 		out.Nonce, err = r.grind(s, at)
+	}
+	// The only shard stays on the GPU to the last step, so its checks can run beside the next step. In a split, the GPU
+	// may get no further step.
+	if r.err != nil || s.Kind == shard.Query || r.job.Shards() > 1 {
+		r.runChecks()
 	}
 	if err = cmp.Or(r.err, err); err != nil {
 		return shard.Result{}, err

@@ -96,10 +96,6 @@ func (d *Device) uploadStrips(m matrix.Matrix, order ntt.Order, dst []view, onUp
 	// View the same memory as a matrix in which each row is one run.
 	runs := matrix.Matrix{Width: parts * m.Width, Values: m.Values}
 	partHeight, stripCount := runs.Height(), pieces(m.Height(), stripRows)
-	send := d.send
-	if d.hides { // A zero-knowledge proof uses the staging buffers that the host wipes afterwards.
-		send = d.sendDouble
-	}
 	d.submit() // Pending launches must be submitted before any other copy.
 	buffers := make([]driver.Buffer, min(stripCount, gpusize.StripBuffers))
 	for i := range buffers {
@@ -110,7 +106,7 @@ func (d *Device) uploadStrips(m matrix.Matrix, order ntt.Order, dst []view, onUp
 		b := buffers[i%len(buffers)]
 		from, end := i*stripRows/parts, min((i+1)*stripRows/parts, partHeight) // the strip's rows within each part
 		last := i == stripCount-1
-		send(b, stripOf(runs, order, from, end))
+		d.sendStrip(b, stripOf(runs, order, from, end))
 		if i > 0 && !last { // The next upload reuses the previous strip's buffer, so it must wait for that strip's kernels.
 			d.fence()
 		}
@@ -124,6 +120,15 @@ func (d *Device) uploadStrips(m matrix.Matrix, order ntt.Order, dst []view, onUp
 		if !last {
 			d.flush() // Start this strip's kernels while the host gathers the next strip.
 		}
+	}
+}
+
+// sendStrip fills the beginning of a buffer beside the kernels.
+func (d *Device) sendStrip(b driver.Buffer, s strip) {
+	if d.readsInPlace(s) {
+		d.sendInPlace(b, s)
+	} else {
+		d.sendDouble(b, s)
 	}
 }
 

@@ -2,6 +2,7 @@ package gpu
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"rpp-node/prover/engine/ntt"
@@ -10,6 +11,7 @@ import (
 	"rpp-node/prover/gpu/internal/feed"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/platform/memory"
 	"rpp-node/prover/system"
 )
 
@@ -40,11 +42,11 @@ func TestStripIsReadFromAnyCell(t *testing.T) {
 	}
 }
 
-// A matrix arrives whole through two buffers, even if it is larger than the staging area, here of one block.
+// A matrix arrives whole through two buffers, even if it is larger than the pinned blocks.
 func TestUploadInStrips(t *testing.T) {
 	const log, width, rows = 15, 133, 1 << 13
 	d, m := open(t), sampleMatrix(field.KoalaBear4, 1<<log, width)
-	watch(d).pins, d.host = 1, cpu
+	watch(d).pins, d.host = doubleBlocks+1, cpu
 	v := d.newColumns(1<<log, width)
 	defer d.free(v.buffer)
 	var ends []int
@@ -56,6 +58,31 @@ func TestUploadInStrips(t *testing.T) {
 		t.Errorf("the GPU holds %d words, want %d", held, want)
 	}
 	must(t, d.compare("the matrix", v, func(row, column int) field.Elem { return m.Row(field.ReverseBits(row, log))[column] }))
+}
+
+// The GPU reads registered memory itself, and sees what was last written there. OpenCL gets a copy instead.
+func TestUploadFromRegisteredMemory(t *testing.T) {
+	const log = 11
+	d := open(t)
+	words := memory.Get(1 << 18)
+	defer memory.Put(words)
+	err := d.Register(words)
+	if strings.HasPrefix(d.Name, "cuda") != (err == nil) {
+		t.Fatalf("%s: %v", d.Name, err)
+	}
+	defer d.Unregister(words)
+	defer d.smallStrips()()
+	for _, width := range []int{3, source.Strip + 5, 101} {
+		m := matrix.Over(words[7:][:width<<log], width)
+		copy(m.Values, sampleMatrix(field.KoalaBear4, 1<<log, width).Values)
+		v := d.newColumns(1<<log, width)
+		d.uploadMatrix(m, ntt.Natural, v)
+		must(t, d.compare("the matrix", v, func(row, column int) field.Elem { return m.Row(field.ReverseBits(row, log))[column] }))
+		d.free(v.buffer)
+	}
+	if copied := d.double.dirty[0] > 0; copied != (err != nil) {
+		t.Errorf("the host has copied the rows: %t, after the registration's error %v", copied, err)
+	}
 }
 
 // tallScene has a trace of two tiles of the NTT, and makes the device upload it in two strips.

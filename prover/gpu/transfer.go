@@ -19,8 +19,8 @@ const (
 	copyWords   = 1 << 15           // a worker of the host copies so many at a time
 )
 
-// staging is the pinned host memory through which all copies go, so that none makes the host wait. The
-// driver never sees memory of the Go heap or of a trace. The area is filled from its beginning, and is
+// staging is the pinned host memory through which copies go, so that none makes the host wait. The
+// driver never sees memory of the Go heap. The area is filled from its beginning, and is
 // used again only after the GPU has done all queued work.
 type staging struct {
 	blocks      [][]uint32
@@ -29,8 +29,9 @@ type staging struct {
 	arrivals    []arrival // downloads on their way
 	sequels     []func()  // what is to be done with them
 	double      doubleBuffer
-	hides       bool          // the job is a hiding proof, which uses double
-	host        device.Device // copies large uploads on its workers; may be nil
+	checks      []func() error // of results that have arrived; see checkLater
+	registered  [][]uint32     // the caller's pinned memory; see Register
+	host        device.Device  // copies large uploads on its workers; may be nil
 }
 
 // arrival is a download that has yet to be copied out of the staging area.
@@ -159,9 +160,26 @@ func (d *Device) receive(b driver.Buffer, from int, to ...[]uint32) {
 // functions are called in order, and must not queue work.
 func (d *Device) then(sequel func()) { d.sequels = append(d.sequels, sequel) }
 
-// wait completes all downloads. It does not wait for the GPU if there are none.
+// checkLater leaves a check of a result to the next wait, at which the GPU has other work.
+func (d *Device) checkLater(check func() error) { d.checks = append(d.checks, check) }
+
+// runChecks makes the checks that are left. Their error replaces a driver's error, after which the CPU would go on
+// from the wrong result.
+func (d *Device) runChecks() {
+	for _, check := range d.checks {
+		d.err = cmp.Or(check(), d.err)
+	}
+	d.checks = nil
+}
+
+// wait completes all downloads, and does not wait for the GPU if there are none. While the GPU has work, it also makes
+// the checks of earlier downloads.
 func (d *Device) wait() {
-	if d.collect(); len(d.arrivals) > 0 {
+	if d.collect(); len(d.checks) > 0 && d.queued {
+		d.flush()
+		d.runChecks()
+	}
+	if len(d.arrivals) > 0 {
 		d.drain()
 	}
 	for _, sequel := range d.sequels {
@@ -200,8 +218,11 @@ func (d *Device) wipeStaging() {
 	d.double.wipe()
 }
 
-// unpin gives the staging area back.
+// unpin gives the staging area back, and unregisters the caller's memory.
 func (d *Device) unpin() {
+	for len(d.registered) > 0 {
+		d.Unregister(d.registered[0])
+	}
 	for _, block := range slices.Concat(d.blocks, d.double.blocks[:]) {
 		if block != nil {
 			d.usage.Waits++

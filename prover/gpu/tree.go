@@ -3,8 +3,10 @@ package gpu
 import (
 	"slices"
 
+	"rpp-node/prover/engine/gpusize"
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/merkle"
 )
 
@@ -87,17 +89,35 @@ func (r *run) newNodes(leaves int, word uint32) view {
 	return byRows(v.buffer, v.height, v.width)
 }
 
+// groupLevels is the most levels of a tree or of a fold that one launch computes. A group has at least one value in each.
+var groupLevels = floorLog(source.Group) + 1
+
+// joinedLevels returns how many levels of nodes one launch computes, from the given width towards the width stop.
+// Half of a launch's items rest in each further level, so a level that fills the GPU has a launch of its own.
+func joinedLevels(width, stop int) int {
+	if width > gpusize.FillThreads {
+		return 1
+	}
+	return min(floorLog(width/stop)+1, groupLevels)
+}
+
 // hashLevels hashes the rows of a subtree into a buffer of nodes, and downloads the level of width stop.
 func (r *run) hashLevels(to view, t *subtree, id shard.TreeID, stop int) []field.Elem {
 	leaves, nodes := treeHashers(r.job.Sys, id.Folding)
 	for width := t.leaves; width >= stop; width /= 2 {
-		v, rows := t.blocks[width]
-		if rows {
+		if v, ok := t.blocks[width]; ok {
 			r.hash(leaves, "leaves", width, to.buffer, v, v.width)
 		}
-		if width < t.leaves {
-			r.hash(nodes, "nodes", width, to.buffer, rows)
+	}
+	for width := t.leaves / 2; width >= stop; {
+		levels, rows := joinedLevels(width, stop), 0
+		for level := range levels {
+			if _, ok := t.blocks[width>>level]; ok {
+				rows |= 1 << level
+			}
 		}
+		r.hash(nodes, "nodes", width, to.buffer, rows, levels)
+		width >>= levels
 	}
 	return r.download(to.buffer, stop*digestWords, stop*digestWords)
 }

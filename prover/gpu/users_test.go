@@ -93,8 +93,8 @@ func newOrder(t testing.TB, s *system.System, st *verifier.Statement, traces []b
 
 // tenantJob returns the job of a worker's device. The group may be nil.
 func (o order) tenantJob(g *engine.Group) *engine.Job {
-	file := engine.FileTraces{Source: o.Traces, Sys: o.Key.Sys, LogHeights: o.Statement.LogHeights, Each: cpu.For}
-	return &engine.Job{Key: o.Key, Policy: engine.Tenant, Statement: o.Statement, Traces: file.SharedWith(o.TracesInMemory, g), Seed: o.Seed}
+	file := engine.FileTraces{Source: o.Traces, Sys: o.Key.Sys, LogHeights: o.Statement.LogHeights, Each: cpu.For, Bytes: o.TracesInMemory}
+	return &engine.Job{Key: o.Key, Policy: engine.Tenant, Statement: o.Statement, Traces: file.SharedWith(g), Seed: o.Seed}
 }
 
 // proveTraces proves on the user's machine, with the accelerator of the options if there is one. It uses the traces up.

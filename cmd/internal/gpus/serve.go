@@ -11,6 +11,7 @@ import (
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
+	"rpp-node/prover/usercircuit/custom"
 )
 
 // Open opens a GPU, unless the environment forbids that. hostAvailable may be nil (see gpu.Device). From then on, a
@@ -41,10 +42,21 @@ func open(name string) (*gpu.Device, error) {
 	return gpu.Open(name)
 }
 
-// CheckEarly runs a field's known-answer test at once instead of in the first proof, and reports only a wrong answer.
+// SchemeOf returns the scheme of a user's circuit that GPUs support.
+func SchemeOf(s custom.Scheme) gpu.Scheme {
+	return gpu.Scheme{
+		Ext: field.ExtOf(field.ByName(s.Field), s.Degree), Hash: s.Hash, Challenger: s.Challenger, OwnConstants: s.OwnConstants, Hides: s.Hides(),
+	}
+}
+
+// CheckEarly runs a scheme's known-answer test at once instead of in the first proof, and reports only a wrong answer.
 // After another failure, such as a lack of memory, each proof repeats the test or uses the CPU.
-func CheckEarly(d *gpu.Device, f *field.Field) error {
-	if err := d.CheckOnce(f); errors.Is(err, shard.ErrWrong) {
+func CheckEarly(d interface{ Prepare(gpu.Scheme) error }, s gpu.Scheme) error {
+	return ifWrong(d.Prepare(s))
+}
+
+func ifWrong(err error) error {
+	if errors.Is(err, shard.ErrWrong) {
 		return err
 	}
 	return nil
@@ -58,13 +70,13 @@ func CheckFields(check func(*field.Field) error) error {
 	return check(field.BabyBear)
 }
 
-// OpenChecked is Open, followed by CheckEarly for the field of the built-in families.
+// OpenChecked is Open, followed by the known-answer test for the field of the built-in families. Only a wrong answer is an error.
 func OpenChecked(name string, hostAvailable func() int64) (*gpu.Device, error) {
 	d, err := Open(name, hostAvailable)
 	if err != nil {
 		return nil, err
 	}
-	if err := CheckEarly(d, field.KoalaBear); err != nil {
+	if err := ifWrong(d.CheckOnce(field.KoalaBear)); err != nil {
 		_ = d.Close() // the wrong answer is the error to report
 		return nil, err
 	}

@@ -27,6 +27,8 @@
 //	REPLAY=FILE    These results are read from FILE, over and over, and no kernel runs.
 //	TRACE=FILE     The calls are appended to FILE.
 //
+// With LD_PRELOAD=DIR/libcuda.so.1, a Rust program gets the same seeds in every run, so its hiding proofs can be replayed.
+//
 // A line of the trace begins with the CPU time that the process has used outside the library, in
 // nanoseconds. ID numbers the queued operations of all streams. The rest of the line is one of these:
 //

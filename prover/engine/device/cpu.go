@@ -18,6 +18,8 @@ type CPU struct {
 	workers  int
 	team     *team    // nil for one or two workers
 	recorder Recorder // nil unless NewRecorded made the CPU
+
+	guardsFaults bool
 }
 
 // NewCPU returns a CPU with that many workers, at least one.
@@ -66,6 +68,7 @@ func (c *CPU) Workers() int { return c.orAllCores().workers }
 // than 16 times the number of workers.
 func (c *CPU) For(n int, body func(from, to int)) {
 	c = c.orAllCores()
+	body = c.guarded(body)
 	switch workers := min(c.workers, n); {
 	case workers <= 1:
 		tree.Sequential(n, body)
@@ -76,6 +79,17 @@ func (c *CPU) For(n int, body func(from, to int)) {
 	default:
 		newLoop(n, workers, body).spawn()
 	}
+}
+
+// GuardFaults makes the CPU's later loops run under memory.GuardFaults, for a proof that reads a mapped file.
+// No loop may be running.
+func (c *CPU) GuardFaults() { c.guardsFaults = true }
+
+func (c *CPU) guarded(body func(from, to int)) func(from, to int) {
+	if !c.guardsFaults {
+		return body
+	}
+	return func(from, to int) { memory.GuardFaults(func() { body(from, to) }) }
 }
 
 // Each calls do for 0 to n-1, where every call has loops of its own. A CPU with more than two workers
@@ -102,7 +116,7 @@ func Both(dev Device, first, second func()) {
 		Each(dev, len(calls), func(i int) { calls[i]() })
 		return
 	}
-	beside := newLoop(1, 1, func(_, _ int) { second() })
+	beside := newLoop(1, 1, c.guarded(func(_, _ int) { second() }))
 	beside.done.Go(func() { beside.work() })
 	defer beside.wait()
 	first()

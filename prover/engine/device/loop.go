@@ -19,7 +19,7 @@ type loop struct {
 	next              atomic.Int64          // the first index that nobody has taken
 	left              atomic.Int64          // indices that are not done; only a team counts them
 	done              sync.WaitGroup        // for whoever called For
-	refused           atomic.Pointer[error] // set once the system has refused memory to a range
+	refused           atomic.Pointer[error] // set once a range has failed with an error of package memory
 }
 
 func newLoop(n, workers int, body func(from, to int)) *loop {

@@ -32,11 +32,13 @@ func (e *ExhaustedError) Error() string {
 // Unwrap returns the system's error.
 func (e *ExhaustedError) Unwrap() error { return e.Err }
 
-// Catch, when it is deferred, ends a panic with an *ExhaustedError and stores that error. Other panics continue.
+// Catch, when it is deferred, ends a panic with an *ExhaustedError or a *FaultError, and stores that error. Other panics continue.
 func Catch(err *error) {
 	switch cause := recover().(type) {
 	case nil:
 	case *ExhaustedError:
+		*err = cause
+	case *FaultError:
 		*err = cause
 	default:
 		panic(cause)

@@ -144,7 +144,8 @@ type Statement interface {
 	CheckTraces(file TraceFile) error
 	ReadTraces(file TraceFile, cpu *CPU) (Traces, error)
 	// OpenTraces returns traces that each attempt reads from the file, so that Key.Prove can also search them for a broken row.
-	OpenTraces(file TraceFile, cpu *CPU) Traces
+	// contents is engine.FileTraces.Bytes, and may be nil.
+	OpenTraces(file TraceFile, contents []byte, cpu *CPU) Traces
 	// CommitEarly is for the statement of an outline. It reads the traces and calls engine.CommitEarly.
 	CommitEarly(file TraceFile, hasLookups bool, cpu *CPU) (Early, error)
 	// TracesOf returns the traces of an early commitment for Key.Prove, unless the commitment does not fit this statement.

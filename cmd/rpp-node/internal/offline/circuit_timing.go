@@ -10,7 +10,6 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/device"
 	"rpp-node/prover/engine/shard"
-	"rpp-node/prover/field"
 	"rpp-node/prover/system/weakness"
 )
 
@@ -37,7 +36,7 @@ func (f CircuitFiles) ProofTimer(e *cli.Env, cpu *device.CPU) (func() (time.Dura
 	}
 	o := engine.Options{Plan: shard.DefaultPlan()}
 	if plan.GPU {
-		if err := gpus.CheckEarly(e.GPU, field.ByName(s.Scheme().Field)); err != nil {
+		if err := gpus.CheckEarly(e.GPU, gpus.SchemeOf(s.Scheme())); err != nil {
 			return nil, err
 		}
 		o.Accelerator, _ = e.Prover(cpu)

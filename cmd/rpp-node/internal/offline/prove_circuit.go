@@ -18,7 +18,6 @@ import (
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/shard"
-	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/platform/memory"
 	"rpp-node/prover/system/soundness"
@@ -102,7 +101,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 	}
 	p := s.Scheme()
 	if plan.GPU { // before the stopwatch starts
-		if err := gpus.CheckEarly(e.GPU, field.ByName(p.Field)); err != nil {
+		if err := gpus.CheckEarly(e.GPU, gpus.SchemeOf(p)); err != nil {
 			return err
 		}
 	}
@@ -194,12 +193,35 @@ func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, accep
 	defer key.Release()
 	o.Device, o.Accepted = cpu, accepted
 	o.Begin = NotifyAll(onStage, watch.Begin)
-	proof, err := key.Prove(plan, st.OpenTraces(source, cpu), seed, o)
+	proof, err := proveFile(file, plan, cpu, func(contents []byte) ([]byte, error) {
+		return key.Prove(plan, st.OpenTraces(source, contents, cpu), seed, o)
+	})
 	if _, unreadable := errors.AsType[*engine.TracesError](err); unreadable {
 		return nil, fmt.Errorf("%s: %w", c.Traces, err)
 	}
 	if errors.Is(err, engine.ErrCommitment) {
 		return nil, fmt.Errorf("%s: %w", c.Circuit, err)
 	}
+	return proof, err
+}
+
+// proveFile calls prove, with the contents of the file of traces if a GPU can take them from there without a copy.
+func proveFile(file *fileio.Sized, plan engine.ProvingPlan, cpu *custom.CPU, prove func(contents []byte) ([]byte, error)) (proof []byte, err error) {
+	if !plan.GPU {
+		return prove(nil)
+	}
+	contents, free, err := file.Map()
+	if err != nil {
+		return nil, &engine.TracesError{Err: err}
+	}
+	defer free()
+	defer func() {
+		if _, faulted := errors.AsType[*memory.FaultError](err); faulted {
+			err = &engine.TracesError{Err: fmt.Errorf("%w: %w", definition.ErrFile, err)}
+		}
+	}()
+	defer memory.Catch(&err)
+	cpu.GuardFaults()
+	memory.GuardFaults(func() { proof, err = prove(contents) })
 	return proof, err
 }

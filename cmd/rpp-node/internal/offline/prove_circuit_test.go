@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/device"
@@ -73,6 +74,30 @@ func TestEveryPlanGivesTheSameProofWithAnyShards(t *testing.T) {
 					t.Errorf("key %d, frugal %t, 2^%d shards: the proof differs (%v)", kind, frugal, logShards, err)
 				}
 			}
+		}
+	}
+}
+
+func TestTracesThatShrinkUnderAGPUAreAnError(t *testing.T) {
+	const size = 1 << 20
+	name := filepath.Join(t.TempDir(), "traces")
+	for _, workers := range []int{1, 2, 4} {
+		if err := os.WriteFile(name, make([]byte, size), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		file, err := fileio.OpenSized(name, fileio.Format{Limit: size})
+		if err != nil {
+			t.Fatal(err)
+		}
+		cpu := device.NewCPU(workers)
+		_, err = proveFile(file, engine.ProvingPlan{Mode: engine.Mode{GPU: true}}, cpu, func(contents []byte) ([]byte, error) {
+			err := os.Truncate(name, 0)
+			copied := make([]byte, size)
+			cpu.For(size, func(from, to int) { copy(copied[from:to], contents[from:to]) })
+			return copied, err
+		})
+		if file.Close(); !errors.Is(err, definition.ErrFile) {
+			t.Errorf("%d workers: %v", workers, err)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package pipe
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/binary"
@@ -13,11 +12,8 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"rpp-node/cluster/process/crash"
-	"rpp-node/cmd/rpp-node/internal/host"
-	"rpp-node/prover/definition"
+	"rpp-node/cmd/internal/gpus"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/device"
 	"rpp-node/prover/engine/mask"
@@ -46,6 +42,9 @@ type call struct {
 	early      custom.Early // nil unless an outline has begun the commitment to the traces
 	foundBytes int64        // the buffers that earlier calls had left mapped when that commitment began
 	holdsEarly bool         // the budget holds memory for that commitment
+
+	mapping *mapping // of the shared memory, if a GPU reads the traces from there
+	origin  origin
 }
 
 // serve answers the call. Memory is given back after the answer, so that the client need not wait.
@@ -70,6 +69,9 @@ func (c *call) close() {
 	_ = c.traces.Close() // it was only read and mapped
 	if c.early != nil {
 		c.early.Release()
+	}
+	if c.mapping != nil {
+		c.GPU.discard(c.mapping)
 	}
 	c.endEarlyHold()
 	c.giveBack()
@@ -124,6 +126,9 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 		err = c.commitLightly(q)
 	default:
 		answer, err = c.proveOrCheck(q)
+		if err == nil && q.action == actionProve && q.wantsOrigin {
+			_ = writeFrame(c.socket, frameOrigin, c.origin.encode()) // it fails only if the client has gone
+		}
 		if err == nil {
 			c.returnTraces()
 		}
@@ -134,7 +139,10 @@ func (c *call) run() (t frameType, answer []byte, err error) {
 // proveOrCheck serves a request on this machine.
 func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	c.dev = device.NewCPU(cmp.Or(q.threads, runtime.GOMAXPROCS(0)))
-	r, err := c.reserve(q, engine.Mode{GPU: q.action != actionCheck && c.usable()})
+	if err := c.claimMapping(); err != nil {
+		return nil, err
+	}
+	r, err := c.reserveDevice(q)
 	if err != nil {
 		return nil, err
 	}
@@ -149,6 +157,9 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 			return nil, err
 		}
 	}
+	if err := c.chooseMapping(plan.GPU && !q.deferred && !key.Circuit().Scheme().Hides()); err != nil {
+		return nil, err
+	}
 	traces, err := c.readTraces(st)
 	if err != nil {
 		return nil, err
@@ -157,10 +168,15 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 		return nil, key.Diagnose(traces, c.dev, q.accepted, c.watchClient().Err)
 	}
 	c.notify(plan.Notice)
+	var onVerified func()
+	if q.verifies {
+		onVerified = func() { c.origin.verified = true }
+	}
 	client := c.watchClient()
 	prove := func(dev shard.Accelerator, beforeStep func() error) ([]byte, error) {
 		return key.Prove(plan, traces, q.seed, engine.Options{
 			Device: c.dev, Accelerator: dev, Plan: shard.DefaultPlan(), Stop: beforeStep, Accepted: q.accepted,
+			OnVerified: onVerified,
 			Begin: func(stage stark.Stage) {
 				if stage != stark.StageDone {
 					c.report(stage)
@@ -170,9 +186,23 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 		})
 	}
 	if plan.GPU {
-		return c.onGPU(client, plan.Footprint.Peak, prove)
+		return c.onGPU(client, gpuJob{gpus.SchemeOf(key.Circuit().Scheme()), plan.Footprint.Peak, q.requiresGPU, prove})
 	}
 	return prove(nil, client.Err)
+}
+
+// origin tells the client how its proof was made.
+type origin struct {
+	verified bool   // the request has asked for our verifier, which has accepted the proof
+	gpu      string // the GPU that has made the whole proof, or empty
+}
+
+func (o origin) encode() []byte {
+	var verified uint32
+	if o.verified {
+		verified = 1
+	}
+	return appendString(binary.LittleEndian.AppendUint32(nil, verified), o.gpu)
 }
 
 // notify sends the user a message, unless it is empty.
@@ -188,60 +218,6 @@ const stageSetUp stark.Stage = "set-up"
 // report tells the client that a stage begins.
 func (c *call) report(stage stark.Stage) {
 	_ = writeFrame(c.socket, frameStage, []byte(stage)) // watchClient notices a client that has gone
-}
-
-// askForTraces waits until the client has filled the shared memory.
-func (c *call) askForTraces() error {
-	if err := writeFrame(c.socket, frameNeedTraces, nil); err != nil {
-		return err
-	}
-	_, err := readHeader(c.socket, frameTraces, 0)
-	return err
-}
-
-// readTraces returns the traces of the shared memory, or of the early commitment that has read them.
-func (c *call) readTraces(st custom.Statement) (custom.Traces, error) {
-	if c.early != nil {
-		traces, fits := st.TracesOf(c.early)
-		if !fits {
-			return nil, fmt.Errorf("%w: the request has another scheme or other tables than its outline", errProtocol)
-		}
-		return traces, nil
-	}
-	file, unmap, err := c.openTraces()
-	if err != nil {
-		return nil, err
-	}
-	defer unmap()
-	return st.ReadTraces(file, c.dev)
-}
-
-// openTraces returns the shared memory as a file whose large tables are mapped, and whose other tables are copied.
-func (c *call) openTraces() (file definition.TraceFile, unmap func(), err error) {
-	whole, unmap, err := c.mapTraces()
-	return definition.TraceFile{Data: bytes.NewReader(whole), Size: int64(len(whole)), Map: func(offset int64, words, capacity int) []uint32 {
-		return memory.GetShared(int(c.traces.Fd()), offset, words, capacity)
-	}}, unmap, err
-}
-
-// returnTraces lets the client reuse the shared memory, if the engine keeps its own buffers too.
-func (c *call) returnTraces() {
-	if host.MapsSharedTraces && c.LimitBytes == 0 && !c.hasHidden.Load() && c.budget.plentiful() && memory.Unshare() {
-		_ = writeFrame(c.socket, frameReturned, nil) // it fails only if the client has gone
-	}
-}
-
-// mapTraces maps the shared memory, because some systems cannot read it. The mapping can outlive the call.
-func (c *call) mapTraces() (whole []byte, unmap func(), err error) {
-	info, err := c.traces.Stat()
-	if err != nil {
-		return nil, nil, err
-	}
-	whole, err = unix.Mmap(int(c.traces.Fd()), 0, int(info.Size()), unix.PROT_READ, unix.MAP_SHARED)
-	if err != nil {
-		return nil, nil, fmt.Errorf("%w: the traces cannot be mapped: %w", errProtocol, err)
-	}
-	return whole, func() { _ = unix.Munmap(whole) }, nil // it fails only for another slice
 }
 
 // watchClient returns a context that ends when either side closes the call socket. Nothing else

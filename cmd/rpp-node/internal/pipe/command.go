@@ -1,6 +1,7 @@
 package pipe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,6 +23,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/pipe/clusterjobs"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/cmd/rpp-node/internal/secrecy"
+	"rpp-node/prover/gpu"
 )
 
 // Cmd is the command that starts the engine.
@@ -65,10 +67,13 @@ func (c *Cmd) Serve(e *cli.Env, gpuName string) error {
 		server.MemoryBytes = host.TotalMemory()
 		if c.As != "" {
 			server.Cluster = &clusterjobs.Cluster{Open: c.openCluster, MaxWorkers: uint32(c.MaxWorkers), AttachedBytes: server.attachedBudget()}
+		} else if server.GPU != nil { // The client is exporting its first circuit meanwhile.
+			server.GPU.startOpening()
 		}
 	}
 	if gpuName != "" {
-		server.GPU = NewGPU(func() (GPUDevice, error) { return gpus.OpenChecked(gpuName, host.AvailableMemory) })
+		server.GPU = NewGPU(func() (GPUDevice, error) { return gpus.Open(gpuName, host.AvailableMemory) })
+		server.GPU.name = cmp.Or(gpu.Name(gpuName), gpuName)
 		server.GPU.clientAge = parentAge()
 		defer server.GPU.Close()
 	}

@@ -11,6 +11,7 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/engine/stark"
+	"rpp-node/prover/gpu"
 	"rpp-node/prover/lookup"
 	"rpp-node/prover/platform/plaintext"
 	"rpp-node/prover/system"
@@ -53,6 +54,7 @@ var classes = []struct {
 	{[]error{weakness.ErrUnknown}, classInvalid, "Correct the name of the accepted weakness."},
 	{[]error{system.ErrHeights, system.ErrPublics, air.ErrPeriodic, definition.ErrMismatch}, classInvalid, "Make the trace, the public values and the periodic columns fit the AIR and the FRI parameters."},
 	{[]error{air.ErrCircuit, fri.ErrParams, system.ErrProtocol, challenger.ErrState}, classUnsupported, "See docs/use/rust.md for the circuits and configurations that the engine supports."},
+	{[]error{gpu.ErrAbsent}, classUnavailable, "Test the GPU with 'rpp-node gpu check'. To let the CPU make such proofs, unset RPP_FALLBACK or RPP_GPU."},
 	{[]error{shard.ErrWrong}, classInternal, "Test the GPU with 'rpp-node gpu check'. This engine makes all further proofs on the CPU."},
 	{[]error{definition.ErrFile, errProtocol, stark.ErrNoMasks}, classInvalid, "Use matching releases of rpp-p3 and rpp-node."},
 }

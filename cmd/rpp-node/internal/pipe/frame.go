@@ -43,6 +43,7 @@ const (
 	frameFollow
 	frameUnfollow
 	frameEnded
+	frameOrigin
 )
 
 const (
@@ -52,7 +53,7 @@ const (
 	urgencyBytes = 16
 	// maxRequestBytes bounds a request: its numbers, the seed, the job's ID, the definition's body, the statement, a proof, the
 	// accepted weaknesses and the idempotency key.
-	maxRequestBytes = 64 + 2*maxNamesBytes + seedBytes + jobBytes + definition.MaxBodyBytes + definition.MaxStatementBytes + definition.MaxProofBytes
+	maxRequestBytes = 68 + 2*maxNamesBytes + seedBytes + jobBytes + definition.MaxBodyBytes + definition.MaxStatementBytes + definition.MaxProofBytes
 	maxNamesBytes   = 1 << 10
 	// maxThreads is far above any machine's cores.
 	maxThreads = 4096
@@ -154,7 +155,17 @@ type request struct {
 	accepted         weakness.Set // the request's names and the engine's
 	idempotencyKey   string       // of the job to submit, find or cancel
 	hasFallback      bool         // the client proves on this machine if the cluster is down
+	wantsOrigin      bool         // the client speaks version 13, and so understands frameOrigin
+	verifies         bool         // the client relies on the engine's verifier
+	requiresGPU      bool         // an engine that has a GPU must not use the CPU instead
 }
+
+// The flags of a request.
+const (
+	flagVerify = 1 << iota
+	flagRequireGPU
+	flagsEnd
+)
 
 // submits reports whether the request hands a job to the cluster.
 func (q *request) submits() bool {
@@ -230,20 +241,27 @@ func decodeRequest(b []byte) (*request, error) {
 	return q, nil
 }
 
-// decodeLastFields reads the accepted weaknesses, the idempotency key and the fallback. It reports whether b is just these fields.
+// decodeLastFields reads the accepted weaknesses, the idempotency key, the fallback, and the flags that version 12 lacks.
+// It reports whether b is just these fields.
 func (q *request) decodeLastFields(b []byte) bool {
 	names, b, ok := cutBytes(b)
 	if !ok || len(names) > maxNamesBytes {
 		return false
 	}
 	key, b, ok := cutBytes(b)
-	if !ok || len(key) > maxNamesBytes || len(b) != 4 || binary.LittleEndian.Uint32(b) > 1 {
+	if !ok || len(key) > maxNamesBytes || len(b) != 4 && len(b) != 8 || binary.LittleEndian.Uint32(b) > 1 {
 		return false
 	}
 	q.acceptWeaknesses = strings.Split(string(names), ",")
 	q.idempotencyKey = string(key)
 	q.hasFallback = b[0] == 1
-	return true
+	if q.wantsOrigin = len(b) == 8; !q.wantsOrigin {
+		return true
+	}
+	flags := binary.LittleEndian.Uint32(b[4:])
+	q.verifies = flags&flagVerify != 0
+	q.requiresGPU = flags&flagRequireGPU != 0
+	return flags < flagsEnd
 }
 
 // decodeUrgency reads the first urgencyBytes of b.

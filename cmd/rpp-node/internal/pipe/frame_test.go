@@ -23,6 +23,8 @@ type fields struct {
 	leftMs              uint64
 	priority            int32
 	maxWorkers          uint32
+	flags               uint32
+	ofVersion12         bool // which has no flags
 }
 
 func (j *job) request(action uint32) []byte { return j.requestWith(fields{action: action}) }
@@ -37,7 +39,11 @@ func (j *job) requestWith(f fields) []byte {
 	b = le.AppendUint64(le.AppendUint32(b, f.deferred), f.leftMs)
 	b = le.AppendUint32(le.AppendUint32(b, uint32(f.priority)), f.maxWorkers)
 	b = le.AppendUint64(appendString(b, f.proof), uint64(crc32.ChecksumIEEE(j.values)))
-	return le.AppendUint32(appendString(appendString(b, f.accept), f.key), f.hasFallback)
+	b = le.AppendUint32(appendString(appendString(b, f.accept), f.key), f.hasFallback)
+	if f.ofVersion12 {
+		return b
+	}
+	return le.AppendUint32(b, f.flags)
 }
 
 func TestFieldsOfARequest(t *testing.T) {
@@ -61,7 +67,8 @@ func TestMalformedRequestsAreRefused(t *testing.T) {
 	good := j.requestWith(fields{action: actionCheck, deferred: 1, seed: seedA, proof: "proof"})
 	must(decodeRequest(good))
 	for size := range len(good) {
-		if _, err := decodeRequest(good[:size]); !errors.Is(err, errProtocol) {
+		ofVersion12 := size == len(good)-4
+		if _, err := decodeRequest(good[:size]); errors.Is(err, errProtocol) == ofVersion12 {
 			t.Errorf("%d of %d bytes: %v", size, len(good), err)
 		}
 	}
@@ -73,6 +80,7 @@ func TestMalformedRequestsAreRefused(t *testing.T) {
 		"no job to collect":   j.request(actionCollect),
 		"no job to cancel":    j.request(actionCancel),
 		"an unknown fallback": j.requestWith(fields{hasFallback: 2}),
+		"an unknown flag":     j.requestWith(fields{flags: flagsEnd}),
 		"too long a key":      j.requestWith(fields{key: strings.Repeat("k", maxNamesBytes+1)}),
 		"too many weaknesses": j.requestWith(fields{accept: strings.Repeat(",", maxNamesBytes+1)}),
 	} {

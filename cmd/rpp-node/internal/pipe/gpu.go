@@ -1,7 +1,6 @@
 package pipe
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,7 +9,6 @@ import (
 	"time"
 
 	"rpp-node/cluster/process/crash"
-	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/gpu"
 )
@@ -18,6 +16,9 @@ import (
 // GPUDevice is an open GPU, such as a *gpu.Device.
 type GPUDevice interface {
 	shard.Accelerator
+	Prepare(gpu.Scheme) error
+	Register(words []uint32) error
+	Unregister(words []uint32)
 	Usage() gpu.Usage
 	Wipe()
 	Close() error
@@ -28,6 +29,8 @@ type GPUDevice interface {
 
 // GPU lets the calls of an engine use a GPU, one call at a time.
 type GPU struct {
+	name         string // for the client
+	kept         keptMapping
 	startOpening func()
 	settled      chan struct{}             // closed when calls need no longer wait for the GPU to open
 	turn         chan GPUDevice            // holds the GPU while no call uses it; nil until it is open
@@ -41,8 +44,8 @@ type GPU struct {
 	giveUp       context.CancelCauseFunc
 }
 
-// NewGPU returns a GPU that the first call opens, because a driver may take longer than a client waits for the
-// engine's greeting. If open fails, every call tells the error to the client and proves on the CPU.
+// NewGPU returns a GPU that opens at the first call or at startOpening, because a driver may take longer than a client waits
+// for the engine's greeting. If open fails, every call tells the error to the client and proves on the CPU.
 func NewGPU(open func() (GPUDevice, error)) *GPU {
 	g := &GPU{settled: make(chan struct{}), lost: make(chan struct{}), turn: make(chan GPUDevice, 1)}
 	g.startOpening = sync.OnceFunc(func() { go g.openDevice(open) })
@@ -133,40 +136,29 @@ func (g *GPU) Close() error {
 	}
 }
 
-// usable reports whether the call should prefer the GPU. If the engine has an unusable GPU, it tells the client why.
-func (c *call) usable() bool {
-	if c.GPU == nil {
-		return false
-	}
-	reason := c.GPU.unusable.Load()
-	if reason != nil {
-		c.notify(engine.CPUFallbackNotice((*reason).Error()))
-	}
-	return reason == nil
+// gpuTurn is the time for which one goroutine has the GPU.
+type gpuTurn struct {
+	gpu           *GPU
+	dev           GPUDevice
+	secondsInStep atomic.Int64
+	done          chan struct{}
 }
 
-// acquireGPU waits for the call's turn. It returns nil if the GPU is unusable, or if the client has gone.
-func (c *call) acquireGPU(client context.Context) GPUDevice {
-	c.GPU.startOpening()
-	select {
-	case <-c.GPU.settled:
-	case <-client.Done():
-		return nil
+// beginTurn watches a device that the caller has taken from g.turn.
+func (g *GPU) beginTurn(client context.Context, dev GPUDevice, proofBytes int64) *gpuTurn {
+	t := &gpuTurn{gpu: g, dev: dev, done: make(chan struct{})}
+	go g.watch(client, proofBytes, &t.secondsInStep, t.done)
+	return t
+}
+
+// end wipes the GPU, because the next call may never come, and passes it on.
+func (t *gpuTurn) end() {
+	t.secondsInStep.Store(0)
+	if t.dev.Wipe(); t.gpu.noteLoss(t.dev) {
+		_ = t.dev.Close() // It fails like every call of this driver, but may free the GPU's memory.
 	}
-	if !c.usable() {
-		return nil
-	}
-	select {
-	case dev := <-c.GPU.turn:
-		if c.usable() { // the GPU may have failed another call while this call waited
-			return dev
-		}
-		c.GPU.turn <- dev
-	case <-c.GPU.lost: // The call that has the turn is finishing on the CPU.
-		c.usable()
-	case <-client.Done():
-	}
-	return nil
+	close(t.done)
+	t.gpu.turn <- t.dev
 }
 
 // watch ends the engine if a step exceeds its time, because nothing else interrupts a call into the driver.
@@ -194,39 +186,4 @@ func (g *GPU) noteLoss(dev GPUDevice) bool {
 		})
 	}
 	return err != nil
-}
-
-// onGPU waits for the GPU, and proves with it. The GPU is wiped afterwards, because the next call may
-// never come. A GPU that has computed a wrong result is not chosen again.
-func (c *call) onGPU(client context.Context, proofBytes int64, prove func(dev shard.Accelerator, beforeStep func() error) ([]byte, error)) ([]byte, error) {
-	dev := c.acquireGPU(client)
-	if dev == nil {
-		return prove(nil, client.Err) // without a client, it ends before its first step and gives the traces back
-	}
-	var secondsInStep atomic.Int64
-	done := make(chan struct{})
-	go c.GPU.watch(client, proofBytes, &secondsInStep, done)
-	defer func() {
-		close(done)
-		c.GPU.turn <- dev
-	}()
-	defer func() {
-		if dev.Wipe(); c.GPU.noteLoss(dev) {
-			_ = dev.Close() // It fails like every call of this driver, but may free the GPU's memory.
-		}
-	}()
-	proof, err := prove(dev, func() error {
-		secondsInStep.Store(0)
-		c.GPU.noteLoss(dev)
-		return client.Err()
-	})
-	if errors.Is(err, shard.ErrWrong) {
-		c.GPU.unusable.Store(&err)
-	}
-	if u := dev.Usage(); u.Failure != "" || u.Declined != "" {
-		c.notify(engine.CPUFallbackNotice(cmp.Or(u.Failure, u.Declined)))
-	} else if err == nil {
-		c.GPU.hasProved.Store(true)
-	}
-	return proof, err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -11,6 +12,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"rpp-node/prover/definition"
+	"rpp-node/prover/engine/capability"
 	"rpp-node/prover/engine/device"
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
@@ -20,11 +23,13 @@ import (
 
 // fakeGPU does its steps on the CPU. Like a real GPU, it takes one job at a time.
 type fakeGPU struct {
-	t           *testing.T
-	lies        bool
-	busy, dirty atomic.Bool
-	opens, jobs atomic.Int32
-	part        shard.Participant
+	t                *testing.T
+	lies, failsTest  bool
+	registered       [][]uint32 // guarded by the turn
+	pins, pinnedJobs atomic.Int32
+	busy, dirty      atomic.Bool
+	opens, jobs      atomic.Int32
+	part             shard.Participant
 }
 
 func (c *fakeGPU) open() (GPUDevice, error) {
@@ -37,6 +42,9 @@ func (c *fakeGPU) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
 		c.t.Error("the GPU is in use, or has not been wiped")
 	}
 	c.jobs.Add(1)
+	if len(c.registered) == 1 && &c.registered[0][definition.Alignment/4] == &field.Words(traces[0].Values)[0] {
+		c.pinnedJobs.Add(1)
+	}
 	c.part = shard.NewParticipant(j, traces, device.NewCPU(1), shard.Part{})
 	return c
 }
@@ -59,6 +67,24 @@ func (c *fakeGPU) Terminal(*shard.Challenges, int) (field.E, error) {
 func (c *fakeGPU) Release() {
 	c.part.Release()
 	c.busy.Store(false)
+}
+
+func (c *fakeGPU) Prepare(gpu.Scheme) error {
+	if c.failsTest {
+		return shard.ErrWrong
+	}
+	return nil
+}
+
+func (c *fakeGPU) Register(words []uint32) error {
+	c.registered = append(c.registered, words)
+	c.pins.Add(1)
+	return nil
+}
+
+func (c *fakeGPU) Unregister(words []uint32) {
+	c.registered = slices.DeleteFunc(c.registered, func(r []uint32) bool { return &r[0] == &words[0] })
+	c.pins.Add(-1)
 }
 
 func (c *fakeGPU) Usage() gpu.Usage     { return gpu.Usage{} }
@@ -121,6 +147,51 @@ func TestWrongGPUIsNotUsedAgain(t *testing.T) {
 	}
 }
 
+func TestWrongGPUIsRefusedInALaterCall(t *testing.T) {
+	dev := &fakeGPU{t: t}
+	g := NewGPU(dev.open)
+	g.name = "cuda:0"
+	c, j := startOnGPU(t, g), newJob(12, 3, 0)
+	request := j.requestWith(fields{flags: flagVerify})
+	if a := c.proveWith(j, request); a.origin != "\x01\x00\x00\x00\x06\x00\x00\x00cuda:0" {
+		t.Errorf("the origin is %q", a.origin)
+	}
+	dev.lies = true
+	if a := c.call(j, request); a.last != frameError || !strings.Contains(string(a.payload), shard.ErrWrong.Error()) {
+		t.Errorf("frame %d, %.200q", a.last, a.payload)
+	}
+}
+
+func TestGPUThatFailsItsTestGetsNoProof(t *testing.T) {
+	dev := &fakeGPU{t: t, failsTest: true}
+	c, j := startOnGPU(t, NewGPU(dev.open)), newJob(12, 3, 0)
+	if wantNotice(t, c.prove(j), shard.ErrWrong.Error()); dev.jobs.Load() != 0 {
+		t.Errorf("the GPU has had %d jobs", dev.jobs.Load())
+	}
+}
+
+func TestCallThatRequiresTheGPUNeverGetsTheCPU(t *testing.T) {
+	absent := func() (GPUDevice, error) { return nil, gpu.ErrAbsent }
+	unsupported := newJob(4, 3, 0)
+	unsupported.sys.FRI.NumQueries = capability.MaxQueries + 1
+	for cause, test := range map[string]struct {
+		open func() (GPUDevice, error)
+		job  *job
+	}{
+		"no GPU":               {absent, newJob(4, 3, 0)},
+		shard.ErrWrong.Error(): {(&fakeGPU{t: t, failsTest: true}).open, newJob(4, 3, 0)},
+		"limits":               {(&fakeGPU{t: t}).open, unsupported},
+	} {
+		c := startOnGPU(t, NewGPU(test.open))
+		for range 2 {
+			a := c.call(test.job, test.job.requestWith(fields{flags: flagRequireGPU}))
+			if a.last != frameError || class(a.payload[0]) != classUnavailable || !strings.Contains(string(a.payload), cause) {
+				t.Errorf("%s: frame %d, %.200q", cause, a.last, a.payload)
+			}
+		}
+	}
+}
+
 func TestWaitingCallsAvoidAWrongGPU(t *testing.T) {
 	dev := &fakeGPU{t: t, lies: true}
 	c, j := startOnGPU(t, NewGPU(dev.open)), newJob(12, 3, 0)
@@ -152,11 +223,11 @@ func TestCallsUseTheCPUUntilASlowGPUIsOpen(t *testing.T) {
 		}))
 		began := time.Now()
 		for range 2 {
-			if dev := c.acquireGPU(t.Context()); dev != nil || time.Since(began) != gpuOpenTimeout {
+			if dev, _ := c.GPU.acquire(t.Context()); dev != nil || time.Since(began) != gpuOpenTimeout {
 				t.Errorf("the call has the GPU %v after %v", dev, time.Since(began))
 			}
 		}
-		if time.Sleep(time.Hour); c.acquireGPU(t.Context()) == nil {
+		if time.Sleep(time.Hour); must(c.GPU.acquire(t.Context())) == nil {
 			t.Error("the open GPU is not used")
 		}
 	})
@@ -178,12 +249,12 @@ func TestOnlyAHungProofGivesTheGPUUp(t *testing.T) {
 			c := callOnGPU(NewGPU(new(fakeGPU).open))
 			client, cancel := context.WithTimeout(t.Context(), test.clientStays)
 			defer cancel()
-			must(c.onGPU(client, test.bytes, func(_ shard.Accelerator, beforeStep func() error) ([]byte, error) {
+			must(c.onGPU(client, gpuJob{bytes: test.bytes, prove: func(_ shard.Accelerator, beforeStep func() error) ([]byte, error) {
 				for i := 0; i < 10 && beforeStep() == nil; i++ {
 					time.Sleep(test.step)
 				}
 				return nil, nil
-			}))
+			}}))
 			if time.Sleep(time.Hour); (c.GPU.givenUp.Err() != nil) != test.hung {
 				t.Errorf("%s: the GPU's failure is %v", name, context.Cause(c.GPU.givenUp))
 			}

@@ -186,6 +186,7 @@ type answer struct {
 	neededValues bool
 	neededNodes  int
 	returned     bool
+	origin       string // the frame's contents
 	notices      []string
 	parts        map[int][]byte // of a commitment
 	pieceBytes   int
@@ -213,6 +214,8 @@ func converse(j *job, shared *os.File, socket *net.UnixConn) (a answer) {
 			a.stages = append(a.stages, string(a.payload))
 		case frameNotice:
 			a.notices = append(a.notices, string(a.payload))
+		case frameOrigin:
+			a.origin = string(a.payload)
 		case frameReturned:
 			a.returned = true
 		case framePiece:
@@ -356,5 +359,19 @@ func TestOnlyFormat07IsConverted(t *testing.T) {
 	a := c.call(j, j.requestWith(fields{action: actionConvert, proof: string(proof)}))
 	if a.last != frameError || class(a.payload[0]) != classUnsupported || a.neededValues {
 		t.Errorf("frame %d, %q", a.last, a.payload)
+	}
+}
+
+// These are the golden bytes of an origin frame.
+func TestOriginSaysWhetherTheProofWasVerified(t *testing.T) {
+	c, j := start(t), newJob(4, 3, 0)
+	for f, want := range map[fields]string{
+		{ofVersion12: true}: "",
+		{}:                  "\x00\x00\x00\x00\x00\x00\x00\x00",
+		{flags: flagVerify}: "\x01\x00\x00\x00\x00\x00\x00\x00",
+	} {
+		if a := c.proveWith(j, j.requestWith(f)); a.origin != want {
+			t.Errorf("%+v: the origin is %q, want %q", f, a.origin, want)
+		}
 	}
 }

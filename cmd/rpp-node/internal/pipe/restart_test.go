@@ -40,10 +40,10 @@ func (c *losableGPU) Lost() error {
 // useGPU makes a call whose proof is a function.
 func useGPU(t *testing.T, g *GPU, proof func(dev shard.Accelerator, beforeStep func() error)) {
 	c := callOnGPU(g)
-	must(c.onGPU(t.Context(), 0, func(dev shard.Accelerator, beforeStep func() error) ([]byte, error) {
+	must(c.onGPU(t.Context(), gpuJob{prove: func(dev shard.Accelerator, beforeStep func() error) ([]byte, error) {
 		proof(dev, beforeStep)
 		return nil, nil
-	}))
+	}}))
 }
 
 func TestCallsDoNotQueueForALostGPU(t *testing.T) {

@@ -99,12 +99,13 @@ EXPORT int cuMemHostUnregister(u8 *start) { CALL; return release(&pinned, start,
 struct copy {
   struct operation operation;
   u8 *card, *host;
-  u64 bytes;
+  u64 bytes;       // of a row
+  u64 rows, pitch; // The rows begin pitch bytes apart on the host, and follow each other on the GPU.
 };
 
 static int upload(struct operation *op) {
   struct copy *c = (struct copy *)op;
-  if (!replaying) memcpy(c->card, c->host, c->bytes);
+  for (u64 i = 0; i < c->rows && !replaying; i++) memcpy(c->card + i * c->bytes, c->host + i * c->pitch, c->bytes);
   return 0;
 }
 
@@ -114,17 +115,44 @@ static int download(struct operation *op) {
   return tapeTransfer(op->tapeAt, c->host, c->bytes);
 }
 
-// copy queues a copy. The host waits for it if the call is synchronous, or if the host's memory is pageable.
-static int copy(struct stream *s, bool up, u8 *card, u8 *host, u64 bytes, bool synchronous) {
+// copyRows queues a copy. The host waits for it if the call is synchronous, or if the host's memory is pageable.
+static int copyRows(struct stream *s, bool up, struct copy rows, bool synchronous) {
+  const u64 bytes = rows.rows * rows.bytes, hostBytes = (rows.rows - 1) * rows.pitch + rows.bytes;
   if (!bytes) return 0;
-  struct region *locked = *overlapping(&pinned, host, bytes);
-  if (!contains(*overlapping(&allocated, card, bytes), card, bytes) || (locked && !contains(locked, host, bytes)))
+  struct region *locked = *overlapping(&pinned, rows.host, hostBytes);
+  if (!contains(*overlapping(&allocated, rows.card, bytes), rows.card, bytes) || (locked && !contains(locked, rows.host, hostBytes)))
     return complain(INVALID_VALUE, "a copy of %lu bytes crosses the end of a buffer", bytes);
   struct copy *c = malloc(sizeof *c);
-  *c = (struct copy){{.run = up ? upload : download, .tapeAt = up ? 0 : tapeReserve(bytes)}, card, host, bytes};
+  *c = rows;
+  c->operation = (struct operation){.run = up ? upload : download, .tapeAt = up ? 0 : tapeReserve(bytes)};
   char detail[24];
   sprintf(detail, "%lu", bytes);
   return enqueue(s, &c->operation, up ? "up" : "down", detail) ?: synchronous || !locked ? finishStream(s) : 0;
+}
+
+static int copy(struct stream *s, bool up, u8 *card, u8 *host, u64 bytes, bool synchronous) {
+  return copyRows(s, up, (struct copy){.card = card, .host = host, .bytes = bytes, .rows = 1}, synchronous);
+}
+
+// These are CUDA_MEMCPY2D, and the fields that describe one side of its copy.
+struct place {
+  u64 x, y;
+  enum : u32 { HOST = 1, DEVICE = 2 } memory;
+  u8 *host, *card;
+  void *array;
+  u64 pitch;
+};
+struct copy2D {
+  struct place from, to;
+  u64 bytes, rows;
+};
+
+EXPORT int cuMemcpy2DAsync_v2(const struct copy2D *c, struct stream *s) {
+  CALL;
+  if (c->from.memory != HOST || c->to.memory != DEVICE || c->from.x || c->from.y || c->to.x || c->to.y || c->to.pitch != c->bytes)
+    return complain(INVALID_VALUE, "only uploads of whole rows to consecutive rows are implemented");
+  if (c->from.pitch < c->bytes || c->from.pitch >= 1u << 31) return INVALID_VALUE;
+  return copyRows(s, true, (struct copy){.card = c->to.card, .host = c->from.host, .bytes = c->bytes, .rows = c->rows, .pitch = c->from.pitch}, false);
 }
 
 EXPORT int cuMemcpyHtoD_v2(u8 *to, u8 *from, u64 bytes) { CALL; return copy(0, true, to, from, bytes, true); }

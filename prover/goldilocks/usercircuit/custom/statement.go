@@ -76,8 +76,8 @@ func (t *statement) ReadTraces(file TraceFile, cpu *CPU) (Traces, error) {
 	return traces{engine.NewOwnedTraces(tables), t.st}, nil
 }
 
-func (t *statement) OpenTraces(file TraceFile, cpu *CPU) Traces {
-	return traces{engine.FileTraces{Source: definition.TraceFile(file), Sys: t.s, LogHeights: t.st.LogHeights, Each: cpu.For}, t.st}
+func (t *statement) OpenTraces(file TraceFile, contents []byte, cpu *CPU) Traces {
+	return traces{engine.FileTraces{Source: definition.TraceFile(file), Sys: t.s, LogHeights: t.st.LogHeights, Each: cpu.For, Bytes: contents}, t.st}
 }
 
 func (t *statement) CommitEarly(file TraceFile, hasLookups bool, cpu *CPU) (Early, error) {

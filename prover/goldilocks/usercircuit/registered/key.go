@@ -226,11 +226,11 @@ func (k *Key) job(sp *spec.Spec, w Witness, o engine.Options) (*engine.Job, *inp
 		OtherBytes: overheadOf(s, &in.outline).bytes(o.CPU().Workers()) + engine.DeviceValuesBytes(s, k.key.Kind()),
 		Invitation: split.Invitation{Fingerprint: sp.Fingerprint, ChainID: sp.ChainID},
 	}
-	file := engine.FileTraces{Source: in.traces, Sys: s, LogHeights: sp.LogHeights, Each: o.CPU().For, Mapped: sp.Attached}
+	file := engine.FileTraces{Source: in.traces, Sys: s, LogHeights: sp.LogHeights, Each: o.CPU().For, Mapped: sp.Attached, Bytes: in.file}
 	if w.Handover != nil {
-		job.Traces = engine.HandoverTraces{FileTraces: file, Bytes: in.file, Witness: w.Handover, Digest: sp.Witness}
+		job.Traces = engine.HandoverTraces{FileTraces: file, Witness: w.Handover, Digest: sp.Witness}
 	} else {
-		job.Traces = file.SharedWith(in.file, o.Group)
+		job.Traces = file.SharedWith(o.Group)
 		job.OtherBytes += in.witnessBytes
 	}
 	return job, in, nil

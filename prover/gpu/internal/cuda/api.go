@@ -37,6 +37,10 @@ var cu struct {
 	pin       func(host **uint32, bytes int, flags uint32) status
 	unpin     func(host *uint32) status
 
+	register   func(host *uint32, bytes int, flags uint32) status
+	unregister func(host *uint32) status
+	copyRows   func(rows *rowCopy, stream handle) status
+
 	newStream, newEvent                      func(h *handle, flags uint32) status
 	destroyStream, destroyEvent, synchronize func(h handle) status
 	record                                   func(event, stream handle) status
@@ -54,6 +58,8 @@ const (
 	streamNonBlocking = 1 // CU_STREAM_NON_BLOCKING
 	eventTimed        = 0 // CU_EVENT_DEFAULT
 	eventUntimed      = 2 // CU_EVENT_DISABLE_TIMING
+	memoryHost        = 1 // CU_MEMORYTYPE_HOST
+	memoryDevice      = 2 // CU_MEMORYTYPE_DEVICE
 	optionLog         = 5 // CU_JIT_ERROR_LOG_BUFFER
 	optionLogBytes    = 6 // CU_JIT_ERROR_LOG_BUFFER_SIZE_BYTES
 )
@@ -62,6 +68,22 @@ const (
 type errorLog struct {
 	text  *byte
 	bytes uintptr
+}
+
+// rowCopy is CUDA_MEMCPY2D.
+type rowCopy struct {
+	from, to           rowPlace
+	widthBytes, height uintptr
+}
+
+// rowPlace has the fields of CUDA_MEMCPY2D that describe one side of the copy.
+type rowPlace struct {
+	xBytes, y  uintptr
+	memory     uint32
+	host       *uint32
+	device     driver.Buffer
+	array      handle
+	pitchBytes uintptr
 }
 
 var load = sync.OnceValue(func() error {
@@ -76,6 +98,7 @@ var load = sync.OnceValue(func() error {
 		"cuStreamCreate": &cu.newStream, "cuStreamDestroy_v2": &cu.destroyStream, "cuStreamSynchronize": &cu.synchronize,
 		"cuEventCreate": &cu.newEvent, "cuEventDestroy_v2": &cu.destroyEvent, "cuEventRecord": &cu.record, "cuStreamWaitEvent": &cu.await,
 		"cuMemcpyHtoDAsync_v2": &cu.upload, "cuMemcpyDtoHAsync_v2": &cu.download, "cuLaunchKernel": &cu.launch,
+		"cuMemHostRegister_v2": &cu.register, "cuMemHostUnregister": &cu.unregister, "cuMemcpy2DAsync_v2": &cu.copyRows,
 		"cuEventElapsedTime": &cu.elapsed,
 	})
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime"
 	"strings"
+	"sync"
 	"unsafe"
 
 	"rpp-node/prover/gpu/internal/driver"
@@ -28,8 +29,9 @@ func ptx(name, text string) (string, error) {
 type session struct {
 	device        int32
 	context       handle
-	compute, copy handle // streams; the second has only the uploads that overlap
-	event         handle // by which one stream waits for the other
+	compute, copy handle     // streams; the second has only the uploads that overlap
+	event         handle     // by which one stream waits for the other
+	mu            sync.Mutex // guards programs against concurrent calls of Build
 	programs      []driver.Program
 	timing        bool
 	spans         []span // since the last call of Timings
@@ -78,6 +80,8 @@ func (d *session) Build(name, text string) (p driver.Program, err error) {
 	if err != nil {
 		return 0, driver.Explain(err, log)
 	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	d.programs = append(d.programs, p)
 	return p, nil
 }
@@ -114,14 +118,36 @@ func (d *session) Unpin(pinned []uint32) error {
 	return d.do("freeing pinned memory", func() status { return cu.unpin(&pinned[0]) })
 }
 
+func (d *session) Register(words []uint32) error {
+	return d.do("pinning memory", func() status { return cu.register(&words[0], 4*len(words), 0) })
+}
+
+func (d *session) Unregister(words []uint32) error {
+	return d.do("unpinning memory", func() status { return cu.unregister(&words[0]) })
+}
+
 func (d *session) Upload(dst driver.Buffer, at int, pinned []uint32, overlap bool) error {
 	dst += driver.Buffer(4 * at)
 	if !overlap {
 		return d.queue("uploading", func() status { return cu.upload(dst, &pinned[0], 4*len(pinned), d.compute) })
 	}
+	return d.overlap(func() status { return cu.upload(dst, &pinned[0], 4*len(pinned), d.copy) })
+}
+
+func (d *session) UploadRows(dst driver.Buffer, registered []uint32, height, width, stride int) error {
+	rows := &rowCopy{
+		from:       rowPlace{memory: memoryHost, host: &registered[0], pitchBytes: uintptr(4 * stride)},
+		to:         rowPlace{memory: memoryDevice, device: dst, pitchBytes: uintptr(4 * width)},
+		widthBytes: uintptr(4 * width), height: uintptr(height),
+	}
+	return d.overlap(func() status { return cu.copyRows(rows, d.copy) })
+}
+
+// overlap queues an upload on the copy stream, and makes the later kernels wait for it.
+func (d *session) overlap(upload func() status) error {
 	return d.do("uploading", func() status {
 		// A stream waits for the record that is the latest at the time of the call, so one event is enough.
-		s := cmp.Or(cu.upload(dst, &pinned[0], 4*len(pinned), d.copy), cu.record(d.event, d.copy), cu.await(d.compute, d.event, 0))
+		s := cmp.Or(upload(), cu.record(d.event, d.copy), cu.await(d.compute, d.event, 0))
 		if s != 0 {
 			cu.synchronize(d.copy) // Wait might not cover this copy
 		}

@@ -20,9 +20,13 @@ type Arg struct {
 	Bytes int
 }
 
+// MaxStride is the most words between two rows that CUDA can copy in one call.
+const MaxStride = 1<<29 - 1
+
 // Driver is an open device with a queue of work. Upload, Download and Launch add to the queue and return at
 // once. The device does that work in order, and a failure may be reported by any later call.
 type Driver interface {
+	// Build may run beside other calls of Build. No other method is safe for concurrent use.
 	Build(name, text string) (Program, error)
 	Kernel(p Program, name string) (Kernel, error)
 
@@ -35,11 +39,19 @@ type Driver interface {
 	Pin(words int) ([]uint32, error)
 	// Unpin gives back a whole result of Pin that no queued work uses.
 	Unpin(pinned []uint32) error
+	// Register pins the caller's memory, which must lie outside the Go heap. A driver that cannot do so returns
+	// errors.ErrUnsupported, and then gets no call of Unregister or UploadRows.
+	Register(words []uint32) error
+	// Unregister undoes Register for words that no queued work uses.
+	Unregister(words []uint32) error
 
 	// Upload queues a copy to dst, from word at on. The source must not change until Wait has succeeded.
 	// With overlap, the copy may run beside the work that was queued since the last Fence, which therefore must
 	// not use those words of dst.
 	Upload(dst Buffer, at int, pinned []uint32, overlap bool) error
+	// UploadRows is Upload with overlap for rows of registered memory, which begin stride words apart. They arrive one
+	// after another at the beginning of dst. The stride is at most MaxStride.
+	UploadRows(dst Buffer, registered []uint32, height, width, stride int) error
 	// Fence makes all later uploads wait for the work that has been queued so far. The host does not wait.
 	Fence() error
 	// Download queues a copy from src, from word at on. Its result can be read after Wait has succeeded.

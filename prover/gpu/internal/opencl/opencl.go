@@ -2,8 +2,10 @@ package opencl
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math"
+	"sync"
 	"unsafe"
 
 	"rpp-node/prover/gpu/internal/driver"
@@ -13,7 +15,8 @@ import (
 // session is an open device, with a context of its own.
 type session struct {
 	device, context   handle
-	queue, copy       handle // the second has only the uploads that overlap
+	queue, copy       handle     // the second has only the uploads that overlap
+	mu                sync.Mutex // guards programs against concurrent calls of Build
 	programs, kernels []handle
 	pinned            map[*uint32]handle // buffers in host memory, by where they are mapped
 	timing            bool
@@ -44,7 +47,9 @@ func (d *session) Build(name, text string) (driver.Program, error) {
 	if s != 0 {
 		return 0, s.err("reading " + name)
 	}
+	d.mu.Lock()
 	d.programs = append(d.programs, p)
+	d.mu.Unlock()
 	if err := cl.build(p, 1, &d.device, "-cl-std=CL1.2 -w", nil, nil).err("compiling " + name); err != nil {
 		log := make([]byte, 1<<20)
 		cl.buildInfo(p, d.device, buildLog, len(log), &log[0], nil)
@@ -93,6 +98,14 @@ func (d *session) Unpin(pinned []uint32) error {
 	b := d.pinned[&pinned[0]]
 	delete(d.pinned, &pinned[0])
 	return cmp.Or(cl.unmap(d.copy, b, &pinned[0], 0, nil, nil), cl.finish(d.copy), cl.releaseBuffer(b)).err("freeing pinned memory")
+}
+
+// OpenCL cannot pin the caller's memory. A buffer over that memory may be a copy, which would miss later changes.
+func (d *session) Register([]uint32) error   { return errors.ErrUnsupported }
+func (d *session) Unregister([]uint32) error { return errors.ErrUnsupported }
+
+func (d *session) UploadRows(driver.Buffer, []uint32, int, int, int) error {
+	return errors.ErrUnsupported
 }
 
 func (d *session) Upload(dst driver.Buffer, at int, pinned []uint32, overlap bool) error {

@@ -11,6 +11,7 @@
 #define COLUMN ((uint)__nvvm_read_ptx_sreg_ctaid_y())
 #define LOWER(p, v) __sync_fetch_and_umin(p, v)
 #define BARRIER __syncthreads()
+#define GLOBAL_BARRIER __syncthreads()
 #else
 #define GROUP_ID ((uint)get_group_id(0))
 #define LOCAL_ID ((uint)get_local_id(0))
@@ -18,6 +19,7 @@
 #define COLUMN ((uint)get_global_id(1))
 #define LOWER(p, v) atomic_min(p, v)
 #define BARRIER barrier(CLK_LOCAL_MEM_FENCE)
+#define GLOBAL_BARRIER barrier(CLK_GLOBAL_MEM_FENCE)
 #endif
 
 #define INLINE static inline __attribute__((always_inline))

@@ -73,21 +73,31 @@ KERNEL reduce(uint items, OUT word, VIEW(m), uint width, GIVEN(alphas), GIVEN(cl
   EACH(e, D) word[at + e] = sum[e];
 }
 
-// fold halves a codeword with betas[level], by the inverse twiddles. With roll, it adds an input times the
-// next of them.
-KERNEL fold(uint items, OUT to, IN word, IN twiddles, uint first, GIVEN(betas), uint level, IN input, uint roll) {
-  TAKE(i);
+// fold halves a codeword so many times, with betas[first + n] in level n, by the inverse twiddles. The items are the
+// values after the first level, which begin at position start of the whole codeword. A group keeps its values in shared
+// memory between the levels. With roll, the last level adds an input times the next beta.
+KERNEL fold(uint items, OUT to, IN word, IN twiddles, uint start, GIVEN(betas), uint first, uint levels, IN input, uint roll) {
+  SHARED uint halves[2 * GROUP * D];
   SEEK(betas);
-  ulong at = (ulong)i * D;
-  uint even[D], odd[D], over = mul(twiddles[2 * (first + i)], HALF);
-  EACH(e, D) {
-    uint lo = word[2 * at + e], hi = word[2 * at + D + e];
-    even[e] = mul(lo + hi, HALF);
-    odd[e] = mul(sub(lo, hi), over);
+  LOOP(level, levels) {
+    if (level > 0) BARRIER;
+    // Each level has places of its own, so one barrier separates the writers from the readers.
+    const uint count = GROUP >> level, place = 2 * (GROUP - count), i = GROUP_ID * count + LOCAL_ID, last = level + 1 == levels;
+    if (LOCAL_ID < count && i < items >> level) {
+      const ulong at = (ulong)i * D;
+      const uint below = (place - 2 * count + 2 * LOCAL_ID) * D, over = mul(twiddles[2 * ((start >> level) + i)], HALF);
+      uint even[D], odd[D];
+      EACH(e, D) {
+        uint lo = level == 0 ? word[2 * at + e] : halves[below + e], hi = level == 0 ? word[2 * at + D + e] : halves[below + D + e];
+        even[e] = mul(lo + hi, HALF);
+        odd[e] = mul(sub(lo, hi), over);
+      }
+      LOOP(k, 1 + (roll & last)) {
+        if (k == 1) EACH(e, D) odd[e] = input[at + e];
+        addProduct(even, odd, betas + (first + level + k) * D);
+      }
+      if (last) EACH(e, D) to[at + e] = even[e];
+      else EACH(e, D) halves[(place + LOCAL_ID) * D + e] = even[e];
+    }
   }
-  LOOP(k, 1 + roll) {
-    if (k == 1) EACH(e, D) odd[e] = input[at + e];
-    addProduct(even, odd, betas + (level + k) * D);
-  }
-  EACH(e, D) to[at + e] = even[e];
 }

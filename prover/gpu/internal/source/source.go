@@ -72,6 +72,9 @@ func Programs() (all []Program) {
 	return append(slices.Compact(all), userPrograms()...)
 }
 
+// Serves reports whether a proof over the base field can need the program.
+func (p Program) Serves(f *field.Field) bool { return p.base == nil || p.base == f }
+
 // Name is fit for a file.
 func (p Program) Name() string {
 	name := string(p.Module)

@@ -33,18 +33,24 @@ KERNEL leaves(uint items, OUT tree, VIEW(m), uint width CONSTANTS) {
 }
 
 #ifdef compress
-// nodes computes a level from the level below. With rows, leaves has written digests to this level, and
-// they are hashed in.
-KERNEL nodes(uint items, OUT tree, uint rows CONSTANTS) {
-  TAKE(r);
-  ulong at = 8 * (ulong)(items + r);
-  uint s[STATE];
-  EACH(i, 8) s[i] = tree[2 * at + i];
-  LOOP(k, 1 + rows) {
-    EACH(i, 8) s[8 + i] = tree[(k == 0 ? 2 * at + 8 : at) + i];
-    compress(s);
+// nodes computes a level from the level below, and then further levels, up to so many in all. A group computes the
+// ancestors of its own nodes, with half as many items in each level. If bit n of rows is set, leaves has written
+// digests to the launch's level n, and they are hashed in.
+KERNEL nodes(uint items, OUT tree, uint rows, uint levels CONSTANTS) {
+  LOOP(level, levels) {
+    if (level > 0) GLOBAL_BARRIER;
+    const uint width = items >> level, r = GROUP_ID * (GROUP >> level) + LOCAL_ID;
+    if (LOCAL_ID < GROUP >> level && r < width) {
+      ulong at = 8 * (ulong)(width + r);
+      uint s[STATE];
+      EACH(i, 8) s[i] = tree[2 * at + i];
+      LOOP(k, 1 + (rows >> level & 1)) {
+        EACH(i, 8) s[8 + i] = tree[(k == 0 ? 2 * at + 8 : at) + i];
+        compress(s);
+      }
+      EACH(i, 8) tree[at + i] = s[i];
+    }
   }
-  EACH(i, 8) tree[at + i] = s[i];
 }
 #endif
 
