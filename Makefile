@@ -272,6 +272,7 @@ console-images: $(web)/node_modules ## take the manual's screenshots of the cons
 GPU ?= opencl
 gate-gpu: ## compare the results of OpenCL and of the PTX with CPU results, count waits and copies, run the trial script, and test a faulty GPU worker (needs root; default: GPU=opencl, such as PoCL)
 	@export RPP_TEST_GPU=$(GPU); .ci/gate $@ 'gpu[-a-z]*' ./prover/gpu 'Test.*' \
+		gpu-library ./prover/p3/p3gpu TestProgramKnowsWhereItsProofsWereMade \
 		gpu-halt ./cmd/internal/gpus TestSignalsLeaveNoWorkInFlight \
 		gpu-trial ./cmd/internal/gpus TestTrialScriptGate \
 		gpu-worker ./cluster/test/process TestGPUWorkerGate \

@@ -45,7 +45,11 @@ type Config struct {
 	// process. A call waits if it fits only without the others. Under a low limit, the circuit gets a leaner key, and its proofs
 	// use frugal mode. Both take longer. The default is whatever the operating system grants.
 	MemoryLimit int64
-	// Logger receives the warnings that Compile tolerates. The default is slog.Default().
+	// GPU, if set, makes the proofs. If it cannot make one, the CPU does, and Logger gets the reason.
+	GPU *GPU
+	// RequireGPU makes such a call fail with [ErrNoGPU] instead.
+	RequireGPU bool
+	// Logger receives the warnings that Compile tolerates, and those about the GPU. The default is slog.Default().
 	Logger *slog.Logger
 	// DenyWarnings is another name for Strict.
 	DenyWarnings bool
@@ -67,6 +71,8 @@ func (c *Config) check() error {
 		return fmt.Errorf("p3: Config.MemoryLimit is %d, but must not be negative", c.MemoryLimit)
 	case c.Hash > merkle.BLAKE3:
 		return fmt.Errorf("%w: Config.Hash is no hash suite of the 31-bit fields", system.ErrProtocol)
+	case c.RequireGPU && c.GPU == nil:
+		return fmt.Errorf("%w: Config.RequireGPU is set, but Config.GPU is nil; set it to a result of p3gpu.Open", ErrNoGPU)
 	case c.BlindBuses && !c.Hiding:
 		return errors.New("p3: Config.BlindBuses hides nothing by itself; also set Config.Hiding")
 	}

@@ -14,7 +14,7 @@ import (
 // plans lists the ways to make a proof, from the first whose whole process fits Config.MemoryLimit on. That limit bounds
 // only what a call adds, so the faster plans are listed too if the call would otherwise be refused.
 func (c *Config) plans(s *system.System, st *Statement, keys engine.KeyKind, need func(engine.ProvingPlan) demand) engine.ProvingPlans {
-	all := engine.Dimensions{Sys: s, Statement: st, Workers: c.cpu().Workers(), Keys: keys}.Plans(engine.Mode{})
+	all := engine.Dimensions{Sys: s, Statement: st, Workers: c.cpu().Workers(), Keys: keys}.Plans(engine.Mode{GPU: c.GPU != nil})
 	lean := all[all.Index(c.MemoryLimit):]
 	allowed := func(p engine.ProvingPlan) bool { return c.allows(need(p)) }
 	if !slices.ContainsFunc(lean, allowed) && slices.ContainsFunc(all, allowed) {

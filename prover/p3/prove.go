@@ -62,7 +62,9 @@ func (c *compiled) prove(ctx context.Context, k *engine.Key, p engine.ProvingPla
 	defer clear(seed[:])
 	job := engine.Job{Key: k, Policy: engine.Local, Statement: st, Traces: engine.LentTraces(c.blindTraces(traces)), Seed: &seed, Plan: &p}
 	job.Explain = func() error { return c.locate(ctx, st, traces) }
-	return job.Prove(engine.Options{Device: c.config.cpu(), Plan: shard.DefaultPlan(), Stop: ctx.Err, Accepted: k.Sys.Accepted})
+	return c.config.onDevice(ctx, p, func(a shard.Accelerator, stop func() error) ([]byte, error) {
+		return job.Prove(engine.Options{Device: c.config.cpu(), Accelerator: a, Plan: shard.DefaultPlan(), Stop: stop, Accepted: k.Sys.Accepted})
+	})
 }
 
 // locate returns the first fault of the traces with its source line, or nil. It checks the tables as they were written,

@@ -115,7 +115,7 @@ var homes = map[string][]string{
 	"github.com/cockroachdb/pebble":     {"store", "cluster/test/bubble", "cluster/test/fakedisk"}, // its file systems that crash and fail
 	"github.com/consensys/gnark-crypto": {"prover"},
 	"github.com/ebitengine/purego":      {"prover/gpu/internal/driver"},
-	"rpp-node/prover/gpu":               {"prover/gpu", "cmd"}, // whoever imports it needs glibc
+	"rpp-node/prover/gpu":               {"prover/gpu", "prover/p3/p3gpu", "cmd"}, // whoever imports it needs glibc
 	"github.com/google/licensecheck":    {"cmd/tools/licences"},
 	"github.com/hashicorp/memberlist":   {"cluster/internal/membership/gossip", "cluster/test/fakenet"},
 	"github.com/hashicorp/raft":         {"cluster/internal/replication/raft", "store/raftlog", "cluster/test/fakenet"},
