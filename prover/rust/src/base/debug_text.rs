@@ -2,7 +2,7 @@
 //!
 //! Plonky3 keeps FRI parameters, cap heights and round constants in private fields without
 //! accessors, so their `Debug` text is the only way to them. A misreading cannot give an invalid
-//! proof, because upstream's verifier checks every proof with the real configuration.
+//! proof, because upstream's verifier checks the first proof of each reading with the real configuration.
 //!
 //! Only the wanted numbers are kept, and no error quotes the text, which includes the generators.
 
@@ -11,31 +11,20 @@ use std::fmt::{self, Debug, Write};
 use crate::Error;
 
 /// The numbers of the wanted fields, in the order of the text.
-#[derive(Default, PartialEq)]
+#[derive(Default)]
 pub(crate) struct Fields(Vec<(&'static str, Vec<u64>)>);
 
 impl Fields {
     /// Collects the numbers that stand between the name of a wanted field and the next name.
     pub(crate) fn read(value: &dyn Debug, wanted: &[&'static str]) -> Self {
-        // If the value's own formatting fails, the caller notices that fields are missing.
-        Self::read_within(value, wanted, usize::MAX).unwrap_or_default()
-    }
-
-    /// Is like `read`, but gives up if more than `limit` numbers precede the first wanted field.
-    pub(crate) fn read_within(
-        value: &dyn Debug,
-        wanted: &[&'static str],
-        limit: usize,
-    ) -> Option<Self> {
         let mut reader = Reader {
             wanted,
-            limit,
             word: Vec::new(),
             keeping: false,
             kept: Vec::new(),
         };
-        write!(reader, "{value:?} ").ok()?;
-        Some(Self(reader.kept))
+        // If the value's own formatting fails, the caller notices that fields are missing.
+        write!(reader, "{value:?} ").map_or_else(|_| Self::default(), |()| Self(reader.kept))
     }
 
     /// Returns the numbers of a field that must occur `N` times.
@@ -69,8 +58,6 @@ fn unreadable(name: &str) -> Error {
 
 struct Reader<'a> {
     wanted: &'a [&'static str],
-    /// How many more numbers may precede the first wanted field.
-    limit: usize,
     /// The name or number that is being read. It can arrive in several pieces.
     word: Vec<u8>,
     keeping: bool,
@@ -99,18 +86,6 @@ impl Reader<'_> {
 
 impl Write for Reader<'_> {
     fn write_str(&mut self, text: &str) -> fmt::Result {
-        // Long lists arrive as numbers and separators in turn. Unwanted lists need no scan.
-        if !self.keeping && self.word.is_empty() {
-            match text.as_bytes() {
-                [b',', b' '] => return Ok(()),
-                [b'0'..=b'9', ..] => {
-                    let cost = usize::from(self.kept.is_empty());
-                    self.limit = self.limit.checked_sub(cost).ok_or(fmt::Error)?;
-                    return Ok(());
-                }
-                _ => {}
-            }
-        }
         for byte in text.bytes() {
             if byte.is_ascii_alphanumeric() || byte == b'_' {
                 self.word.push(byte);
@@ -158,12 +133,5 @@ mod tests {
         assert_eq!(fields.numbers("size"), Ok([7, u32::MAX]));
         assert!(fields.number("size").is_err());
         assert!(fields.number("skipped").is_err());
-    }
-
-    #[test]
-    fn only_numbers_before_the_first_wanted_field_count_for_the_limit() {
-        let read = |limit| Fields::read_within(&([8, 9], sample(7)), WANTED, limit);
-        assert!(read(1).is_none());
-        assert_eq!(read(2).unwrap().number("size"), Ok(7));
     }
 }

@@ -57,11 +57,6 @@ impl<'a> Erased<'a> {
         self.of.name
     }
 
-    /// Returns the type and the address. A later value can have the same place.
-    pub(crate) fn place(&self) -> (TypeId, usize) {
-        (self.of.id, self.pointer.addr())
-    }
-
     /// Returns the position of the value's type in a list of types without lifetimes, and its address.
     pub(crate) fn among(&self, types: &[TypeId]) -> Option<(usize, *const ())> {
         let index = types.iter().position(|&id| id == self.of.id)?;

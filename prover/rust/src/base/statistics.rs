@@ -12,8 +12,10 @@ use crate::Error;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Statistics {
-    /// The proofs that this machine's engine made and upstream's verifier accepted.
+    /// The proofs that this machine's engine made, on the CPU or on a GPU.
     pub engine: u64,
+    /// Those of the engine's proofs that the GPU of `RPP_GPU` made, without handing them over to the CPU.
+    pub gpu: u64,
     /// The calls that went to upstream because it was faster, usually because they were small.
     pub small: u64,
     /// The calls that went to upstream because the engine made no proof.
@@ -27,6 +29,7 @@ pub struct Statistics {
 }
 
 static ENGINE: AtomicU64 = AtomicU64::new(0);
+static GPU: AtomicU64 = AtomicU64::new(0);
 static CLUSTER: AtomicU64 = AtomicU64::new(0);
 static DISABLED: AtomicU64 = AtomicU64::new(0);
 static SET_UPS: AtomicU64 = AtomicU64::new(0);
@@ -44,6 +47,7 @@ static FALLBACKS: AtomicU64 = AtomicU64::new(0);
 pub fn statistics() -> Statistics {
     Statistics {
         engine: ENGINE.load(Relaxed),
+        gpu: GPU.load(Relaxed),
         small: SMALL.load(Relaxed),
         fallbacks: FALLBACKS.load(Relaxed),
         cluster: CLUSTER.load(Relaxed),
@@ -59,7 +63,8 @@ pub(crate) fn record_set_up() {
 
 /// How a call ended.
 pub(crate) enum Outcome<'a> {
-    Engine,
+    /// The engine has made the proof, perhaps on the GPU of this name.
+    Engine(Option<&'a str>),
     Cluster,
     Small,
     Disabled,
@@ -69,19 +74,23 @@ pub(crate) enum Outcome<'a> {
 /// Counts one call.
 pub(crate) fn record(outcome: Outcome<'_>) {
     let counter = match outcome {
-        Outcome::Engine => &ENGINE,
+        Outcome::Engine(_) => &ENGINE,
         Outcome::Cluster => &CLUSTER,
         Outcome::Small => &SMALL,
         Outcome::Disabled => &DISABLED,
         Outcome::Fallback(_) => &FALLBACKS,
     };
     counter.fetch_add(1, Relaxed);
+    if let Outcome::Engine(Some(_)) = outcome {
+        GPU.fetch_add(1, Relaxed);
+    }
 
     let Some(path) = settings::output("RPP_REPORT") else {
         return;
     };
     let line = match outcome {
-        Outcome::Engine => "engine\n".to_owned(),
+        Outcome::Engine(None) => "engine\n".to_owned(),
+        Outcome::Engine(Some(gpu)) => format!("engine\t{gpu}\n"),
         Outcome::Cluster => "cluster\n".to_owned(),
         Outcome::Small => "small\n".to_owned(),
         Outcome::Disabled => "disabled\n".to_owned(),

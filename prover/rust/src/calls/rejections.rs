@@ -9,7 +9,6 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use crate::Error;
 use crate::base::checksum::checksum;
 use crate::export::call::{Call, export};
-use crate::export::reading::Accuracy;
 
 const MAX_ENTRIES: usize = 1024;
 
@@ -18,29 +17,28 @@ fn entries() -> MutexGuard<'static, BTreeMap<u64, Error>> {
     ENTRIES.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Identifies the circuit of a call and its heights. `types` names the call's types.
-fn key(call: &dyn Call, types: &str) -> Option<u64> {
-    call.reading().require(Accuracy::Exact);
+/// Identifies the circuit of a call and its heights.
+fn key(call: &dyn Call) -> Option<u64> {
     let outline = call.outline().ok()?;
     let heights = Vec::from_iter(outline.shapes.iter().map(|shape| shape.log_height));
     // Only a stand-in can have the wrong start of the transcript.
     let stand_in = call.reading().stand_in.iter().flatten().next();
     let start = stand_in.map(|stand_in| &stand_in.hashing.start);
     let body = export(call, &outline).ok()?.body;
-    Some(checksum(&(types, body, heights, start)))
+    Some(checksum(&(call.types(), body, heights, start)))
 }
 
 /// Returns the error of an earlier call of the same circuit, if its proof was refused.
-pub(crate) fn recall(call: &dyn Call, types: &str) -> Option<Error> {
+pub(crate) fn recall(call: &dyn Call) -> Option<Error> {
     if entries().is_empty() {
         return None;
     }
-    let key = key(call, types)?;
+    let key = key(call)?;
     entries().get(&key).cloned()
 }
 
-pub(crate) fn remember(call: &dyn Call, types: &str, error: &Error) {
-    if let Some(key) = key(call, types) {
+pub(crate) fn remember(call: &dyn Call, error: &Error) {
+    if let Some(key) = key(call) {
         let mut entries = entries();
         if entries.len() == MAX_ENTRIES {
             entries.pop_first();

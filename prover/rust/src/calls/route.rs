@@ -16,10 +16,9 @@ use crate::base::statistics::{Outcome, record};
 use crate::export::call::{Call, preprocessed_rows};
 use crate::export::dump::Dump;
 use crate::export::key;
-use crate::export::reading::Accuracy;
 use crate::format::definition::Encoded;
 use crate::transport::replay::Replay;
-use crate::transport::verdict::{Verifier, accept};
+use crate::transport::verdict::{Delivery, Verifier};
 use crate::transport::{JobId, engine};
 
 /// Where proofs are made.
@@ -168,23 +167,18 @@ impl Route {
         let _span = tracing::info_span!("prove with rpp-node").entered();
         let (cluster, deadline) = (self.identity(), &self.limits.begin());
         self.check_destination(call)?;
-        if cluster.is_some() {
-            // A stale reading would register a circuit that the caller does not have.
-            call.reading().require(Accuracy::Exact);
-        }
-        let proof = retry_if_stale(call, &mut || {
-            let (mut bytes, encoded) =
-                unverified_proof(call, cluster, self.replay.as_deref(), deadline)?;
+        let mut prove = || {
+            let (mut delivery, encoded) = deliver(call, cluster, self.replay.as_deref(), deadline)?;
             if let Some(dump) = dump.take() {
-                dump.add_proof(&bytes);
+                dump.add_proof(&delivery.bytes);
             }
             if call.converts() {
-                bytes = engine::convert(cluster, &encoded, &bytes, deadline)?;
+                delivery.bytes = engine::convert(cluster, &encoded, &delivery.bytes, deadline)?;
             }
-            accept(&bytes, verify)
-        })
-        .map_err(|error| self.explain(call, error))?;
-        record(cluster.map_or(Outcome::Engine, |_| Outcome::Cluster));
+            Ok((delivery.accept(verify)?, delivery.gpu))
+        };
+        let (proof, gpu) = prove().map_err(|error| self.explain(call, error))?;
+        record(cluster.map_or(Outcome::Engine(gpu.as_deref()), |_| Outcome::Cluster));
         Ok(proof)
     }
 
@@ -233,38 +227,17 @@ fn check_idempotency_key(key: &str) -> Result<(), Error> {
     Ok(())
 }
 
-/// Runs an attempt that ends with upstream's verifier. If the attempt fails and has used a stale
-/// reading of the PCS, it is repeated once.
-fn retry_if_stale<P>(
-    call: &dyn Call,
-    attempt: &mut dyn FnMut() -> Result<P, Error>,
-) -> Result<P, Error> {
-    let read = |accuracy| {
-        call.reading().require(accuracy);
-        // The attempt reports any error.
-        let _ = call.outline();
-        call.reading().latest()
-    };
-    let used = read(Accuracy::Verifiable);
-    match attempt() {
-        Err(
-            error @ (Error::Unavailable { .. } | Error::Cancelled { .. } | Error::TimedOut { .. }),
-        ) => Err(error),
-        Err(_) if read(Accuracy::Exact) != used => attempt(),
-        result => result,
-    }
-}
-
-fn unverified_proof(
+fn deliver(
     call: &dyn Call,
     cluster: Option<&Path>,
     replay: Option<&Replay>,
     deadline: &Deadline,
-) -> Result<(Vec<u8>, Encoded), Error> {
+) -> Result<(Delivery, Encoded), Error> {
     let outline = checked_outline(call, deadline.accepted())?;
     let threads = engine_threads(call);
     match cluster {
-        Some(identity) => engine::prove_in_cluster(identity, call, &outline, threads, deadline),
+        Some(identity) => engine::prove_in_cluster(identity, call, &outline, threads, deadline)
+            .map(|(bytes, encoded)| (Delivery::of(bytes), encoded)),
         None => engine::prove(call, &outline, threads, replay, deadline),
     }
 }

@@ -11,7 +11,7 @@ use crate::base::limits::{Deadline, Limits};
 use crate::base::statistics::{Outcome, record};
 use crate::export::dump::Dump;
 use crate::format::definition::Encoded;
-use crate::transport::verdict::accept;
+use crate::transport::verdict::Delivery;
 use crate::transport::{JobId, Waiter, engine};
 use crate::{Error, Progress};
 
@@ -21,7 +21,7 @@ pub(crate) type OwnedVerifier<P> = Box<dyn Fn(&P) -> Result<(), String> + Send +
 /// Where a pending proof comes from.
 pub(crate) enum Source {
     /// This machine's engine has made the proof already.
-    Proof(Vec<u8>),
+    Proof(Delivery),
     /// The cluster of the identity has accepted the job.
     Job { identity: PathBuf, id: JobId },
 }
@@ -109,23 +109,29 @@ impl<P: DeserializeOwned> Ticket<P> {
         let _span = tracing::info_span!("wait for rpp-node").entered();
         deadline.check()?;
         let collected;
-        let (bytes, identity) = match &self.source {
-            Source::Proof(bytes) => (bytes, None),
+        let (delivery, identity) = match &self.source {
+            Source::Proof(delivery) => (delivery, None),
             Source::Job { identity, id } => {
-                collected = engine::collect(identity, id, deadline)?;
+                collected = Delivery::of(engine::collect(identity, id, deadline)?);
                 self.keep();
                 (&collected, Some(identity.as_path()))
             }
         };
         if let Ok(Some(dump)) = self.dump.lock().map(|mut dump| dump.take()) {
-            dump.add_proof(bytes);
+            dump.add_proof(&delivery.bytes);
         }
-        let convert = |encoded| engine::convert(identity, encoded, bytes, deadline);
+        let convert = |encoded| {
+            engine::convert(identity, encoded, &delivery.bytes, deadline).map(Delivery::of)
+        };
         let converted = self.conversion.as_ref().map(convert).transpose();
         let verified = converted
-            .and_then(|converted| accept(converted.as_ref().unwrap_or(bytes), &*self.verify));
+            .and_then(|converted| converted.as_ref().unwrap_or(delivery).accept(&*self.verify));
         let proof = verified.map_err(|error| self.explain(error))?;
-        record(identity.map_or(Outcome::Engine, |_| Outcome::Cluster));
+        record(
+            identity.map_or(Outcome::Engine(delivery.gpu.as_deref()), |_| {
+                Outcome::Cluster
+            }),
+        );
         Ok(proof)
     }
 

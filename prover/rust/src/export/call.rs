@@ -6,7 +6,7 @@ use crate::base::host;
 use crate::base::panics::{air_panicked, guarded};
 use crate::export::key::{stale, words_checksum};
 use crate::export::quotient::Quotient;
-use crate::export::reading::{Accuracy, Reading};
+use crate::export::reading::Reading;
 use crate::format::definition::{Circuit, Encoded, Outline, Shape, Table, encode};
 use crate::format::scheme::Hashing;
 
@@ -54,6 +54,9 @@ pub(crate) trait Call {
 
     /// Returns the reading of the PCS that the other methods share.
     fn reading(&self) -> &Reading;
+
+    /// Names the types of the configuration and of the AIRs.
+    fn types(&self) -> &'static str;
 
     /// Returns the size of the current rayon pool, if Plonky3 was built to use one.
     fn pool_size(&self) -> Option<usize>;
@@ -155,7 +158,6 @@ pub(crate) fn preprocessed_values(
         values.extend(key.spec.draw_salts());
     } else if parameters.salt() > 0 {
         // Upstream panics unless the parameters are those of the prover's data.
-        call.reading().require(Accuracy::Exact);
         let salts = guarded(|| call.preprocessed_salts()).unwrap_or(Ok(Vec::new()))?;
         let expected = shapes.map(|(_, shape)| {
             let log_rows = parameters.log_blowup.saturating_add(shape.log_height + 1);

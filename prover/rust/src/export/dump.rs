@@ -10,7 +10,6 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use crate::base::host::check_file_size;
 use crate::base::{settings, warning};
 use crate::export::call::{Call, export, preprocessed_values};
-use crate::export::reading::Accuracy;
 use crate::format::as_bytes;
 use crate::format::traces::Traces;
 
@@ -47,7 +46,6 @@ impl Dump {
     }
 
     fn try_write(call: &dyn Call, directory: &Path) -> Result<Self, Box<dyn std::error::Error>> {
-        call.reading().require(Accuracy::Exact);
         let outline = call.outline()?;
         let encoded = export(call, &outline)?;
         let values = preprocessed_values(call, &outline)?;

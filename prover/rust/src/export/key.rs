@@ -6,7 +6,7 @@
 
 use std::fmt::Display;
 use std::panic::RefUnwindSafe;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 
 use crate::Error;
 use crate::export::quotient::Quotient;
@@ -57,6 +57,8 @@ impl KeySpec {
 
 /// The result of a light set-up.
 pub(crate) struct KeyState {
+    /// No other key of this process has this number.
+    pub serial: u64,
     pub spec: KeySpec,
     pub record: Record,
     /// The AIRs are exported only once.
@@ -71,6 +73,11 @@ pub(crate) struct KeyState {
 impl RefUnwindSafe for KeyState {}
 
 impl KeyState {
+    pub(crate) fn next_serial() -> u64 {
+        static KEYS: AtomicU64 = AtomicU64::new(0);
+        KEYS.fetch_add(1, Relaxed)
+    }
+
     /// Refuses preprocessed values that differ from those of the set-up.
     pub(crate) fn check_values(&self, checksum: u64) -> Result<(), Error> {
         if checksum != self.record.values {

@@ -2,7 +2,7 @@
 
 use super::graph::{Node, NodeId, Operation};
 use super::prime::Prime;
-use super::scheme::{Hashing, Parameters, put_scheme};
+use super::scheme::{Hashing, Parameters, Transcript, put_scheme};
 use super::{Put, saturate};
 
 /// The most nodes of a table, and the most bytes of a body, that the engine reads.
@@ -95,6 +95,8 @@ pub(crate) struct Circuit {
 pub(crate) struct Encoded {
     pub body: Vec<u8>,
     pub statement: Vec<u8>,
+    /// The statement without its public values.
+    pub setting: Vec<u8>,
     /// The checksum of the preprocessed values, under which the engine remembers them.
     pub values_checksum: u64,
 }
@@ -113,25 +115,34 @@ pub(crate) fn encode(
         body = encode_body(outline, circuit, tables, Periodic::Unfixed);
     }
 
+    let start = &circuit.hashing.start;
+    Encoded {
+        body,
+        statement: encode_statement(outline, start, tables, |shape| &shape.public_values),
+        setting: encode_statement(outline, start, tables, |_| &[]),
+        values_checksum,
+    }
+}
+
+fn encode_statement(
+    outline: &Outline<'_>,
+    start: &Transcript,
+    tables: &[Table],
+    public_values: for<'a> fn(&'a Shape<'_>) -> &'a [u32],
+) -> Vec<u8> {
     let prime = outline.parameters.prime;
     let tables: Vec<_> = outline.shapes.iter().zip(tables).collect();
     let mut statement = b"RPPSTMT".to_vec();
     statement.push(if prime == Prime::Goldilocks { 2 } else { 1 });
     statement.list(&tables, |out, (shape, table)| {
         out.word(shape.log_height);
-        out.elements(prime, &shape.public_values);
+        out.elements(prime, public_values(shape));
         out.list(&table.periodic, |out, column| out.elements(prime, column));
     });
-    let start = &circuit.hashing.start;
     statement.elements(prime, &start.state);
     statement.bytes(&start.input);
     statement.bytes(&start.output);
-
-    Encoded {
-        body,
-        statement,
-        values_checksum,
-    }
+    statement
 }
 
 /// Whether a definition has the values of the periodic columns.

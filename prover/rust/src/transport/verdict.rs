@@ -1,28 +1,107 @@
-//! Has upstream's verifier check a proof that has arrived.
+//! Makes sure that a verifier has accepted a proof that has arrived.
+//!
+//! Only upstream's verifier can notice a wrong export, because the engine's verifier reads that export. Once upstream's
+//! verifier has accepted one proof of an export, the engine's verifier checks the later ones, on all cores.
+
+use std::collections::BTreeSet;
+use std::hash::{BuildHasher, RandomState};
+use std::sync::{LazyLock, RwLock};
 
 use serde::de::DeserializeOwned;
 
 use crate::Error;
 use crate::base::panics::guarded;
+use crate::export::call::Call;
+use crate::format::definition::Encoded;
 
 /// Upstream's verifier, together with the caller's configuration, AIRs and public values.
 pub(crate) type Verifier<'a, P> = dyn Fn(&P) -> Result<(), String> + 'a;
 
-/// Decodes the engine's proof, and returns it if upstream's verifier accepts it.
-pub(crate) fn accept<P: DeserializeOwned>(
-    bytes: &[u8],
-    verify: &Verifier<'_, P>,
-) -> Result<P, Error> {
-    let proof = tracing::info_span!("decode")
-        .in_scope(|| postcard::from_bytes(bytes))
-        .map_err(|error| {
-            Error::rejected(format!("the engine's proof cannot be decoded: {error:?}"))
-        })?;
-    let verdict = tracing::info_span!("verify").in_scope(|| guarded(|| verify(&proof)));
-    match verdict {
-        Ok(Ok(())) => Ok(proof),
-        Ok(Err(complaint)) | Err(complaint) => Err(Error::rejected(format!(
-            "Plonky3's verifier refused the engine's proof: {complaint}"
-        ))),
+const MAX_CONFIRMED: usize = 1024;
+
+/// The exports of which upstream's verifier has accepted a proof. Nobody waits for the lock, which may have been held
+/// at a fork. An export that is missed only costs another run of that verifier.
+static CONFIRMED: RwLock<BTreeSet<ExportId>> = RwLock::new(BTreeSet::new());
+
+/// Stands for the types, the configuration, the circuit and the heights of a call.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct ExportId(u64);
+
+#[allow(dead_code, reason = "not every platform has an engine")]
+impl ExportId {
+    /// Returns `None` if the export does not determine which proofs upstream's verifier accepts.
+    pub(crate) fn of(call: &dyn Call, encoded: &Encoded) -> Option<Self> {
+        // The hash has a secret key, so nobody can choose a circuit that has the ID of another.
+        static HASH: LazyLock<RandomState> = LazyLock::new(RandomState::new);
+        let reading = call.reading();
+        match reading.key() {
+            // The engine verifies a proof before its conversion, and not afterwards.
+            _ if call.converts() => None,
+            // A key owns its configuration and its AIRs.
+            Some(key) => Some(Self(HASH.hash_one((call.types(), key.serial)))),
+            // The configuration can change while its stand-in stays the same.
+            None if reading.stand_in.is_some() => None,
+            None => {
+                let export = (&encoded.body, &encoded.setting);
+                Some(Self(HASH.hash_one((call.types(), export))))
+            }
+        }
+    }
+
+    pub(crate) fn is_confirmed(self) -> bool {
+        CONFIRMED.try_read().is_ok_and(|ids| ids.contains(&self))
+    }
+
+    fn confirm(self) {
+        if let Ok(mut ids) = CONFIRMED.try_write() {
+            if ids.len() == MAX_CONFIRMED {
+                ids.pop_first();
+            }
+            ids.insert(self);
+        }
+    }
+}
+
+/// A proof that has arrived, and what is known about it.
+#[derive(Default)]
+pub(crate) struct Delivery {
+    pub bytes: Vec<u8>,
+    /// The GPU of this machine that has made the whole proof.
+    pub gpu: Option<String>,
+    /// The export that the proof confirms, if upstream's verifier accepts it.
+    pub export: Option<ExportId>,
+    /// Whether the export was confirmed before, and the engine's verifier has accepted the proof.
+    pub is_verified: bool,
+}
+
+impl Delivery {
+    /// Returns a proof that only upstream's verifier can check.
+    pub(crate) fn of(bytes: Vec<u8>) -> Self {
+        Self {
+            bytes,
+            ..Self::default()
+        }
+    }
+
+    /// Decodes the proof, and returns it if a verifier accepts it.
+    pub(crate) fn accept<P: DeserializeOwned>(&self, verify: &Verifier<'_, P>) -> Result<P, Error> {
+        let proof = tracing::info_span!("decode")
+            .in_scope(|| postcard::from_bytes(&self.bytes))
+            .map_err(|error| {
+                Error::rejected(format!("the engine's proof cannot be decoded: {error:?}"))
+            })?;
+        if self.is_verified {
+            return Ok(proof);
+        }
+        let verdict = tracing::info_span!("verify").in_scope(|| guarded(|| verify(&proof)));
+        if let Ok(Err(complaint)) | Err(complaint) = verdict {
+            return Err(Error::rejected(format!(
+                "Plonky3's verifier refused the engine's proof: {complaint}"
+            )));
+        }
+        if let Some(export) = self.export {
+            export.confirm();
+        }
+        Ok(proof)
     }
 }

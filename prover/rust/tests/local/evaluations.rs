@@ -1,7 +1,7 @@
-//! A call runs each AIR once symbolically and once in the verifier. A key makes the symbolic run in its set-up,
-//! and a second one for a table with lookups.
+//! A call runs each AIR once symbolically, and the first call of a circuit also in upstream's verifier. A key makes the
+//! symbolic run in its set-up, and a second one for a table with lookups.
 
-use super::circuits::{Config, Counter, Done, EVALUATIONS, F, PLAIN, PORTS, Port, ROWS, config, local};
+use super::circuits::{Config, Counter, Done, EVALUATIONS, F, PLAIN, PORTS, Port, ROWS, config, config_with_queries, local};
 use super::p3::batch_stark::{self, BatchProof};
 use super::p3::field::PrimeCharacteristicRing;
 use super::p3::uni_stark::{self, Proof};
@@ -10,6 +10,9 @@ use crate::isolation::{Isolated, assert_outcomes};
 
 const LOG_ROWS: usize = ROWS.ilog2() as usize;
 
+/// The runs of an AIR in upstream's verifier in a later call. Only that verifier can check a converted proof.
+const LATER: usize = super::symbolic::IS_06 as usize;
+
 /// Returns the result of a call, and how often it has evaluated an AIR.
 fn counted<T>(call: impl FnOnce() -> T) -> (T, usize) {
     EVALUATIONS.take();
@@ -17,15 +20,19 @@ fn counted<T>(call: impl FnOnce() -> T) -> (T, usize) {
 }
 
 #[test]
-fn a_call_of_the_engine_evaluates_each_air_twice() {
-    let (config, prover) = (config(), local());
-    let prove = || prover.prove(&config, &PLAIN, Counter::trace(), &[F::ZERO]).unwrap();
-    assert_eq!(counted(prove).1, 2);
+fn only_the_first_proof_of_a_circuit_needs_upstreams_verifier() {
+    Isolated::new().warns(&[], || {
+        let (config, prover) = (config(), local());
+        let prove = |config: &Config, rows| counted(|| prover.prove(config, &PLAIN, Counter::trace_with(rows), &[F::ZERO]).unwrap()).1;
+        for (config, rows) in [(&config, ROWS), (&config, 2 * ROWS), (&config_with_queries(3, 2), ROWS)] {
+            assert_eq!([prove(config, rows), prove(config, rows)], [2, 1 + LATER]);
+        }
 
-    let traces = [Port::trace(0..ROWS), Port::trace((0..ROWS).rev())];
-    let (instances, data) = Port::batch(&config, &traces);
-    let prove = || prover.prove_batch(&config, &instances, &data).unwrap();
-    assert_eq!(counted(prove).1, 2 * PORTS.len());
+        let traces = [Port::trace(0..ROWS), Port::trace((0..ROWS).rev())];
+        let (instances, data) = Port::batch(&config, &traces);
+        let prove = || counted(|| prover.prove_batch(&config, &instances, &data).unwrap()).1;
+        assert_eq!([prove(), prove()], [2, 1 + LATER].map(|each| each * PORTS.len()));
+    });
 }
 
 #[test]
@@ -35,6 +42,8 @@ fn a_key_evaluates_each_air_symbolically_only_in_its_set_up() {
     let ((), verifying) = counted(|| key.verify(&proof, &[F::ZERO]).unwrap());
     assert_eq!([runs, proving, verifying], [1; 3]);
     assert!(key.verify(&proof, &[F::ONE]).is_err());
+    assert_eq!(counted(|| key.prove(&Counter::trace(), &[F::ZERO]).unwrap()).1, LATER);
+    assert_eq!(counted(|| key.submit(&Counter::trace(), &[F::ZERO]).unwrap().wait().unwrap()).1, LATER);
 
     let (traces, publics) = ([Port::trace(0..ROWS), Port::trace((0..ROWS).rev())], [vec![], vec![]]);
     let (key, runs) = counted(|| local().setup(config(), PORTS, &[LOG_ROWS; 2]).unwrap());

@@ -1,4 +1,4 @@
-//! A remembered reading never decides the proof of another configuration at the same address.
+//! A configuration is read anew in each call, also if its DFT has a large cache.
 
 use p3_commit_08::ExtensionMmcs;
 use p3_dft_08::Radix2DFTSmallBatch;

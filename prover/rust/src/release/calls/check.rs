@@ -17,7 +17,7 @@ use crate::base::erased::Type;
 use crate::base::limits::Limits;
 use crate::base::tolerant::call_tolerantly;
 use crate::calls::check;
-use crate::export::reading::{Accuracy, Reading};
+use crate::export::reading::Reading;
 use crate::export::stand_in;
 use crate::format::definition::{Outline, Shape};
 use crate::format::scheme::{Hashing, Kind, Parameters};
@@ -117,7 +117,6 @@ where
         }
         None => Reading::default(),
     };
-    reading.require(Accuracy::Exact);
     let parameters = config::parameters(config, &reading, Kind::Batch)?;
     Ok((parameters, config::hashing(config, &reading)?))
 }

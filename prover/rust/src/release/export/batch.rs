@@ -195,6 +195,10 @@ where
         &self.reading
     }
 
+    fn types(&self) -> &'static str {
+        std::any::type_name::<Self>()
+    }
+
     fn pool_size(&self) -> Option<usize> {
         config::pool_size()
     }

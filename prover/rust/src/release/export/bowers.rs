@@ -1,4 +1,4 @@
-//! Reads a PCS whose DFT is `Radix2Bowers`. This module, `lengths`, `printable` and `tree` rely on layouts.
+//! Reads a PCS whose DFT is `Radix2Bowers`. This module, `lengths`, `printable`, `scheme` and `tree` rely on layouts.
 //!
 //! `Radix2Bowers` does not implement `Debug`, so its PCS has no text. The PCS is read as its *twin*,
 //! the same type with `NaiveDft`. Both DFTs are empty structs. rustc lays out a struct from the

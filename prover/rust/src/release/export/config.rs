@@ -2,7 +2,6 @@
 
 use std::any::{Any, TypeId};
 use std::ops::Range;
-use std::sync::Arc;
 
 use p3::maybe_rayon::prelude::{IntoParallelIterator, current_num_threads};
 use p3::uni_stark::StarkGenericConfig;
@@ -16,7 +15,7 @@ use crate::base::debug_text::Fields;
 use crate::base::erased::Erased;
 use crate::base::panics::guarded;
 use crate::export::call::Call;
-use crate::export::reading::{Accuracy, Reading, Source};
+use crate::export::reading::Reading;
 use crate::format::scheme::{Grinding, Hashing, Hiding, Kind, Parameters, Transcript};
 use crate::format::{as_bytes, saturate};
 
@@ -78,9 +77,6 @@ pub(crate) fn quotient_defect(
     let tables = 0..call.outline().ok()?.shapes.len();
     let largest = guarded(|| tables.map(|table| (log_chunks(table), table)).max());
     let (needed, table) = largest.ok()??;
-    if needed > 1 {
-        call.reading().require(Accuracy::Exact);
-    }
     let log_blowup = call.outline().ok()?.parameters.log_blowup;
     (needed > log_blowup as usize).then(|| {
         format!(
@@ -97,28 +93,14 @@ pub(crate) fn pool_size() -> Option<usize> {
     (!serial).then(current_num_threads)
 }
 
-fn read_pcs(known: &Known<'_>, reading: &Reading) -> Arc<Fields> {
-    reading.fields(&Source {
-        text: known.pcs_text,
-        place: known.pcs.place(),
-        wanted: FIELDS,
-        // The verifier of 0.7 accepts a proof with a lower arity or more grinding than its own.
-        // Later transcripts include FRI's parameters.
-        remembered: match FORMAT {
-            7 => Accuracy::Estimate,
-            _ => Accuracy::Verifiable,
-        },
-    })
-}
-
 fn read_parameters(
     known: &Known<'_>,
     reading: &Reading,
     kind: Kind,
     [lookup, out_of_domain]: [usize; 2],
 ) -> Result<Parameters, Error> {
-    let fields = read_pcs(known, reading);
-    let hiding = known.salt.map(|salt| read_hiding(&fields, salt));
+    let fields = reading.fields(known.pcs_text, FIELDS);
+    let hiding = known.salt.map(|salt| read_hiding(fields, salt));
     Ok(Parameters {
         format: FORMAT,
         kind,
@@ -160,7 +142,7 @@ fn read_hashing(
     reading: &Reading,
     challenger: Erased<'_>,
 ) -> Result<Hashing, Error> {
-    let pcs = read_pcs(known, reading);
+    let pcs = reading.fields(known.pcs_text, FIELDS);
     let fields = Fields::read(&(known.show_challenger)(&challenger), FIELDS);
     let cap_heights = pcs.numbers("cap_height")?;
     let ([input], [output]) = (
@@ -194,13 +176,13 @@ fn read_hashing(
         output: bytes(output),
     };
 
-    let mut permutations = constants::read::<4>(&pcs, prime)?;
+    let mut permutations = constants::read::<4>(pcs, prime)?;
     permutations.extend(constants::read::<1>(&fields, prime)?);
     let mut weakness = None;
     if constants::are_default(known, &permutations) {
         permutations.clear();
     } else {
-        weakness = constants::weakness(known, &pcs, &fields);
+        weakness = constants::weakness(known, pcs, &fields);
     }
     Ok(Hashing {
         cap_heights,

@@ -77,7 +77,6 @@ pub(crate) struct Known<'a> {
     pub suite: Suite,
     /// The salt elements in each leaf, if the PCS hides. Plain Merkle trees have 0.
     pub salt: Option<u32>,
-    pub pcs: Erased<'a>,
     pub pcs_text: &'a dyn Debug,
     pub challenger: Challenger,
     pub show_challenger: Show,
@@ -202,7 +201,6 @@ fn recognise_types<'a>(
         degree,
         suite: leaves.suite,
         salt: leaves.salt.map(u32::from),
-        pcs,
         pcs_text,
         challenger,
         show_challenger,

@@ -10,7 +10,7 @@ use std::any::TypeId;
 use std::fmt::Debug;
 
 use super::bowers::READABLE;
-use super::scheme::{Scheme, show};
+use super::scheme::{Scheme, Silent, show};
 use crate::base::erased::Erased;
 
 /// The schemes that differ only in the length of their salts.
@@ -39,10 +39,10 @@ pub(crate) fn find<'a, S: Salted, D: Debug + 'static>(
         };
     }
     usual!(4 5 6 7 8);
-    find_twin::<S, D, D>(pcs)
+    find_twin::<S, D, Silent<D>>(pcs)
 }
 
-/// Is like `find`, but reads every PCS as its twin with the DFT `T`. That is `D` itself, or the
+/// Is like `find`, but reads every PCS as its twin with the DFT `T`. That is a wrapper of `D`, or the
 /// twin of `Radix2Bowers`.
 pub(crate) fn find_twin<'a, S: Salted, D: 'static, T: Debug + 'static>(
     pcs: &Erased<'a>,

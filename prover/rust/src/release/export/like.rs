@@ -19,7 +19,7 @@ use crate::Error;
 use crate::base::erased::{Erased, Type};
 use crate::base::panics::guarded;
 use crate::base::{list_lengths, settings};
-use crate::export::reading::{Accuracy, Reading};
+use crate::export::reading::Reading;
 use crate::export::stand_in::{
     self, StandIn, blame, longest_named_salt, mismatch, names_fri_trees,
 };
@@ -35,7 +35,6 @@ const MAX_LOG_FINAL_POLY_LEN: u32 = 12;
 /// Recognises a stand-in and reads its numbers.
 pub(crate) fn read<SC: StarkGenericConfig>(config: &SC) -> Result<Arc<StandIn>, Error> {
     let reading = Reading::default();
-    reading.require(Accuracy::Exact);
     Ok(Arc::new(StandIn {
         parameters: config::parameters(config, &reading, Kind::Batch).map_err(blame)?,
         hashing: config::hashing(config, &reading).map_err(blame)?,

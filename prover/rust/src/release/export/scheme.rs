@@ -1,12 +1,13 @@
 //! Families of PCS types, and access to the text of their members.
 
-use std::fmt::Debug;
+use std::fmt::{self, Debug};
 use std::marker::PhantomData;
 
 use p3::commit::ExtensionMmcs;
 use p3::field::Field;
 use p3::fri::TwoAdicFriPcs;
 
+use super::bowers::READABLE;
 use super::p3;
 use crate::base::erased::{Erased, same_size};
 
@@ -25,13 +26,27 @@ impl<F: Field, E: Field, T: 'static, P: Debug + 'static> Scheme for Plain<F, E, 
     type Printable<D: Debug + 'static> = TwoAdicFriPcs<F, D, P, ExtensionMmcs<F, E, P>>;
 }
 
+/// Has the layout of a DFT, but omits its text, whose cached twiddle factors can be millions of numbers.
+#[repr(transparent)]
+pub(super) struct Silent<D>(D);
+
+impl<D> Debug for Silent<D> {
+    fn fmt(&self, _: &mut fmt::Formatter<'_>) -> fmt::Result {
+        Ok(())
+    }
+}
+
 /// The `Show` function of the scheme `S` with the DFT `D`.
 pub(crate) fn show<'a, S: Scheme, D: Debug + 'static>(pcs: &Erased<'a>) -> Option<&'a dyn Debug> {
     // `map` or `?` would compile more generic functions for each of many types.
     match pcs.downcast::<S::Pcs<D>>() {
-        Some(pcs) if const { same_size::<S::Pcs<D>, S::Printable<D>>() } => {
-            // SAFETY: The types are equal, or they differ only in transparent wrappers. The
-            // documentation of `bowers` states the remaining assumption.
+        Some(pcs) if const { READABLE && same_size::<S::Pcs<D>, S::Printable<Silent<D>>>() } => {
+            // SAFETY: The types differ only in transparent wrappers. The documentation of `bowers`
+            // states the remaining assumption.
+            Some(unsafe { &*(pcs as *const S::Pcs<D> as *const S::Printable<Silent<D>>) })
+        }
+        Some(pcs) if const { !READABLE && same_size::<S::Pcs<D>, S::Printable<D>>() } => {
+            // SAFETY: The types are equal, because a build that reorders fields has no twins of trees.
             Some(unsafe { &*(pcs as *const S::Pcs<D> as *const S::Printable<D>) })
         }
         _ => None,

@@ -129,6 +129,10 @@ impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'
         &self.reading
     }
 
+    fn types(&self) -> &'static str {
+        std::any::type_name::<Self>()
+    }
+
     fn pool_size(&self) -> Option<usize> {
         config::pool_size()
     }

@@ -16,7 +16,7 @@ use crate::Error;
 use crate::base::panics::{air_panicked, guarded};
 use crate::base::settings;
 use crate::estimate::threshold::Build;
-use crate::export::reading::{Accuracy, Reading};
+use crate::export::reading::Reading;
 use crate::format::definition::{Circuit, Outline, Table};
 use crate::format::scheme::{Kind, Parameters};
 
@@ -103,8 +103,6 @@ impl<'a, SC: StarkGenericConfig, A: BaseAir<Val<SC>>> SetUp<'a, SC, A> {
         if let Some(bits) = (degree_bits.iter()).find(|bits| !(config.is_zk()..32).contains(bits)) {
             return Err(Error::invalid(format!("no table has {bits} degree bits")));
         }
-        // No verifier would notice a stale reading.
-        reading.require(Accuracy::Exact);
         Ok(Self {
             config,
             airs,

@@ -199,6 +199,7 @@ fn open<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
     }
     drop(encoded);
     let key = KeyState {
+        serial: KeyState::next_serial(),
         spec,
         record,
         quotients: Quotient::of_tables(&outline, &tables),

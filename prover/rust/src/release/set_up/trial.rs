@@ -34,7 +34,6 @@ use crate::export::stand_in::{StandIn, mismatch};
 use crate::format::saturate;
 use crate::format::scheme::Hiding;
 use crate::transport::engine;
-use crate::transport::verdict::accept;
 
 /// Such a row exceeds the rate of every supported hash.
 const WIDTH: usize = 37;
@@ -96,14 +95,15 @@ where
         reading: Reading::like(Ok(stand_in.clone())),
     };
     let threads = call.pool_size().unwrap_or(1);
-    let (mut bytes, encoded) = engine::prove(&call, &call.outline()?, threads, None, deadline)?;
+    let (mut delivery, encoded) = engine::prove(&call, &call.outline()?, threads, None, deadline)?;
     if call.converts() {
-        bytes = engine::convert(None, &encoded, &bytes, deadline)?;
+        delivery.bytes = engine::convert(None, &encoded, &delivery.bytes, deadline)?;
     }
     let verify = |proof: &Proof<SC>| {
         verify(config, &Square, proof, &[]).map_err(|error| format!("{error:?}"))
     };
-    accept(&bytes, &verify)
+    delivery
+        .accept(&verify)
         .map(drop)
         .map_err(|error| mismatch(format!("in a trial, {error}")))
 }

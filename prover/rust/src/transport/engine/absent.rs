@@ -7,6 +7,7 @@ use crate::export::call::Call;
 use crate::format::definition::{Encoded, Outline};
 use crate::format::parts::{Answer, ReadPiece};
 use crate::transport::replay::Replay;
+use crate::transport::verdict::Delivery;
 use crate::transport::{JobId, Waiter};
 use crate::{Error, Progress};
 
@@ -27,7 +28,7 @@ pub(crate) fn prove(
     _: usize,
     _: Option<&Replay>,
     _: &Deadline,
-) -> Result<(Vec<u8>, Encoded), Error> {
+) -> Result<(Delivery, Encoded), Error> {
     absent()
 }
 

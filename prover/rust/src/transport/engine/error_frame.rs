@@ -3,14 +3,14 @@
 use crate::format::Cursor;
 use crate::{Error, Weakness};
 
-/// The fields of an error frame.
+/// The fields of the engine's frames.
 impl Cursor<'_> {
     fn position(&mut self) -> Option<Option<usize>> {
         self.word()
             .map(|word| (word != u32::MAX).then_some(word as usize))
     }
 
-    fn string(&mut self) -> Option<String> {
+    pub(super) fn string(&mut self) -> Option<String> {
         Some(String::from_utf8_lossy(self.bytes()?).into_owned())
     }
 }

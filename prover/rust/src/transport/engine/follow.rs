@@ -82,7 +82,7 @@ fn converse(engine: &Engine, arrivals: &Arrivals, waiters: &Waiters) -> Result<(
     let memory = transfer::without_traces()?;
     let mut reading = Connection::open(engine, deadline, memory.as_fd()).map_err(unreachable)?;
     let mut writing = reading.try_clone().map_err(unreachable)?;
-    let request = Request::new(Action::Follow, deadline).encode(false);
+    let request = Request::new(Action::Follow, deadline).encode(engine.version(), false);
     send_frame(&mut writing, REQUEST, &request);
     thread::scope(|scope| {
         let reader = thread::Builder::new()

@@ -103,13 +103,30 @@ impl SharedMemory {
 }
 
 /// A range of a file, which is mapped at a multiple of the size of a huge page.
-struct Mapping {
+pub(super) struct Mapping {
     start: *mut c_void,
     range: Range<usize>,
+    /// Whether copies bypass the caches, because only a GPU is going to read them.
+    streams: bool,
     _space: AddressSpace,
 }
 
+// SAFETY: A mapping belongs to no thread.
+unsafe impl Send for Mapping {}
+// SAFETY: The threads of a transfer write to disjoint ranges, and nothing reads the mapping.
+unsafe impl Sync for Mapping {}
+
 impl Mapping {
+    /// Maps a whole file of this length, and has the kernel allocate the pages that it lacks.
+    pub(super) fn whole(file: &File, len: usize) -> io::Result<Self> {
+        let mapping = Self::new(file, 0..len)?;
+        mapping.advise(0..len, MADV_POPULATE_WRITE)?;
+        Ok(Self {
+            streams: true,
+            ..mapping
+        })
+    }
+
     fn new(file: &File, range: Range<usize>) -> io::Result<Self> {
         let _space = AddressSpace::reserve(range.len() + HUGE_PAGE)?;
         let start = (_space.start).map_addr(|address| address.next_multiple_of(HUGE_PAGE));
@@ -121,6 +138,7 @@ impl Mapping {
         Ok(Self {
             start,
             range,
+            streams: false,
             _space,
         })
     }
@@ -140,13 +158,54 @@ impl Mapping {
         Ok(())
     }
 
-    fn copy(&self, part: Range<usize>, traces: &Traces<'_>) {
+    pub(super) fn copy(&self, part: Range<usize>, traces: &Traces<'_>) {
         for (offset, bytes) in traces.pieces(part) {
             let target = self.address(&(offset..offset + bytes.len())).cast::<u8>();
             // SAFETY: The piece is mapped, and cannot overlap the caller's traces. No reference to the mapping exists.
-            unsafe { target.copy_from_nonoverlapping(bytes.as_ptr(), bytes.len()) };
+            unsafe {
+                let done = if self.streams {
+                    stream(target, &bytes)
+                } else {
+                    0
+                };
+                let rest = &bytes[done..];
+                target
+                    .add(done)
+                    .copy_from_nonoverlapping(rest.as_ptr(), rest.len());
+            }
         }
     }
+}
+
+/// Copies a first part of the bytes without reading the target into the caches, and returns its length.
+///
+/// # Safety
+///
+/// The target must have room for the bytes, and must not overlap them.
+#[cfg(target_arch = "x86_64")]
+unsafe fn stream(target: *mut u8, bytes: &[u8]) -> usize {
+    use std::arch::x86_64::{__m128i, _mm_loadu_si128, _mm_sfence, _mm_stream_si128};
+
+    const VECTOR: usize = size_of::<__m128i>();
+    let target = target.cast::<__m128i>();
+    // Only small tables begin elsewhere.
+    if !target.is_aligned() {
+        return 0;
+    }
+    let (vectors, _) = bytes.as_chunks::<VECTOR>();
+    // SAFETY: Every x86-64 CPU has these instructions. The target is aligned, and the caller guarantees the rest.
+    unsafe {
+        for (i, vector) in vectors.iter().enumerate() {
+            _mm_stream_si128(target.add(i), _mm_loadu_si128(vector.as_ptr().cast()));
+        }
+        _mm_sfence();
+    }
+    size_of_val(vectors)
+}
+
+#[cfg(not(target_arch = "x86_64"))]
+unsafe fn stream(_: *mut u8, _: &[u8]) -> usize {
+    0
 }
 
 impl AsFd for SharedMemory {
@@ -240,5 +299,12 @@ mod tests {
             (&memory.file).read_to_end(&mut copied).unwrap();
             assert!(copied == expected, "{is_huge}, {has_other_writer}");
         }
+
+        let memory = SharedMemory::new(traces.len()).unwrap();
+        let mapping = Mapping::whole(&memory.file, traces.len()).unwrap();
+        mapping.copy(0..traces.len(), &traces);
+        let mut copied = Vec::new();
+        (&memory.file).read_to_end(&mut copied).unwrap();
+        assert!(copied == expected);
     }
 }

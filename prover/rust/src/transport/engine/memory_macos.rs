@@ -1,5 +1,7 @@
 //! Shared memory on macOS: a POSIX object whose name is removed at once.
 
+use std::ffi::c_void;
+use std::fs::File;
 use std::io;
 use std::ops::Range;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
@@ -43,28 +45,60 @@ impl SharedMemory {
     /// These objects cannot be written with `pwrite`. They are backed like the heap and have no
     /// quota of their own, so a store into the mapping raises no SIGBUS.
     pub(super) fn fill(&self, range: Range<usize>, traces: &Traces<'_>) -> io::Result<()> {
-        let (len, access) = (range.len(), ProtFlags::READ | ProtFlags::WRITE);
+        Mapping::new(self.as_fd(), range.clone())?.copy(range, traces);
+        Ok(())
+    }
+}
+
+/// A range of an object that is mapped.
+pub(super) struct Mapping {
+    start: *mut c_void,
+    range: Range<usize>,
+}
+
+// SAFETY: A mapping belongs to no thread.
+unsafe impl Send for Mapping {}
+// SAFETY: The threads of a transfer write to disjoint ranges, and nothing reads the mapping.
+unsafe impl Sync for Mapping {}
+
+impl Mapping {
+    /// Maps a whole object of this length.
+    pub(super) fn whole(object: &File, len: usize) -> io::Result<Self> {
+        Self::new(object.as_fd(), 0..len)
+    }
+
+    fn new(object: BorrowedFd<'_>, range: Range<usize>) -> io::Result<Self> {
+        let (access, offset) = (ProtFlags::READ | ProtFlags::WRITE, range.start as u64);
         // SAFETY: The kernel chooses an unused address.
         let start = unsafe {
             mmap(
                 null_mut(),
-                len,
+                range.len(),
                 access,
                 MapFlags::SHARED,
-                &self.0,
-                range.start as u64,
+                object,
+                offset,
             )
         }?;
-        for (offset, bytes) in traces.pieces(range.clone()) {
-            // SAFETY: The piece lies in `range`, which is mapped at `start` and cannot overlap the
-            // caller's traces. No reference to the mapping exists.
+        Ok(Self { start, range })
+    }
+
+    pub(super) fn copy(&self, part: Range<usize>, traces: &Traces<'_>) {
+        assert!(self.range.start <= part.start && part.end <= self.range.end);
+        for (offset, bytes) in traces.pieces(part) {
+            // SAFETY: The piece is mapped, and cannot overlap the caller's traces. No reference to the mapping exists.
             unsafe {
-                let target = start.cast::<u8>().add(offset - range.start);
+                let target = self.start.cast::<u8>().add(offset - self.range.start);
                 target.copy_from_nonoverlapping(bytes.as_ptr(), bytes.len());
             }
         }
-        // SAFETY: This is the mapping above, and no reference into it exists.
-        Ok(unsafe { munmap(start, len) }?)
+    }
+}
+
+impl Drop for Mapping {
+    fn drop(&mut self) {
+        // SAFETY: This value owns the range, and no reference into it exists.
+        let _ = unsafe { munmap(self.start, self.range.len()) };
     }
 }
 

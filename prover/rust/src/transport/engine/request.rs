@@ -9,6 +9,9 @@ use crate::format::definition::Encoded;
 use crate::format::parts::{Answer, ReadPiece};
 use crate::transport::JobId;
 
+/// From this version of the protocol on, a request ends with flags.
+const FLAGS_VERSION: u8 = 13;
+
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Action {
     Prove = 0,
@@ -50,6 +53,10 @@ pub(super) struct Request<'a> {
     pub answer: Option<&'a Answer<'a>>,
     /// Saves the engine the hashing of the preprocessed columns.
     pub nodes: Option<&'a ReadNodes<'a>>,
+    /// Asks the engine to verify its proof.
+    pub verifies: bool,
+    /// Asks an engine with a GPU to fail rather than prove on the CPU.
+    pub requires_gpu: bool,
     pub deadline: &'a Deadline,
 }
 
@@ -59,6 +66,7 @@ impl<'a> Request<'a> {
         static NOTHING: Encoded = Encoded {
             body: Vec::new(),
             statement: Vec::new(),
+            setting: Vec::new(),
             values_checksum: 0,
         };
         Self {
@@ -72,6 +80,8 @@ impl<'a> Request<'a> {
             pieces: None,
             answer: None,
             nodes: None,
+            verifies: false,
+            requires_gpu: false,
             deadline,
         }
     }
@@ -92,8 +102,8 @@ impl<'a> Request<'a> {
         }
     }
 
-    /// Returns the parts of the frame.
-    pub(super) fn encode(&self, defers: bool) -> [Cow<'a, [u8]>; 3] {
+    /// Returns the parts of the frame in a version of the protocol.
+    pub(super) fn encode(&self, version: u8, defers: bool) -> [Cow<'a, [u8]>; 3] {
         // The body of a wide table has megabytes, so it is not copied.
         let (mut head, body, mut frame) = (Vec::new(), &self.encoded.body, Vec::new());
         head.word(self.action as u32);
@@ -117,6 +127,9 @@ impl<'a> Request<'a> {
         frame.bytes(names.join(",").as_bytes());
         frame.bytes(self.idempotency_key.as_bytes());
         frame.word(self.deadline.has_fallback().into());
+        if version >= FLAGS_VERSION {
+            frame.word(u32::from(self.verifies) | u32::from(self.requires_gpu) << 1);
+        }
         [head.into(), body.into(), frame.into()]
     }
 }

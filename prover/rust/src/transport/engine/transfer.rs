@@ -2,13 +2,13 @@
 
 use std::io;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
-use std::sync::OnceLock;
 use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::{AcqRel, Relaxed};
+use std::sync::{Arc, OnceLock};
 
 use super::connection::Connection;
-use super::memory::SharedMemory;
-use super::spare::Spare;
+use super::memory::{Mapping, SharedMemory};
+use super::spare::{Reusable, Spare};
 use crate::Error;
 use crate::format::prime::Prime;
 use crate::format::traces::Traces;
@@ -19,20 +19,22 @@ const WINDOW: usize = 4 << 20;
 /// A copy of so many bytes takes longer than starting a thread for it.
 const HELPER_BYTES: usize = 1 << 20;
 
-/// More threads than this only compete for the memory bus.
+/// More threads than this only wait for the kernel, which allocates and maps the pages.
 const MAX_THREADS: usize = 8;
 
 /// The shared memory of one request.
 pub(super) enum Memory<'a> {
     Filled(OwnedFd),
     /// The memory is filled, and the engine has received it with an outline on this connection.
-    Outlined(OwnedFd, Connection<'a>),
+    Outlined(Connection<'a>),
     Deferred(Transfer<'a>),
 }
 
 /// A copy that has not begun. Its shared memory has the final size.
 pub(super) struct Transfer<'a> {
     memory: SharedMemory,
+    /// Covers memory that all cores can fill without the kernel.
+    mapping: Option<Arc<Mapping>>,
     traces: &'a Traces<'a>,
     threads: usize,
 }
@@ -60,25 +62,29 @@ impl<'a> Transfer<'a> {
         let memory = SharedMemory::new(len).map_err(|error| refused(len, &error))?;
         Ok(Self {
             memory,
+            mapping: None,
             traces,
             threads,
         })
     }
 
-    /// Is like `new`, but takes the memory of an earlier call if there is any.
+    /// Is like `new`, but takes the memory of an earlier call if there is any. It also returns the memory for a later call.
     pub(super) fn reusing(
         spare: &Spare,
         traces: &'a Traces<'a>,
         threads: usize,
-    ) -> Result<Self, Error> {
-        match spare.take(traces.len() as u64) {
-            Some(memory) => Ok(Self {
-                memory: memory.into(),
+    ) -> Result<(Self, Option<Reusable>), Error> {
+        let transfer = match spare.take(traces.len() as u64) {
+            Some(Reusable { file, mapping }) => Self {
+                memory: OwnedFd::from(file).into(),
+                mapping,
                 traces,
                 threads,
-            }),
-            None => Self::new(traces, threads),
-        }
+            },
+            None => Self::new(traces, threads)?,
+        };
+        let reusable = Reusable::of(transfer.as_fd(), transfer.mapping.clone());
+        Ok((transfer, reusable))
     }
 
     pub(super) fn len(&self) -> usize {
@@ -103,6 +109,7 @@ impl<'a> Transfer<'a> {
     ) -> Result<(OwnedFd, T), Error> {
         let Self {
             memory,
+            mapping,
             traces,
             threads,
         } = self;
@@ -112,11 +119,19 @@ impl<'a> Transfer<'a> {
         let copied = AtomicUsize::new(0);
         let failure = OnceLock::new();
         let cancel = || next.store(windows, Relaxed);
+        let fill = |range| match &mapping {
+            Some(mapping) => {
+                mapping.copy(range, traces);
+                Ok(())
+            }
+            None => memory.fill(range, traces),
+        };
+        let most_threads = mapping.as_ref().map_or(MAX_THREADS, |_| threads);
         let copy = || {
             let claims = std::iter::repeat_with(|| next.fetch_add(1, Relaxed));
             for window in claims.take_while(|&window| window < windows) {
                 let range = window * WINDOW..len.min((window + 1) * WINDOW);
-                if let Err(error) = memory.fill(range, traces) {
+                if let Err(error) = fill(range) {
                     let _ = failure.set(error);
                     cancel();
                 } else if copied.fetch_add(1, AcqRel) + 1 == windows {
@@ -128,7 +143,7 @@ impl<'a> Transfer<'a> {
         let mut span = None;
         let result = std::thread::scope(|scope| {
             for _ in 1..threads
-                .min(MAX_THREADS)
+                .min(most_threads)
                 .min(len.div_ceil(HELPER_BYTES))
                 .min(windows + 1)
             {
