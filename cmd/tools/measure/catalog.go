@@ -99,7 +99,7 @@ func cellOf(table, row, column string) cell { return cell{Table: table, Row: row
 func catalog(split splitOptions) []measurement {
 	shapes := split.shapes()
 	return slices.Concat(split.measurements(shapes), releaseMeasurements(), split.releaseMeasurements(shapes), familyMeasurements(), testMeasurements, rustMeasurements(),
-		[]measurement{interfacesMeasurement()})
+		gpuHostMeasurements(), []measurement{interfacesMeasurement()})
 }
 
 // named returns the measurements that have one of the names, or that are in a group with one of the names.

@@ -160,7 +160,7 @@ func run(ctx context.Context, o options, root string, all []measurement, isBusy 
 	r.text = text
 	fmt.Fprintf(text, "machine: %s\nsubject: %s\n", rep.Machine, rep.Subject)
 	if rep.Base != "" {
-		fmt.Fprintf(text, "base: %s; the figures of release-* and of --paired divide the subject's time by the base's time\n", rep.Base)
+		fmt.Fprintf(text, "base: %s; the figures of release-*, gpu-host-* and --paired divide the subject's time by the base's time\n", rep.Base)
 	}
 	r.runAll(func(res result) {
 		rep.Measurements = append(rep.Measurements, res)

@@ -95,6 +95,16 @@ func (s *session) build(tree, program string) error {
 	return nil
 }
 
+// cache returns the folder of the files that later runs can use.
+func (s *session) cache() (string, error) {
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		cache = s.dir // A user without a home has the files made in every run.
+	}
+	cache = filepath.Join(cache, "rpp-node", "measure")
+	return cache, os.MkdirAll(cache, 0o700)
+}
+
 // buildCommit returns the program of a commit from the user's cache, and builds it if necessary.
 func (s *session) buildCommit(name string) (string, error) {
 	commit, err := line(s.git("rev-parse", "--verify", "--end-of-options", name+"^{commit}"))
@@ -105,17 +115,13 @@ func (s *session) buildCommit(name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	cache, err := os.UserCacheDir()
+	cache, err := s.cache()
 	if err != nil {
-		cache = s.dir // A user without a home has the program built in every run.
+		return "", err
 	}
-	cache = filepath.Join(cache, "rpp-node", "measure")
 	program := filepath.Join(cache, fmt.Sprintf("%s-%.4x", commit, sha256.Sum256([]byte(toolchain))))
 	if isProgram(program) {
 		return program, nil
-	}
-	if err := os.MkdirAll(cache, 0o700); err != nil {
-		return "", err
 	}
 	tree := s.path("source")
 	if err := s.checkOut(commit, tree); err != nil {

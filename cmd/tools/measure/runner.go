@@ -65,6 +65,7 @@ func (r *runner) planOf(m measurement, busy bool) (samplingPlan, error) {
 func (r *runner) runAll(finished func(result)) {
 	r.session.subject = r.program("subject", r.Subject)
 	r.session.base = r.program("base", r.Base)
+	r.session.subjectName, r.session.baseName = r.Subject, r.Base
 	for i, m := range r.selected {
 		start := time.Now()
 		res := result{Name: m.Name, About: m.About, Verdict: met, Figures: []finding{}}

@@ -35,6 +35,8 @@ type session struct {
 	tb testing.TB
 	// subject and base return the paths of the two programs, which they build at the first call.
 	subject, base func() (string, error)
+	// subjectName and baseName are their commits or files. The working tree has no name.
+	subjectName, baseName string
 	// progress reports that a pair, counted from 0, begins.
 	progress func(pair int)
 	// say prints a line at once. record also adds the line's proof to the result.
