@@ -72,18 +72,21 @@ INLINE uint scaled(uint sum, uint x, int numerator, uint shift) {
 // ROUNDS permutes the state s. The round constants are less P, and those of the full rounds are read four at a time.
 #define ROUNDS(W, mix, full, partial, external, internal, numerators, shifts)  \
   mix(s);                                                                      \
-  LOOP(r, full) {                                                              \
-    if (r == full / 2) LOOP(k, partial) {                                      \
+  LOOP(side, 2) {                                                              \
+    if (side == 1) LOOP(k, partial) {                                          \
       s[0] = sbox(s[0], internal[k]);                                          \
       MIX_PARTIAL(W, numerators, shifts)                                       \
     }                                                                          \
-    EACH(b, W / 4) {                                                           \
-      const uint4 c = external[r * (W / 4) + b];                               \
-      uint *x = s + 4 * b;                                                     \
-      x[0] = sbox(x[0], c.s0), x[1] = sbox(x[1], c.s1);                        \
-      x[2] = sbox(x[2], c.s2), x[3] = sbox(x[3], c.s3);                        \
+    LOOP(r, full / 2) {                                                        \
+      uint c[W];                                                               \
+      EACH(b, W / 4) {                                                         \
+        const uint4 four = external[(side * (full / 2) + r) * (W / 4) + b];    \
+        uint *x = c + 4 * b;                                                   \
+        x[0] = four.s0, x[1] = four.s1, x[2] = four.s2, x[3] = four.s3;        \
+      }                                                                        \
+      EACH(i, W) s[i] = sbox(s[i], c[i]);                                      \
+      mix(s);                                                                  \
     }                                                                          \
-    mix(s);                                                                    \
   }
 
 #ifdef WIDTH
