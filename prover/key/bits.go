@@ -25,7 +25,7 @@ func CheckFloor(s *system.System, logHeights []int, floor float64) error {
 	if s.Accepted.Has(weakness.LowSecurity) {
 		floor = min(floor, 0)
 	}
-	return soundness.CheckFloor(r, floor)
+	return WithRepair(soundness.CheckFloor(r, floor), s, logHeights, Everything)
 }
 
 // brokenTerms has the term of the bounds whose assumption a weakness contradicts.
@@ -67,7 +67,11 @@ func bounds(s *system.System, logHeights []int) (soundness.Report, error) {
 		p.MaxLogArity = min(p.MaxLogArity, max(usualLogArity, slices.Max(logHeights)+s.LogMasking()+p.LogBlowup))
 		p.NumQueries = min(p.NumQueries, soundness.MaxNumQueries)
 	}
-	return soundness.AnalyseWith(p, shape(s, logHeights), g)
+	r, err := soundness.AnalyseWith(p, shape(s, logHeights), g)
+	if s.Custom != nil {
+		r.Leeway = leeway(s, logHeights)
+	}
+	return r, err
 }
 
 // shape counts what the bits depend on. The committed matrices decide the height and the number of

@@ -9,7 +9,9 @@ import (
 	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/key"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/soundness"
 	"rpp-node/prover/system/weakness"
+	"rpp-node/prover/usercircuit/registered"
 )
 
 // checkSecurity refuses the usual system if Prove would refuse all its statements for a weakness or for too few bits.
@@ -30,7 +32,7 @@ func (c *compiled) checkSecurity(usual *system.System) error {
 			err = key.Weaknesses(&s, &Statement{LogHeights: heights}, weakness.Unsound&^s.Accepted).Refusal()
 		}
 		if err == nil {
-			err = key.CheckFloor(&s, heights, c.config.floor())
+			err = withRepair(key.CheckFloor(&s, heights, c.config.floor()), &s, heights)
 		}
 		if err == nil {
 			return nil
@@ -41,6 +43,21 @@ func (c *compiled) checkSecurity(usual *system.System) error {
 		}
 	}
 	return refusal
+}
+
+// claim checks that the proofs of a statement are as secure as the configuration demands.
+func (c *compiled) claim(s *system.System, st *Statement) (*registered.Claim, error) {
+	claim, err := registered.NewClaim(s, st, c.config.floor())
+	return claim, withRepair(err, s, st.LogHeights)
+}
+
+// withRepair gives a refusal for too few bits a remedy that a Config can apply. That remedy has all of FRI's
+// parameters, because the defaults of the others end once the queries are set.
+func withRepair(err error, s *system.System, logHeights []int) error {
+	if below, ok := errors.AsType[*soundness.BelowFloorError](key.WithRepair(err, s, logHeights, key.OnlyFRI)); ok {
+		below.Remedy += fmt.Sprintf("; start from the Config.FRI %+v", s.FRI)
+	}
+	return err
 }
 
 const commonLogHeight = 16

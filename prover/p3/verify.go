@@ -39,7 +39,7 @@ func (c *Circuit) Verify(st Statement, proof []byte) error {
 }
 
 func (c *compiled) verify(s *system.System, st *Statement, proof []byte) error {
-	claim, err := registered.NewClaim(s, st, c.config.floor())
+	claim, err := c.claim(s, st)
 	if err != nil {
 		return err
 	}

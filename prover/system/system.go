@@ -204,7 +204,7 @@ func (s *System) TablesBelowCap(logHeights []int) (found weakness.List) {
 			found = append(found, weakness.Weakness{
 				Name: weakness.TableBelowCap, Table: i,
 				Problem: fmt.Sprintf("%s has 2^%d rows, but the Merkle cap of fri.cap_height %d binds only tables of at least 2^%d", s.Circuit.TableLabel(i), h, s.FRI.CapHeight, least),
-				Remedy:  "lower the cap height or pad the table",
+				Remedy:  fmt.Sprintf("lower cap_height to %d or pad every table to at least %d rows", slices.Min(logHeights)+s.LogCosets(), 1<<least),
 			})
 		}
 	}

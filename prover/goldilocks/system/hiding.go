@@ -5,6 +5,7 @@ package system
 import (
 	"errors"
 	"fmt"
+	"math/bits"
 
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/internal/formats"
@@ -112,7 +113,7 @@ func (s *System) ShortTables(logHeights []int) (found weakness.List) {
 			found = append(found, weakness.Weakness{
 				Name: weakness.ShortTable, Table: i,
 				Problem: fmt.Sprintf("%s has %d rows, but %d queries need at least %d", s.Circuit.TableLabel(i), 1<<h, s.FRI.NumQueries, least),
-				Remedy:  "pad the table to that height or lower the queries",
+				Remedy:  fmt.Sprintf("pad the table to %d rows", 1<<bits.Len(uint(least-1))),
 			})
 		}
 	}
@@ -127,7 +128,7 @@ func (s *System) FewCodewords() weakness.List {
 	return weakness.List{{
 		Name:    weakness.FewCodewords,
 		Problem: fmt.Sprintf("there are %d random codewords, but an extension of degree %d needs at least %[2]d", s.Hiding().RandomCodewords, s.Ext.D),
-		Remedy:  "raise that number in the circuit's configuration",
+		Remedy:  fmt.Sprintf("use %d random codewords", s.Ext.D),
 	}}
 }
 

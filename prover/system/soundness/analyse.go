@@ -27,6 +27,7 @@ type Report struct {
 	UpstreamReport Bound
 
 	Grinding Grinding
+	Leeway   Leeway
 
 	// Warning is empty unless the circuit has a flaw, such as a weakened hash function or an unsound
 	// lookup. No bits are proven then. Conjectured ignores the flaw, so show the warning beside it.
@@ -61,6 +62,7 @@ func AnalyseWith(p Params, s Shape, g Grinding) (Report, error) {
 		Params:         p,
 		Shape:          s,
 		Grinding:       g,
+		Leeway:         Leeway{MostQueries: MaxNumQueries},
 		UniqueDecoding: in.uniqueDecoding(),
 		Johnson:        in.bestJohnson(Bound.Bits),
 		Conjectured:    in.conjectured(),

@@ -3,7 +3,6 @@ package soundness
 import (
 	"errors"
 	"fmt"
-	"sort"
 	"strings"
 
 	"rpp-node/prover/system/weakness"
@@ -75,9 +74,7 @@ func (p Profile) provenBits(r Report, of Profile) float64 {
 	return own.Proven().Bits()
 }
 
-// remedy looks for the smallest change that reaches the floor. Proven bits never fall when
-// queries are added, so the number needed is found by bisection, and what an endless
-// number of them would give tells whether it is the queries that are short at all.
+// remedy names the smallest change within the report's leeway.
 func remedy(r Report, floor float64) string {
 	if r.Warning != "" {
 		return "correct the circuit. " + strings.TrimSuffix(r.Warning, ".")
@@ -86,26 +83,19 @@ func remedy(r Report, floor float64) string {
 		return fmt.Sprintf("the digest size of the commitments limits security to %s bits; lower the floor",
 			FormatBits(r.Params.DigestBits))
 	}
-	if r.Shape.LogHeight == 0 && r.Params.LogBlowup > 0 {
-		return "no bits are proven if every table has a single row; add rows to a table"
+	if r.Params.LogBlowup == 0 {
+		return "raise log_blowup, because nothing is proven with 0"
 	}
-	proven := func(queries int) Bound {
-		p := r.Params
-		p.NumQueries = queries
-		more, err := AnalyseWith(p, r.Shape, r.Grinding)
-		if err != nil { // r was not made by Analyse
-			return void(UniqueDecoding)
-		}
-		return more.Proven()
+	if raises, ok := r.Raises(floor); ok {
+		return JoinSteps(nil, raises)
 	}
-	if limit := proven(MaxNumQueries); limit.Bits() < floor {
-		return fmt.Sprintf("no number of queries proves more than %s bits over this field (it is then bound by %s); use an "+
-			"extension field of higher degree (the production profile has degree 5), shorter tables or fewer columns",
-			FormatBits(limit.Bits()), limit.Binding().Source)
+	return "no number of queries suffices, so use an extension of higher degree, shorter tables or fewer columns"
+}
+
+// JoinSteps returns the remedy that consists of some steps and then some raises.
+func JoinSteps(steps []string, raises []Raise) string {
+	for _, r := range raises {
+		steps = append(steps, r.String())
 	}
-	more := sort.Search(MaxNumQueries-r.Params.NumQueries, func(i int) bool {
-		return proven(r.Params.NumQueries+i).Bits() >= floor
-	})
-	return fmt.Sprintf("raise num_queries from %d to %d",
-		r.Params.NumQueries, r.Params.NumQueries+more)
+	return strings.Join(steps, ", and ")
 }

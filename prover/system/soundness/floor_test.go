@@ -89,8 +89,7 @@ func TestBelowFloorError(t *testing.T) {
 // instead of asking for queries.
 func TestRemedyField(t *testing.T) {
 	r := analyse(t, tableParams(t, "fast", Exact), tableShape(18, 1200))
-	if got := CheckFloor(r, DefaultFloor).Error(); !strings.Contains(got, "higher degree") ||
-		!strings.Contains(got, "bound by batch") || strings.Contains(got, "num_queries") {
+	if got := CheckFloor(r, DefaultFloor).Error(); !strings.Contains(got, "higher degree") || strings.Contains(got, "num_queries") {
 		t.Error(got)
 	}
 }
