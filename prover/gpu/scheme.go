@@ -49,7 +49,7 @@ func (d *Device) checkScheme(s Scheme) error {
 	if err != nil {
 		return err
 	}
-	e.loads = true
+	e.loads, e.plan.Even = true, false // Only a split has an even plan, and a worker runs the whole Check.
 	if err := d.examine(e); err != nil {
 		return fmt.Errorf("%s, degree %d, %s: %w", s.Ext.Base.Name(), s.Ext.D, s.Hash, err)
 	}

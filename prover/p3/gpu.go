@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/p3/internal/lending"
+	"rpp-node/prover/system"
 )
 
 // GPU is a result of [rpp-node/prover/p3/p3gpu.Open]. Any number of circuits and goroutines may share it.
@@ -21,11 +22,11 @@ type GPUStatistics = lending.Statistics
 var ErrNoGPU = lending.ErrNoGPU
 
 // onDevice calls prove with the GPU of the configuration, if the plan has it and it works.
-func (c *Config) onDevice(ctx context.Context, p engine.ProvingPlan, prove func(shard.Accelerator, func() error) ([]byte, error)) ([]byte, error) {
+func (c *Config) onDevice(ctx context.Context, s *system.System, p engine.ProvingPlan, prove func(shard.Accelerator, func() error) ([]byte, error)) ([]byte, error) {
 	if c.GPU == nil {
 		return prove(nil, ctx.Err)
 	}
-	call := lending.Call{Required: c.RequireGPU, Prove: prove}
+	call := lending.Call{System: s, Required: c.RequireGPU, Prove: prove}
 	if !p.GPU {
 		call.Obstacle = cmp.Or(strings.TrimPrefix(p.Notice, engine.CPUFallbackNotice("")), "a proof on the GPU needs more main memory than is allowed")
 	}

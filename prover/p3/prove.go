@@ -11,7 +11,6 @@ import (
 	"rpp-node/prover/engine/mask"
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/usercircuit/registered"
 )
 
 // BusError names a bus that is not balanced, and the table and the row of an unbalanced message.
@@ -37,7 +36,7 @@ func (c *Circuit) Prove(ctx context.Context, st Statement, traces ...matrix.Matr
 	if err != nil {
 		return nil, err
 	}
-	if _, err := registered.NewClaim(l.verifying, &st, circuit.config.floor()); err != nil {
+	if _, err := circuit.claim(l.verifying, &st); err != nil {
 		return nil, err
 	}
 	if err := checkTraces(circuit.written, &st, traces); err != nil {
@@ -62,7 +61,7 @@ func (c *compiled) prove(ctx context.Context, k *engine.Key, p engine.ProvingPla
 	defer clear(seed[:])
 	job := engine.Job{Key: k, Policy: engine.Local, Statement: st, Traces: engine.LentTraces(c.blindTraces(traces)), Seed: &seed, Plan: &p}
 	job.Explain = func() error { return c.locate(ctx, st, traces) }
-	return c.config.onDevice(ctx, p, func(a shard.Accelerator, stop func() error) ([]byte, error) {
+	return c.config.onDevice(ctx, k.Sys, p, func(a shard.Accelerator, stop func() error) ([]byte, error) {
 		return job.Prove(engine.Options{Device: c.config.cpu(), Accelerator: a, Plan: shard.DefaultPlan(), Stop: stop, Accepted: k.Sys.Accepted})
 	})
 }

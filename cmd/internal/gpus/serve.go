@@ -45,7 +45,7 @@ func open(name string) (*gpu.Device, error) {
 // SchemeOf returns the scheme of a user's circuit that GPUs support.
 func SchemeOf(s custom.Scheme) gpu.Scheme {
 	return gpu.Scheme{
-		Ext: field.ExtOf(field.ByName(s.Field), s.Degree), Hash: s.Hash, Challenger: s.Challenger, OwnConstants: s.OwnConstants, Hides: s.Hides(),
+		Ext: field.ChallengeExt(field.ByName(s.Field), s.Degree), Hash: s.Hash, Challenger: s.Challenger, OwnConstants: s.OwnConstants, Hides: s.Hides(),
 	}
 }
 

@@ -1,4 +1,3 @@
-// Package p3gpu opens a GPU for package p3, on Linux. A program that imports it needs glibc, but no cgo and no toolkit.
 package p3gpu
 
 import (
@@ -8,6 +7,7 @@ import (
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/p3"
 	"rpp-node/prover/p3/internal/lending"
+	"rpp-node/prover/system"
 )
 
 // Open opens a GPU for Config.GPU, by a name such as "cuda:0" or by its UUID. 'rpp-node gpu list' shows both.
@@ -22,6 +22,8 @@ func Open(name string) (*p3.GPU, error) {
 
 // device is a lending.Device.
 type device struct{ *gpu.Device }
+
+func (d device) Test(s *system.System) error { return d.Prepare(gpu.SchemeOf(s)) }
 
 func (d device) Takeover() string {
 	u := d.Usage()

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"strconv"
 	"strings"
 	"syscall"
 
@@ -17,8 +18,10 @@ import (
 	"rpp-node/cluster/config/datadir"
 	"rpp-node/cluster/network/identity"
 	"rpp-node/cmd/internal/gpus"
+	"rpp-node/cmd/internal/overwrite"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/pipe/clusterjobs"
 	"rpp-node/cmd/rpp-node/internal/remote"
@@ -111,4 +114,30 @@ func configuredLimit(e *cli.Env) int64 {
 		}
 	}
 	return int64(limit)
+}
+
+// RunProfiled also takes the files of the profiles from the environment, because the crate writes the command line.
+func (c *Cmd) RunProfiled(e *cli.Env, run func() error) error {
+	c.CPUProfile = cmp.Or(c.CPUProfile, c.profileFile(e, "RPP_CPUPROFILE"))
+	c.MemProfile = cmp.Or(c.MemProfile, c.profileFile(e, "RPP_MEMPROFILE"))
+	if c.MemProfile != "" && c.MemProfile == c.CPUProfile {
+		fmt.Fprintln(e.Err, "rpp-node: warning: both profiles name the same file, so only the CPU profile is written")
+		c.MemProfile = ""
+	}
+	return c.ProfileFlags.RunProfiled(e, run)
+}
+
+// profileFile returns the file that a variable names, with the process ID in place of %p, or "" for no file. A wrong
+// value is only a warning, because without an engine the crate would fall back to Plonky3.
+func (c *Cmd) profileFile(e *cli.Env, variable string) string {
+	name := strings.ReplaceAll(os.Getenv(variable), "%p", strconv.Itoa(os.Getpid()))
+	if on, isSwitch := cli.Switch(name); name == "" || isSwitch && !on {
+		return ""
+	}
+	out := overwrite.File{Role: "the profile", Path: name, Kind: fileio.Kinds["profile"]}
+	if err := cmp.Or(fileio.CheckOutput(name), c.CheckExisting(out)); err != nil {
+		fmt.Fprintf(e.Err, "rpp-node: warning: %s is ignored: %v\n", variable, err)
+		return ""
+	}
+	return name
 }

@@ -32,7 +32,8 @@ type GPU struct {
 	name         string // for the client
 	kept         keptMapping
 	startOpening func()
-	settled      chan struct{}             // closed when calls need no longer wait for the GPU to open
+	settled      chan struct{}             // closed when calls that may use the CPU need no longer wait for the GPU to open
+	openEnded    chan struct{}             // closed when the GPU is open, or has failed to open
 	turn         chan GPUDevice            // holds the GPU while no call uses it; nil until it is open
 	opened       atomic.Pointer[GPUDevice] // the GPU, whichever call has it; nil until it is open
 	unusable     atomic.Pointer[error]     // why calls prove on the CPU, or nil
@@ -47,7 +48,7 @@ type GPU struct {
 // NewGPU returns a GPU that opens at the first call or at startOpening, because a driver may take longer than a client waits
 // for the engine's greeting. If open fails, every call tells the error to the client and proves on the CPU.
 func NewGPU(open func() (GPUDevice, error)) *GPU {
-	g := &GPU{settled: make(chan struct{}), lost: make(chan struct{}), turn: make(chan GPUDevice, 1)}
+	g := &GPU{settled: make(chan struct{}), openEnded: make(chan struct{}), lost: make(chan struct{}), turn: make(chan GPUDevice, 1)}
 	g.startOpening = sync.OnceFunc(func() { go g.openDevice(open) })
 	g.givenUp, g.giveUp = context.WithCancelCause(context.Background())
 	g.turn <- nil
@@ -56,6 +57,7 @@ func NewGPU(open func() (GPUDevice, error)) *GPU {
 
 const (
 	// gpuOpenTimeout is how long calls wait for the GPU to open. They then use the CPU until it is open.
+	// A call that requires the GPU waits for gpuStepTimeout instead.
 	gpuOpenTimeout = 10 * time.Second
 	// One step of a proof may take gpuStepTimeout, plus a second for each bytesPerSecond of the proof's memory.
 	// That leaves time to compile kernels, and for the CPU to take over from a GPU that has failed.
@@ -72,6 +74,7 @@ var (
 )
 
 func (g *GPU) openDevice(open func() (GPUDevice, error)) {
+	defer close(g.openEnded)
 	dev, result := <-g.turn, make(chan error, 1)
 	go func() {
 		defer func() {
@@ -153,6 +156,11 @@ func (g *GPU) beginTurn(client context.Context, dev GPUDevice, proofBytes int64)
 
 // end wipes the GPU, because the next call may never come, and passes it on.
 func (t *gpuTurn) end() {
+	defer func() {
+		if cause := recover(); cause != nil { // Only the end of the process frees the GPU's memory now.
+			t.gpu.giveUp(fmt.Errorf("wiping the GPU failed: %s", crash.Redact(cause)))
+		}
+	}()
 	t.secondsInStep.Store(0)
 	if t.dev.Wipe(); t.gpu.noteLoss(t.dev) {
 		_ = t.dev.Close() // It fails like every call of this driver, but may free the GPU's memory.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"rpp-node/cmd/internal/gpus"
 	"rpp-node/prover/engine"
@@ -48,7 +49,8 @@ func (c *call) reserveDevice(q *request) (reservation, error) {
 	if c.GPU == nil || q.action == actionCheck {
 		return c.reserve(q, engine.Mode{})
 	}
-	if problem := c.GPU.problem(); problem != nil {
+	problem := c.GPU.problem()
+	if waits := q.requiresGPU && errors.Is(problem, errSlowOpen); problem != nil && !waits {
 		if err := c.leaveGPU(problem.Error(), q.requiresGPU); err != nil {
 			return reservation{}, err
 		}
@@ -62,10 +64,16 @@ func (c *call) reserveDevice(q *request) (reservation, error) {
 }
 
 // acquire waits for a call's turn. It returns an error instead if the GPU is unusable, or if the client has gone.
-func (g *GPU) acquire(client context.Context) (GPUDevice, error) {
+func (g *GPU) acquire(client context.Context, required bool) (GPUDevice, error) {
 	g.startOpening()
+	opened := g.settled
+	if required {
+		opened = g.openEnded
+	}
 	select {
-	case <-g.settled:
+	case <-opened:
+	case <-time.After(gpuStepTimeout):
+		return nil, errGPUHangs
 	case <-client.Done():
 		return nil, client.Err()
 	}
@@ -88,15 +96,19 @@ func (g *GPU) acquire(client context.Context) (GPUDevice, error) {
 }
 
 // prepare waits for a turn in which the GPU has not failed the known-answer test of the job.
-func (g *GPU) prepare(client context.Context, job gpuJob) (*gpuTurn, error) {
-	dev, err := g.acquire(client)
+func (g *GPU) prepare(client context.Context, job gpuJob) (prepared *gpuTurn, err error) {
+	dev, err := g.acquire(client, job.required)
 	if err != nil {
 		return nil, err
 	}
 	t := g.beginTurn(client, dev, job.bytes)
+	defer func() {
+		if prepared == nil { // The test may also have panicked.
+			t.end()
+		}
+	}()
 	if err := gpus.CheckEarly(dev, job.scheme); err != nil {
 		g.unusable.Store(&err)
-		t.end()
 		return nil, err
 	}
 	return t, nil

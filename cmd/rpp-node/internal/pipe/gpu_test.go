@@ -223,14 +223,29 @@ func TestCallsUseTheCPUUntilASlowGPUIsOpen(t *testing.T) {
 		}))
 		began := time.Now()
 		for range 2 {
-			if dev, _ := c.GPU.acquire(t.Context()); dev != nil || time.Since(began) != gpuOpenTimeout {
+			if dev, _ := c.GPU.acquire(t.Context(), false); dev != nil || time.Since(began) != gpuOpenTimeout {
 				t.Errorf("the call has the GPU %v after %v", dev, time.Since(began))
 			}
 		}
-		if time.Sleep(time.Hour); must(c.GPU.acquire(t.Context())) == nil {
+		if time.Sleep(time.Hour); must(c.GPU.acquire(t.Context(), false)) == nil {
 			t.Error("the open GPU is not used")
 		}
 	})
+}
+
+func TestCallThatRequiresTheGPUWaitsUntilItIsOpen(t *testing.T) {
+	for opening, want := range map[time.Duration]error{time.Minute: nil, time.Hour: errGPUHangs} {
+		synctest.Test(t, func(t *testing.T) {
+			g := NewGPU(func() (GPUDevice, error) {
+				time.Sleep(opening)
+				return &fakeGPU{}, nil
+			})
+			if _, err := g.acquire(t.Context(), true); !errors.Is(err, want) {
+				t.Errorf("an opening of %v gives %v, want %v", opening, err, want)
+			}
+			time.Sleep(opening)
+		})
+	}
 }
 
 func TestOnlyAHungProofGivesTheGPUUp(t *testing.T) {

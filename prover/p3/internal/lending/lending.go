@@ -1,4 +1,3 @@
-// Package lending lets the calls of package p3 take turns on a GPU. It keeps the drivers out of programs that import only p3.
 package lending
 
 import (
@@ -9,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/system"
 )
 
 // ErrNoGPU is wrapped by the error of a call that requires a GPU, but cannot have it.
@@ -17,6 +17,8 @@ var ErrNoGPU = errors.New("p3: the GPU cannot make the proof")
 // Device is an open GPU.
 type Device interface {
 	shard.Accelerator
+	// Test runs the known-answer test of a system's kernels, unless they have passed it. A difference wraps shard.ErrWrong.
+	Test(*system.System) error
 	// Takeover returns the reason why the CPU has taken a job over since the last call, or "".
 	Takeover() string
 	Wipe()
@@ -57,12 +59,24 @@ func (g *GPU) Close() error {
 
 // Call is one proof of a circuit that has a GPU.
 type Call struct {
+	System *system.System
 	// Obstacle is the reason why the proof cannot begin on the GPU, or empty.
 	Obstacle string
 	// Required makes the call fail rather than use the CPU.
 	Required bool
 	// Prove makes the proof, on the CPU if the accelerator is nil. It calls stop before each step.
 	Prove func(a shard.Accelerator, stop func() error) ([]byte, error)
+}
+
+// test returns the reason why the device must not prove a system, or "". The caller has the turn.
+func (g *GPU) test(d Device, s *system.System) string {
+	if g.unusable != "" {
+		return g.unusable
+	}
+	if err := d.Test(s); errors.Is(err, shard.ErrWrong) {
+		g.unusable = err.Error()
+	}
+	return g.unusable
 }
 
 // Run makes the proof of a call. If the CPU has made it, the result includes the reason.
@@ -80,7 +94,7 @@ func Run(ctx context.Context, g *GPU, c Call) (proof []byte, reason string, err 
 		case <-ctx.Done():
 			return nil, "", ctx.Err()
 		}
-		if reason = g.unusable; reason != "" {
+		if reason = g.test(d, c.System); reason != "" {
 			g.turn <- d
 		}
 	}
