@@ -29,6 +29,7 @@ func gpuHostMeasurements() (list []measurement) {
 	for _, h := range []hostShape{
 		{"keccak", "Keccak AIR, 2^15 × 2,633", "keccak-w16+2", "poseidon2-w16", 0.5},
 		{"narrow", "2^16 × 64, blow-up 8", "cubic-16x64", "poseidon2-w16", 0.65},
+		{"lookups", "2^17 × 50 with lookups", "cubic-17x50", "poseidon2-w16", 0.65},
 		{"batch", "six tables with lookups, up to 2^17 × 80", "recursion-17x80", "poseidon2-w16", 0.65},
 		{"hiding", "hiding, 2^14 × 261, Keccak trees", "hiding-14x261", "keccak", 0.65},
 	} {
@@ -36,7 +37,7 @@ func gpuHostMeasurements() (list []measurement) {
 			Name: "gpu-host-" + h.name, About: "calls of the crate with a GPU that takes no time: " + h.title,
 			Needs: []string{needLinux, "cargo", "cc"}, Pairs: 10, MaxPairs: 40, ofBase: true, sample: h.sample,
 			Figures: []figure{
-				{Name: "warm", About: "time of the third call", Aim: h.aim, OfMachine: true, Cell: cellOf("gpu-host", h.title, "÷ 0.9.0")},
+				{Name: "warm", About: "time of the third call", Aim: h.aim, OfMachine: true, Cell: cellOf("gpu-host", h.title, "÷ the last release")},
 				{Name: "warm" + paired.SubjectSuffix, About: "that time for the subject", Unit: milliseconds, Cell: cellOf("gpu-host", h.title, "ms")},
 				{Name: "warm" + paired.BaseSuffix, About: "the same for the base", Unit: milliseconds, Worse: neither},
 				{Name: "second", About: "time of the second call", Worse: neither},
