@@ -119,6 +119,9 @@ test-rust-full: conformance-full test-rust-projects ## run both of these
 test-rust-service: build ## run a Rust service through ten lifetimes of its certificate, on a cluster whose voters fail
 	.ci/rust service
 
+test-rust-targets: ## compile the Rust crate for macOS, Android and Windows
+	.ci/rust targets
+
 test-rust-arm64: build ## test the Rust crate for arm64 under qemu-user
 	.ci/rust arm64
 

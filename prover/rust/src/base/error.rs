@@ -228,8 +228,13 @@ impl Error {
         }
     }
 
-    /// Refuses a weakness. The remedy says how to remove it, and this function adds how to accept it.
-    pub(crate) fn weak(weakness: Weakness, problem: &str, remedy: &str) -> Self {
+    /// Refuses a weakness. The remedy says how to remove it, and this function adds how to accept it, unless there is an obstacle.
+    pub(crate) fn weak(
+        weakness: Weakness,
+        problem: &str,
+        remedy: &str,
+        obstacle: Option<&str>,
+    ) -> Self {
         let accept = format!("Prover::accept_weakness(Weakness::{weakness:?})");
         let (risk, consent) = match weakness {
             Weakness::LowSecurity => (
@@ -248,7 +253,12 @@ impl Error {
         Self::Weak {
             weakness,
             reason: format!("{risk}: {problem} ({weakness})"),
-            remedy: format!("{remedy} To accept the risk, {consent}."),
+            remedy: match obstacle {
+                None => format!("{remedy} To accept the risk, {consent}."),
+                Some(obstacle) => {
+                    format!("{remedy} The risk cannot be accepted, because {obstacle}.")
+                }
+            },
         }
     }
 

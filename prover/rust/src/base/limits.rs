@@ -83,7 +83,6 @@ impl Deadline {
 
     /// Returns the milliseconds that a job of this call has left, or 0 for no deadline, its priority,
     /// and its limit on workers.
-    #[allow(dead_code, reason = "not every platform has an engine")]
     pub(crate) fn urgency(&self) -> (u64, i32, u32) {
         let left = self.limits.job_deadline.map_or(0, |deadline| {
             let left = deadline.saturating_sub(self.start.elapsed()).as_millis();
@@ -94,7 +93,6 @@ impl Deadline {
         (left, self.limits.priority, workers.unwrap_or(0).into())
     }
 
-    #[allow(dead_code, reason = "not every platform has an engine")]
     pub(crate) fn has_fallback(&self) -> bool {
         self.limits.has_fallback
     }

@@ -16,6 +16,7 @@ pub(crate) mod gates;
 pub(crate) mod host;
 pub(crate) mod limits;
 pub(crate) mod list_lengths;
+pub(crate) mod memo;
 pub(crate) mod panics;
 pub(crate) mod progress;
 pub(crate) mod settings;

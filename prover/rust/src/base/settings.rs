@@ -56,7 +56,6 @@ pub(crate) fn output(name: &str) -> Option<PathBuf> {
 }
 
 /// Returns the engine's binary, if `RPP_NODE` names it.
-#[allow(dead_code, reason = "not every platform has an engine")]
 pub(crate) fn binary() -> Option<PathBuf> {
     path("RPP_NODE")
 }
@@ -77,7 +76,6 @@ pub(crate) fn kernels() -> Option<String> {
 
 /// Returns the choice of `RPP_HUGE_PAGES`, if it makes one.
 #[cfg(target_os = "linux")]
-#[allow(dead_code, reason = "not every platform has an engine")]
 pub(crate) fn huge_pages() -> Option<bool> {
     switch(variable("RPP_HUGE_PAGES")?)
 }
@@ -85,6 +83,11 @@ pub(crate) fn huge_pages() -> Option<bool> {
 /// Reports whether the user has given the engine a GPU.
 pub(crate) fn has_gpu() -> bool {
     is_set("RPP_GPU", &["cpu"])
+}
+
+/// Reports whether a proof of the user's must fail rather than use the CPU.
+pub(crate) fn requires_gpu() -> bool {
+    has_gpu() && fallback_mode() == FallbackMode::Off
 }
 
 /// Reports whether the user has set a memory limit, which upstream would ignore.

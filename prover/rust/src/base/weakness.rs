@@ -22,7 +22,7 @@ pub enum Weakness {
     WeakHash,
     /// A message of a lookup needs no counterpart.
     UnsoundLookup,
-    /// The prover can choose periodic values. A key never has this weakness, because its AIRs fix them.
+    /// The prover can choose periodic values. A key never has this weakness, because its AIRs or its caller fix them.
     UnboundPeriodic,
     /// The parameters give fewer proven bits than the security floor.
     LowSecurity,

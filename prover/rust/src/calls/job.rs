@@ -39,7 +39,7 @@ impl<P> Job<P> {
         self.ticket.job_id()
     }
 
-    /// Waits until the job has ended, and returns its proof if upstream's verifier accepts it.
+    /// Waits until the job has ended, and returns its proof once that is verified.
     ///
     /// The time limit and the cancellation of the key's `Prover` apply to each call of this method.
     ///

@@ -3,19 +3,12 @@
 //! The cause is a wrong stand-in, or a revision of Plonky3 with other proofs, so it lasts. Without this
 //! record, every call of such a circuit would pay for both provers.
 
-use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
-
 use crate::Error;
 use crate::base::checksum::checksum;
+use crate::base::memo::Memo;
 use crate::export::call::{Call, export};
 
-const MAX_ENTRIES: usize = 1024;
-
-fn entries() -> MutexGuard<'static, BTreeMap<u64, Error>> {
-    static ENTRIES: Mutex<BTreeMap<u64, Error>> = Mutex::new(BTreeMap::new());
-    ENTRIES.lock().unwrap_or_else(PoisonError::into_inner)
-}
+static REJECTIONS: Memo<Error> = Memo::new();
 
 /// Identifies the circuit of a call and its heights.
 fn key(call: &dyn Call) -> Option<u64> {
@@ -30,19 +23,14 @@ fn key(call: &dyn Call) -> Option<u64> {
 
 /// Returns the error of an earlier call of the same circuit, if its proof was refused.
 pub(crate) fn recall(call: &dyn Call) -> Option<Error> {
-    if entries().is_empty() {
+    if REJECTIONS.is_empty() {
         return None;
     }
-    let key = key(call)?;
-    entries().get(&key).cloned()
+    REJECTIONS.get(key(call)?)
 }
 
 pub(crate) fn remember(call: &dyn Call, error: &Error) {
     if let Some(key) = key(call) {
-        let mut entries = entries();
-        if entries.len() == MAX_ENTRIES {
-            entries.pop_first();
-        }
-        entries.insert(key, error.clone());
+        REJECTIONS.insert(key, error.clone());
     }
 }

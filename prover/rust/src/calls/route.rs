@@ -93,7 +93,7 @@ impl Route {
         idempotency_key.map(check_idempotency_key).transpose()?;
         let deadline = &self.limits.begin();
         let dump = Dump::write(call);
-        let outline = checked_outline(call, deadline.accepted())?;
+        let outline = checked_outline(call, deadline.accepted(), self.identity().is_some())?;
         let threads = engine_threads(call);
         let submitted = match self.identity() {
             Some(identity) => {
@@ -105,8 +105,15 @@ impl Route {
                     },
                 )
             }
-            None => engine::prove(call, &outline, threads, None, deadline)
-                .map(|(proof, encoded)| (Source::Proof(proof), encoded)),
+            None => engine::prove(
+                call,
+                &outline,
+                threads,
+                None,
+                settings::requires_gpu(),
+                deadline,
+            )
+            .map(|(proof, encoded)| (Source::Proof(proof), encoded)),
         };
         let (source, encoded) = submitted.map_err(|error| self.explain(call, error))?;
         Ok(Job::new(Ticket {
@@ -233,12 +240,19 @@ fn deliver(
     replay: Option<&Replay>,
     deadline: &Deadline,
 ) -> Result<(Delivery, Encoded), Error> {
-    let outline = checked_outline(call, deadline.accepted())?;
+    let outline = checked_outline(call, deadline.accepted(), cluster.is_some())?;
     let threads = engine_threads(call);
     match cluster {
         Some(identity) => engine::prove_in_cluster(identity, call, &outline, threads, deadline)
             .map(|(bytes, encoded)| (Delivery::of(bytes), encoded)),
-        None => engine::prove(call, &outline, threads, replay, deadline),
+        None => engine::prove(
+            call,
+            &outline,
+            threads,
+            replay,
+            settings::requires_gpu(),
+            deadline,
+        ),
     }
 }
 

@@ -7,7 +7,7 @@ use crate::base::panics::{air_panicked, guarded};
 use crate::export::key::{stale, words_checksum};
 use crate::export::quotient::Quotient;
 use crate::export::reading::Reading;
-use crate::format::definition::{Circuit, Encoded, Outline, Shape, Table, encode};
+use crate::format::definition::{Circuit, Encoded, Outline, Shape, Table, encode, encode_unfixed};
 use crate::format::scheme::Hashing;
 
 /// The arguments of a call. The driver uses them as a trait object, so it is compiled only once.
@@ -64,16 +64,28 @@ pub(crate) trait Call {
 
 /// Returns the body of the definition and the statement.
 pub(crate) fn export(call: &dyn Call, outline: &Outline<'_>) -> Result<Encoded, Error> {
+    export_assuming(call, outline, None)
+}
+
+/// Is `export` for a call whose preprocessed values are assumed to have the given checksum, if there is one.
+pub(crate) fn export_assuming(
+    call: &dyn Call,
+    outline: &Outline<'_>,
+    assumed: Option<u64>,
+) -> Result<Encoded, Error> {
     let _span = tracing::info_span!("export").entered();
     guarded(|| {
         let circuit = Circuit {
             hashing: call.hashing()?,
             commitment: call.commitment()?,
         };
-        Ok(match call.reading().key() {
-            Some(key) => encode(outline, &circuit, &key.tables, key.record.values),
-            None => {
-                let values_checksum = values_checksum(call, outline);
+        Ok(match (call.reading().key(), &call.reading().periodic) {
+            (Some(key), None) => encode(outline, &circuit, &key.tables, key.record.values),
+            (Some(key), Some(periodic)) => {
+                encode_unfixed(outline, &circuit, &key.tables, periodic, key.record.values)
+            }
+            (None, _) => {
+                let values_checksum = assumed.unwrap_or_else(|| values_checksum(call, outline));
                 let tables = call.tables()?;
                 *call.reading().quotients.borrow_mut() = Quotient::of_tables(outline, &tables);
                 encode(outline, &circuit, &tables, values_checksum)
@@ -83,7 +95,7 @@ pub(crate) fn export(call: &dyn Call, outline: &Outline<'_>) -> Result<Encoded, 
     .map_err(air_panicked)?
 }
 
-fn values_checksum(call: &dyn Call, outline: &Outline<'_>) -> u64 {
+pub(crate) fn values_checksum(call: &dyn Call, outline: &Outline<'_>) -> u64 {
     let tables = outline.preprocessed_shapes().map(|(table, _)| table);
     let checksums = Vec::from_iter(tables.map(|table| call.preprocessed_checksum(table)));
     return_freed_columns(outline);

@@ -65,7 +65,6 @@ pub(crate) struct KeyState {
     pub tables: Vec<Table>,
     pub quotients: Vec<Quotient>,
     /// Whether the cluster is expected to have the right preprocessed values, so that a job is first submitted without them.
-    #[allow(dead_code, reason = "not every platform has an engine")]
     pub is_registered: AtomicBool,
 }
 

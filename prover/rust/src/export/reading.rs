@@ -12,6 +12,7 @@ use crate::base::debug_text::Fields;
 use crate::export::key::KeyState;
 use crate::export::quotient::Quotient;
 use crate::export::stand_in::StandIn;
+use crate::format::definition::PeriodicWords;
 
 /// What one call has learned about its configuration and its circuit: the fields of the PCS, or the
 /// stand-in or key that replaces them, and the quotient of each table.
@@ -25,6 +26,8 @@ pub(crate) struct Reading {
     pub not_for_cluster: Option<Error>,
     /// The call of a key takes its parameters and its tables from here.
     key: Option<Arc<KeyState>>,
+    /// The values that replace those of the key's periodic columns.
+    pub periodic: Option<Arc<PeriodicWords>>,
     /// The quotient of each table, once the export or upstream's prover has found it. A key keeps its own.
     pub quotients: RefCell<Vec<Quotient>>,
 }
@@ -38,8 +41,9 @@ impl Reading {
     }
 
     /// Returns the reading for a call of a key.
-    pub(crate) fn of(key: &Arc<KeyState>) -> Self {
+    pub(crate) fn of(key: &Arc<KeyState>, periodic: Option<Arc<PeriodicWords>>) -> Self {
         Self {
+            periodic,
             key: Some(key.clone()),
             ..Self::default()
         }

@@ -4,6 +4,7 @@ use super::graph::{Node, NodeId, Operation};
 use super::prime::Prime;
 use super::scheme::{Hashing, Parameters, Transcript, put_scheme};
 use super::{Put, saturate};
+use crate::Error;
 
 /// The most nodes of a table, and the most bytes of a body, that the engine reads.
 const MAX_NODES: usize = 1 << 22;
@@ -45,7 +46,39 @@ impl<'a> Outline<'a> {
             .min(tallest.unwrap_or(0));
         (0..self.shapes.len()).filter(move |&table| self.shapes[table].log_height < least)
     }
+
+    /// Says how to bring every table up to the Merkle cap.
+    pub(crate) fn cap_remedy(&self, cap_height: u32) -> String {
+        let heights = || self.shapes.iter().map(|shape| shape.log_height);
+        let log_cosets = self.parameters.log_cosets();
+        let lower = heights().min().unwrap_or(0) + log_cosets;
+        let log_rows = cap_height
+            .saturating_sub(log_cosets)
+            .min(heights().max().unwrap_or(0));
+        format!(
+            "Lower cap_height to {lower}, or pad every table to at least {} rows.",
+            1u64 << log_rows
+        )
+    }
+
+    /// Refuses a circuit whose proof has another format in this revision of Plonky3 than in the engine.
+    pub(crate) fn check_format(&self, hashing: &Hashing) -> Result<(), Error> {
+        let cap_height = hashing.cap_heights[0];
+        match self.tables_below_cap(cap_height).next() {
+            Some(table) if hashing.lowers_cap => Err(Error::Unsupported {
+                reason: format!(
+                    "table {table} is shorter than the Merkle cap with cap_height {cap_height}, \
+                     and this revision of Plonky3 then lowers the cap, which the engine does not"
+                ),
+                remedy: self.cap_remedy(cap_height),
+            }),
+            _ => Ok(()),
+        }
+    }
 }
+
+/// The words of each periodic column of each table.
+pub(crate) type PeriodicWords = [Vec<Vec<u32>>];
 
 /// The circuit of a table.
 #[derive(Default, Hash)]
@@ -114,12 +147,35 @@ pub(crate) fn encode(
     if body.len() > MAX_BODY_BYTES {
         body = encode_body(outline, circuit, tables, Periodic::Unfixed);
     }
+    let periodic = Vec::from_iter(tables.iter().map(|table| &table.periodic[..]));
+    with_statement(body, outline, circuit, &periodic, values_checksum)
+}
 
+/// Encodes a definition that serves any periodic values, and a statement with the given ones.
+pub(crate) fn encode_unfixed(
+    outline: &Outline<'_>,
+    circuit: &Circuit,
+    tables: &[Table],
+    periodic: &PeriodicWords,
+    values_checksum: u64,
+) -> Encoded {
+    let body = encode_body(outline, circuit, tables, Periodic::Unfixed);
+    let periodic = Vec::from_iter(periodic.iter().map(Vec::as_slice));
+    with_statement(body, outline, circuit, &periodic, values_checksum)
+}
+
+fn with_statement(
+    body: Vec<u8>,
+    outline: &Outline<'_>,
+    circuit: &Circuit,
+    periodic: &[&[Vec<u32>]],
+    values_checksum: u64,
+) -> Encoded {
     let start = &circuit.hashing.start;
     Encoded {
         body,
-        statement: encode_statement(outline, start, tables, |shape| &shape.public_values),
-        setting: encode_statement(outline, start, tables, |_| &[]),
+        statement: encode_statement(outline, start, periodic, |shape| &shape.public_values),
+        setting: encode_statement(outline, start, periodic, |_| &[]),
         values_checksum,
     }
 }
@@ -127,17 +183,17 @@ pub(crate) fn encode(
 fn encode_statement(
     outline: &Outline<'_>,
     start: &Transcript,
-    tables: &[Table],
+    periodic: &[&[Vec<u32>]],
     public_values: for<'a> fn(&'a Shape<'_>) -> &'a [u32],
 ) -> Vec<u8> {
     let prime = outline.parameters.prime;
-    let tables: Vec<_> = outline.shapes.iter().zip(tables).collect();
+    let tables: Vec<_> = outline.shapes.iter().zip(periodic).collect();
     let mut statement = b"RPPSTMT".to_vec();
     statement.push(if prime == Prime::Goldilocks { 2 } else { 1 });
-    statement.list(&tables, |out, (shape, table)| {
+    statement.list(&tables, |out, (shape, columns)| {
         out.word(shape.log_height);
         out.elements(prime, public_values(shape));
-        out.list(&table.periodic, |out, column| out.elements(prime, column));
+        out.list(columns, |out, column| out.elements(prime, column));
     });
     statement.elements(prime, &start.state);
     statement.bytes(&start.input);

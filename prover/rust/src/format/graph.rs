@@ -76,6 +76,22 @@ impl Graph {
         id
     }
 
+    /// Adds the nodes of another graph in their order, and returns their positions in this one.
+    pub(crate) fn append(&mut self, nodes: &[Node]) -> Vec<NodeId> {
+        let mut positions = Vec::with_capacity(nodes.len());
+        for &(operation, a, b) in nodes {
+            let node = match operation {
+                Operation::Sum | Operation::Difference | Operation::Product => {
+                    (operation, positions[a as usize], positions[b as usize])
+                }
+                Operation::Negation => (operation, positions[a as usize], b),
+                _ => (operation, a, b),
+            };
+            positions.push(self.add(node));
+        }
+        positions
+    }
+
     pub(crate) fn into_nodes(self) -> Vec<Node> {
         self.nodes
     }

@@ -14,7 +14,6 @@ pub(crate) const DIGEST_BYTES: usize = 32;
 pub(crate) type ReadPiece<'a> = dyn Fn(&mut dyn Read, usize) -> io::Result<()> + 'a;
 
 /// What the engine asks during a light set-up.
-#[allow(dead_code, reason = "not every platform has an engine")]
 pub(crate) enum Question {
     /// The weights for the sums of the tallest extensions' rows.
     Weights,
@@ -44,7 +43,6 @@ pub(crate) fn place(part: Option<&mut [u8]>, offset: usize, len: usize) -> io::R
 }
 
 /// Reads the contents of a piece frame, which have `len` bytes, straight into their part.
-#[allow(dead_code, reason = "not every platform has an engine")]
 pub(crate) fn read_piece(
     parts: &mut [&mut [u8]],
     stream: &mut dyn Read,

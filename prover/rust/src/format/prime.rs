@@ -23,6 +23,14 @@ impl Prime {
         }
     }
 
+    /// Returns the degrees of the supported extensions.
+    pub(crate) const fn degrees(self) -> [u32; 3] {
+        match self {
+            Self::KoalaBear | Self::BabyBear => [4, 5, 8],
+            Self::Goldilocks => [2, 3, 5],
+        }
+    }
+
     /// Returns the logarithm of the size of the largest domain.
     pub(crate) const fn two_adicity(self) -> u32 {
         (self as u64 - 1).trailing_zeros()

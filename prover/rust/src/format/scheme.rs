@@ -117,7 +117,7 @@ impl Parameters {
 }
 
 /// The parameters of hiding FRI.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct Hiding {
     pub random_codewords: u32,
     /// The salt elements in each leaf, which are as many in FRI's trees as in the others.
@@ -139,6 +139,8 @@ pub(crate) struct Grinding {
 pub(crate) struct Hashing {
     /// The cap heights of the trees over traces and of FRI's trees.
     pub cap_heights: [u32; 2],
+    /// Whether this revision of Plonky3 lowers a cap until it binds every table.
+    pub lowers_cap: bool,
     /// Either none or five permutations.
     pub permutations: Vec<Permutation>,
     /// The problem, if one of the permutations is weakened.

@@ -18,7 +18,6 @@ use crate::base::limits::Deadline;
 pub(crate) type JobId = [u8; 32];
 
 /// Waits for the end of a job, without a thread of its own.
-#[allow(dead_code, reason = "not every platform has an engine")]
 pub(crate) trait Waiter: Send {
     /// Reports whether anyone still wants the result.
     fn is_wanted(&self) -> bool;
@@ -31,5 +30,4 @@ pub(crate) trait Waiter: Send {
 }
 
 /// A job, and who waits for it.
-#[allow(dead_code, reason = "not every platform has an engine")]
 pub(crate) type Followed = (JobId, Box<dyn Waiter>);

@@ -3,13 +3,13 @@
 //! Only upstream's verifier can notice a wrong export, because the engine's verifier reads that export. Once upstream's
 //! verifier has accepted one proof of an export, the engine's verifier checks the later ones, on all cores.
 
-use std::collections::BTreeSet;
 use std::hash::{BuildHasher, RandomState};
-use std::sync::{LazyLock, RwLock};
+use std::sync::LazyLock;
 
 use serde::de::DeserializeOwned;
 
 use crate::Error;
+use crate::base::memo::Memo;
 use crate::base::panics::guarded;
 use crate::export::call::Call;
 use crate::format::definition::Encoded;
@@ -17,17 +17,13 @@ use crate::format::definition::Encoded;
 /// Upstream's verifier, together with the caller's configuration, AIRs and public values.
 pub(crate) type Verifier<'a, P> = dyn Fn(&P) -> Result<(), String> + 'a;
 
-const MAX_CONFIRMED: usize = 1024;
-
-/// The exports of which upstream's verifier has accepted a proof. Nobody waits for the lock, which may have been held
-/// at a fork. An export that is missed only costs another run of that verifier.
-static CONFIRMED: RwLock<BTreeSet<ExportId>> = RwLock::new(BTreeSet::new());
+/// The exports of which upstream's verifier has accepted a proof. One that is forgotten only costs another run of that verifier.
+static CONFIRMED: Memo<()> = Memo::new();
 
 /// Stands for the types, the configuration, the circuit and the heights of a call.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy)]
 pub(crate) struct ExportId(u64);
 
-#[allow(dead_code, reason = "not every platform has an engine")]
 impl ExportId {
     /// Returns `None` if the export does not determine which proofs upstream's verifier accepts.
     pub(crate) fn of(call: &dyn Call, encoded: &Encoded) -> Option<Self> {
@@ -38,7 +34,10 @@ impl ExportId {
             // The engine verifies a proof before its conversion, and not afterwards.
             _ if call.converts() => None,
             // A key owns its configuration and its AIRs.
-            Some(key) => Some(Self(HASH.hash_one((call.types(), key.serial)))),
+            Some(key) => {
+                let export = (key.serial, reading.periodic.is_some());
+                Some(Self(HASH.hash_one((call.types(), export))))
+            }
             // The configuration can change while its stand-in stays the same.
             None if reading.stand_in.is_some() => None,
             None => {
@@ -49,16 +48,7 @@ impl ExportId {
     }
 
     pub(crate) fn is_confirmed(self) -> bool {
-        CONFIRMED.try_read().is_ok_and(|ids| ids.contains(&self))
-    }
-
-    fn confirm(self) {
-        if let Ok(mut ids) = CONFIRMED.try_write() {
-            if ids.len() == MAX_CONFIRMED {
-                ids.pop_first();
-            }
-            ids.insert(self);
-        }
+        CONFIRMED.get(self.0).is_some()
     }
 }
 
@@ -100,7 +90,7 @@ impl Delivery {
             )));
         }
         if let Some(export) = self.export {
-            export.confirm();
+            CONFIRMED.insert(export.0, ());
         }
         Ok(proof)
     }

@@ -205,6 +205,7 @@ pub(super) fn flaws(outline: &Outline<'_>, tables: &[Table]) -> Vec<Flaw> {
             weakness: Weakness::UnsoundLookup,
             problem: format!("{subject} {problem}"),
             remedy: remedy.into(),
+            obstacle: None,
         })
     };
     buses.into_iter().filter_map(describe).collect()

@@ -8,6 +8,9 @@ use crate::format::scheme::Parameters;
 /// An attacker could search a salt with fewer bits.
 const MIN_SALT_BITS: u32 = 124;
 
+/// Salts of so many elements are long enough in every field, and the crate reads them without the feature `any-salt`.
+const USUAL_SALT: u32 = 4;
+
 /// Returns the height at which a table's random rows outnumber the values that a proof reveals of a column.
 pub(crate) fn least_hiding_rows(parameters: &Parameters, opens_next: bool) -> u64 {
     let points = 1 + u64::from(opens_next);
@@ -21,6 +24,7 @@ pub(crate) fn leaks(outline: &Outline<'_>) -> Vec<Flaw> {
         return flaws;
     };
 
+    let obstacle = (parameters.format > 7).then_some("Plonky3's verifier rejects such a proof");
     let (codewords, degree) = (hiding.random_codewords, parameters.degree);
     if codewords < degree {
         flaws.push(Flaw {
@@ -29,7 +33,8 @@ pub(crate) fn leaks(outline: &Outline<'_>) -> Vec<Flaw> {
                 "hiding FRI has {codewords} random codewords, \
                  but an extension of degree {degree} needs at least {degree}"
             ),
-            remedy: "Give HidingFriPcs more random codewords.".into(),
+            remedy: format!("Give HidingFriPcs {degree} random codewords."),
+            obstacle: obstacle.or((codewords == 0).then_some("the prover needs at least one")),
         });
     }
 
@@ -43,7 +48,8 @@ pub(crate) fn leaks(outline: &Outline<'_>) -> Vec<Flaw> {
                 problem: format!(
                     "table {table} has {rows} rows, but {queries} queries need at least {least} to hide it"
                 ),
-                remedy: "Use taller tables or fewer queries.".into(),
+                remedy: format!("Pad the table to {} rows.", least.next_power_of_two()),
+                obstacle,
             });
         }
     }
@@ -57,7 +63,8 @@ pub(crate) fn leaks(outline: &Outline<'_>) -> Vec<Flaw> {
                 "the Merkle trees have salts of {salt} elements, \
                  so an attacker can test guesses against the hashes of unopened rows"
             ),
-            remedy: format!("Use MerkleTreeHidingMmcs with salts of at least {least} elements."),
+            remedy: format!("Use MerkleTreeHidingMmcs with salts of {USUAL_SALT} elements."),
+            obstacle: None,
         });
     }
     flaws

@@ -7,9 +7,10 @@ mod flaw;
 pub(crate) mod hash;
 mod lookups;
 mod masks;
+mod repair;
 mod rules;
 mod security;
 
 pub(crate) use flaw::refuse;
 pub(crate) use masks::{leaks, least_hiding_rows};
-pub(crate) use rules::{Tolerance, unsound};
+pub(crate) use rules::{Tolerance, below_cap, unsound};

@@ -3,21 +3,19 @@
 //! The package `prover/system/soundness` of rpp-node explains the terms and cites their sources. The result is
 //! the same, except that each constraint counts with the greatest degree that its quotient chunks can hold.
 
-use super::flaw::Flaw;
-use crate::Weakness;
-use crate::format::definition::{Outline, Table};
+use crate::format::definition::{Outline, Shape, Table};
 use crate::format::scheme::Parameters;
 
 /// The cost of a collision of the commitments.
-const DIGEST_BITS: f64 = 123.0;
+pub(super) const DIGEST_BITS: f64 = 123.0;
 /// Further queries do not count.
-const MAX_QUERIES: u32 = 4096;
+pub(super) const MAX_QUERIES: u32 = 4096;
 /// A greater arity can stand for "no limit".
 const USUAL_LOG_ARITY: u32 = 8;
 
 /// What the bits depend on in a circuit.
 #[derive(Default)]
-struct Counts {
+pub(super) struct Counts {
     /// The logarithm of the greatest number of committed rows before the extension.
     log_height: u32,
     /// The most constraints of one table, including those of its lookups.
@@ -34,8 +32,13 @@ struct Counts {
 }
 
 impl Counts {
-    fn of(outline: &Outline<'_>, tables: &[Table]) -> Self {
-        let parameters = &outline.parameters;
+    /// Counts a circuit with these parameters, whose tables are padded to at least `2^log_least` rows.
+    pub(super) fn of(
+        parameters: &Parameters,
+        shapes: &[Shape<'_>],
+        tables: &[Table],
+        log_least: u32,
+    ) -> Self {
         let degree = f64::from(parameters.degree);
         let random_columns = parameters
             .hiding
@@ -46,7 +49,8 @@ impl Counts {
             message_width: 1,
             ..Self::default()
         };
-        for (table, shape) in tables.iter().zip(&outline.shapes) {
+        for (table, shape) in tables.iter().zip(shapes) {
+            let log_height = shape.log_height.max(log_least);
             let chunks = (table.log_chunks as f64).exp2();
             let mut constraints = table.constraints.len();
             counts.open(shape.width as f64 + random_columns, table.opens_next_main);
@@ -64,10 +68,10 @@ impl Counts {
                 counts.open(degree + random_columns, false);
             }
             for message in table.lookups.iter().flat_map(|column| &column.messages) {
-                counts.messages += f64::from(shape.log_height).exp2();
+                counts.messages += f64::from(log_height).exp2();
                 counts.message_width = counts.message_width.max(message.fields.len());
             }
-            let log_committed = shape.log_height + parameters.log_masking();
+            let log_committed = log_height + parameters.log_masking();
             counts.log_height = counts.log_height.max(log_committed);
             counts.constraints = counts.constraints.max(constraints);
             counts.chunks = counts.chunks.max(chunks);
@@ -129,8 +133,33 @@ fn regimes(parameters: &Parameters, counts: &Counts) -> Vec<Regime> {
     regimes
 }
 
-/// Returns the least term of a regime.
-fn bound(parameters: &Parameters, counts: &Counts, regime: &Regime) -> f64 {
+/// The bits of each source of error in one regime.
+pub(super) struct Terms {
+    /// The least of the terms that no parameter raises.
+    pub fixed: f64,
+    pub lookup: f64,
+    pub out_of_domain: f64,
+    pub batching: f64,
+    pub fold: f64,
+    pub query: f64,
+    /// What each further query adds to the last term.
+    pub per_query: f64,
+}
+
+impl Terms {
+    fn least(&self) -> f64 {
+        let terms = [
+            self.lookup,
+            self.out_of_domain,
+            self.batching,
+            self.fold,
+            self.query,
+        ];
+        terms.into_iter().fold(self.fixed, f64::min)
+    }
+}
+
+fn terms(parameters: &Parameters, counts: &Counts, regime: &Regime) -> Terms {
     let field = f64::from(parameters.degree) * (parameters.prime as u64 as f64).log2();
     let term =
         |bad_challenges: f64, grinding: u32| field - bad_challenges.log2() + f64::from(grinding);
@@ -152,52 +181,30 @@ fn bound(parameters: &Parameters, counts: &Counts, regime: &Regime) -> f64 {
     let queries = f64::from(parameters.queries.min(MAX_QUERIES));
     let lookup_roots = counts.messages * (counts.message_width as f64 + 2.0);
     // A source of error that the circuit lacks has no bad challenges, so its term is infinite.
-    let terms = [
-        term(regime.list * counts.constraints as f64, 0),
-        term(regime.list * identity_degree, grinding.out_of_domain),
-        term(regime.folding_gap * folding_powers, grinding.fold),
-        term(
+    Terms {
+        fixed: term(regime.list * counts.constraints as f64, 0).min(DIGEST_BITS),
+        lookup: term(lookup_roots, grinding.lookup),
+        out_of_domain: term(regime.list * identity_degree, grinding.out_of_domain),
+        batching: term(
             regime.batching_gap * (counts.functions - 1.0),
             grinding.batching,
         ),
-        term(lookup_roots, grinding.lookup),
-        f64::from(grinding.query) - queries * regime.agreement.log2(),
-    ];
-    terms.into_iter().fold(DIGEST_BITS, f64::min)
-}
-
-fn proven_bits(parameters: &Parameters, counts: &Counts) -> f64 {
-    let regimes = regimes(parameters, counts).into_iter();
-    let bounds = regimes.map(|regime| bound(parameters, counts, &regime));
-    bounds.fold(0.0, f64::max)
-}
-
-/// Returns a flaw if the circuit has fewer proven bits than the floor.
-pub(super) fn below_floor(outline: &Outline<'_>, tables: &[Table], floor: u32) -> Option<Flaw> {
-    let (parameters, counts) = (&outline.parameters, Counts::of(outline, tables));
-    let bits = proven_bits(parameters, &counts);
-    if bits >= f64::from(floor) {
-        return None;
+        fold: term(regime.folding_gap * folding_powers, grinding.fold),
+        query: f64::from(grinding.query) - queries * regime.agreement.log2(),
+        per_query: -regime.agreement.log2(),
     }
-    let falls_short = |&queries: &u32| {
-        let more = Parameters {
-            queries,
-            ..parameters.clone()
-        };
-        proven_bits(&more, &counts) < f64::from(floor)
-    };
-    let candidates = Vec::from_iter(parameters.queries..=MAX_QUERIES);
-    let remedy = match candidates.get(candidates.partition_point(falls_short)) {
-        Some(enough) => format!("Raise num_queries from {} to {enough}.", parameters.queries),
-        None if counts.log_height == 0 => "Add rows to a table.".into(),
-        None => "No number of queries suffices, so use an extension field of higher degree, \
-                 shorter tables or fewer columns."
-            .into(),
-    };
-    let rounded_down = (bits * 100.0).floor() / 100.0;
-    Some(Flaw {
-        weakness: Weakness::LowSecurity,
-        problem: format!("{rounded_down:.2} proven bits are below the security floor of {floor}"),
-        remedy,
-    })
+}
+
+/// Returns the terms of every regime. The circuit has the bits of the best one.
+pub(super) fn all_terms(parameters: &Parameters, counts: &Counts) -> Vec<Terms> {
+    let regimes = regimes(parameters, counts).into_iter();
+    regimes
+        .map(|regime| terms(parameters, counts, &regime))
+        .collect()
+}
+
+pub(super) fn proven_bits(outline: &Outline<'_>, tables: &[Table]) -> f64 {
+    let counts = Counts::of(&outline.parameters, &outline.shapes, tables, 0);
+    let regimes = all_terms(&outline.parameters, &counts);
+    regimes.iter().map(Terms::least).fold(0.0, f64::max)
 }

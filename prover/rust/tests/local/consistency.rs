@@ -32,6 +32,14 @@ fn changed_preprocessed_values_are_refused_by_a_cold_and_a_warm_engine() {
     assert_changed_values_are_refused(&rpp::Prover::local().unwrap());
 }
 
+// With a GPU, a later call compares the values only after its request.
+#[test]
+fn changed_preprocessed_values_are_refused_during_the_proof() {
+    Isolated::new().env("RPP_GPU", "cuda:999").warns(&["the CPU"], || {
+        assert_changed_values_are_refused(&rpp::Prover::local().unwrap());
+    });
+}
+
 #[test]
 fn changed_preprocessed_values_are_refused_after_their_circuit_is_registered() {
     let data = scratch().join("dev");

@@ -1,5 +1,5 @@
 //! A call runs each AIR once symbolically, and the first call of a circuit also in upstream's verifier. A key makes the
-//! symbolic run in its set-up, and a second one for a table with lookups.
+//! symbolic run in its set-up. The second run of a table with lookups has its own thread, unless there is only one.
 
 use super::circuits::{Config, Counter, Done, EVALUATIONS, F, PLAIN, PORTS, Port, ROWS, config, config_with_queries, local};
 use super::p3::batch_stark::{self, BatchProof};
@@ -46,10 +46,11 @@ fn a_key_evaluates_each_air_symbolically_only_in_its_set_up() {
     assert_eq!(counted(|| key.submit(&Counter::trace(), &[F::ZERO]).unwrap().wait().unwrap()).1, LATER);
 
     let (traces, publics) = ([Port::trace(0..ROWS), Port::trace((0..ROWS).rev())], [vec![], vec![]]);
+    let has_one_thread = std::thread::available_parallelism().is_ok_and(|cores| cores.get() == 1);
     let (key, runs) = counted(|| local().setup(config(), PORTS, &[LOG_ROWS; 2]).unwrap());
     let (proof, proving) = counted(|| key.prove(&traces, &publics).unwrap());
     let ((), verifying) = counted(|| key.verify(&proof, &publics).unwrap());
-    assert_eq!([runs, proving, verifying], [2, 1, 1].map(|each| each * PORTS.len()));
+    assert_eq!([runs, proving, verifying], [1 + usize::from(has_one_thread), 1, 1].map(|each| each * PORTS.len()));
     let (_, data) = Port::batch(key.config(), &traces);
     assert_eq!(format!("{:?}", key.common().lookups), format!("{:?}", data.common.lookups));
 }

@@ -51,6 +51,19 @@ fn the_report_and_the_statistics_name_the_gpu() {
 }
 
 #[test]
+fn the_trial_of_a_stand_in_needs_no_gpu() {
+    let test = with_gpu()
+        .env("RPP_GPU", "cuda:9")
+        .env("RPP_FALLBACK", "off");
+    test.warns(&["no GPU is named cuda:9"], || {
+        let prover = local().like(&config());
+        prover
+            .setup_uni(crate::stand_in::own_config(), PLAIN, 5)
+            .unwrap();
+    });
+}
+
+#[test]
 fn only_a_call_that_may_fall_back_gets_the_cpu() {
     let causes = [
         ("RPP_GPU", "cuda:9", "no GPU is named cuda:9"),

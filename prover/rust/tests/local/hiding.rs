@@ -139,8 +139,8 @@ fn a_refusal_is_upstreams_own_error() {
     let causes = [
         "has 3 random codewords",
         "has 0 random codewords",
-        "taller tables",
-        "taller tables",
+        "Pad the table to 64 rows",
+        "Pad the table to 64 rows",
     ];
     Isolated::new()
         .env("RPP_FALLBACK", "unsupported")

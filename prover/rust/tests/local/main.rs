@@ -61,6 +61,7 @@ macro_rules! release {
             #[allow(unused_imports)]
             #[path = $crates]
             mod p3;
+            mod periodic;
             mod permutation_columns;
             pub mod power;
             mod proofs;

@@ -21,6 +21,8 @@ enum Late {
     PackedChallenge,
     /// The cell is this power of itself. A high degree lets upstream pack more messages into a column.
     Power(u64),
+    /// Nothing, and it declares its messages only without permutation columns.
+    EarlyMessages,
 }
 
 fn ones() -> RowMajorMatrix<F> {
@@ -46,6 +48,9 @@ impl<AB: PermutationAirBuilder<F = F> + InteractionBuilder> Air<AB> for Late {
         let cell: AB::Expr = builder.main().current_slice()[0].into();
         let fixed = builder.preprocessed().current_slice()[0];
         builder.assert_eq(cell.exp_u64(3), fixed);
+        if matches!(self, Self::EarlyMessages) && !builder.permutation_randomness().is_empty() {
+            return;
+        }
         for count in [1, -1, 1, -1] {
             builder.push_interaction("wire", [cell.clone()], count);
         }
@@ -54,6 +59,7 @@ impl<AB: PermutationAirBuilder<F = F> + InteractionBuilder> Air<AB> for Late {
             return;
         };
         match *self {
+            Self::EarlyMessages => {}
             Self::PackedChallenge if !is_packed => {}
             Self::Challenge | Self::PackedChallenge => builder.assert_zero_ext(challenge.into() * (cell - F::ONE)),
             Self::Power(degree) => builder.assert_eq(cell.exp_u64(degree), cell),
@@ -85,7 +91,7 @@ fn an_unsupported_constraint_is_refused_with_a_key_and_without() {
 
 #[test]
 fn a_supported_constraint_gives_upstreams_proof() {
-    for air in [Late::Power(2), Late::Power(5)] {
+    for air in [Late::Power(2), Late::Power(5), Late::EarlyMessages] {
         let (airs, trace, publics) = ([air], ones(), [Vec::new()]);
         let traces = [&trace];
         let instances = StarkInstance::new_multiple(&airs, &traces, &publics);

@@ -87,6 +87,8 @@ macro_rules! assert_provers_refuse {
                 refusal(key.submit(&traces, &publics)),
             ];
             assert_eq!(refusals, [Some(weakness); 4]);
+            let remedy = key.prove(&traces, &publics).err().unwrap().remedy().to_owned();
+            assert_eq!(remedy.contains("RPP_ACCEPT_WEAKNESS"), can_prove, "{remedy}");
 
             let accepting = prover.clone().accept_weakness(weakness);
             if can_prove {
@@ -191,8 +193,34 @@ fn keys_and_checks_have_the_floor_of_the_commands() {
     assert_eq!(refusal(verifier.load_uni(circuits::config(), PREPROCESSED, &saved)), Some(Weakness::LowSecurity));
 }
 
+/// Returns the number that follows these words in the remedy of a refusal.
+#[track_caller]
+fn advised<T>(result: Result<T, Error>, words: &str) -> usize {
+    let error = result.err().unwrap();
+    let (_, rest) = error.remedy().split_once(words).unwrap_or_else(|| panic!("{error:?}"));
+    rest.split([' ', ',', '.']).next().unwrap().parse().unwrap()
+}
+
 #[test]
-fn a_key_has_the_proven_bits_that_the_commands_print() {
+fn each_remedy_works_and_nothing_smaller_does() {
+    macro_rules! assert_remedy {
+        ($words:literal, $wrong:expr, $smaller:expr, |$number:ident| $config:expr, $airs:expr) => {{
+            let set_up = |$number: usize| local().setup($config, $airs, &log_rows(&$airs));
+            let number = advised(set_up($wrong), $words);
+            set_up(number).unwrap();
+            assert!(refusal(set_up($smaller(number))).is_some(), $words);
+        }};
+    }
+    assert_remedy!("Pad the table to ", 4, |rows| rows / 2, |rows| config_with_queries(40, 2), [fixed(rows, 0)]);
+    assert_remedy!("Give HidingFriPcs ", 1, |count| count - 1, |count| config_with([1, 2, 3].map(rng), 0, count), [fixed(32, 0)]);
+    assert_eq!(advised(local().setup(unsalted(), [fixed(32, 0)], &[5]), "salts of "), 4);
+    local().setup(salted::config(0, 1), [fixed(32, 0)], &[5]).unwrap();
+    assert_remedy!("Lower cap_height to ", 6, |cap| cap + 1, |cap| circuits::config_with_cap(cap), [fixed(32, 0), fixed(2, 1)]);
+    assert_remedy!("pad every table to at least ", 2, |rows| rows / 2, |rows| circuits::config_with_cap(6), [fixed(32, 0), fixed(rows, 1)]);
+}
+
+#[test]
+fn a_key_has_the_proven_bits_and_the_remedies_that_the_commands_print() {
     let directory = scratch();
     Isolated::new().env("RPP_DUMP", &directory).warns(&["RPP_DUMP is set"], || {
         // A prover without an engine makes no proof, but it writes the files.
@@ -211,6 +239,11 @@ fn a_key_has_the_proven_bits_that_the_commands_print() {
                 let report = inspect.arg("--statement").arg(stem.with_extension("statement")).output().unwrap();
                 let report = String::from_utf8(report.stdout).unwrap();
                 assert!(report.contains(&format!("{bits} bits proven")), "{error}\n{report}");
+
+                if let Err(error) = nobody.setup($config, $airs, &log_rows(&$airs)) {
+                    let remedy = error.remedy().split_once(". To accept").unwrap().0;
+                    assert!(report.to_lowercase().contains(&remedy.to_lowercase()), "{remedy}\n{report}");
+                }
             }};
         }
         for (queries, log_blowup) in [(2, 1), (30, 3), (100, 1), (120, 2), (400, 4)] {

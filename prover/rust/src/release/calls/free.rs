@@ -26,6 +26,7 @@ use super::facts::{
     output, success, with_bounds,
 };
 use super::p3;
+use super::platform::refuse_hiding_without_engine;
 use super::symbolic::QuotientAir;
 use crate::base::erased::Type;
 use crate::base::freeing::release;
@@ -59,7 +60,7 @@ macro_rules! declare {
         /// Proves one trace, in place of `p3_uni_stark::prove`.
         ///
         /// The engine makes the proof. Unless they hide, small proofs and those that the engine cannot make
-        /// [fall back](crate#fallback) to upstream's prover. Upstream's verifier checks either proof with `config`.
+        /// [fall back](crate#fallback) to upstream's prover. Either proof is verified.
         #[doc = error_docs!()]
         ///
         /// # Panics
@@ -109,6 +110,7 @@ macro_rules! declare {
             $(SC::Challenger: $challenger,)?
             A: QuotientAir<SC> + for<'a> Air<VerifierConstraintFolder<'a, SC>>,
         {
+            const { refuse_hiding_without_engine::<SC>() };
             let call = Uni { config, air, trace: &trace, public_values, preprocessed, reading: like::reading(config) };
             match driver::offer(&call) {
                 Ok(proof) => {
@@ -165,6 +167,7 @@ macro_rules! declare {
             <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::ProverData: Sync,
             <SC::Pcs as Pcs<SC::Challenge, SC::Challenger>>::Commitment: Sync,
         {
+            const { refuse_hiding_without_engine::<SC>() };
             let call = Batch::new(config, instances, prover_data, like::reading(config));
             driver::offer(&call).map(success).unwrap_or_else(|fallback| {
                 let output = p3::batch_stark::prove_batch(config, instances, prover_data);

@@ -18,6 +18,7 @@ use super::export::verified_air::VerifiedAir;
 use super::facts::VerifierConstraintFolderWithLookups;
 use super::owned::{Owned, heights, reporting, verdict};
 use super::p3;
+use super::periodic::GivenColumns;
 use super::prover::Prover;
 use super::set_up::light::{self, Origin};
 use super::symbolic::IS_06;
@@ -31,9 +32,11 @@ use crate::{Error, Job};
 ///
 /// The key owns its configuration and its AIRs, and its clones share them. It is `Send` and `Sync` if they
 /// are. It never calls upstream's prover, and never draws from the configuration's generators.
+/// Neither may change while the key lives, because upstream's verifier checks only its first proof.
 pub struct Key<SC: StarkGenericConfig, A> {
     owned: Arc<Owned<SC, A, CommonData<SC>>>,
     route: Route,
+    periodic: Option<GivenColumns<Val<SC>>>,
 }
 
 impl Prover {
@@ -96,7 +99,11 @@ impl Prover {
             Ok((state, data.common))
         })?;
         let route = self.route.clone();
-        Ok(Key { owned, route })
+        Ok(Key {
+            owned,
+            route,
+            periodic: None,
+        })
     }
 }
 
@@ -252,14 +259,12 @@ where
         public_values: &[Vec<Val<SC>>],
     ) -> Result<(), String> {
         self.owned.check_heights(&proof.degree_bits)?;
-        verify_batch(
-            self.config(),
-            &VerifiedAir::batch(self.airs(), self.owned.quotients(), &proof.degree_bits),
-            proof,
-            public_values,
-            self.common(),
-        )
-        .map_err(|error| format!("{error:?}"))
+        let mut airs = VerifiedAir::batch(self.airs(), self.owned.quotients(), &proof.degree_bits);
+        for (table, air) in airs.iter_mut().enumerate() {
+            air.periodic = self.periodic.as_ref().map(|given| &given.values[table][..]);
+        }
+        verify_batch(self.config(), &airs, proof, public_values, self.common())
+            .map_err(|error| format!("{error:?}"))
     }
 
     fn with_call<T>(
@@ -275,7 +280,9 @@ where
                 instances: &batch::instances(self.airs(), &traces, public_values)?,
                 common: self.common(),
                 tree: None,
-                reading: self.owned.begin(&self.route, &traces)?,
+                reading: self
+                    .owned
+                    .begin(&self.route, self.periodic.as_ref(), &traces)?,
             })
         })
     }
@@ -315,9 +322,28 @@ impl<SC: StarkGenericConfig, A> Key<SC, A> {
     #[must_use]
     pub fn with_prover(&self, prover: &Prover) -> Self {
         Self {
-            owned: self.owned.clone(),
             route: self.route.moved_to(&prover.route),
+            ..self.clone()
         }
+    }
+
+    /// Returns a clone that proves and verifies with these periodic columns in place of those of its AIRs.
+    ///
+    /// Each table must have as many periodic columns as the AIR, with the same periods. The clone shares the set-up, the engine's key and the
+    /// cluster's circuit with every other such clone. [`to_bytes`](Self::to_bytes) does not save the columns.
+    /// The AIRs keep their own columns, so verify with the clone, and do not pass them to upstream's verifier.
+    ///
+    /// **A verifier must choose the values itself**, or derive them from the public values. The transcript does not bind
+    /// them, so a prover that supplied them could prove a false statement.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Error::Invalid`] if the number or the periods of the columns differ.
+    pub fn with_periodic_columns(&self, columns: Vec<Vec<Vec<Val<SC>>>>) -> Result<Self, Error> {
+        Ok(Self {
+            periodic: Some(GivenColumns::new(columns, self.owned.tables())?),
+            ..self.clone()
+        })
     }
 }
 
@@ -326,6 +352,7 @@ impl<SC: StarkGenericConfig, A> Clone for Key<SC, A> {
         Self {
             owned: self.owned.clone(),
             route: self.route.clone(),
+            periodic: self.periodic.clone(),
         }
     }
 }

@@ -12,6 +12,8 @@ use p3::uni_stark::{StarkGenericConfig, Val};
 
 use super::export::{config, like};
 use super::p3;
+use super::periodic::GivenColumns;
+use super::platform::refuse_hiding_without_engine;
 use super::prover::Prover;
 use super::set_up::light::{Origin, Request};
 use super::set_up::trial;
@@ -22,6 +24,7 @@ use crate::export::key::KeyState;
 use crate::export::quotient::Quotient;
 use crate::export::reading::Reading;
 use crate::export::stand_in::StandIn;
+use crate::format::definition::Table;
 
 /// The engine proves no taller table.
 const MAX_LOG_ROWS: usize = 30;
@@ -118,8 +121,10 @@ where
     pub(super) fn begin(
         &self,
         route: &Route,
+        periodic: Option<&GivenColumns<Val<SC>>>,
         traces: &[&RowMajorMatrix<Val<SC>>],
     ) -> Result<Reading, Error> {
+        const { refuse_hiding_without_engine::<SC>() };
         for (table, trace) in traces.iter().enumerate() {
             self.check_size(table, trace)?;
         }
@@ -130,7 +135,10 @@ where
             trial::admit(&self.config, stand_in, &route.limits.begin())?;
             self.is_admitted.store(true, Relaxed);
         }
-        Ok(Reading::of(&self.state))
+        Ok(Reading::of(
+            &self.state,
+            periodic.map(|given| given.words.clone()),
+        ))
     }
 
     /// Returns traces of the key's sizes. Nothing reads their cells, so the system need not provide the memory.
@@ -171,6 +179,10 @@ where
 impl<SC, A, V> Owned<SC, A, V> {
     pub(super) fn quotients(&self) -> &[Quotient] {
         &self.state.quotients
+    }
+
+    pub(super) fn tables(&self) -> &[Table] {
+        &self.state.tables
     }
 
     pub(super) fn to_bytes(&self) -> Vec<u8> {

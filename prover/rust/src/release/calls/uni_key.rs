@@ -16,6 +16,7 @@ use super::export::uni::{self, Uni};
 use super::export::verified_air::VerifiedAir;
 use super::owned::{Owned, heights, reporting, verdict};
 use super::p3;
+use super::periodic::GivenColumns;
 use super::prover::Prover;
 use super::set_up::light::{self, Origin};
 use super::symbolic::IS_06;
@@ -29,9 +30,11 @@ use crate::{Error, Job};
 ///
 /// The key owns its configuration and its AIR, and its clones share them. It is `Send` and `Sync` if they
 /// are. It never calls upstream's prover, and never draws from the configuration's generators.
+/// Neither may change while the key lives, because upstream's verifier checks only its first proof.
 pub struct UniKey<SC: StarkGenericConfig, A> {
     owned: Arc<Owned<SC, A, Option<PreprocessedVerifierKey<SC>>>>,
     route: Route,
+    periodic: Option<GivenColumns<Val<SC>>>,
 }
 
 impl Prover {
@@ -83,7 +86,11 @@ impl Prover {
             Ok((state, verifier_key))
         })?;
         let route = self.route.clone();
-        Ok(UniKey { owned, route })
+        Ok(UniKey {
+            owned,
+            route,
+            periodic: None,
+        })
     }
 }
 
@@ -222,13 +229,15 @@ where
 
     fn run_verifier(&self, proof: &Proof<SC>, public_values: &[Val<SC>]) -> Result<(), String> {
         self.owned.check_heights(&[proof.degree_bits])?;
+        let mut air = VerifiedAir::new(
+            self.air(),
+            self.owned.quotients().first(),
+            proof.degree_bits,
+        );
+        air.periodic = self.periodic.as_ref().map(|given| &given.values[0][..]);
         verify_with_preprocessed(
             self.config(),
-            &VerifiedAir::new(
-                self.air(),
-                self.owned.quotients().first(),
-                proof.degree_bits,
-            ),
+            &air,
             proof,
             public_values,
             self.verifier_key(),
@@ -249,7 +258,9 @@ where
                 trace,
                 public_values,
                 preprocessed: None,
-                reading: self.owned.begin(&self.route, &[trace])?,
+                reading: self
+                    .owned
+                    .begin(&self.route, self.periodic.as_ref(), &[trace])?,
             })
         })
     }
@@ -289,9 +300,28 @@ impl<SC: StarkGenericConfig, A> UniKey<SC, A> {
     #[must_use]
     pub fn with_prover(&self, prover: &Prover) -> Self {
         Self {
-            owned: self.owned.clone(),
             route: self.route.moved_to(&prover.route),
+            ..self.clone()
         }
+    }
+
+    /// Returns a clone that proves and verifies with these periodic columns in place of those of its AIR.
+    ///
+    /// The list must have as many periodic columns as the AIR, with the same periods. The clone shares the set-up, the engine's key and the
+    /// cluster's circuit with every other such clone. [`to_bytes`](Self::to_bytes) does not save the columns.
+    /// The AIRs keep their own columns, so verify with the clone, and do not pass them to upstream's verifier.
+    ///
+    /// **A verifier must choose the values itself**, or derive them from the public values. The transcript does not bind
+    /// them, so a prover that supplied them could prove a false statement.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Error::Invalid`] if the number or the periods of the columns differ.
+    pub fn with_periodic_columns(&self, columns: Vec<Vec<Val<SC>>>) -> Result<Self, Error> {
+        Ok(Self {
+            periodic: Some(GivenColumns::new(vec![columns], self.owned.tables())?),
+            ..self.clone()
+        })
     }
 }
 
@@ -300,6 +330,7 @@ impl<SC: StarkGenericConfig, A> Clone for UniKey<SC, A> {
         Self {
             owned: self.owned.clone(),
             route: self.route.clone(),
+            periodic: self.periodic.clone(),
         }
     }
 }

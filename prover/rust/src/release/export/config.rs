@@ -1,15 +1,11 @@
 //! Reads the caller's configuration.
 
-use std::any::{Any, TypeId};
-use std::ops::Range;
-
-use p3::maybe_rayon::prelude::{IntoParallelIterator, current_num_threads};
 use p3::uni_stark::StarkGenericConfig;
 
 use super::facts::{FORMAT, outer_grinding};
 use super::known::{FIELDS, Known, recognise};
 use super::symbolic::IS_06;
-use super::{constants, p3};
+use super::{cap, constants, p3};
 use crate::Error;
 use crate::base::debug_text::Fields;
 use crate::base::erased::Erased;
@@ -86,13 +82,6 @@ pub(crate) fn quotient_defect(
     })
 }
 
-/// Returns the size of the current rayon pool, if upstream's feature `parallel` is on.
-pub(crate) fn pool_size() -> Option<usize> {
-    // Without the feature, upstream's parallel iterator over a range is the range itself.
-    let serial = (0..0usize).into_par_iter().type_id() == TypeId::of::<Range<usize>>();
-    (!serial).then(current_num_threads)
-}
-
 fn read_parameters(
     known: &Known<'_>,
     reading: &Reading,
@@ -158,6 +147,7 @@ fn read_hashing(
         };
         return Ok(Hashing {
             cap_heights,
+            lowers_cap: cap::is_lowered(),
             permutations: Vec::new(),
             weakness: None,
             start,
@@ -186,6 +176,7 @@ fn read_hashing(
     }
     Ok(Hashing {
         cap_heights,
+        lowers_cap: cap::is_lowered(),
         permutations,
         weakness,
         start,

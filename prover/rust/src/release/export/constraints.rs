@@ -10,6 +10,7 @@ use p3::air::symbolic::{
 use p3::air::{Air, BaseAir, ExtensionBuilder};
 use p3::field::{ExtensionField, Field, PrimeCharacteristicRing};
 
+use super::expressions::Walker;
 use super::p3;
 use super::symbolic::Periodic;
 use crate::base::freeing::drop_elsewhere;
@@ -28,6 +29,14 @@ impl<F: Field, EF: ExtensionField<F>> Constraints<F, EF> {
         let base = self.base.iter().map(|base| base.degree_multiple());
         let extension = self.extension.iter().map(|ext| ext.degree_multiple());
         base.chain(extension).collect()
+    }
+
+    /// Reports whether no constraint has a constant, a challenge or a column in the extension field.
+    pub(crate) fn are_in_base_field(&self) -> bool {
+        let mut walker = Walker::default();
+        self.extension
+            .iter()
+            .all(|constraint| walker.lifted(constraint).is_ok())
     }
 
     /// Returns some constraints over the base field, among which is one of the highest degree. `ids` has the node of
@@ -56,8 +65,13 @@ impl<F: Field, EF: ExtensionField<F>> Constraints<F, EF> {
     pub(crate) fn release(self, nodes: usize) {
         const MANY_NODES: usize = 1 << 14;
         if nodes.max(self.order.total_constraints()) >= MANY_NODES {
-            drop_elsewhere(Dismantled(self));
+            self.discard();
         }
+    }
+
+    /// Frees the expressions on another thread.
+    pub(crate) fn discard(self) {
+        drop_elsewhere(Dismantled(self));
     }
 }
 

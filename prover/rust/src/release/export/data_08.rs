@@ -94,11 +94,14 @@ struct Collector<'a, T> {
     finished: &'a Cell<Option<Box<dyn Any>>>,
 }
 
-impl<T: Clone> Collector<'_, T> {
-    fn into_pcs<F>(
+impl<T> Collector<'_, T> {
+    fn into_pcs<F: Field>(
         self,
         parameters: &Parameters,
-    ) -> Option<HidingFriPcs<F, NaiveDft, Self, Self, StdRng>> {
+    ) -> Option<HidingFriPcs<F, NaiveDft, Self, Self, StdRng>>
+    where
+        T: Copier<F>,
+    {
         let mut fri = FriParameters::new_testing(self.clone(), 0);
         (fri.log_blowup, fri.num_queries) = (parameters.log_blowup as usize, 1);
         let codewords = parameters.hiding?.random_codewords as usize;
@@ -158,6 +161,17 @@ impl<F: Field, T: Copier<F>> Mmcs<F> for Collector<'_, T> {
         not_needed()
     }
 }
+
+/// Takes the place of the marker that `HidingFriPcs` demands after 0.9.0-rc.2, in the releases that lack it.
+#[allow(dead_code, reason = "upstream's trait has precedence where it exists")]
+trait HidingMmcs<F> {}
+
+const _: () = {
+    #[allow(unused_imports, reason = "not every release has the trait")]
+    use p3::commit::*;
+
+    impl<F: Field, T: Copier<F>> HidingMmcs<F> for Collector<'_, T> {}
+};
 
 #[cfg(test)]
 mod tests {

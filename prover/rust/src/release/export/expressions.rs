@@ -1,7 +1,9 @@
 //! Turns upstream's symbolic expressions into the nodes of a graph, without recursion.
 
 use std::marker::PhantomData;
+use std::panic::resume_unwind;
 use std::sync::Arc;
+use std::thread;
 
 use p3::air::symbolic::{
     BaseEntry, BaseLeaf, ExtLeaf, SymbolicExpr, SymbolicExpression, SymbolicExpressionExt,
@@ -15,6 +17,9 @@ use crate::Error;
 use crate::format::definition::{LookupColumn, LookupKind, Message};
 use crate::format::graph::{Graph, Node, NodeId, Operation, QuickMap};
 use crate::format::saturate;
+
+/// Fewer expressions are not worth a thread.
+const LEAST_PART: usize = 4096;
 
 /// Builds the graph of one table.
 #[derive(Default)]
@@ -48,6 +53,46 @@ impl<'a> Walker<'a> {
         root: &'a SymbolicExpression<F>,
     ) -> Result<NodeId, Error> {
         self.walk(root, |walker, leaf| Ok(walker.graph.add(leaf_node(leaf)?)))
+    }
+
+    /// Adds expressions over the base field as `base` would, in the same order. Long lists are walked by several threads.
+    pub(crate) fn bases<F: Field>(
+        &mut self,
+        roots: &'a [SymbolicExpression<F>],
+        threads: impl FnOnce() -> usize,
+    ) -> Result<Vec<NodeId>, Error> {
+        let count = match roots.len() / LEAST_PART {
+            0 | 1 => return roots.iter().map(|root| self.base(root)).collect(),
+            most => most.min(threads()),
+        };
+        let (first, rest) = roots.split_at(roots.len() / count);
+        let walk = |part: &'a [SymbolicExpression<F>]| {
+            let mut walker = Walker::default();
+            let ids: Result<Vec<_>, _> = part.iter().map(|root| walker.base(root)).collect();
+            (walker.into_nodes(), ids)
+        };
+        thread::scope(|scope| {
+            let start = |part| {
+                (
+                    part,
+                    thread::Builder::new().spawn_scoped(scope, move || walk(part)),
+                )
+            };
+            let helpers = Vec::from_iter(rest.chunks(first.len() + 1).map(start));
+            let mut ids = first
+                .iter()
+                .map(|root| self.base(root))
+                .collect::<Result<Vec<_>, _>>()?;
+            for (part, helper) in helpers {
+                let (nodes, own_ids) = match helper {
+                    Ok(helper) => helper.join().unwrap_or_else(|panic| resume_unwind(panic)),
+                    Err(_) => walk(part),
+                };
+                let positions = self.graph.append(&nodes);
+                ids.extend(own_ids?.into_iter().map(|id| positions[id as usize]));
+            }
+            Ok(ids)
+        })
     }
 
     /// Adds an expression over the extension field whose leaves all lie in the base field.
@@ -211,6 +256,20 @@ mod tests {
             (Operation::Negation, 3, 0),
         ];
         assert_eq!(walker.into_nodes(), expected);
+    }
+
+    #[test]
+    #[cfg_attr(miri, ignore = "there are too many nodes")]
+    fn the_graph_does_not_depend_on_the_threads() {
+        let shared = -(column(1) * column(2));
+        let root = |i| (shared.clone() + column(i % 5000)) * column(i % 7) - column(i);
+        let roots = Vec::from_iter((0..3 * LEAST_PART + 2).map(root));
+        let graph = |threads: usize| {
+            let mut walker = Walker::default();
+            let ids = walker.bases(&roots, || threads).unwrap();
+            (ids, walker.into_nodes())
+        };
+        assert!([2, 3, 64].map(graph).iter().all(|other| *other == graph(1)));
     }
 
     #[test]

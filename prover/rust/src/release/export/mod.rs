@@ -2,6 +2,7 @@
 
 pub(crate) mod batch;
 pub(crate) mod bowers;
+mod cap;
 pub(crate) mod config;
 mod constants;
 pub(crate) mod constraints;
@@ -20,6 +21,7 @@ mod printable;
 pub(crate) mod proxy;
 mod scheme;
 pub(crate) mod table;
+pub(crate) mod threads;
 pub(crate) mod uni;
 pub(crate) mod verified_air;
 

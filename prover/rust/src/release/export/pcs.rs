@@ -12,8 +12,8 @@ use p3::field::TwoAdicField;
 use p3::monty_31::dft::RecursiveDft;
 
 use super::lengths::{self, Find, Salted};
-use super::scheme::{Scheme, show};
-use super::{bowers, p3};
+use super::p3;
+use super::scheme::{Scheme, show, show_bowers};
 use crate::base::erased::{Erased, Show};
 use crate::format::scheme::Suite;
 
@@ -72,7 +72,7 @@ impl Candidates {
         }
         self.add::<S, NaiveDft>(leaves);
         if self.fits::<S::Pcs<Radix2Bowers>>()
-            && let Some(show) = bowers::show::<S>()
+            && let Some(show) = show_bowers::<S>()
         {
             self.push(Candidate::One(show, leaves));
         }

@@ -8,16 +8,45 @@ use super::symbolic::Periodic;
 use super::{p3, since_08, since_09};
 
 /// An AIR that describes itself as another AIR does. The type `S` decides how it is evaluated.
-pub(crate) struct Proxy<'a, A, S> {
+pub(crate) struct Proxy<'a, F, A, S> {
     pub air: &'a A,
     /// Whether it has the values of the preprocessed columns. Without them, upstream's set-up commits to nothing.
     pub has_values: bool,
+    /// The values that replace those of the periodic columns.
+    pub periodic: Option<&'a [Vec<F>]>,
     pub state: S,
+}
+
+/// An AIR that has only periodic columns. Upstream's default methods derive their other forms.
+struct Columns<'a, F>(&'a [Vec<F>]);
+
+impl<F: Field> BaseAir<F> for Columns<'_, F> {
+    fn width(&self) -> usize {
+        0
+    }
+
+    fn num_periodic_columns(&self) -> usize {
+        self.0.len()
+    }
+
+    fn periodic_columns(&self) -> Periodic<'_, F> {
+        self.0.into()
+    }
+}
+
+/// Calls a method of the AIR that has a proxy's periodic values.
+macro_rules! periodic {
+    ($proxy:ident.$method:ident($($argument:ident)?)) => {
+        match $proxy.periodic {
+            Some(columns) => Columns(columns).$method($($argument)?),
+            None => $proxy.air.$method($($argument)?),
+        }
+    };
 }
 
 // A method that kept its default would describe another AIR than the caller's.
 #[deny(clippy::missing_trait_methods)]
-impl<F: Field, A: BaseAir<F>, S: Sync> BaseAir<F> for Proxy<'_, A, S> {
+impl<F: Field, A: BaseAir<F>, S: Sync> BaseAir<F> for Proxy<'_, F, A, S> {
     fn width(&self) -> usize {
         self.air.width()
     }
@@ -35,15 +64,16 @@ impl<F: Field, A: BaseAir<F>, S: Sync> BaseAir<F> for Proxy<'_, A, S> {
     }
 
     fn periodic_columns(&self) -> Periodic<'_, F> {
-        self.air.periodic_columns()
+        self.periodic
+            .map_or_else(|| self.air.periodic_columns(), Into::into)
     }
 
     fn periodic_values(&self, row_index: usize) -> Vec<F> {
-        self.air.periodic_values(row_index)
+        periodic!(self.periodic_values(row_index))
     }
 
     fn periodic_columns_matrix(&self) -> Option<RowMajorMatrix<F>> {
-        self.air.periodic_columns_matrix()
+        periodic!(self.periodic_columns_matrix())
     }
 
     fn main_next_row_columns(&self) -> Vec<usize> {
@@ -82,11 +112,11 @@ impl<F: Field, A: BaseAir<F>, S: Sync> BaseAir<F> for Proxy<'_, A, S> {
         }
 
         fn periodic_evaluations<EF: p3::field::ExtensionField<F>>(&self, point: &[EF]) -> Option<Vec<EF>> {
-            self.air.periodic_evaluations(point)
+            periodic!(self.periodic_evaluations(point))
         }
 
         fn periodic_statement(&self) -> Vec<u8> {
-            self.air.periodic_statement()
+            periodic!(self.periodic_statement())
         }
 
         fn boolean_columns(&self) -> usize {
@@ -122,7 +152,7 @@ mod tests {
 
             #[test]
             fn a_proxy_forwards_every_method() {
-                let proxy = Proxy { air: &Distinct, has_values: true, state: () };
+                let proxy = Proxy { air: &Distinct, has_values: true, periodic: None, state: () };
                 $($gate! {
                     $(assert_eq!(
                         format!("{:?}", BaseAir::<F>::$name(&proxy $(, $argument)?)),
@@ -167,6 +197,7 @@ mod tests {
         let proxy = Proxy {
             air: &Distinct,
             has_values: false,
+            periodic: None,
             state: (),
         };
         assert!(BaseAir::<F>::preprocessed_trace(&proxy).is_none());

@@ -4,12 +4,13 @@ use std::fmt::{self, Debug};
 use std::marker::PhantomData;
 
 use p3::commit::ExtensionMmcs;
+use p3::dft::{NaiveDft, Radix2Bowers};
 use p3::field::Field;
 use p3::fri::TwoAdicFriPcs;
 
 use super::bowers::READABLE;
 use super::p3;
-use crate::base::erased::{Erased, same_size};
+use crate::base::erased::{Erased, Show, same_size};
 
 /// The types of PCS that differ only in their DFT.
 pub(crate) trait Scheme {
@@ -50,5 +51,20 @@ pub(crate) fn show<'a, S: Scheme, D: Debug + 'static>(pcs: &Erased<'a>) -> Optio
             Some(unsafe { &*(pcs as *const S::Pcs<D> as *const S::Printable<D>) })
         }
         _ => None,
+    }
+}
+
+/// Returns the function that shows the PCS of `S` with `Radix2Bowers`, if this build can read it.
+pub(crate) const fn show_bowers<S: Scheme>() -> Option<Show> {
+    fn twin<'a, S: Scheme>(pcs: &Erased<'a>) -> Option<&'a dyn Debug> {
+        let pcs: *const S::Pcs<Radix2Bowers> = pcs.downcast()?;
+        // SAFETY: The two types differ only in an empty struct and in transparent wrappers, and the
+        // checks below have passed. The documentation of `bowers` states the remaining assumption.
+        Some(unsafe { &*pcs.cast::<S::Printable<NaiveDft>>() })
+    }
+    if READABLE && same_size::<S::Pcs<Radix2Bowers>, S::Printable<NaiveDft>>() {
+        Some(twin::<S>)
+    } else {
+        None
     }
 }

@@ -17,6 +17,7 @@ use super::facts::has_boundary_io;
 use super::fields::{in_memory, words};
 use super::p3;
 use super::symbolic::IS_06;
+use super::threads::threads;
 use crate::Error;
 use crate::base::checksum::checksum;
 use crate::base::type_names;
@@ -185,8 +186,9 @@ impl<'a, F: Field, A: BaseAir<F>> Arguments<'a, F, A> {
             order,
         } = &constraints;
         let mut ids = vec![0; order.total_constraints()];
-        for (constraint, &position) in base.iter().zip(&order.base_indices) {
-            ids[position] = walker.base(constraint).map_err(locate)?;
+        let roots = walker.bases(base, threads).map_err(locate)?;
+        for (root, &position) in roots.into_iter().zip(&order.base_indices) {
+            ids[position] = root;
         }
         for (constraint, &position) in extension.iter().zip(&order.ext_indices) {
             ids[position] = walker.lifted(constraint).map_err(locate)?;

@@ -13,7 +13,7 @@ use super::constraints::Constraints;
 use super::pcs_types::commitment;
 use super::symbolic::{IS_06, log_chunks};
 use super::table::{Arguments, Trace, encode_commitment};
-use super::{config, copies, p3, preprocessed};
+use super::{config, copies, p3, preprocessed, threads};
 use crate::Error;
 use crate::base::erased::Erased;
 use crate::export::call::Call;
@@ -134,7 +134,7 @@ impl<SC: StarkGenericConfig, A: Air<SymbolicAirBuilder<Val<SC>>>> Call for Uni<'
     }
 
     fn pool_size(&self) -> Option<usize> {
-        config::pool_size()
+        threads::pool_size()
     }
 }
 

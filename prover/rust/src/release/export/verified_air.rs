@@ -8,7 +8,7 @@ use p3::air::symbolic::{BaseEntry, SymbolicAirBuilder, SymbolicExpression, Symbo
 use p3::air::{Air, AirBuilder};
 use p3::field::{ExtensionField, Field, PrimeCharacteristicRing};
 use p3::lookup::InteractionSymbolicBuilder;
-use p3::uni_stark::{StarkGenericConfig, VerifierConstraintFolder};
+use p3::uni_stark::{StarkGenericConfig, Val, VerifierConstraintFolder};
 
 use super::facts::VerifierConstraintFolderWithLookups;
 use super::p3;
@@ -18,14 +18,15 @@ use crate::export::quotient::Quotient;
 /// The degree of the constraint that replaces the symbolic run. Without it, the caller's AIR runs.
 pub(crate) struct Degree(Option<u64>);
 
-pub(crate) type VerifiedAir<'a, A> = Proxy<'a, A, Degree>;
+pub(crate) type VerifiedAir<'a, F, A> = Proxy<'a, F, A, Degree>;
 
-impl<'a, A> VerifiedAir<'a, A> {
+impl<'a, F: Field, A> VerifiedAir<'a, F, A> {
     /// Wraps the AIR of a table that has so many degree bits in the proof.
     pub(crate) fn new(air: &'a A, quotient: Option<&Quotient>, degree_bits: usize) -> Self {
         Self {
             air,
             has_values: true,
+            periodic: None,
             state: Degree(quotient.and_then(|quotient| quotient.least_degree(degree_bits))),
         }
     }
@@ -43,7 +44,7 @@ impl<'a, A> VerifiedAir<'a, A> {
         airs.into_iter().enumerate().map(wrap).collect()
     }
 
-    fn eval_symbolically<F: Field, AB>(&self, builder: &mut AB)
+    fn eval_symbolically<AB>(&self, builder: &mut AB)
     where
         AB: AirBuilder<F = F, Expr = SymbolicExpression<F>>,
         A: Air<AB>,
@@ -56,14 +57,14 @@ impl<'a, A> VerifiedAir<'a, A> {
     }
 }
 
-impl<F: Field, A: Air<SymbolicAirBuilder<F>>> Air<SymbolicAirBuilder<F>> for VerifiedAir<'_, A> {
+impl<F: Field, A: Air<SymbolicAirBuilder<F>>> Air<SymbolicAirBuilder<F>> for VerifiedAir<'_, F, A> {
     fn eval(&self, builder: &mut SymbolicAirBuilder<F>) {
         self.eval_symbolically(builder);
     }
 }
 
 impl<F: Field, EF: ExtensionField<F>, A> Air<InteractionSymbolicBuilder<F, EF>>
-    for VerifiedAir<'_, A>
+    for VerifiedAir<'_, F, A>
 where
     A: Air<InteractionSymbolicBuilder<F, EF>>,
 {
@@ -72,7 +73,8 @@ where
     }
 }
 
-impl<'b, SC: StarkGenericConfig, A> Air<VerifierConstraintFolder<'b, SC>> for VerifiedAir<'_, A>
+impl<'b, SC: StarkGenericConfig, A> Air<VerifierConstraintFolder<'b, SC>>
+    for VerifiedAir<'_, Val<SC>, A>
 where
     A: Air<VerifierConstraintFolder<'b, SC>>,
 {
@@ -82,7 +84,7 @@ where
 }
 
 impl<'b, SC: StarkGenericConfig, A> Air<VerifierConstraintFolderWithLookups<'b, SC>>
-    for VerifiedAir<'_, A>
+    for VerifiedAir<'_, Val<SC>, A>
 where
     A: Air<VerifierConstraintFolderWithLookups<'b, SC>>,
 {
@@ -102,6 +104,7 @@ mod tests {
 
     use super::super::symbolic::{Periodic, log_chunks};
     use super::*;
+    use crate::base::tolerant::call_tolerantly;
 
     type EF = p3::field::extension::BinomialExtensionField<F, 4>;
 
@@ -160,7 +163,7 @@ mod tests {
     }
 
     /// Checks that a rule of upstream gives the same size with the wrapper, which must not run the AIR.
-    fn compare(air: &Powers, rule: impl Fn(&VerifiedAir<'_, Powers>, usize, usize) -> usize) {
+    fn compare(air: &Powers, rule: impl Fn(&VerifiedAir<'_, F, Powers>, usize, usize) -> usize) {
         for (log_height, is_zk) in [(1, 0), (1, 1), (2, 0), (2, 1), (9, 0), (9, 1)] {
             let (height, bits) = (1 << log_height, log_height + is_zk);
             let log_chunks = rule(&VerifiedAir::new(air, None, bits), height, is_zk);
@@ -197,7 +200,8 @@ mod tests {
                     let rule = p3::uni_stark::get_log_num_quotient_chunks::<F, _>;
                     log_chunks!(rule, air, layout, height, is_zk)
                 });
-                let lookups = Lookups::<F>::from_air::<EF, _>(&air);
+                let from_air = Lookups::<F>::from_air::<EF, Powers>;
+                let lookups = call_tolerantly!(from_air, (&air) => Lookups<F>).unwrap();
                 compare(&air, |air, height, is_zk| {
                     let rule =
                         p3::batch_stark::symbolic::get_log_num_quotient_chunks::<F, EF, _, _>;

@@ -369,6 +369,7 @@ mod tests {
         };
         let hashing = Hashing {
             cap_heights: [1, 0],
+            lowers_cap: false,
             permutations: Vec::new(),
             weakness: None,
             start,

@@ -10,11 +10,11 @@ use p3::uni_stark::{StarkGenericConfig, Val};
 use super::export::config;
 use super::export::pcs_types::Commitment;
 use super::export::table::{Arguments, Trace};
+use super::export::threads::{pool_size, threads};
 use super::p3;
 use super::symbolic::IS_06;
 use crate::Error;
 use crate::base::panics::{air_panicked, guarded};
-use crate::base::settings;
 use crate::estimate::threshold::Build;
 use crate::export::reading::Reading;
 use crate::format::definition::{Circuit, Outline, Table};
@@ -109,7 +109,7 @@ impl<'a, SC: StarkGenericConfig, A: BaseAir<Val<SC>>> SetUp<'a, SC, A> {
             degree_bits,
             parameters: config::parameters(config, &reading, kind)?,
             reading,
-            threads: config::pool_size().unwrap_or_else(settings::default_threads),
+            threads: threads(),
             zeros: Val::<SC>::zero_vec(airs.iter().map(A::num_public_values).fold(0, usize::max)),
         })
     }
@@ -141,7 +141,7 @@ impl<'a, SC: StarkGenericConfig, A: BaseAir<Val<SC>>> SetUp<'a, SC, A> {
 
     /// Returns the properties of this program that decide who commits faster.
     pub(crate) fn build(&self) -> Build {
-        Build::current(config::pool_size().unwrap_or(1), self.threads, IS_06)
+        Build::current(pool_size().unwrap_or(1), self.threads, IS_06)
     }
 
     pub(crate) fn values(&self) -> Result<Vec<RowMajorMatrix<Val<SC>>>, Error> {
@@ -161,6 +161,7 @@ impl<'a, SC: StarkGenericConfig, A: BaseAir<Val<SC>>> SetUp<'a, SC, A> {
             hashing: config::hashing(self.config, &self.reading)?,
             commitment: Vec::new(),
         };
+        self.outline()?.check_format(&circuit.hashing)?;
         Ok((circuit, tables.map_err(air_panicked)??))
     }
 }

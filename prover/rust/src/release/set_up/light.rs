@@ -103,8 +103,8 @@ where
     let (bits, budgets) = (set_up.degree_bits, request.lookup_budgets.as_ref());
     let _freeing = Postponement::begin();
     let recorded = record::<SC, A>(airs);
-    let mut data =
-        guarded(|| derive_lookups(config, &recorded, bits, budgets)).map_err(|panic| {
+    let mut data = guarded(|| derive_lookups(config, &recorded, bits, budgets, set_up.threads > 1))
+        .map_err(|panic| {
             Error::invalid(format!("Plonky3 derives no lookups from the AIRs: {panic}"))
         })??;
     let lookups = Vec::from_iter(data.common.lookups.iter().map(|lookups| &lookups[..]));
@@ -148,11 +148,12 @@ fn open<SC: StarkGenericConfig, A: BaseAir<Val<SC>>>(
     let (outline, (circuit, tables)) = (set_up.outline()?, set_up.export(lookups, export)?);
     let spec = key_spec::<SC>(set_up.config, &outline, &circuit, &request.generator)?;
     let committer = &request.committer;
+    let in_cluster = committer.identity.is_some();
     if committer.uses_engine {
         // A verifier cannot leak a witness. If its key proves later, that call is checked.
-        refuse(leaks(&outline), committer.deadline.accepted())?;
+        refuse(leaks(&outline), committer.deadline.accepted(), in_cluster)?;
     }
-    (request.tolerance).check(&outline, &circuit.hashing, &tables)?;
+    (request.tolerance).check(&outline, &circuit.hashing, &tables, in_cluster)?;
 
     let no_tables = Outline {
         parameters: outline.parameters.clone(),

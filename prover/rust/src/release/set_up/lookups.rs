@@ -2,6 +2,7 @@
 
 use std::mem::replace;
 use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::thread;
 
 use p3::air::Air;
 use p3::air::symbolic::{AirLayout, SymbolicExpressionExt};
@@ -18,11 +19,15 @@ use super::p3;
 use super::symbolic::since_07;
 use crate::Error;
 use crate::base::freeing::Postponement;
+use crate::base::panics::guarded;
 use crate::base::tolerant::call_tolerantly;
 use crate::format::definition::Table;
 
 /// The last two arguments of upstream's `from_airs_and_degrees_with_lookup_budgets`.
 pub(crate) type LookupBudgets = (Vec<usize>, usize);
+
+/// An AIR may need more stack than a new thread has by default. Only the pages that it uses take memory.
+const AIR_STACK_BYTES: usize = 256 << 20;
 
 /// The constraints of an AIR, from its first symbolic run until its export.
 pub(crate) struct Recording<F, EF>(Mutex<State<F, EF>>);
@@ -52,10 +57,10 @@ impl<F, EF> Recording<F, EF> {
 ///
 /// Upstream takes the lookups from its first run of an AIR. Its later runs only find the degree of the constraints.
 pub(crate) type RecordedAir<'a, SC, A> =
-    Proxy<'a, A, Recording<Val<SC>, <SC as StarkGenericConfig>::Challenge>>;
+    Proxy<'a, Val<SC>, A, Recording<Val<SC>, <SC as StarkGenericConfig>::Challenge>>;
 
 impl<F: Field, EF: ExtensionField<F>, A> Air<InteractionSymbolicBuilder<F, EF>>
-    for Proxy<'_, A, Recording<F, EF>>
+    for Proxy<'_, F, A, Recording<F, EF>>
 where
     SymbolicExpressionExt<F, EF>: Algebra<EF>,
     A: Air<InteractionSymbolicBuilder<F, EF>>,
@@ -78,6 +83,7 @@ pub(crate) fn record<SC: StarkGenericConfig, A>(airs: &[A]) -> Vec<RecordedAir<'
     let wrap = |air| Proxy {
         air,
         has_values: false,
+        periodic: None,
         state: Recording(Mutex::new(State::Empty)),
     };
     airs.iter().map(wrap).collect()
@@ -87,11 +93,15 @@ pub(crate) fn record<SC: StarkGenericConfig, A>(airs: &[A]) -> Vec<RecordedAir<'
 ///
 /// Upstream's first run of an AIR has no permutation columns, and an AIR can assert more once it finds them. An AIR with
 /// lookups therefore runs again, with the columns of its proofs, and the export gets the constraints of that run.
+///
+/// With `runs_ahead`, another thread makes the second runs during the first, with the columns of one lookup. Such a run
+/// counts only if it uses no permutation column and has the degrees of the first.
 pub(crate) fn derive_lookups<SC, A>(
     config: &SC,
     airs: &[RecordedAir<'_, SC, A>],
     degree_bits: &[usize],
     budgets: Option<&LookupBudgets>,
+    runs_ahead: bool,
 ) -> Result<ProverData<SC>, Error>
 where
     SC: StarkGenericConfig,
@@ -99,16 +109,35 @@ where
     A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
 {
     let _freeing = Postponement::begin();
-    let data = call_upstream(config, airs, degree_bits, budgets)?;
+    let run = |air: &A, lookups| batch::evaluate(air, AirLayout::from_air(air), lookups);
+    let (data, early_runs) = thread::scope(|scope| {
+        let run_all =
+            || Vec::from_iter(airs.iter().map(|proxy| guarded(|| run(proxy.air, 1)).ok()));
+        let start = || {
+            thread::Builder::new()
+                .stack_size(AIR_STACK_BYTES)
+                .spawn_scoped(scope, run_all)
+        };
+        let helper = runs_ahead.then(start).and_then(Result::ok);
+        let data = call_upstream(config, airs, degree_bits, budgets);
+        (data, helper.and_then(|helper| helper.join().ok()))
+    });
+    let (data, mut early_runs) = (data?, early_runs.into_iter().flatten());
     for (proxy, lookups) in airs.iter().zip(&data.common.lookups) {
+        let mut early = early_runs.next().flatten();
         if lookups.is_empty() {
+            early.into_iter().for_each(Constraints::discard);
             continue;
         }
         let first = proxy.state.stop();
-        let layout = AirLayout::from_air(proxy.air);
-        let constraints = batch::evaluate(proxy.air, layout, lookups.len());
         let assumed = first.as_ref().map(Constraints::degrees);
-        first.into_iter().for_each(|first| first.release(0));
+        let agreeing =
+            early.take_if(|early| assumed == Some(early.degrees()) && early.are_in_base_field());
+        first
+            .into_iter()
+            .chain(early)
+            .for_each(Constraints::discard);
+        let constraints = agreeing.unwrap_or_else(|| run(proxy.air, lookups.len()));
         if assumed != Some(constraints.degrees()) {
             // Upstream has packed the lookups for other degrees than it would have found.
             airs.iter().for_each(|proxy| drop(proxy.state.stop()));

@@ -95,7 +95,8 @@ where
         reading: Reading::like(Ok(stand_in.clone())),
     };
     let threads = call.pool_size().unwrap_or(1);
-    let (mut delivery, encoded) = engine::prove(&call, &call.outline()?, threads, None, deadline)?;
+    let (mut delivery, encoded) =
+        engine::prove(&call, &call.outline()?, threads, None, false, deadline)?;
     if call.converts() {
         delivery.bytes = engine::convert(None, &encoded, &delivery.bytes, deadline)?;
     }

@@ -69,7 +69,7 @@ where
 {
     let (set_up, restore) = SetUp::whole(config, airs, degree_bits, Kind::Batch)?;
     let recorded = record::<SC, A>(airs);
-    let mut data = derive_lookups(config, &recorded, degree_bits, budgets).ok()?;
+    let mut data = derive_lookups(config, &recorded, degree_bits, budgets, false).ok()?;
     let lookups = Vec::from_iter(data.common.lookups.iter().map(|lookups| &lookups[..]));
     let (commitment, tree) = set_up.commit(restore, &lookups, &|table| {
         export_recorded::<SC, A>(&recorded, table, 0)

@@ -11,6 +11,9 @@ use crate::transport::verdict::Delivery;
 use crate::transport::{JobId, Waiter};
 use crate::{Error, Progress};
 
+/// Whether this platform has an engine.
+pub(crate) const EXISTS: bool = false;
+
 pub(crate) fn running(_: Option<&Path>, _: &Deadline) -> Result<Vec<u8>, Error> {
     absent()
 }
@@ -27,6 +30,7 @@ pub(crate) fn prove(
     _: &Outline<'_>,
     _: usize,
     _: Option<&Replay>,
+    _: bool,
     _: &Deadline,
 ) -> Result<(Delivery, Encoded), Error> {
     absent()

@@ -1,6 +1,7 @@
 //! Has `rpp-node pipe`, a child process, make proofs. `docs/formats/pipe.md` of rpp-node specifies
 //! the protocol.
 
+mod assumption;
 mod blinding;
 mod cluster;
 mod connection;
@@ -31,3 +32,6 @@ pub(crate) use follow::follow;
 pub(crate) use jobs::{abandon, cancel, check_identity, collect, find, progress};
 pub(crate) use local::{check_circuit, commit, commit_lightly, prove};
 pub(crate) use supervisor::{running, stop};
+
+/// Whether this platform has an engine.
+pub(crate) const EXISTS: bool = true;

@@ -2,12 +2,12 @@
 
 use std::borrow::Cow;
 
-use crate::Weakness;
 use crate::base::limits::Deadline;
 use crate::format::Put;
 use crate::format::definition::Encoded;
 use crate::format::parts::{Answer, ReadPiece};
 use crate::transport::JobId;
+use crate::{Error, Weakness};
 
 /// From this version of the protocol on, a request ends with flags.
 const FLAGS_VERSION: u8 = 13;
@@ -53,6 +53,8 @@ pub(super) struct Request<'a> {
     pub answer: Option<&'a Answer<'a>>,
     /// Saves the engine the hashing of the preprocessed columns.
     pub nodes: Option<&'a ReadNodes<'a>>,
+    /// Runs once the engine has the request. Its error ends the call.
+    pub meanwhile: Option<&'a dyn Fn() -> Result<(), Error>>,
     /// Asks the engine to verify its proof.
     pub verifies: bool,
     /// Asks an engine with a GPU to fail rather than prove on the CPU.
@@ -80,6 +82,7 @@ impl<'a> Request<'a> {
             pieces: None,
             answer: None,
             nodes: None,
+            meanwhile: None,
             verifies: false,
             requires_gpu: false,
             deadline,
