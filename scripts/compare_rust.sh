@@ -29,7 +29,8 @@ check_out() {
   commit=$(git -C "$root" rev-parse --verify --end-of-options "$1^{commit}") || return
   folder=$target/crate-$commit
   mkdir -p "$folder"
-  git -C "$root" archive "$commit:prover/rust" | tar -xf - -C "$folder" || return
+  # Unlike the archive of a tree, that of a commit has fixed times, so Cargo does not compile the crate again.
+  git -C "$root" archive "$commit" prover/rust | tar -xf - -C "$folder" --strip-components 2 || return
   rm -rf "$folder/conformance"
   cp -Rp "$root"/prover/rust/{conformance,Cargo.lock} "$folder"
   cargo update --quiet --workspace --manifest-path "$folder/Cargo.toml" && echo "$folder"
