@@ -88,7 +88,7 @@ func (c *CPU) For(n int, body func(from, to int)) {
 func (c *CPU) GuardFaults() { c.guardsFaults = true }
 
 func (c *CPU) guarded(body func(from, to int)) func(from, to int) {
-	if !c.guardsFaults {
+	if !c.orAllCores().guardsFaults {
 		return body
 	}
 	return func(from, to int) { memory.GuardFaults(func() { body(from, to) }) }
