@@ -78,11 +78,11 @@ type rowCopy struct {
 
 // rowPlace has the fields of CUDA_MEMCPY2D that describe one side of the copy.
 type rowPlace struct {
-	xBytes, y  uintptr
+	_, _       uintptr // the first byte and the first row
 	memory     uint32
 	host       *uint32
 	device     driver.Buffer
-	array      handle
+	_          handle // an array
 	pitchBytes uintptr
 }
 
