@@ -1,8 +1,13 @@
 package scheduler
 
-import "testing"
+import (
+	"testing"
 
-// A GPU worker has no CPU device by default. It proves a Goldilocks job on its CPU, so the GPU's memory should not limit that job.
+	"rpp-node/scheduler/costmodel"
+)
+
+// A GPU worker has no CPU device by default. If its GPU lacks Goldilocks, it proves such a job on its CPU, so the GPU's
+// memory should not limit that job.
 func TestGPUWorkerOffersItsMainMemoryToAJobForTheCPU(t *testing.T) {
 	const goldilocks = 1 << 14
 	l := newLive(t, 0)
@@ -27,6 +32,30 @@ func TestJobForTheCPUSharesTheMainMemoryOfSlots(t *testing.T) {
 		exclusive := granted && g.parts[0].PeakBytes > g.hello.Devices[1].MemoryBytes
 		if granted != want.granted || exclusive != want.exclusive {
 			t.Errorf("%d GiB: granted is %v, and exclusive is %v; want %+v", bytes>>30, granted, exclusive, want)
+		}
+	}
+}
+
+// During an upgrade, the leader has GPU plans for a job that only the GPUs of upgraded workers can prove.
+func TestJobGoesOnlyToAGPUThatHasItsFeatures(t *testing.T) {
+	const goldilocks = 1 << 14
+	job := lengthy(1, "acme")
+	job.Job.MemoryBytes = 20 << 30
+	job.Job.Needs = goldilocks
+	for _, upgraded := range []bool{false, true} {
+		l := newLive(t, 0)
+		job.Job.Plans = gpuPlan(6<<30, 20<<30)
+		l.joinGPU(GPUMemory{GPUBytes: 23 << 30, HostBytes: 172 << 30})
+		if upgraded {
+			l.Scheduler.workers["g"].devices[0].features |= goldilocks
+		}
+		l.Step(l.at, job)
+		j := l.jobs[job.Job.ID]
+		if len(j.leases) != 1 {
+			t.Fatalf("upgraded is %t: the job has %d leases", upgraded, len(j.leases))
+		}
+		if onGPU := j.choosePlan(j.leases[0].device).plan.Use == costmodel.OnGPU; onGPU != upgraded {
+			t.Errorf("upgraded is %t, and the use of the GPU is %t", upgraded, onGPU)
 		}
 	}
 }

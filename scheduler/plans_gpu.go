@@ -37,10 +37,10 @@ func (j *Job) choosePlanByFootprint(d *device) (planChoice, bool) {
 	if !d.isGPU || d.gpuMemory.GPUBytes == 0 {
 		return planChoice{}, false
 	}
-	// Normally the GPU plans are tried. But a job that has none, and needs a feature that this device lacks, never
-	// touches the GPU. Its CPU plans are tried instead, against the host's memory alone.
+	// Normally the GPU plans are tried. But a job that needs a feature that this device lacks never touches the GPU,
+	// even if the GPU of a later release could prove it. Its CPU plans are tried instead, against the host's memory alone.
 	lacksFeature := j.Needs&^d.features != 0
-	staysOnCPU := lacksFeature && !j.PlansPending && j.effectivePlans.First(costmodel.OnGPU) == nil
+	staysOnCPU := lacksFeature && !j.PlansPending
 	use := costmodel.OnGPU
 	if staysOnCPU {
 		use = costmodel.OnCPU
