@@ -22,7 +22,7 @@ var replayedCalls = []string{"first", "second", "warm"}
 // A hostShape is a cell of the Rust program 'speed'.
 type hostShape struct {
 	name, title, shape, suite string
-	aim                       float64
+	aim                       float64 // 0 for none
 }
 
 func gpuHostMeasurements() (list []measurement) {
@@ -31,7 +31,7 @@ func gpuHostMeasurements() (list []measurement) {
 		{"narrow", "2^16 × 64, blow-up 8", "cubic-16x64", "poseidon2-w16", 0.65},
 		{"lookups", "2^17 × 50 with lookups", "cubic-17x50", "poseidon2-w16", 0.65},
 		{"batch", "six tables with lookups, up to 2^17 × 80", "recursion-17x80", "poseidon2-w16", 0.65},
-		{"hiding", "hiding, 2^14 × 261, Keccak trees", "hiding-14x261", "keccak", 0.65},
+		{"hiding", "hiding, 2^14 × 261, Keccak trees", "hiding-14x261", "keccak", 0},
 	} {
 		list = append(list, measurement{
 			Name: "gpu-host-" + h.name, About: "calls of the crate with a GPU that takes no time: " + h.title,

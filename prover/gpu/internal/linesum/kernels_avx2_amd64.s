@@ -9,6 +9,8 @@ TEXT ·addAVX2(SB), NOSPLIT, $0-48
 	MOVQ lines+8(FP), SI
 	MOVQ lineBytes+24(FP), R8
 	MOVQ vectors+40(FP), CX
+	MOVQ count+32(FP), R9
+	IMULQ R8, R9
 loop1_1:
 	VMOVDQU 0(DI), Y0
 	VMOVDQU 32(DI), Y1
@@ -22,6 +24,7 @@ loop1_1:
 	MOVQ weights+16(FP), BX
 	MOVQ count+32(FP), DX
 loop2_1:
+	PREFETCHT0 (AX)(R9*1)
 	VMOVDQU (AX), Y8
 	VMOVSHDUP (AX), Y9
 	VPBROADCASTD 0(BX), Y10

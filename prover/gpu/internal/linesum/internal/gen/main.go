@@ -15,6 +15,8 @@ func main() {
 	f.I("MOVQ lines+8(FP), SI")
 	f.I("MOVQ lineBytes+24(FP), R8")
 	f.I("MOVQ vectors+40(FP), CX")
+	f.I("MOVQ count+32(FP), R9")
+	f.I("IMULQ R8, R9")
 	f.Loop("CX", 1, func() {
 		for i, sum := range sums {
 			f.I("VMOVDQU %d(DI), %s", i*f.Bytes(), sum)
@@ -36,6 +38,7 @@ func main() {
 // addVector adds the words at AX, times the weights at BX, and goes on to the next line.
 func addVector(f *asm.File, sums []string) {
 	even, odd, weight, product := f.V(8), f.V(9), f.V(10), f.V(11)
+	f.I("PREFETCHT0 (AX)(R9*1)") // The processor does not foresee the next block, whose lines are read side by side.
 	f.I("VMOVDQU (AX), %s", even)
 	f.I("VMOVSHDUP (AX), %s", odd)
 	for k := range weights {
