@@ -198,7 +198,7 @@ vuln: ## scan for known vulnerabilities; VULNDB names an offline database as a z
 ##### Generate
 
 .PHONY: generate nonces
-generate: ## run all generators (needs clang-15 and Node.js 26)
+generate: ## run all generators (needs clang-22 and Node.js 26)
 	go generate ./...
 
 generate-check: ## fail if a generated file differs from the output of its generator
@@ -274,7 +274,9 @@ console-images: $(web)/node_modules ## take the manual's screenshots of the cons
 
 GPU ?= opencl
 gate-gpu: ## compare the results of OpenCL and of the PTX with CPU results, count waits and copies, run the trial script, and test a faulty GPU worker (needs root; default: GPU=opencl, such as PoCL)
-	@export RPP_TEST_GPU=$(GPU); .ci/gate $@ 'gpu[-a-z]*' ./prover/gpu 'Test.*' \
+	@export RPP_TEST_GPU=$(GPU); .ci/gate $@ 'gpu[-a-z]*' ./prover/gpu/internal/steps 'Test.*' \
+		'gpu[-a-z]*' ./prover/gpu/internal/goldilocks/steps 'Test.*' \
+		'gpu[-a-z]*' ./prover/gpu 'Test(FieldsTakeTurns|TimesComeFromTheDriver)' \
 		gpu-library ./prover/p3/p3gpu TestProgramKnowsWhereItsProofsWereMade \
 		gpu-halt ./cmd/internal/gpus TestSignalsLeaveNoWorkInFlight \
 		gpu-trial ./cmd/internal/gpus TestTrialScriptGate \
@@ -351,7 +353,8 @@ gate-systemd: ## run the Debian package under a real systemd, with crashes, a po
 	@.ci/systemd
 
 gate-gpu-races: ## check the GPU kernels for data races, and that a removed barrier is detected (needs oclgrind)
-	@export RPP_TEST_RACES=1; .ci/gate $@ gpu-races ./prover/gpu TestRacesGate
+	@export RPP_TEST_RACES=1; .ci/gate $@ gpu-races ./prover/gpu/internal/steps TestRacesGate \
+		gpu-races ./prover/gpu/internal/goldilocks/steps TestRacesGate
 
 gate-aggregate: ## aggregate 1 to 64 proofs, and refuse a bad child in every place
 	@.ci/gate $@ aggregate ./prover/aggregate 'Test(LeavesGate|TrapUnconstrainedAdvice)'

@@ -13,6 +13,7 @@
 #   families   the benchmarks of a built-in family
 #   tools      compute-sanitizer, nsys and systemd, as far as they are installed
 #   crate      the crate's bytes and times on the GPU and on the CPU, beside Plonky3
+#   fields     the same times for a circuit of degree 8 and one over Goldilocks
 #   commands   the times of 'prove' and 'submit' for three of those circuits
 #   splits     the times of splits on workers with one core and with four cores, which needs no GPU
 #   open       the time of a proof that stays open to helpers but gets none, which needs no GPU
@@ -27,18 +28,21 @@
 set -uo pipefail
 self=$(realpath "$0")
 here=$(dirname "$self")
-goldens=prover/definition/testdata
+goldens=(prover/definition/testdata prover/usercircuit/testdata)
+# Each of these packages has a program with its tests.
+declare -A tested=([narrow]=prover/gpu/internal/steps [goldilocks]=prover/gpu/internal/goldilocks/steps)
 part_seconds=480
 
 # The steps of each part that must pass. Its other steps need root, NVIDIA's tools or a large machine, and may be skipped.
 declare -A steps_of=(
-  [check]='times golden-files golden'
+  [check]='times golden-files golden golden-goldilocks'
   [proofs]=$(echo {circuit,hiding,babybear,cluster}{,-cpu,-same})
-  [kernels]=same
+  [kernels]='same same-goldilocks'
   [limits]='join join-same endurance'
   [families]='throughput feed cpu bench-small bench-large'
   [tools]=''
   [crate]='tuned crate-bytes crate-cluster crate-times'
+  [fields]='tuned fields-degree-8 fields-goldilocks'
   [commands]='prove-gpu prove-cpu submit-gpu submit-cpu'
   [splits]=splits-small
   [open]=open-proof
@@ -69,17 +73,18 @@ any_part() {
 # pack_folder DIR keeps the layout of the source, because the tests find their files by relative paths.
 pack_folder() (
   set -e
-  mkdir -p "$1"/{prover/gpu/internal/cuda,"$goldens"}
+  mkdir -p "$1"
   dir=$(realpath "$1")
   cd "$here/.."
   cp scripts/try_gpu{,_cluster}.sh deploy/systemd/{rpp-worker.service,gpu.conf} "$dir"
-  cp -r prover/gpu/internal/cuda/ptx "$dir/prover/gpu/internal/cuda"
-  cp "$goldens"/*.{circuit,statement,traces,proof} "$dir/$goldens"
-  basename -s .circuit "$goldens"/*.circuit > "$dir/golden.txt"
+  cp -r --parents prover/gpu/internal/cuda/ptx "${goldens[@]}" "$dir"
+  find "${goldens[@]}" -maxdepth 1 -name '*.circuit' | sed 's/[.]circuit$//' | sort > "$dir/golden.txt"
   export CGO_ENABLED=0
   go build -o "$dir/rpp-node" ./cmd/rpp-node
-  go test -c -o "$dir/gpu.test" ./prover/gpu
-  if any_part crate commands splits open; then
+  for package in "${tested[@]}"; do
+    go test -c -ldflags=-s -o "$dir/$package/gpu.test" "./$package"
+  done
+  if any_part crate fields commands splits open; then
     speed=$(scripts/compare_rust.sh build --cpu "${CPU:-native}")
     cp "$speed" "$dir/speed"
     rustc --print cfg -C "target-cpu=${CPU:-native}" | sed -n 's/^target_feature="\(avx2\|avx512f\|neon\)"$/\1/p' > "$dir/speed-features.txt"
@@ -133,7 +138,7 @@ if [ $# -gt 0 ] && ! among "$1" "${!steps_of[@]}"; then
 fi
 choose_parts "$@"
 required=()
-if any_part check proofs kernels limits families tools crate commands; then required=(cards answers); fi
+if any_part check proofs kernels limits families tools crate fields commands; then required=(cards answers); fi
 for part in "${parts[@]}"; do
   read -ra steps <<< "${steps_of[$part]}"
   required+=("${steps[@]}")
@@ -231,9 +236,11 @@ step() {
   keep_output
 }
 
-# gpu_tests SECONDS NAME SCALE FLAG... runs tests of the package prover/gpu.
+# gpu_tests SECONDS NAME SCALE FLAG... runs tests of the GPU's steps, for the 31-bit fields and then for Goldilocks.
 gpu_tests() {
-  step "$1" "$2" env -C prover/gpu RPP_TEST_GPU="$gpu" SCALE="$3" "$here/gpu.test" -test.v "${@:4}"
+  local run=(RPP_TEST_GPU="$gpu" SCALE="$3" ./gpu.test -test.v "${@:4}")
+  step "$1" "$2" env -C "${tested[narrow]}" "${run[@]}"
+  step "$1" "$2-goldilocks" env -C "${tested[goldilocks]}" "${run[@]}"
 }
 
 # golden_files checks that the folder has the files of every golden circuit that was packed.
@@ -242,7 +249,7 @@ golden_files() {
   [ -s golden.txt ] || { judge golden-files 'FAILED, because the list of the golden circuits is missing or empty'; return; }
   while read -r name; do
     for file in "$name".{circuit,statement,traces,proof}; do
-      [ -s "$goldens/$file" ] || absent+=("$file")
+      [ -s "$file" ] || absent+=("${file##*/}")
     done
   done < golden.txt
   if [ ${#absent[@]} = 0 ]; then
@@ -402,6 +409,13 @@ part_crate() {
   step 60 crate-bytes "${bytes[@]}" --provers "plonky3,$gpu" --shapes "$compared_shapes"
   on_cluster 90 crate-cluster serve "$gpu" "$compared_shapes" "${bytes[@]}" --provers plonky3,cluster --shapes
   step $part_seconds crate-times ./speed calls --shapes "$timed_shapes" --suites poseidon2-w16 --provers "plonky3,cpu,$gpu" --calls "${SAMPLES:-5}"
+}
+
+part_fields() {
+  local calls=(./speed calls --provers "plonky3,cpu,$gpu" --calls "${SAMPLES:-5}")
+  check_tuning
+  step 240 fields-degree-8 "${calls[@]}" --shapes "$shape_b" --suites poseidon2-w16
+  step 240 fields-goldilocks "${calls[@]}" --shapes "$shape_h" --suites poseidon2-w8,keccak
 }
 
 part_commands() {

@@ -15,6 +15,7 @@ import (
 	"rpp-node/prover/definition/container"
 	"rpp-node/prover/definition/spec"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
@@ -226,6 +227,9 @@ type faultyGPU struct{ err error }
 func (g faultyGPU) Take(*shard.Job, []matrix.Matrix) shard.Accelerated { return g }
 func (g faultyGPU) Terminal(*shard.Challenges, int) (field.E, error)   { return field.E{}, g.err }
 func (g faultyGPU) Do(*shard.Step, int) (shard.Result, error)          { return shard.Result{}, g.err }
+func (g faultyGPU) Quotient(*shard.Challenges, int) ([]field.E, error) { return nil, g.err }
+func (faultyGPU) Start(*shard.Step, []int, device.Device)              {}
+func (faultyGPU) FillsPermutations(*field.Field) bool                  { return false }
 func (faultyGPU) Release()                                             {}
 
 func TestFaultyGPUCorruptsNoNode(t *testing.T) {

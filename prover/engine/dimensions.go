@@ -227,14 +227,14 @@ func baseFootprint(p footprint.Proof, m Mode) stark.Footprint {
 	}
 	// If the GPU fails, this CPU finishes the proof, which is bounded like a participant that holds all shards.
 	if m.GPU {
-		var cells int64 // the field elements of all traces
+		var words int64 // of all traces
 		for i, h := range p.LogHeights {
-			cells += int64(p.Sys.Circuit.Tables[i].Width) << h
+			words += int64(p.Sys.Circuit.Tables[i].Width) * field.ElemWords << h
 		}
-		f.Peak = ParticipantBytes(f.Peak, uint64(cells))
-		const bytesPerCell = 6 // an estimate for the traces, the lookup columns and the quotient's chunks
+		f.Peak = ParticipantBytes(f.Peak, uint64(words)) // Its allowance is for cells of one word.
+		const bytesPerWord = 6                           // an estimate for the traces, the lookup columns and the quotient's chunks
 		for stage := range f.Mapped {
-			f.Mapped[stage] += bytesPerCell * cells
+			f.Mapped[stage] += bytesPerWord * words
 		}
 	}
 	return f

@@ -288,7 +288,7 @@ func (w wrongCell) Evaluate(f *field.Field, coeffs matrix.Matrix, shift field.El
 // emulatedGPU is an accelerator that computes on the CPU. If it is faulty, the last node of each of its subtrees is wrong.
 type emulatedGPU struct{ faulty bool }
 
-func (emulatedGPU) TakesEvenPlans() bool { return true }
+func (emulatedGPU) FillsPermutations(*field.Field) bool { return false }
 
 func (g emulatedGPU) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
 	return emulatedRun{shard.NewParticipant(j, traces, device.NewCPU(1), shard.Part{}), g.faulty}
@@ -305,6 +305,12 @@ func (r emulatedRun) Terminal(c *system.Challenges[field.E], table int) (termina
 	}
 	return terminal, err
 }
+
+func (emulatedRun) Quotient(*shard.Challenges, int) ([]field.E, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (emulatedRun) Start(*shard.Step, []int, device.Device) {}
 
 func (r emulatedRun) Do(s *shard.Step, at int) (shard.Result, error) {
 	results, err := r.cpu.Do(s, at)

@@ -22,7 +22,6 @@ import (
 
 // fakeGPU does its steps on the CPU. If it lies, only the verifier can notice.
 type fakeGPU struct {
-	shard.Accelerated
 	lies bool
 	err  error
 	part shard.Participant
@@ -53,6 +52,14 @@ func (g *fakeGPU) Terminal(c *shard.Challenges, table int) (field.E, error) {
 	}
 	return *g.part.Terminals()[table], nil
 }
+
+func (*fakeGPU) Quotient(*shard.Challenges, int) ([]field.E, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (*fakeGPU) Start(*shard.Step, []int, device.Device) {}
+
+func (*fakeGPU) FillsPermutations(*field.Field) bool { return false }
 
 func (g *fakeGPU) Release() { g.part.Release() }
 

@@ -13,7 +13,7 @@ import (
 // Options say how a proof of any kind of circuit is made. No option changes its bytes.
 type Options struct {
 	Device      device.Device     // nil for all CPU cores
-	Accelerator shard.Accelerator // Goldilocks never uses it.
+	Accelerator shard.Accelerator // For Goldilocks, it must be a usercircuit.Accelerator.
 	Plan        shard.Plan
 	Group       *Group // nil unless the proof is split
 	// Begin, if set, is called when a stage begins.

@@ -13,6 +13,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/capability"
 	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/engine/stark/footprint"
 	"rpp-node/prover/field"
@@ -99,8 +100,10 @@ func TestWantedModeComesFirstIfItIsPossible(t *testing.T) {
 			t.Errorf("%+v: the plans are %q, want %q; the notice is %q", row.want, got, row.plans, plans.Choose().Notice)
 		}
 	}
-	unsupported := engine.Dimensions{Sys: shapetest.B.System(t), Statement: shapetest.B.Statement(), Workers: 2}
-	if p := unsupported.Plans(engine.Mode{GPU: true}).Choose(); p.GPU || !strings.Contains(p.Notice, "degree 8") {
+	curious := shapetest.B
+	curious.Queries = capability.MaxQueries + 1
+	unsupported := engine.Dimensions{Sys: curious.System(t), Statement: curious.Statement(), Workers: 2}
+	if p := unsupported.Plans(engine.Mode{GPU: true}).Choose(); p.GPU || !strings.Contains(p.Notice, "outside the limits") {
 		t.Errorf("a circuit that no GPU supports has the plan %+v with the notice %q", p.Mode, p.Notice)
 	}
 }

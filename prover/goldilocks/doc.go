@@ -12,6 +12,8 @@
 //     errors.Is and errors.As work for both instances.
 //   - "//width:both" says that a test file is copied too.
 //
+// The copy of the GPU's steps lies in prover/gpu/internal/goldilocks.
+//
 // Assembly, files for one architecture and doc.go are never copied. Code outside prover reaches both
 // instances through package custom.
 package goldilocks

@@ -119,12 +119,13 @@ func TestProofsEqualThoseOfPlonky3(t *testing.T) {
 	})
 }
 
-func TestGPUsRefuseTheFieldByName(t *testing.T) {
+// Only the GPU of an earlier release lacks the field.
+func TestGPUsHaveTheField(t *testing.T) {
 	c, st, _, err := squares(t, 4, 1).open()
-	if err != nil || capability.CPU.Check(c.Needs()) != nil {
-		t.Fatal(err)
+	if err != nil || c.Needs()&capability.Goldilocks == 0 {
+		t.Fatalf("the circuit needs %#x: %v", c.Needs(), err)
 	}
-	if choice := st.Plans(1, engine.AnyKey, engine.Mode{GPU: true}).Choose(); choice.GPU || !strings.Contains(choice.Notice, "the field Goldilocks") {
+	if choice := st.Plans(1, engine.AnyKey, engine.Mode{GPU: true}).Choose(); !choice.GPU || choice.Notice != "" {
 		t.Errorf("the choice is %+v, with the notice %q", choice.Mode, choice.Notice)
 	}
 }

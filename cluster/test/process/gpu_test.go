@@ -28,11 +28,11 @@ import (
 // slow until a GPU has taken a shard over. No other proof that a GPU begins alone can be joined, so that it takes turns however
 // slow the machine is.
 var failing = slices.Concat(stopping, []patch{
-	{"prover/gpu/air.go", "import (", "import (\n\"os\"\n\"syscall\"\n\"time\""},
-	{"prover/gpu/air.go", "shards shardRange, keep bool) {\n\tj := r.job\n\tfor at", `shards shardRange, keep bool) {
+	{"prover/gpu/internal/steps/quotient.go", "import (", "import (\n\"os\"\n\"syscall\"\n\"time\""},
+	{"prover/gpu/internal/steps/quotient.go", "shards shardRange, keep bool) {\n\tj := r.job\n\tfor at", `shards shardRange, keep bool) {
 	notes := os.Getenv("` + stopsEnv + `") + "/"
 	if r.job.LogMax() > 10 && os.Remove(notes+"fail") == nil {
-		_, r.err = r.kernel(moving, "none")
+		_, r.Err = r.Kernel(moving, "none")
 	}
 	if r.job.LogMax() > 10 && os.Rename(notes+"pause", notes+"paused") == nil {
 		for _, err := os.Stat(notes + "paused"); err == nil; _, err = os.Stat(notes + "paused") {
@@ -59,8 +59,8 @@ var failing = slices.Concat(stopping, []patch{
 		}
 		step()
 	}`},
-	{"prover/gpu/run.go", "import (", "import (\n\"os\""},
-	{"prover/gpu/run.go", "r.usage.Tasks++", `if r.usage.Tasks++; r.job.Plan.Even && r.usage.Tasks > 1 { // the first task only warms it up
+	{"prover/gpu/internal/steps/run.go", "import (", "import (\n\"os\""},
+	{"prover/gpu/internal/steps/run.go", "r.Counts.Tasks++", `if r.Counts.Tasks++; r.job.Plan.Even && r.Counts.Tasks > 1 { // the first task only warms it up
 		_ = os.Remove(os.Getenv("` + stopsEnv + `") + "/crawls")
 	}`},
 	{"cluster/worker/child/shared_gpu.go", "after: time.After", `after: func(time.Duration) <-chan time.Time {
@@ -73,9 +73,13 @@ var failing = slices.Concat(stopping, []patch{
 		}()
 		return over
 	}`},
-	{"prover/gpu/internal/source/source.go", "import (", "import (\n\"os\"\n\"strings\""},
-	{"prover/gpu/internal/source/source.go", "return t.String()", `if p.Module == Keccak && os.Getenv("FREE_MIB") == "" { // the stand-in runs the committed PTX
-		return strings.Replace(t.String(), "tree[at + i] = s[i]", "tree[at + i] = s[i] ^ (items > 512 && i == 0 && s[1] % 100 == 0)", 1)
+	{"prover/gpu/internal/steps/programs.go", "import (", "import (\n\"os\"\n\"strings\""},
+	{"prover/gpu/internal/steps/programs.go", "return t.String()", `if p.module == keccakModule && os.Getenv("FREE_MIB") == "" { // the stand-in runs the committed PTX
+		before, after, found := strings.Cut(t.String(), "storeDigest(tree, node, s)")
+		if !found {
+			panic("the kernel nodes has changed")
+		}
+		return before + "s[0] ^= items > 512 && s[1] % 100 == 0, storeDigest(tree, node, s)" + after
 	}
 	return t.String()`},
 })

@@ -10,19 +10,17 @@ import (
 
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/engine/shard"
-	"rpp-node/prover/field"
-	"rpp-node/prover/matrix"
 	"rpp-node/prover/platform/testenv"
 	"rpp-node/prover/system"
 	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/usercircuit"
 )
 
 // gpuArgument gives the test's device process a plantedGPU.
 const gpuArgument = "with-a-gpu"
 
 // plantedGPU leaves every step to the CPU. It reports a failure if the plant file says "busy", and one task otherwise.
-type plantedGPU struct{ device.GPU }
+type plantedGPU struct{ usercircuit.Accelerator }
 
 var errLeft = errors.New("left to the CPU")
 
@@ -35,16 +33,12 @@ func newPlantedGPU() plantedGPU {
 	if planted("no start") {
 		os.Exit(1)
 	}
-	return plantedGPU{}
+	return plantedGPU{usercircuit.Refusal(errLeft)}
 }
 
-func (plantedGPU) Kind() string                                         { return "cuda:0" }
-func (g plantedGPU) Take(*shard.Job, []matrix.Matrix) shard.Accelerated { return g }
-func (plantedGPU) Terminal(*shard.Challenges, int) (field.E, error)     { return field.E{}, errLeft }
-func (plantedGPU) Do(*shard.Step, int) (shard.Result, error)            { return shard.Result{}, errLeft }
-func (plantedGPU) Release()                                             {}
-func (plantedGPU) Wipe()                                                {}
-func (plantedGPU) Trim()                                                { note(trimmedSuffix) }
+func (plantedGPU) Kind() string { return "cuda:0" }
+func (plantedGPU) Wipe()        {}
+func (plantedGPU) Trim()        { note(trimmedSuffix) }
 
 func (plantedGPU) Solve(_ challenger.Puzzle, _ *system.System, _ int, _, to uint32) (uint32, error) {
 	return to, nil

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"math"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"runtime/debug"
@@ -14,10 +15,18 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/definition/container"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/engine/capability"
+	"rpp-node/prover/engine/device"
 	"rpp-node/prover/engine/shard"
+	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
 	"rpp-node/prover/system"
+	"rpp-node/prover/system/challenger"
+	"rpp-node/prover/usercircuit"
 	"rpp-node/prover/usercircuit/registered"
+	"rpp-node/prover/usercircuit/shapetest"
 )
 
 const (
@@ -138,8 +147,7 @@ func wantFailure(t *testing.T, m Message, outcome Outcome, code fault.Code, word
 
 // decliningGPU is a GPU device that leaves every job to its CPU.
 type decliningGPU struct {
-	GPU
-	shard.Accelerated
+	usercircuit.Accelerator
 	offered atomic.Int32
 }
 
@@ -147,23 +155,38 @@ func (*decliningGPU) Kind() string         { return "cuda:0" }
 func (*decliningGPU) Tally() (int, string) { return 0, "" }
 func (*decliningGPU) Trim()                {}
 func (*decliningGPU) Wipe()                {}
-func (*decliningGPU) Release()             {}
 
-func (g *decliningGPU) Take(*shard.Job, []matrix.Matrix) shard.Accelerated {
+func (g *decliningGPU) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
 	g.offered.Add(1)
-	return g
+	return g.Accelerator.Take(j, traces)
 }
 
-func (*decliningGPU) Do(*shard.Step, int) (shard.Result, error) {
-	return shard.Result{}, errors.New("declined")
+func (*decliningGPU) Solve(challenger.Puzzle, *system.System, int, uint32, uint32) (uint32, error) {
+	return 0, errors.ErrUnsupported
 }
 
 func TestDeviceOffersItsGPUOnlySupportedCircuits(t *testing.T) {
-	for name, offers := range map[string]int32{withValues: 1, "07-batch-koalabear-keccak": 0} { // its quotient is too wide
-		gpu := new(decliningGPU)
-		wantProvedOnCPU(t, goldenJob(t, name), gpu)
+	design := shapetest.Design{
+		Ext: field.KoalaBear4, Hash: merkle.Keccak, LogBlowup: 1, LogArity: 1, Queries: 4,
+		Tables: []shapetest.Table{{LogRows: 1, Free: capability.MaxColumns, Derived: 1, Terms: 1, Degree: 2}},
+	}
+	oversize := &circuitJob{sys: design.System(t)}
+	key := must(engine.NewKey(oversize.sys, device.NewCPU(1)))
+	defer key.Release()
+	traces := design.Traces(rand.New(rand.NewPCG(1, 2)))
+	var file bytes.Buffer
+	if err := definition.WriteTraces(&file, traces); err != nil {
+		t.Fatal(err)
+	}
+	oversize.statement, oversize.traces = definition.EncodeStatement(design.Statement()), file.Bytes()
+	job := engine.Job{Key: key, Policy: engine.Local, Statement: design.Statement(), Traces: engine.LentTraces(traces)}
+	oversize.proof = must(job.Prove(engine.Options{}))
+
+	for j, offers := range map[*circuitJob]int32{goldenJob(t, withValues): 1, goldenJob(t, "07-batch-koalabear-keccak"): 1, oversize: 0} {
+		gpu := &decliningGPU{Accelerator: usercircuit.Refusal(errors.New("declined"))}
+		wantProvedOnCPU(t, j, gpu)
 		if n := gpu.offered.Load(); n != offers {
-			t.Errorf("%s was offered %d times, want %d", name, n, offers)
+			t.Errorf("a circuit that needs %#x was offered %d times, want %d", capability.Needs(j.sys), n, offers)
 		}
 	}
 }

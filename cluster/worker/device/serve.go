@@ -350,7 +350,7 @@ func (s *server) circuitCPU() *device.CPU {
 func (s *server) engineOptions(begin func(stark.Stage)) engine.Options {
 	o := engine.Options{Device: s.cpu, Plan: shard.DefaultPlan(), MemoryLimit: s.o.MemoryLimit, KeepMemory: true, Begin: begin, Stop: s.checkCancelled}
 	if s.gpu != nil {
-		o.Accelerator = s.gpu
+		o.Accelerator = s.gpu.accelerator()
 	}
 	return o
 }

@@ -30,7 +30,7 @@ func TestBroken(t *testing.T) {
 	w := &stark.Witness{Traces: []matrix.Matrix{matrix.New(16, 2)}}
 	w.Publics = b.Fill(field.KoalaBear, w.Traces, 1)
 	for failure, want := range map[error]error{gpu.ErrAbsent: nil, shard.ErrWrong: shard.ErrWrong} {
-		if _, err := stark.Prove(stark.NewKey(s, cpu), w, stark.Options{Device: cpu, Accelerator: broken{err: failure}}); !errors.Is(err, want) {
+		if _, err := stark.Prove(stark.NewKey(s, cpu), w, stark.Options{Device: cpu, Accelerator: newBroken("cuda:0", failure)}); !errors.Is(err, want) {
 			t.Errorf("%v: %v, want %v", failure, err, want)
 		}
 	}

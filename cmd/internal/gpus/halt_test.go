@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"rpp-node/cluster/worker/device"
-	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/platform/testenv"
 )
@@ -24,7 +23,7 @@ const insideVariable = "RPP_TEST_KEEP_GPU_BUSY"
 func keepBusy(t *testing.T) {
 	d, err := Open("cuda:0", nil)
 	for err == nil {
-		err = d.Check(field.BabyBear)
+		err = d.Check()
 		fmt.Println("checked")
 	}
 	t.Fatal(err)

@@ -14,13 +14,12 @@ import (
 	"rpp-node/prover/usercircuit/custom"
 )
 
-// Open opens a GPU, unless the environment forbids that. hostAvailable may be nil (see gpu.Device). From then on, a
+// Open opens a GPU, unless the environment forbids that. hostAvailable may be nil (see gpu.Open). From then on, a
 // signal that ends the process halts the GPU first.
 func Open(name string, hostAvailable func() int64) (*gpu.Device, error) {
 	signals := haltOnSignals()
-	d, err := open(name)
+	d, err := open(name, hostAvailable)
 	if err == nil {
-		d.HostAvailable = hostAvailable
 		signals.add(d)
 	}
 	return d, err
@@ -28,24 +27,24 @@ func Open(name string, hostAvailable func() int64) (*gpu.Device, error) {
 
 // Describe checks that a GPU can be opened, and returns it closed. It leaves the handling of signals to the caller.
 func Describe(name string) (*gpu.Device, error) {
-	d, err := open(name)
+	d, err := open(name, nil)
 	if err != nil {
 		return nil, err
 	}
 	return d, d.Close()
 }
 
-func open(name string) (*gpu.Device, error) {
+func open(name string, hostAvailable func() int64) (*gpu.Device, error) {
 	if health.GPUDisabled(os.Getenv(health.GPUSwitch)) {
 		return nil, fmt.Errorf("%w may be used: %s is set", gpu.ErrAbsent, health.GPUSwitch)
 	}
-	return gpu.Open(name)
+	return gpu.Open(name, hostAvailable)
 }
 
 // SchemeOf returns the scheme of a user's circuit that GPUs support.
 func SchemeOf(s custom.Scheme) gpu.Scheme {
 	return gpu.Scheme{
-		Ext: field.ChallengeExt(field.ByName(s.Field), s.Degree), Hash: s.Hash, Challenger: s.Challenger, OwnConstants: s.OwnConstants, Hides: s.Hides(),
+		Field: s.Field, Degree: s.Degree, Hash: s.Hash, Challenger: s.Challenger, OwnConstants: s.OwnConstants, Hides: s.Hides(),
 	}
 }
 
@@ -62,21 +61,13 @@ func ifWrong(err error) error {
 	return nil
 }
 
-// CheckFields calls a GPU's Check or CheckOnce for every field, and stops at the first failure.
-func CheckFields(check func(*field.Field) error) error {
-	if err := check(field.KoalaBear); err != nil {
-		return err
-	}
-	return check(field.BabyBear)
-}
-
 // OpenChecked is Open, followed by the known-answer test for the field of the built-in families. Only a wrong answer is an error.
 func OpenChecked(name string, hostAvailable func() int64) (*gpu.Device, error) {
 	d, err := Open(name, hostAvailable)
 	if err != nil {
 		return nil, err
 	}
-	if err := ifWrong(d.CheckOnce(field.KoalaBear)); err != nil {
+	if err := ifWrong(d.CheckField(field.KoalaBear)); err != nil {
 		_ = d.Close() // the wrong answer is the error to report
 		return nil, err
 	}
@@ -95,10 +86,10 @@ func Serve(name string, slots int, hostAvailable func() int64, o device.Options)
 			if slots > 1 {
 				d.Share(slots, device.InheritedTurnLock(gpu.TurnTimeoutMillis*time.Millisecond).Take)
 			}
-			err = CheckFields(d.CheckOnce)
+			err = d.CheckOnce()
 		}
 		if o.GPU = (served{d}); err != nil {
-			o.GPU = broken{name, err}
+			o.GPU = newBroken(name, err)
 		}
 	}
 	in, out := device.NonblockingStdio()

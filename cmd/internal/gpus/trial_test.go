@@ -99,7 +99,8 @@ func TestTrialScriptGate(t *testing.T) {
 	if !gpu.Built || os.Getenv("RPP_TEST_GPU") == "" {
 		testenv.SkipToStep(t, "make gate-gpu")
 	}
-	tr, goldens := unpackTrial(t), filesOf(t, "prover/definition/testdata/*.circuit")
+	tr := unpackTrial(t)
+	goldens := slices.Concat(filesOf(t, "prover/definition/testdata/*.circuit"), filesOf(t, "prover/usercircuit/testdata/*.circuit"))
 
 	t.Run("whole", func(t *testing.T) {
 		code, report := tr.run(t)
@@ -126,7 +127,7 @@ func TestTrialScriptGate(t *testing.T) {
 		}
 		action := regexp.QuoteMeta(gpuremedy.For(gpuremedy.Describe(803, "", "")))
 		wantLines(t, report,
-			`^try_gpu missing=\d+: answers times golden-files golden circuit circuit-same hiding hiding-same babybear babybear-same cluster `,
+			`^try_gpu missing=\d+: answers times golden-files golden golden-goldilocks circuit circuit-same hiding hiding-same babybear babybear-same cluster `,
 			`^== golden-files: FAILED, .* `+stem(goldens[0])+`\.circuit`,
 			`^== cpu: ok`, `^time of cluster: GPU missing, CPU \d+ ms$`,
 			`^rpp-node: E217-no-gpu: .*CUDA error 803 .*`+action,

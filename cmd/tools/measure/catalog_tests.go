@@ -16,7 +16,7 @@ var testMeasurements = []measurement{
 	},
 	{
 		Name: "gpu-hiding", About: "the host's part of a GPU's hiding proof, with a driver that runs nothing",
-		Package: "./prover/gpu", Test: "TestMeasureHidingHost", Needs: []string{needLinux},
+		Package: "./prover/gpu/internal/steps", Test: "TestMeasureHidingHost", Needs: []string{needLinux},
 		Figures: []figure{{Name: "work", About: "the host's CPU time ÷ that of only deriving the masks and salts", Aim: 1.8}},
 	},
 	{

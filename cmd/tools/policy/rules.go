@@ -21,7 +21,7 @@ func excepted(list []exception, dir, importPath string) bool {
 
 // sourceOfCopy returns the package from which a Goldilocks copy is generated. It returns any other package unchanged.
 func sourceOfCopy(dir string) string {
-	return strings.Replace(dir, "prover/goldilocks/", "prover/", 1)
+	return strings.Replace(dir, "/goldilocks/", "/", 1)
 }
 
 // layers is the import lattice: what the packages below each top-level folder
@@ -159,6 +159,7 @@ var purityExceptions = []exception{
 	{"cluster/internal/workerstate", "log/slog", "writes to the logger that it is handed"},
 	{"cluster/internal/leader/leaderstate", "log/slog", "writes to the logger that it is handed"},
 	{"prover/gpu/internal/cuda/internal/gen", "os", "writes PTX at generation time"},
+	{"prover/gpu/internal/source/internal/gen", "os", "writes the kernels' launchers at generation time"},
 	{"prover/gpu/internal/cuda/internal/gen", "os/exec", "runs clang at generation time"},
 	{"cmd/rpp-node/internal/capacity", "math/rand/v2", "draws from the seed that it is handed"},
 	{"prover/internal/gen", "os", "copies packages at generation time"},

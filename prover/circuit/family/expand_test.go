@@ -11,7 +11,6 @@ import (
 	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
-	"rpp-node/prover/system"
 )
 
 // failing is an accelerator that looks at its job, and then fails every step.
@@ -24,14 +23,8 @@ func (a failing) FillsPermutations(*field.Field) bool { return a.permutes }
 
 func (a failing) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
 	a.take(j, traces)
-	return a
+	return shard.Refusal{Err: errors.New("the accelerator has gone")}.Take(j, traces)
 }
-
-var errGone = errors.New("the accelerator has gone")
-
-func (failing) Terminal(*system.Challenges[field.E], int) (field.E, error) { return field.E{}, errGone }
-func (failing) Do(*shard.Step, int) (shard.Result, error)                  { return shard.Result{}, errGone }
-func (failing) Release()                                                   {}
 
 // An accelerator that fills permutations gets their inputs, and any other gets complete traces. When it
 // fails, the processor completes the traces and makes the same proof.

@@ -62,7 +62,7 @@ func (have Set) FormatLogVersion() (version uint32) {
 // What the devices of this release run.
 const (
 	CPU = (end - 1) | laterFormats
-	GPU = CPU &^ (Degree8 | WideQuotient | Oversize | SHA256 | BLAKE3 | Goldilocks)
+	GPU = CPU &^ Oversize
 )
 
 // Original has the features for which the stored record of a circuit can have more than one shard.

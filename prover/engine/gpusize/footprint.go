@@ -4,17 +4,18 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/ntt"
 	"rpp-node/prover/engine/shard"
-	"rpp-node/prover/merkle"
+	"rpp-node/prover/field"
+	"rpp-node/prover/poseidon2"
 	"rpp-node/prover/system"
 )
 
 const (
-	// smallWords is what Footprint allows for partial pages, and for the constants and results of a batch.
-	smallWords = 2 << 20
+	// smallCells is what Footprint allows for partial pages, and for the constants and results of a batch.
+	smallCells = 2 << 20 / field.ElemWords
 	// AllowanceBytes is the part of a Footprint that a small job hardly uses.
-	AllowanceBytes = 4 * (smallWords + scratchWords)
-	// treeWords is the size of a tree for each leaf.
-	treeWords = 2 * len(merkle.Digest{})
+	AllowanceBytes = field.WordBytes * (smallCells + scratchCells)
+	// treeCells is the size of a tree for each leaf.
+	treeCells = 2 * poseidon2.DigestLen
 )
 
 // Planned is the Footprint by which a job of a user's circuit is scheduled, whole or split. It compiles no programs, and
@@ -31,11 +32,11 @@ func Footprint(j *shard.Job) int64 {
 	s, top := j.Sys, j.LogMax()
 	// Commitments are kept to the end. Beside them lie first the traces for the lookups, then the values of the
 	// quotient, and at last the codewords. The parts of an opening come before the codewords.
-	kept := smallWords + 2<<top
+	kept := smallCells + 2<<top
 	var traces, quotient, passing, parts, words int
 	for _, r := range j.Rounds {
 		if id := (shard.TreeID{Round: r.Kind}); j.Cut(id) && r.Kind != system.Preprocessed { // The CPU hashes a divided key.
-			kept += treeWords << j.LogLeaves(id)
+			kept += treeCells << j.LogLeaves(id)
 		}
 		for _, m := range r.Mats {
 			if !j.Sharded(&m) {
@@ -49,7 +50,7 @@ func Footprint(j *shard.Job) int64 {
 			case r.Kind == system.Quotient:
 				quotient += values
 			}
-			passing = max(passing, passingWords(j, r.Kind, &m))
+			passing = max(passing, passingCells(j, r.Kind, &m))
 			parts = max(parts, m.Width*s.Ext.D*(1<<(m.LogHeight/2)+2*(j.Shards()-1))) // a further shard adds a part and a sum
 		}
 	}
@@ -57,33 +58,33 @@ func Footprint(j *shard.Job) int64 {
 		words += s.Ext.D << h
 	}
 	for id := (shard.TreeID{Folding: true}); j.Cut(id); id.Index++ {
-		words += (s.Ext.D + treeWords) << j.LogLeaves(id)
+		words += (s.Ext.D + treeCells) << j.LogLeaves(id)
 	}
-	return 4 * int64(kept+userWords(j)+max(max(traces, quotient)+passing, max(parts, words)+2*s.Ext.D<<top))
+	return field.WordBytes * int64(kept+userCells(j)+max(max(traces, quotient)+passing, max(parts, words)+2*s.Ext.D<<top))
 }
 
 // LargestBuffer bounds the bytes of each single buffer of a job. The matrices of a commitment share a buffer if they have
 // the same height.
 func LargestBuffer(j *shard.Job) int64 {
 	s := j.Sys
-	most := max(treeWords, s.Ext.D+max(s.Hiding().Salt, s.Hiding().FoldSalt)) << j.LogMax()
+	most := max(treeCells, s.Ext.D+max(s.Hiding().Salt, s.Hiding().FoldSalt)) << j.LogMax()
 	for _, r := range j.Rounds {
 		columns := map[int]int{} // by the logarithm of their height
 		for _, m := range r.Mats {
 			if log := j.LDELog(&m); j.Sharded(&m) {
 				columns[log] += m.Width + SaltOf(j, r.Kind)
-				most = max(most, columns[log]<<log)
+				most = max(most, columns[log]<<log, s.Ext.D<<j.LogQuotient(m.Table))
 			}
 		}
 	}
 	// All other buffers are parts of these sums.
-	return 4 * int64(max(most, smallWords+scratchWords+passingUserWords(j)))
+	return field.WordBytes * int64(max(most, smallCells+scratchCells+passingUserCells(j)))
 }
 
-// passingWords bounds the buffers that live only while a matrix is made, or while its table is evaluated.
-func passingWords(j *shard.Job, k system.RoundKind, m *system.Mat) int {
+// passingCells bounds the buffers that live only while a matrix is made, or while its table is evaluated.
+func passingCells(j *shard.Job, k system.RoundKind, m *system.Mat) int {
 	values := m.Width << m.LogHeight
-	most := max(stripSize(m.LogHeight, m.Width, ntt.Natural), usedScratchWords(j, m.Table)+j.Sys.Ext.D<<j.LDELog(m))
+	most := max(stripSize(m.LogHeight, m.Width, ntt.Natural), usedScratchCells(j, m.Table)+j.Sys.Ext.D<<j.LDELog(m))
 	switch k {
 	case system.Preprocessed:
 		if j.Sys.Layout.Tables[m.Table].Width() > 0 { // the lookups read a copy on the trace domain
@@ -92,16 +93,28 @@ func passingWords(j *shard.Job, k system.RoundKind, m *system.Mat) int {
 		return max(most, stripSize(j.LDELog(m), m.Width, ntt.Reversed))
 	case system.Main:
 		given, _ := j.Given(m.Table)
-		return max(most, len(given.Values))
+		return max(most+shiftedCells(j, m.Table), len(given.Values))
 	case system.Quotient: // the mask of a chunk is transformed whole, beside the sum of the masks
 		return max(most, values)
 	}
 	return most
 }
 
-// userWords bounds what a user's circuit adds to the Footprint of its commitments: the salts, and the largest of
+// shiftedCells bounds the further buffers with which a table's quotient is evaluated if it has more chunks than the
+// blow-up: a copy of the table's extensions for one part of the domain, and the values of all parts.
+func shiftedCells(j *shard.Job, table int) int {
+	if j.Sys.LogExtension(table) == j.Sys.LogCosets() {
+		return 0
+	}
+	cells := j.Sys.Ext.D << j.LogQuotient(table)
+	t := &j.Sys.Circuit.Tables[table]
+	columns := t.Width + t.PrepWidth + j.Sys.Layout.Tables[table].Width()*j.Sys.Ext.D + 2*j.Sys.RandomColumns(system.Main)
+	return cells + columns<<(j.LogHeights[table]+j.Sys.LogCosets())
+}
+
+// userCells bounds what a user's circuit adds to the Footprint of its commitments: the salts, and the largest of
 // the passing buffers that are negligible for the built-in families.
-func userWords(j *shard.Job) int {
+func userCells(j *shard.Job) int {
 	s := j.Sys
 	if s.Custom == nil {
 		return 0
@@ -115,13 +128,13 @@ func userWords(j *shard.Job) int {
 		}
 	}
 	// The weights of the openings, and then salts on their way or the salted copy of a codeword. The weights
-	// of the checksums fit beside those, or beside the buffers of hidingWords.
+	// of the checksums fit beside those, or beside the buffers of hidingCells.
 	rows := (s.Ext.D + max(s.Hiding().Salt, s.Hiding().FoldSalt)) << j.LogMax()
-	return salts + passingUserWords(j) + rows + hidingWords(j)
+	return salts + passingUserCells(j) + rows + hidingCells(j)
 }
 
-// passingUserWords bounds the buffers of the interpreter, and those of the rows that queries pick.
-func passingUserWords(j *shard.Job) int {
+// passingUserCells bounds the buffers of the interpreter, and those of the rows that queries pick.
+func passingUserCells(j *shard.Job) int {
 	s := j.Sys
 	widest, passing := s.Ext.D<<s.FRI.MaxLogArity+max(system.MaxSalt, s.Hiding().FoldSalt), 0
 	for _, r := range j.Rounds {
@@ -135,7 +148,7 @@ func passingUserWords(j *shard.Job) int {
 	}
 	for table, m := range j.Round(system.Main).Mats {
 		if j.Sharded(&m) {
-			passing = max(passing, programWords(j, table))
+			passing = max(passing, programCells(j, table))
 		}
 	}
 	// The outbox holds the picked rows while other buffers are in use. The parts of a short matrix's opening are
@@ -144,24 +157,24 @@ func passingUserWords(j *shard.Job) int {
 	return max(passing, picked) + picked
 }
 
-// hidingWords bounds the buffers that a hiding proof adds to the Footprint: a second tree or two copies of a band for
+// hidingCells bounds the buffers that a hiding proof adds to the Footprint: a second tree or two copies of a band for
 // the checks, or masks on their way.
-func hidingWords(j *shard.Job) (most int) {
+func hidingCells(j *shard.Job) (most int) {
 	if !j.Sys.Hides() {
 		return 0
 	}
 	for _, r := range j.Rounds {
 		for _, m := range r.Mats {
 			if j.Sharded(&m) && r.Kind != system.Preprocessed {
-				most = max(most, 2*BandColumns(m.LogHeight, m.Width, StripWords)<<m.LogHeight, treeWords<<j.LDELog(&m), maskCopyWords(j, r.Kind, &m))
+				most = max(most, 2*BandColumns(m.LogHeight, m.Width, StripCells)<<m.LogHeight, treeCells<<j.LDELog(&m), maskCopyCells(j, r.Kind, &m))
 			}
 		}
 	}
 	return most
 }
 
-// maskCopyWords is the size of the buffer through which the masks of a matrix pass, if they need one.
-func maskCopyWords(j *shard.Job, k system.RoundKind, m *system.Mat) int {
+// maskCopyCells is the size of the buffer through which the masks of a matrix pass, if they need one.
+func maskCopyCells(j *shard.Job, k system.RoundKind, m *system.Mat) int {
 	rows := 1 << m.LogHeight
 	cells := rows / 2 * (m.Width + j.Sys.RandomColumns(k))
 	if k == system.Random {

@@ -46,6 +46,14 @@ func (e *emulated) Do(s *shard.Step, at int) (shard.Result, error) {
 	return results[0], err
 }
 
+func (*emulated) Quotient(*shard.Challenges, int) ([]field.E, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (*emulated) Start(*shard.Step, []int, device.Device) {}
+
+func (*emulated) FillsPermutations(*field.Field) bool { return false }
+
 func (e *emulated) Release() { e.cpu.Release() }
 
 // sparse hides, and has a single query, so the verifier accepts most wrong subtrees.

@@ -18,19 +18,8 @@ import (
 //	the accelerator needs a trace                      Job.Given       it computes its copy from the given columns
 //	the CPU extends a trace, or makes lookup columns   completeTrace   the CPU writes that trace, on its first use
 
-// PermutingAccelerator is an Accelerator that can compute the columns of Poseidon2 permutations itself.
-// It must call Job.Given before it reads a trace.
-type PermutingAccelerator interface {
-	Accelerator
-	// FillsPermutations reports whether it can do so for the permutation of width 16 over the field.
-	FillsPermutations(f *field.Field) bool
-}
-
 // FillsPermutations reports whether an accelerator, which may be nil, can be given deferred traces.
-func FillsPermutations(a Accelerator, f *field.Field) bool {
-	permuting, ok := a.(PermutingAccelerator)
-	return ok && permuting.FillsPermutations(f)
-}
+func FillsPermutations(a Accelerator, f *field.Field) bool { return a != nil && a.FillsPermutations(f) }
 
 // Given reports whether a table's trace is deferred, and if so returns the columns from which it is computed (see
 // matrix.Deferred). An accelerator must not read such a trace itself, because its cells may not have been written.

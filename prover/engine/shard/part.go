@@ -36,8 +36,7 @@ type Part struct {
 	// Blocks, unless it is 0, limits the rows that the participant holds. The unit is a shard, or a coset of the traces'
 	// height if that is larger. The participant computes the rows of further shards again as needed.
 	Blocks int
-	// Accelerator, if set, does most steps. The CPU does them instead for an extension field that needs field.EWide, or
-	// if Plan.Even is set and the accelerator does not support that.
+	// Accelerator, if set, does most steps.
 	Accelerator Accelerator
 }
 

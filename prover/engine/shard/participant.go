@@ -63,16 +63,15 @@ type participant[T field.Element] struct {
 
 // newParticipant may write to the traces, and hands them to the accelerator if there is one.
 func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.Device, part Part) *participant[T] {
-	accelerator := acceleratorFor(j.Plan, part.Accelerator)
 	// Some cells of the traces may not be computed yet (Job.Deferred). Only a proof that is not hiding (zero-knowledge)
 	// can leave them to the accelerator.
-	acceleratorCompletesTraces := !j.Sys.Hides() && FillsPermutations(accelerator, j.Sys.Ext.Base)
+	acceleratorCompletesTraces := !j.Sys.Hides() && FillsPermutations(part.Accelerator, j.Sys.Ext.Base)
 	if !acceleratorCompletesTraces {
 		j.completeTraces(traces, dev)
 	}
 	var accel AcceleratedOf[T]
-	if accelerator != nil && !j.Sys.Ext.Wide() { // an accelerator computes with field.E
-		accel, _ = accelerator.Take(j, traces).(AcceleratedOf[T])
+	if part.Accelerator != nil {
+		accel = part.Accelerator.Take(j, traces).(AcceleratedOf[T])
 	}
 	p := &participant[T]{
 		job:                  j,

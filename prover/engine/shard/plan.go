@@ -20,8 +20,7 @@ type Plan struct {
 	LogGather int // the coordinator folds FRI codewords of at most 2^LogGather values
 	// Even divides the quotients, the openings and the long proofs of work equally, where their sizes allow it. The
 	// shards' intermediate results then differ from those without Even, although the proof is the same. With Even, the
-	// shortcut for a participant that does every shard (the mode Alone) is ruled out, and an Accelerator, such as a GPU, is
-	// used only if it supports this division.
+	// shortcut for a participant that does every shard (the mode Alone) is ruled out.
 	Even bool
 }
 

@@ -111,11 +111,21 @@ func (p *participant[T]) evaluateBlock(table int, block []shardValues[T]) {
 }
 
 // Quotient implements ParticipantOf.Quotient.
-func (p *participant[T]) Quotient(table, from, to int) []T {
-	q := p.newQuotientEvaluator(table, rowRange{from, to})
+func (p *participant[T]) Quotient(table int) ([]T, error) {
+	if p.accel != nil && p.job.Sharded(&p.job.Round(system.Main).Mats[table]) {
+		values, err := p.accel.Quotient(&p.challenges, table)
+		if !p.fallBackToCPU(err) {
+			return values, err
+		}
+	}
+	if err := p.SetChallenges(&p.challenges); err != nil { // After a failure, the CPU lacks the lookup columns.
+		return nil, err
+	}
+	rows := rowRange{0, 1 << p.job.LogQuotient(table)}
+	q := p.newQuotientEvaluator(table, rows)
 	defer q.close()
-	q.prefetch(from, to)
-	return q.evaluate(from, to)
+	q.prefetch(rows.from, rows.to)
+	return q.evaluate(rows.from, rows.to), nil
 }
 
 // evaluate returns the quotient on rows [from, to), which have been prefetched.
@@ -155,7 +165,7 @@ func (p *participant[T]) newQuotientEvaluator(table int, rows rowRange) *quotien
 	if p.terminals != nil {
 		terminal = p.terminals[table]
 	}
-	e := constraintEvaluation(p.job, table, &p.challenges, terminal)
+	e := ConstraintEvaluation(p.job, table, &p.challenges, terminal)
 	q := &quotientEvaluator[T]{
 		p: p, domain: p.job.quotientDomain(table), prog: e.Program, publics: e.Publics, coefs: e.Coefficients,
 		main: p.newRowSource(system.Main, table, rows), perm: p.newRowSource(system.Permutation, table, rows), prep: p.newRowSource(system.Preprocessed, table, rows),

@@ -12,21 +12,28 @@ import (
 // the proving key. Programs is safe for concurrent use.
 type Programs struct {
 	quotient, fractions []func() *packet.Program // by table; no fractions without lookups
+	divisions           []func() *packet.Program // the fractions in the form that a GPU runs
 }
 
 // NewPrograms prepares to compile the tables of s, which must not change any more.
 func NewPrograms(s *system.System) *Programs {
-	p := &Programs{fractions: make([]func() *packet.Program, len(s.Circuit.Tables))}
+	tables := len(s.Circuit.Tables)
+	p := &Programs{fractions: make([]func() *packet.Program, tables), divisions: make([]func() *packet.Program, tables)}
 	for i := range s.Circuit.Tables {
 		p.quotient = append(p.quotient, sync.OnceValue(func() *packet.Program { return quotientProgram(s, i) }))
-		if s.Layout.Tables[i].Width() > 0 {
-			p.fractions[i] = sync.OnceValue(func() *packet.Program { return fractionProgram(s, i) })
+		if s.Layout.Tables[i].Width() == 0 {
+			continue
+		}
+		p.divisions[i] = sync.OnceValue(func() *packet.Program { return fractionProgram(s, i, (*lookupGraph).addDivisionOutputs) })
+		p.fractions[i] = p.divisions[i]
+		if !fractionsAreDivisions {
+			p.fractions[i] = sync.OnceValue(func() *packet.Program { return fractionProgram(s, i, (*lookupGraph).addFractionOutputs) })
 		}
 	}
 	return p
 }
 
-// Compile compiles all programs in advance, so that the first proof does not wait for them. Compiling a large table
+// Compile compiles the CPU's programs in advance, so that the first proof does not wait for them. Compiling a large table
 // takes as long as proving a small table.
 func (p *Programs) Compile() {
 	for i := range p.quotient {

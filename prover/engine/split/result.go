@@ -162,8 +162,7 @@ func blankQuery[T field.Element](j *shard.Job, s *shard.StepOf[T], i int) (nodes
 func blankSums[T field.Element](j *shard.Job, spread bool, i int) (sums []shard.OpenSumOf[T]) {
 	for _, round := range j.Rounds {
 		for k, m := range round.Mats {
-			// Opens returns the shard's range of rows. It reads only Spread, so the step's element type does not matter.
-			if from, to := j.Opens(&shard.StepOf[field.E]{Spread: spread}, &m, i); from < to {
+			if from, to := j.OpenedRows(spread, &m, i); from < to {
 				sum := shard.OpenSumOf[T]{Round: round.Kind, Mat: k}
 				for range openingPointCount(&m) {
 					sum.Points = append(sum.Points, make([]T, m.Width))

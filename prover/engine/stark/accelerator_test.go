@@ -35,6 +35,15 @@ func (k *keeper) Terminal(c *shard.Challenges, table int) (field.E, error) {
 	return *k.part.Terminals()[table], nil
 }
 
+func (*keeper) FillsPermutations(*field.Field) bool { return false }
+
+func (k *keeper) Quotient(c *shard.Challenges, table int) ([]field.E, error) {
+	if err := k.part.SetChallenges(c); err != nil {
+		return nil, err
+	}
+	return k.part.Quotient(table)
+}
+
 func (k *keeper) Start(s *shard.Step, _ []int, _ device.Device) { k.started[s] = true }
 
 func (k *keeper) Do(s *shard.Step, at int) (shard.Result, error) {

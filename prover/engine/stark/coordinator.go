@@ -284,7 +284,10 @@ func (c *coordinator[T]) quotient() ([]shard.ResultOf[T], error) {
 			got += len(res.Values[i])
 		}
 		if !j.EvaluatedByShards(i) {
-			own.Values[i], n = c.own.Quotient(i, 0, n), 0
+			if own.Values[i], err = c.own.Quotient(i); err != nil {
+				return nil, err
+			}
+			n = 0
 		} else if c.sole && results[0].Kept {
 			n = 0
 		}

@@ -3,13 +3,23 @@ package engine
 import (
 	"rpp-node/prover/goldilocks/engine/device"
 	"rpp-node/prover/goldilocks/engine/ntt"
+	"rpp-node/prover/goldilocks/engine/shard"
 	"rpp-node/prover/goldilocks/engine/stark"
 	"rpp-node/prover/goldilocks/field"
 )
 
-// proverOptions returns the options of the prove function. No GPU runs Goldilocks.
+// proverOptions returns the options of the prove function.
 func proverOptions(o Options) stark.Options {
-	return stark.Options{Device: ownCPU(o), Plan: o.Plan, Frugal: o.Frugal, Begin: o.Begin, Stop: o.Stop}
+	return stark.Options{Device: ownCPU(o), Accelerator: ownAccelerator(o), Plan: o.Plan, Frugal: o.Frugal, Begin: o.Begin, Stop: o.Stop}
+}
+
+// ownAccelerator returns this instance's counterpart of the options' accelerator, or nil. The type of the options
+// cannot name that counterpart, because it belongs to the 31-bit instance.
+func ownAccelerator(o Options) shard.Accelerator {
+	if o.Accelerator == nil {
+		return nil
+	}
+	return o.Accelerator.(interface{ Goldilocks() shard.Accelerator }).Goldilocks()
 }
 
 // ownCPU returns this instance's counterpart of the options' CPU.

@@ -101,5 +101,8 @@ func (p *Perm) FullRoundsHalf() int { return len(p.external[0]) }
 // PartialRounds is the number of rounds with a single S-box.
 func (p *Perm) PartialRounds() int { return len(p.internal) }
 
+// InternalDiagonal is V in the internal matrix: all ones, plus V on the diagonal.
+func (p *Perm) InternalDiagonal() []field.Elem { return p.diagonal }
+
 // Digest is BLAKE3-256 over the instance's parameters (see computeDigest).
 func (p *Perm) Digest() [32]byte { return p.digest }

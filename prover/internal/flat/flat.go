@@ -6,6 +6,9 @@ type Program struct {
 	Registers int
 }
 
+// Group is the number of threads that a GPU runs together, in the interpreter and in every other kernel.
+const Group = 128
+
 // The operations.
 const (
 	Add uint32 = iota

@@ -13,7 +13,7 @@ import (
 // Open opens a GPU for Config.GPU, by a name such as "cuda:0" or by its UUID. 'rpp-node gpu list' shows both.
 // Close the GPU before the program exits. The error wraps [p3.ErrNoGPU].
 func Open(name string) (*p3.GPU, error) {
-	d, err := gpu.Open(name)
+	d, err := gpu.Open(name, nil)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", p3.ErrNoGPU, err)
 	}

@@ -11,12 +11,14 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
+	"rpp-node/prover/engine/capability"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/p3"
 	"rpp-node/prover/p3/p3gpu"
 	"rpp-node/prover/platform/testenv"
+	"rpp-node/prover/system/fri"
 )
 
 // prove proves that a column counts from 0.
@@ -68,20 +70,20 @@ func TestProgramKnowsWhereItsProofsWereMade(t *testing.T) {
 	}
 	calls.Wait()
 
-	wantCPU := func(hash merkle.Kind, cause string) {
-		if _, err := prove(t, p3.Config{Hash: hash, GPU: g, RequireGPU: true}); !errors.Is(err, p3.ErrNoGPU) || !strings.Contains(err.Error(), cause) {
+	wantCPU := func(params fri.Params, cause string) {
+		if _, err := prove(t, p3.Config{Hash: merkle.Keccak, FRI: params, GPU: g, RequireGPU: true}); !errors.Is(err, p3.ErrNoGPU) || !strings.Contains(err.Error(), cause) {
 			t.Errorf("%s: a call that requires the GPU gives %v", cause, err)
 		}
 		var log strings.Builder
-		if _, err := prove(t, p3.Config{Hash: hash, GPU: g, Logger: slog.New(slog.NewTextHandler(&log, nil))}); err != nil || !strings.Contains(log.String(), cause) {
+		if _, err := prove(t, p3.Config{Hash: merkle.Keccak, FRI: params, GPU: g, Logger: slog.New(slog.NewTextHandler(&log, nil))}); err != nil || !strings.Contains(log.String(), cause) {
 			t.Errorf("%s: the log is %q: %v", cause, log.String(), err)
 		}
 	}
-	wantCPU(merkle.BLAKE3, "BLAKE3")
+	wantCPU(fri.Params{NumQueries: capability.MaxQueries + 1}, "outside the limits")
 	if err := g.Close(); err != nil {
 		t.Error(err)
 	}
-	wantCPU(merkle.Keccak, "closed")
+	wantCPU(fri.Params{}, "closed")
 	if got := g.Statistics(); got != (p3.GPUStatistics{Proofs: 2, Fallbacks: 2}) {
 		t.Errorf("the statistics are %+v", got)
 	}

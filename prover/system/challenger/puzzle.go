@@ -24,6 +24,20 @@ func (c Config) Solve(p Puzzle, f *field.Field, bits int, from, to uint32, worke
 	return uint32(smallest(s, bits, uint64(from), uint64(to), parallel.On(workers))), nil
 }
 
+// State is for searches on other devices. It returns the words of the hash's state before the step that takes a
+// witness of 0, and the place of that witness among them. bytehash.Hash.Midstate describes the state of a hash over bytes.
+func (p Puzzle) State(k Kind, f *field.Field) (words []uint32, at int, err error) {
+	s := Config{Kind: k}.newSource(f)
+	if len(p)%field.ElemWords != 0 || !s.resume(p) {
+		return nil, 0, ErrPuzzle
+	}
+	if d, ok := s.(*duplex); ok {
+		return field.Words(d.awaiting()), d.inLen * field.ElemWords, nil
+	}
+	words, at = byteHashes[k].Midstate(p)
+	return words, at, nil
+}
+
 func (d *duplex) puzzle() Puzzle { return field.Words(slices.Concat(d.sponge[:], d.in[:d.inLen])) }
 
 func (d *duplex) resume(p Puzzle) bool {

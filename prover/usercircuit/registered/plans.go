@@ -6,6 +6,8 @@ import (
 	"rpp-node/prover/definition"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/admission"
+	"rpp-node/prover/engine/capability"
+	"rpp-node/prover/engine/gpusize"
 	"rpp-node/prover/engine/stark"
 	"rpp-node/prover/internal/memo"
 	"rpp-node/prover/system"
@@ -61,4 +63,12 @@ func statementBytes(s *system.System, bare *outline, o overhead, r Record) (whol
 		whole = min(whole, member)
 	}
 	return whole, member
+}
+
+// gpuBytes is what a job takes of a GPU, or 0 if no GPU supports its circuit.
+func gpuBytes(s *system.System, logHeights []int) int64 {
+	if capability.GPU.Check(capability.Needs(s)) != nil {
+		return 0
+	}
+	return gpusize.Planned(s, logHeights)
 }

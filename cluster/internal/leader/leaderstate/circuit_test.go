@@ -65,10 +65,30 @@ func TestRegisteredJobIsSplitOnlyIfItsCircuitAllows(t *testing.T) {
 	}
 }
 
+// earlierGPU is what a GPU worker of 0.9.0 announces.
+const earlierGPU = capability.GPU &^ (capability.Degree8 | capability.WideQuotient | capability.SHA256 | capability.BLAKE3 | capability.Goldilocks)
+
+func TestRegisteredJobGoesToTheGPUThatHasItsFeature(t *testing.T) {
+	for _, feature := range []capability.Set{capability.Degree8, capability.WideQuotient, capability.SHA256, capability.BLAKE3, capability.Goldilocks} {
+		r := newRig(t)
+		open := func(name string, supports capability.Set, rate float64) *Session {
+			h := hello(name)
+			h.Devices[0].Supports, h.Devices[0].Rates = uint64(supports), map[string]float64{spec.Registered: rate}
+			return r.open(name, name, h)
+		}
+		earlier, upgraded := open("earlier", earlierGPU, 1e9), open("upgraded", capability.GPU, 1e7)
+		r.submitUnder(fsm.CommandVersion, fsm.CircuitBlobs{ValuesBytes: 20, Shards: 1, Needs: uint64(capability.Keccak | feature)}, false, func(*fsm.SubmitJob, *fsm.CircuitBlobs) {})
+		r.granted(upgraded)
+		if got := sent(r, earlier, grants); len(got) > 0 {
+			t.Errorf("%s: the earlier GPU has the grants %v", feature.First(), got)
+		}
+	}
+}
+
 func TestRegisteredJobPassesOverDevicesThatDoNotSupportIt(t *testing.T) {
 	r := newRig(t)
 	var others []*Session
-	for name, supports := range map[string]capability.Set{"card": capability.GPU, "older": 0} {
+	for name, supports := range map[string]capability.Set{"gpu": earlierGPU, "older": 0} {
 		h := hello(name)
 		h.Devices[0].Supports, h.Devices[0].Rates = uint64(supports), map[string]float64{spec.Registered: 1e8}
 		others = append(others, r.open(name, name, h))

@@ -153,7 +153,7 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	}
 	accelerator, on := e.Prover(dev)
 	if e.GPU != nil { // so that compiling is not timed
-		if err := e.GPU.Check(f); err != nil {
+		if err := e.GPU.CheckField(f); err != nil {
 			return err
 		}
 		e.GPU.Usage()

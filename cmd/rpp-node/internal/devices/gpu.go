@@ -97,7 +97,7 @@ func (c *gpuCheckCmd) Run(e *cli.Env) error {
 	if !c.JSON {
 		fmt.Fprintf(e.Err, "checking %s; the first check compiles the GPU kernels, which may take several minutes\n", d.Name)
 	}
-	if err := gpus.CheckFields(d.Check); err != nil {
+	if err := d.Check(); err != nil {
 		return err
 	}
 	r := gpuCheckResult{Info: d.Info}

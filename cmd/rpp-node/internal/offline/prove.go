@@ -244,7 +244,7 @@ func (c *ProveCmd) proveFamily(e *cli.Env) error {
 		return err
 	}
 	if e.GPU != nil { // before the stopwatch starts
-		if err := gpus.CheckEarly(e.GPU, gpu.Scheme{Ext: field.ChallengeExt(field.KoalaBear, profile.Degree), Hash: hash, BuiltIn: true}); err != nil {
+		if err := gpus.CheckEarly(e.GPU, gpu.Scheme{Field: field.KoalaBear.Name(), Degree: profile.Degree, Hash: hash, BuiltIn: true}); err != nil {
 			return err
 		}
 	}

@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"rpp-node/cluster/process/crash"
-	"rpp-node/prover/engine/shard"
 	"rpp-node/prover/gpu"
+	"rpp-node/prover/usercircuit"
 )
 
 // GPUDevice is an open GPU, such as a *gpu.Device.
 type GPUDevice interface {
-	shard.Accelerator
+	usercircuit.Accelerator
 	Prepare(gpu.Scheme) error
 	Register(words []uint32) error
 	Unregister(words []uint32)

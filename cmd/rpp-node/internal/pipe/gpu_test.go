@@ -19,10 +19,13 @@ import (
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/matrix"
+	"rpp-node/prover/usercircuit"
 )
 
 // fakeGPU does its steps on the CPU. Like a real GPU, it takes one job at a time.
 type fakeGPU struct {
+	usercircuit.Accelerator // No test has a circuit over Goldilocks.
+
 	t                *testing.T
 	lies, failsTest  bool
 	registered       [][]uint32 // guarded by the turn
@@ -63,6 +66,14 @@ func (c *fakeGPU) Do(s *shard.Step, at int) (shard.Result, error) {
 func (c *fakeGPU) Terminal(*shard.Challenges, int) (field.E, error) {
 	return field.E{}, errors.New("the circuit has no lookups")
 }
+
+func (*fakeGPU) Quotient(*shard.Challenges, int) ([]field.E, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (*fakeGPU) Start(*shard.Step, []int, device.Device) {}
+
+func (*fakeGPU) FillsPermutations(*field.Field) bool { return false }
 
 func (c *fakeGPU) Release() {
 	c.part.Release()

@@ -27,39 +27,31 @@ import (
 
 // Accelerator is a device with separate memory, such as a GPU, which does the steps of a participant. The work that is
 // not divided into shards stays on the CPU. That is the crown: the tops of the Merkle trees, and the short matrices.
-//
-// A plan with Plan.Even divides the work among the shards differently. An accelerator is used for such a plan only if it
-// has a method TakesEvenPlans() bool that returns true.
 type Accelerator interface {
 	// Take begins a job. The traces must stay unchanged until the returned job is released.
-	Take(j *Job, traces []matrix.Matrix) AcceleratedOf[field.E]
+	Take(j *Job, traces []matrix.Matrix) Accelerated
+	// FillsPermutations reports whether the accelerator computes the columns of Poseidon2 permutations of width 16 over
+	// the field (deferred.go). If so, it must call Job.Given before it reads a trace.
+	FillsPermutations(f *field.Field) bool
 }
+
+// Accelerated is an AcceleratedOf for the element type of its job's extension field.
+type Accelerated interface{ Release() }
 
 // AcceleratedOf is a job on an Accelerator. ErrDenominator and ErrWrong end the proof. After any other error, the job
 // is released, and the CPU does that step and all later ones.
 type AcceleratedOf[T field.Element] interface {
+	Accelerated
 	// Terminal returns the total of the lookup fractions of a sharded table.
 	Terminal(c *system.Challenges[T], table int) (T, error)
-	// Do is Participant.Do for a step that has been checked.
-	Do(s *StepOf[T], shard int) (ResultOf[T], error)
-	Release()
-}
-
-// StarterOf is implemented by an AcceleratedOf that can work while the host goes on. The host then waits only once
-// for all shards of a step, or for several steps.
-type StarterOf[T field.Element] interface {
-	// Start begins a step that has been checked, and returns without waiting for it. Do, with the same
-	// pointer, returns a shard's result or the error. To start a step again before that has no effect.
-	// The accelerator may use the workers of host during its own calls, until it is released.
+	// Quotient is Participant.Quotient for a sharded table, whose quotient has more chunks than the blow-up.
+	Quotient(c *system.Challenges[T], table int) ([]T, error)
+	// Start begins a step that has been checked, and returns without waiting for it. The host then waits only once for
+	// all shards of a step, or for several steps. To start a step again before its Do has no effect. The accelerator
+	// may use the workers of host during its own calls, until it is released.
 	Start(s *StepOf[T], shards []int, host device.Device)
-}
-
-// acceleratorFor returns the accelerator if it supports the plan, and otherwise nil.
-func acceleratorFor(plan Plan, a Accelerator) Accelerator {
-	if even, ok := a.(interface{ TakesEvenPlans() bool }); plan.Even && !(ok && even.TakesEvenPlans()) {
-		return nil
-	}
-	return a
+	// Do is Participant.Do for a step that has been checked. It recognises a started step by its pointer.
+	Do(s *StepOf[T], shard int) (ResultOf[T], error)
 }
 
 // fallBackToCPU reports whether err is a failure of the accelerator after which the CPU can take over. If so, it
@@ -95,10 +87,10 @@ func (p *participant[T]) runsOnAccelerator(s *StepOf[T]) bool {
 	return !grindsHidingProof && s.Tree != keyTree && s.Kind != Confirm
 }
 
-// Start lets the accelerator begin a step in the background, if it can. It ignores an invalid step.
+// Start lets the accelerator begin a step in the background. It ignores an invalid step.
 func (p *participant[T]) Start(s *StepOf[T], shards ...int) {
-	if starter, ok := p.accel.(StarterOf[T]); ok && p.runsOnAccelerator(s) && p.checkShards(s, shards) == nil {
-		starter.Start(s, shards, p.dev)
+	if p.runsOnAccelerator(s) && p.checkShards(s, shards) == nil {
+		p.accel.Start(s, shards, p.dev)
 	}
 }
 

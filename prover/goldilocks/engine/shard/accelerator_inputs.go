@@ -14,3 +14,12 @@ func (p *Programs) Of(table int) []*packet.Program {
 	}
 	return all
 }
+
+// OnGPU is Of with the programs that a GPU runs.
+func (p *Programs) OnGPU(table int) []*packet.Program {
+	all := []*packet.Program{p.quotient[table]()}
+	if p.divisions[table] != nil {
+		all = append(all, p.divisions[table]())
+	}
+	return all
+}

@@ -28,9 +28,9 @@ type Evaluation struct {
 	Coefficients [][]field.Elem
 }
 
-// constraintEvaluation returns the program and inputs that evaluate a table's quotient. terminal is the total of the
+// ConstraintEvaluation returns the program and inputs that evaluate a table's quotient. terminal is the total of the
 // table's lookup fractions, and may be nil if the table has no lookups.
-func constraintEvaluation[T field.Element](j *Job, table int, c *system.Challenges[T], terminal *T) Evaluation {
+func ConstraintEvaluation[T field.Element](j *Job, table int, c *system.Challenges[T], terminal *T) Evaluation {
 	s := j.Sys
 	e := Evaluation{Program: j.Programs.quotient[table](), Publics: j.Publics[table], Coefficients: constraintWeights(j, table, c.Alpha)}
 	if s.Layout.Tables[table].Width() > 0 { // The table has lookup columns.
@@ -42,9 +42,17 @@ func constraintEvaluation[T field.Element](j *Job, table int, c *system.Challeng
 // fractionEvaluation returns the program and inputs that compute the lookup columns of a table, which must have
 // lookups. lookupGraph.addFractionOutputs describes the outputs.
 func fractionEvaluation[T field.Element](j *Job, table int, c *system.Challenges[T]) Evaluation {
+	return Evaluation{Program: j.Programs.fractions[table](), Publics: fractionPublics(j, table, c)}
+}
+
+// DivisionEvaluation is fractionEvaluation for a GPU. lookupGraph.addDivisionOutputs describes the outputs.
+func DivisionEvaluation[T field.Element](j *Job, table int, c *system.Challenges[T]) Evaluation {
+	return Evaluation{Program: j.Programs.divisions[table](), Publics: fractionPublics(j, table, c)}
+}
+
+func fractionPublics[T field.Element](j *Job, table int, c *system.Challenges[T]) []field.Elem {
 	x := field.Over[T](j.Sys.Ext)
-	values := lookupPublicValues(x, j.Sys.Layout, c.Lookups, x.Zero()) // The terminal is not known yet.
-	return Evaluation{Program: j.Programs.fractions[table](), Publics: slices.Concat(j.Publics[table], values)}
+	return slices.Concat(j.Publics[table], lookupPublicValues(x, j.Sys.Layout, c.Lookups, x.Zero())) // The terminal is not known yet.
 }
 
 // constraintWeights returns the weights that turn the program's outputs into the quotient Σ α^(n-1-k)·C_k/Z, for n

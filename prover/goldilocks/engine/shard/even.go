@@ -197,7 +197,7 @@ func (o *OpenerOf[T]) openSample(m *system.Mat, set sampling.Set, rows matrix.Ma
 	x := field.Over[T](o.j.Sys.Ext)
 	from, _ := set.Rows(shard)
 	sums, basis := o.sums(m, rows, from, set.LogLength()), set.LagrangeBasis(x.Base, shard)
-	for k, z := range openingPoints(o.j, m, o.zeta) {
+	for k, z := range OpeningPoints(o.j, m, o.zeta) {
 		weight := sampling.Weight(x, set, basis, z)
 		for column, v := range sums[k] {
 			sums[k][column] = x.Mul(v, weight)

@@ -14,6 +14,9 @@ import (
 // An inverse by exponentiation takes over 70 products in this field. The compiled program therefore leaves the
 // divisions to fractionWorker, which inverts the norms of many rows together, for three products each.
 
+// fractionsAreDivisions says that the CPU does not run the same program as a GPU.
+const fractionsAreDivisions = false
+
 // addFractionOutputs defines the outputs of the program. For each denominator, they are its norm, its count,
 // and the D coefficients of the numerator, which is the fraction times the norm.
 func (g *lookupGraph) addFractionOutputs() {

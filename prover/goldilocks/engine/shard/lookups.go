@@ -65,10 +65,10 @@ func (p *participant[T]) dropLookups() {
 
 // fractionProgram compiles a table's fractions into a program that evaluates a packet (a batch of rows) at a time. Its
 // expressions read no permutation column.
-func fractionProgram(s *system.System, table int) *packet.Program {
+func fractionProgram(s *system.System, table int, addOutputs func(*lookupGraph)) *packet.Program {
 	t, l := &s.Circuit.Tables[table], &s.Layout.Tables[table]
 	g := newLookupGraph(s.Ext, t, s.Layout, l)
-	g.addFractionOutputs()
+	addOutputs(g)
 	all := g.b.Table()
 	return packet.Compile(s.Ext.Base, &all, t.Width, all.Width-t.Width)
 }

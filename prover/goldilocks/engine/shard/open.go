@@ -23,7 +23,7 @@ import (
 //	StepOf.Spread   The tallest matrices use shards 0 and 1, those of half that height use 2 and 3, and so on.
 //	Plan.Even       Where possible, every shard sums a smaller coset of its own rows, called its sample (even.go).
 //
-// The participant selects the rows (open, openedRows), and an OpenerOf computes their weights and their sum.
+// The participant selects the rows (open, OpenedRows), and an OpenerOf computes their weights and their sum.
 
 // opening is the part of one matrix that one shard sums.
 type opening struct {
@@ -58,7 +58,7 @@ func (p *participant[T]) prepareOpenings(s *StepOf[T], shard int, out *ResultOf[
 	byHeight := map[int][]opening{}
 	for _, r := range p.job.Rounds {
 		isOpened := func(m *system.Mat) bool {
-			from, to := p.job.openedRows(s.Spread, m, shard)
+			from, to := p.job.OpenedRows(s.Spread, m, shard)
 			return from < to && s.Seen.includesRound(r.Kind)
 		}
 		p.extendSelected(r.Kind, isOpened, shard)
@@ -67,7 +67,7 @@ func (p *participant[T]) prepareOpenings(s *StepOf[T], shard int, out *ResultOf[
 			if !isOpened(m) {
 				continue
 			}
-			from, to := p.job.openedRows(s.Spread, m, shard)
+			from, to := p.job.OpenedRows(s.Spread, m, shard)
 			rows := p.shardRows(r.Kind, i, shard)
 			shardStart := shard * rows.Height()
 			part := opening{mat: m, rows: rows.Rows(from-shardStart, to-shardStart), from: from, sumIndex: len(out.Sums)}
@@ -86,14 +86,9 @@ func (o *OpenerOf[T]) openPart(part opening, shard int) [][]T {
 	return o.sums(part.mat, part.rows, part.from, part.mat.LogHeight)
 }
 
-// Opens returns the committed rows of a matrix whose sums a shard gives in an Open step.
-func (j *Job) Opens(s *StepOf[field.E], m *system.Mat, shard int) (from, to int) {
-	return j.openedRows(s.Spread, m, shard)
-}
-
-// openedRows returns the committed rows of a matrix that a shard sums in an Open step: its sample, or else its rows in
+// OpenedRows returns the committed rows of a matrix that a shard sums in an Open step: its sample, or else its rows in
 // the one coset on which the matrix is opened. The range is empty if from >= to. spread is StepOf.Spread.
-func (j *Job) openedRows(spread bool, m *system.Mat, shard int) (from, to int) {
+func (j *Job) OpenedRows(spread bool, m *system.Mat, shard int) (from, to int) {
 	if set, ok := j.matrixSamples(m); ok {
 		return set.Rows(shard)
 	}
@@ -144,7 +139,7 @@ func (o *OpenerOf[T]) Sums(m *system.Mat, rows matrix.Matrix, from int) [][]T {
 func (o *OpenerOf[T]) sums(m *system.Mat, rows matrix.Matrix, from, logCoset int) [][]T {
 	x, n := field.Over[T](o.j.Sys.Ext), rows.Height()
 	var weights [][]T // by opening point and row
-	for k, z := range openingPoints(o.j, m, o.zeta) {
+	for k, z := range OpeningPoints(o.j, m, o.zeta) {
 		key := weightsKey{logHeight: m.LogHeight, logCoset: logCoset, from: from, n: n, next: k == 1}
 		w, ok := o.weights[key]
 		if !ok {
@@ -215,8 +210,8 @@ func (o *OpenerOf[T]) rowWeights(logRows, logCoset, from, n int, z T) []T {
 	return w
 }
 
-// openingPoints are the points at which a matrix is opened.
-func openingPoints[T field.Element](j *Job, m *system.Mat, zeta T) []T {
+// OpeningPoints are the points at which a matrix is opened.
+func OpeningPoints[T field.Element](j *Job, m *system.Mat, zeta T) []T {
 	if !m.Next {
 		return []T{zeta}
 	}

@@ -63,9 +63,9 @@ type ParticipantOf[T field.Element] interface {
 	Split(results []ResultOf[T]) []matrix.Matrix
 	// Terminals returns the total of each table's lookup fractions, or nil for a table without lookups.
 	Terminals() []*T
-	// Quotient evaluates the folded constraints of a table divided by the vanishing polynomial, on
-	// committed rows [from, to).
-	Quotient(table, from, to int) []T
+	// Quotient evaluates the folded constraints of a table divided by the vanishing polynomial, on the whole
+	// quotient domain. It is for the tables that the shards do not evaluate (Job.EvaluatedByShards).
+	Quotient(table int) ([]T, error)
 	// NewReducer prepares a DEEP reduction. The coordinator uses it for the matrices that are not sharded.
 	NewReducer(c *ClaimsOf[T]) *ReducerOf[T]
 	// Whole returns all committed rows of a matrix that is not sharded.

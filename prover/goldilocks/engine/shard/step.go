@@ -160,15 +160,15 @@ func (j *Job) logBatch(bits int) int {
 	return max(bits-1, j.Plan.LogShards)
 }
 
-// nonceEnd is the exclusive upper bound of the nonces. It admits every element of a 31-bit field.
-func (j *Job) nonceEnd() uint32 { return uint32(min(j.Sys.Ext.Base.Modulus(), 1<<31)) }
+// NonceEnd is the exclusive upper bound of the nonces. It admits every element of a 31-bit field.
+func (j *Job) NonceEnd() uint32 { return uint32(min(j.Sys.Ext.Base.Modulus(), 1<<31)) }
 
 // BatchesOf is Batches for any Step.Bits.
-func (j *Job) BatchesOf(bits int) int { return int(j.nonceEnd()-1)>>j.logBatch(bits) + 1 }
+func (j *Job) BatchesOf(bits int) int { return int(j.NonceEnd()-1)>>j.logBatch(bits) + 1 }
 
 // NoncesOf is Nonces for any Step.Bits.
 func (j *Job) NoncesOf(bits, batch, shard int) (from, to uint32) {
-	n, p := uint32(1)<<(j.logBatch(bits)-j.Plan.LogShards), j.nonceEnd()
+	n, p := uint32(1)<<(j.logBatch(bits)-j.Plan.LogShards), j.NonceEnd()
 	from = uint32(batch<<j.Plan.LogShards+shard) * n
 	return min(from, p), min(from+n, p)
 }

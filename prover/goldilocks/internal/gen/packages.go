@@ -1,5 +1,7 @@
 package main
 
+import "strings"
+
 // packages lists the packages below prover that depend on the width of an element.
 var packages = []string{
 	"air",
@@ -9,6 +11,7 @@ var packages = []string{
 	"engine",
 	"engine/capability",
 	"engine/device",
+	"engine/gpusize",
 	"engine/mask",
 	"engine/ntt",
 	"engine/shard",
@@ -18,6 +21,7 @@ var packages = []string{
 	"engine/stark",
 	"engine/stark/footprint",
 	"field",
+	"gpu/internal/steps",
 	"key",
 	"lookup",
 	"matrix",
@@ -34,4 +38,13 @@ var packages = []string{
 	"usercircuit/custom/internal/estimate",
 	"usercircuit/lint",
 	"usercircuit/registered",
+}
+
+// copyOf returns the path below prover of a package's copy. The copy of the GPU's steps stays in the GPU's internal
+// folder, because it could not import its neighbours from anywhere else.
+func copyOf(name string) string {
+	if rest, ok := strings.CutPrefix(name, "gpu/internal/"); ok {
+		return "gpu/internal/goldilocks/" + rest
+	}
+	return "goldilocks/" + name
 }

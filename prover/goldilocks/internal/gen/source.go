@@ -60,7 +60,7 @@ func (s *source) rewritten() string {
 		path, _ := strconv.Unquote(spec.Path.Value)
 		if name, ours := strings.CutPrefix(path, sourcePrefix); ours && slices.Contains(packages, name) {
 			at := int(spec.Path.Pos() - s.syntax.FileStart)
-			text = text[:at] + strconv.Quote(copyPrefix+name) + text[at+len(spec.Path.Value):]
+			text = text[:at] + strconv.Quote(sourcePrefix+copyOf(name)) + text[at+len(spec.Path.Value):]
 		}
 	}
 	return directives.ReplaceAllString(text, "")

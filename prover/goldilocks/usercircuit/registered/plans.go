@@ -8,6 +8,8 @@ import (
 	"rpp-node/prover/engine/admission"
 	"rpp-node/prover/goldilocks/definition"
 	"rpp-node/prover/goldilocks/engine"
+	"rpp-node/prover/goldilocks/engine/capability"
+	"rpp-node/prover/goldilocks/engine/gpusize"
 	"rpp-node/prover/goldilocks/engine/stark"
 	"rpp-node/prover/goldilocks/system"
 	"rpp-node/prover/goldilocks/system/verifier"
@@ -63,4 +65,12 @@ func statementBytes(s *system.System, bare *outline, o overhead, r Record) (whol
 		whole = min(whole, member)
 	}
 	return whole, member
+}
+
+// gpuBytes is what a job takes of a GPU, or 0 if no GPU supports its circuit.
+func gpuBytes(s *system.System, logHeights []int) int64 {
+	if capability.GPU.Check(capability.Needs(s)) != nil {
+		return 0
+	}
+	return gpusize.Planned(s, logHeights)
 }

@@ -1,36 +1,37 @@
 // Constraints and lookup columns: an interpreter for the programs of prover/internal/flat. Each item
 // evaluates ROWS rows, so that it decodes an instruction once for all of them. All items execute the same
-// instruction at the same time, and neighbouring items access neighbouring words, in columns and in registers.
+// instruction at the same time, and neighbouring items access neighbouring elements, in columns and in registers.
 
 // A launch evaluates count positions, from position first on. Positions number the committed rows, but leave out gap
 // rows after each stripe of 2^stripeBits rows.
 //
 // The program's matrices are a, b and c. The place
 // `periodic` names its periodic columns d instead, each row of which serves 2^shift committed rows. In all
-// four matrices, the rows of a column must be neighbouring words.
-#define PROGRAM uint count, GLOBAL const uint4 *code, uint codeAt, uint length, GIVEN(scalars), GLOBAL uint4 *scratch, \
+// four matrices, the rows of a column must be neighbouring elements.
+#define PROGRAM uint count, GIVEN_WORDS(code), uint length, GIVEN(scalars), OUT scratch, \
   VIEW(a), VIEW(b), VIEW(c), VIEW(d), uint periodic, uint shift, uint first, uint stripeBits, uint gap, uint bits
 
-// A register is one vector, with a word for each row of the item. The first NEAR registers of a program are
+// A register is one vector, with an element for each row of the item. The first NEAR registers of a program are
 // in shared memory, and the others are in the buffer scratch. More shared memory would leave a GPU too few groups
 // to switch between while a group waits for a column. An item uses only its own registers, so it needs no barrier.
-#define NEAR 12
+#define NEAR (12 / ELEM_WORDS)
 #if ROWS != 4
-#error "a register is a uint4"
+#error "a register is an elem4"
 #endif
-#define PACKED(v) (uint4)(v[0], v[1], v[2], v[3])
-#define UNPACK(v, from) { const uint4 w = from; v[0] = w.s0, v[1] = w.s1, v[2] = w.s2, v[3] = w.s3; }
+#define PACKED(v) (elem4)(v[0], v[1], v[2], v[3])
+#define UNPACK(v, from) { const elem4 w = from; v[0] = w.s0, v[1] = w.s1, v[2] = w.s2, v[3] = w.s3; }
 
-// If the launch has too few rows, an item repeats its own first row, so no two items write the same word.
+// If the launch has too few rows, an item repeats its own first row, so no two items write the same element.
 #define POSITION(n) (first + (i + n * items < count ? i + n * items : i))
 
 // BEGIN finds the item's registers, its committed rows r, and the committed rows that hold the trace's next rows.
 #define BEGIN(blowup)                                                          \
-  SHARED uint4 near[NEAR * GROUP];                                             \
+  SHARED elem4 near[NEAR * GROUP];                                             \
   TAKE(i);                                                                     \
-  SHARED uint4 *regs = near + LOCAL_ID;                                        \
-  GLOBAL uint4 *far = scratch + i;                                             \
-  uint r[ROWS], next[ROWS], onFirst[ROWS], onLast[ROWS], onTransition[ROWS];   \
+  SHARED elem4 *regs = near + LOCAL_ID;                                        \
+  GLOBAL elem4 *far = (GLOBAL elem4 *)scratch + i;                             \
+  uint r[ROWS], next[ROWS];                                                    \
+  elem onFirst[ROWS], onLast[ROWS], onTransition[ROWS];                        \
   EACH(n, ROWS) {                                                              \
     r[n] = POSITION(n) + (POSITION(n) >> stripeBits) * gap;                    \
     next[n] = reversed(reversed(r[n], bits + blowup) + (1u << blowup), bits + blowup); \
@@ -40,7 +41,7 @@
 
 // OPERAND declares v, and loads an operand into it.
 #define OPERAND(v, word)                                                       \
-  uint v[ROWS];                                                                \
+  elem v[ROWS];                                                                \
   EACH(n, ROWS) v[n] = last[n];                                                \
   if (word != IN_LAST) {                                                       \
     const uint place = word % PLACES, at = word / PLACES;                      \
@@ -61,13 +62,14 @@
 // row n. An instruction is loaded as one 16-byte word, one step before it is needed.
 #define RUN(output)                                                            \
   regs[0] = PACKED(onFirst), regs[GROUP] = PACKED(onLast), regs[2 * GROUP] = PACKED(onTransition); \
-  uint last[ROWS] = {0};                                                       \
-  code += codeAt / 4, SEEK(scalars);                                           \
-  uint4 ahead = code[0];                                                       \
+  elem last[ROWS] = {0};                                                       \
+  GLOBAL const uint4 *program = (GLOBAL const uint4 *)code + codeAt / 4;       \
+  SEEK(scalars);                                                               \
+  uint4 ahead = program[0];                                                    \
   LOOP(pc, length) {                                                           \
     const uint4 instruction = ahead;                                           \
     const uint op = instruction.s0, k = instruction.s1;                        \
-    ahead = code[least(pc + 1, length - 1)];                                   \
+    ahead = program[least(pc + 1, length - 1)];                                \
     OPERAND(x, instruction.s2)                                                 \
     if (op == OP_OUTPUT) {                                                     \
       EACH(n, ROWS) { output; }                                                \
@@ -86,21 +88,22 @@
     else if (k != NOWHERE) far[k * items] = PACKED(last);                      \
   }
 
-// quotient multiplies each output by its coefficient in the row's chunk, and adds the products. end is the
-// last point of the trace domain.
-KERNEL quotient(uint items, PROGRAM, uint blowup, uint end, IN twiddles, GIVEN(coefficients), uint outputs, OUT to, uint from) {
+// quotient multiplies each output by its coefficient in the row's chunk, and adds the products. start is the point
+// of the first row, and end is the last point of the trace domain.
+SHAPE(pieces(count, ROWS), 1)
+KERNEL quotient(uint items, PROGRAM, uint blowup, elem start, elem end, IN twiddles, GIVEN(coefficients), uint outputs, OUT to, uint from) {
   BEGIN(blowup)
   SEEK(coefficients);
   uint chunk[ROWS];
-  ulong sum[ROWS][D];
+  wide sum[ROWS][D];
   EACH(n, ROWS) {
-    const uint point = mul(GENERATOR, twiddles[r[n]]), notFirst = sub(point, ONE), notLast = sub(point, end);
-    const uint both = mul(sub(power(point, 1u << bits), ONE), inverse(mul(notFirst, notLast)));
+    const elem point = mul(start, twiddles[r[n]]), notFirst = sub(point, ONE), notLast = sub(point, end);
+    const elem both = mul(sub(power(point, 1u << bits), ONE), inverse(mul(notFirst, notLast)));
     onFirst[n] = mul(both, notLast);
     onLast[n] = mul(both, notFirst);
     onTransition[n] = notLast;
     chunk[n] = (r[n] >> bits) * outputs;
-    EACH(e, D) sum[n][e] = 0;
+    EACH(e, D) sum[n][e] = NO_PRODUCTS;
   }
   RUN(IN coefficient = coefficients + (ulong)(chunk[n] + k) * D;
       EACH(e, D) sum[n][e] = plus(sum[n][e], x[n], coefficient[e]))
@@ -109,9 +112,10 @@ KERNEL quotient(uint items, PROGRAM, uint blowup, uint end, IN twiddles, GIVEN(c
 
 // fractions writes the lookup columns b, with each row's sum in the first element. It sets sound to 0 if
 // a fraction has the denominator zero and a multiplicity other than zero.
-KERNEL fractions(uint items, PROGRAM, uint width, OUT sound) {
+SHAPE(pieces(count, ROWS), 1)
+KERNEL fractions(uint items, PROGRAM, uint width, WORDS_OUT sound) {
   BEGIN(0)
-  uint norm[ROWS] = {0};
+  elem norm[ROWS] = {0};
   EACH(n, ROWS) { // the selectors are 0 or 1 on the trace domain
     onFirst[n] = r[n] == 0 ? ONE : 0;
     onLast[n] = r[n] == (1u << bits) - 1 ? ONE : 0;
@@ -124,11 +128,14 @@ KERNEL fractions(uint items, PROGRAM, uint width, OUT sound) {
 
 // running adds a run of rows, in the trace's order, to its entry of sums. With replace, each row is
 // replaced by the sum of the rows before it.
-KERNEL running(uint items, VIEW(m), uint bits, OUT sums, uint replace) {
+SHAPE(items, degree)
+KERNEL running(uint items, VIEW(m), uint bits, OUT sums, FLAG replace) {
   TAKE(i);
-  uint rows = (1u << bits) / items, sum = sums[i * D + COLUMN];
+  const uint rows = (1u << bits) / items;
+  elem sum = sums[i * D + COLUMN];
   LOOP(k, rows) {
-    uint r = reversed(i * rows + k, bits), v = AT(m, r, COLUMN);
+    const uint r = reversed(i * rows + k, bits);
+    const elem v = AT(m, r, COLUMN);
     if (replace) AT(m, r, COLUMN) = sum;
     sum = add(sum, v);
   }

@@ -13,6 +13,7 @@
 
 // permutations computes the columns of permutations from their first 16 columns, which are the inputs. The
 // permutations of a row lie side by side, and each has width columns.
+SHAPE(items, count)
 KERNEL permutations(uint items, VIEW(m), uint width) {
   TAKE(r);
   uint s[16], column = COLUMN * width;

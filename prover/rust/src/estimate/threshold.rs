@@ -67,7 +67,7 @@ pub(crate) struct Build {
     upstream: Set,
     cpu: Set,
     engine: Set,
-    /// The engine has a GPU, so it gets every large proof that a GPU supports.
+    /// The engine has a GPU, so it gets every large proof.
     gpu: bool,
     /// The engine has a memory limit, so it gets every large proof.
     limited: bool,
@@ -108,13 +108,6 @@ impl Build {
             _ => hash.upstream(self.upstream),
         }
     }
-}
-
-/// Reports whether a GPU has the field and the hashes of a configuration.
-fn gpu_supports(parameters: &Parameters) -> bool {
-    parameters.prime != Prime::Goldilocks
-        && parameters.degree <= 5
-        && !parameters.has_sha256_or_blake3()
 }
 
 /// Returns the speed-up of either prover on so many threads.
@@ -262,7 +255,7 @@ impl Estimate {
         let ours =
             requests * (transfer + verification) + engine / useful_threads(build.engine_threads);
 
-        let saving = if large && (build.limited || (build.gpu && gpu_supports(parameters))) {
+        let saving = if large && (build.limited || build.gpu) {
             f64::INFINITY
         } else if upstream > LEAST_WORK {
             MARGIN * (upstream + verification) - ours
@@ -541,12 +534,12 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn a_gpu_gets_no_proof_that_it_would_leave_to_slower_kernels() {
+    fn a_gpu_gets_large_proofs_of_every_field_and_hash() {
         let with_gpu = Build {
             gpu: true,
             ..build(NeonSha3, NeonSha3)
         };
-        assert_eq!(first_height(&with_gpu, Suite::Blake3), None);
+        assert!(first_height(&with_gpu, Suite::Blake3).is_some());
         let goldilocks = Parameters {
             prime: Prime::Goldilocks,
             ..parameters(Suite::Keccak, 3)
@@ -555,7 +548,7 @@ pub(crate) mod tests {
             gpu: true,
             ..build(Scalar, Scalar)
         };
-        assert!(estimate(&portable, goldilocks, 20, 64).prefers_upstream(None));
+        assert!(!estimate(&portable, goldilocks, 20, 64).prefers_upstream(None));
     }
 
     #[test]

@@ -94,12 +94,6 @@ pub(crate) struct Parameters {
 }
 
 impl Parameters {
-    /// Reports whether the trees or the transcript use one of these hashes.
-    pub(crate) fn has_sha256_or_blake3(&self) -> bool {
-        matches!(self.suite, Suite::Sha256 | Suite::Blake3)
-            || matches!(self.challenger, Challenger::Sha256 | Challenger::Blake3)
-    }
-
     /// Returns 1 if the committed polynomials have twice the rows of the traces, and otherwise 0.
     pub(crate) fn log_masking(&self) -> u32 {
         self.hiding.is_some().into()

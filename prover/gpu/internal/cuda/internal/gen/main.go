@@ -5,23 +5,29 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 
+	goldilocks "rpp-node/prover/gpu/internal/goldilocks/steps"
 	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/gpu/internal/steps"
+	"rpp-node/prover/internal/parallel"
 )
 
-const clang = "clang-15"
+const clang = "clang-22"
 
 // The target sm_60 is the Pascal generation (P100). A driver compiles the PTX for every later GPU.
 var flags = strings.Fields(`-DNV --target=nvptx64-nvidia-cuda -march=sm_60 -Xclang -target-feature -Xclang +ptx64
-	-x cl -cl-std=CL1.2 -O3 -Wall -Wno-unused-function -Werror -fno-verbose-asm -S -o - -`)
+	-x cl -cl-std=CL1.2 -O3 -Wall -Wno-unused-function -Wno-unused-variable -Werror -fno-verbose-asm -S -o - -`)
 
 func main() {
-	for _, p := range source.Programs() {
-		if err := compile(p); err != nil {
-			panic(fmt.Sprintf("%s (needs %s): %v", p.Name(), clang, err))
+	all := steps.Programs()
+	all = append(all, slices.DeleteFunc(goldilocks.Programs(), func(p source.Program) bool { return slices.Contains(all, p) })...)
+	parallel.Each(len(all), func(i int) {
+		if err := compile(all[i]); err != nil {
+			panic(fmt.Sprintf("%s (needs %s): %v", all[i].Name(), clang, err))
 		}
-	}
+	})
 }
 
 func compile(p source.Program) error {

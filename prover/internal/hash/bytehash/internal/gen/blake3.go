@@ -9,9 +9,6 @@ const (
 	spilledSlot = blockWords
 )
 
-// blake3Permutation gives the order of the message's words in the next round.
-var blake3Permutation = [blockWords]int{2, 6, 3, 10, 7, 0, 4, 13, 1, 11, 12, 5, 9, 14, 15, 8}
-
 // blake3Rotations has the bits by which each half of the function G rotates d and b to the right.
 var blake3Rotations = [2][2]int{{16, 12}, {8, 7}}
 
@@ -80,7 +77,7 @@ func blake3Schedule(mix func(slant, half int, words []int)) {
 			}
 		}
 		previous := order
-		for i, from := range blake3Permutation {
+		for i, from := range constants.Permutation {
 			order[i] = previous[from]
 		}
 	}
