@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/engine"
 	"rpp-node/prover/engine/device"
 	"rpp-node/prover/engine/shard"
+	goldilocks "rpp-node/prover/goldilocks/engine/shard"
 	"rpp-node/prover/platform/memory"
 	"rpp-node/prover/usercircuit/custom"
 	"rpp-node/prover/usercircuit/registered"
@@ -146,3 +147,5 @@ func TestBusyDeviceWipesItsBuffersAfterAHidingTask(t *testing.T) {
 		memory.Put(kept)
 	}
 }
+
+func (*idleGPU) Goldilocks() goldilocks.Accelerator { return nil }

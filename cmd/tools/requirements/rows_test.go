@@ -56,7 +56,7 @@ var parts = []part{
 		{34, "A malformed proof never crashes the verifier", []string{"make gate-verifier", "prover/system/verifier.FuzzVerify"}, ""},
 		{35, "A GPU makes the same proof as a CPU", []string{"make gate-gpu"}, ""},
 		{36, "GPUs can be disabled, and the health report shows this", []string{"cluster/monitor/health.TestGPUSwitches", "cluster/test/process.TestGPUWorkerGate"}, ""},
-		{37, "If a GPU fails, the CPU takes over", []string{"prover/gpu.TestFallBack", "cluster/test/process.TestGPUWorkerGate"}, ""},
+		{37, "If a GPU fails, the CPU takes over", []string{"prover/gpu/internal/steps.TestFallBack", "cluster/test/process.TestGPUWorkerGate"}, ""},
 	}},
 	{"The cluster", []row{
 		{38, "A node that joins gets work at once, and the cluster notices at once when a node leaves", []string{"cluster/node/local.TestVotersComeAndGo", "cluster/internal/membership/gossip.TestKill"}, ""},

@@ -7,6 +7,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/state/fsm"
 	"rpp-node/prover/definition/spec"
+	"rpp-node/prover/engine/capability"
 	"rpp-node/scheduler"
 	"rpp-node/scheduler/costmodel"
 )
@@ -65,6 +66,7 @@ func TestGPUIsGrantedAJobByItsFootprint(t *testing.T) {
 		h := hello("a")
 		h.CommandVersion = fsm.CommandVersion
 		h.Devices = []*internalv1.DeviceOffer{{Name: "a/0", Kind: "cuda:0", Threads: 1, MemoryBytes: 100, CardBytes: gpuBytes, HostBytes: hostBytes}}
+		h.Devices[0].Supports = uint64(capability.GPU)
 		return r.open("a", "a", h)
 	}
 	for name, offer := range map[string][2]uint64{"an older worker": {}, "a small card": {149, 800}, "a small host": {200, 399}} {

@@ -41,8 +41,8 @@ func useOclgrind(t *testing.T) {
 		"OCLGRIND_DATA_RACES": "1", "OCLGRIND_UNIFORM_WRITES": "1",
 		"OCLGRIND_MAX_ERRORS": "1000000000", // this limit is for the whole process, and would hide later reports
 		// Oclgrind 21.10 cannot execute the optimised kernels: it lacks rotations and saturating subtraction,
-		// and it does not mask 4-bit integers.
-		"OCLGRIND_BUILD_OPTIONS": "-cl-opt-disable",
+		// and it does not mask 4-bit integers. It also lacks the intrinsic that inlining a struct's return leaves.
+		"OCLGRIND_BUILD_OPTIONS": "-cl-opt-disable -Dalways_inline=noinline",
 	} {
 		t.Setenv(name, value)
 	}
