@@ -129,7 +129,8 @@ func (c *GPU) Submit() {
 
 // Flush submits all launches, and has the GPU begin them while the host goes on.
 func (c *GPU) Flush() {
-	if c.Submit(); c.Err == nil {
+	c.Submit()
+	if c.Err == nil {
 		c.Err = c.Driver.Flush()
 	}
 }

@@ -61,7 +61,8 @@ func (m Module) Launch(name string, items, columns int, args ...Arg) {
 		c.Err = fmt.Errorf("kernel %s: %w", name, err)
 		return
 	}
-	if c.reserve(args); c.Err != nil {
+	c.reserve(args)
+	if c.Err != nil {
 		return
 	}
 	values := []driver.Arg{Word(items).plain}

@@ -222,7 +222,8 @@ func (c *GPU) Wipe() {
 	c.dropOrphans()
 	c.Submit()
 	c.despiteFailure(c.Drain) // A job that has ended early may have left copies in the queue.
-	if c.beginWipe(); c.queued {
+	c.beginWipe()
+	if c.queued {
 		c.despiteFailure(c.Flush)
 	}
 	c.wipeStaging()

@@ -46,7 +46,8 @@ func (c *GPU) readsInPlace(s Strip) bool {
 
 // sendInPlace is sendDouble for a strip that the GPU can read where it lies.
 func (c *GPU) sendInPlace(b driver.Buffer, s Strip) {
-	if c.FenceIfBusy(b); c.Err != nil {
+	c.FenceIfBusy(b)
+	if c.Err != nil {
 		return
 	}
 	c.Counts.Uploaded += 4 * int64(s.Size())

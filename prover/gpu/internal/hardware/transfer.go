@@ -103,7 +103,8 @@ func (c *GPU) copyStrip(dst []uint32, s Strip, at int) {
 // Fence makes later uploads wait for the launches so far. The buffers that these launches use can then be
 // filled again beside later launches.
 func (c *GPU) Fence() {
-	if c.Submit(); c.Err == nil {
+	c.Submit()
+	if c.Err == nil {
 		c.Err = c.Driver.Fence()
 		clear(c.busy)
 	}
@@ -152,7 +153,8 @@ func (c *GPU) receive(b driver.Buffer, from int, to ...[]uint32) {
 // Wait completes all downloads, and does not wait for the GPU if there are none. If the GPU has work, it first calls
 // meanwhile, unless that is nil.
 func (c *GPU) Wait(meanwhile func()) {
-	if c.collect(); meanwhile != nil && c.queued {
+	c.collect()
+	if meanwhile != nil && c.queued {
 		c.Flush()
 		meanwhile()
 	}
@@ -168,13 +170,16 @@ func (c *GPU) Drain() {
 		return
 	}
 	c.Counts.Waits++
-	if c.Err = c.Driver.Wait(); c.Err != nil {
+	c.Err = c.Driver.Wait()
+	if c.Err != nil {
 		return
 	}
 	for _, a := range c.arrivals {
 		copy(a.to, a.pinned)
 	}
-	c.arrivals, c.used, c.queued = nil, 0, c.in != nil
+	c.arrivals = nil
+	c.used = 0
+	c.queued = c.in != nil
 	c.double.current, c.double.used = 0, 0
 	if !c.queued { // launches that are still held may use the buffers that have been freed
 		clear(c.busy)
@@ -201,5 +206,9 @@ func (c *GPU) unpin() {
 			c.Err = cmp.Or(c.Err, c.Driver.Unpin(block))
 		}
 	}
-	c.blocks, c.arrivals, c.used, c.dirty, c.double = nil, nil, 0, 0, doubleBuffer{}
+	c.blocks = nil
+	c.arrivals = nil
+	c.used = 0
+	c.dirty = 0
+	c.double = doubleBuffer{}
 }

@@ -113,8 +113,8 @@ func (r *run[T]) quotient(values driver.Buffer, first, table int, rows stripes) 
 				to: values, from: first - part*rows.rows(), // The kernel subtracts this modulo 2^32.
 			})
 		})
-		for _, v := range mats {
-			if part > 0 {
+		if part > 0 {
+			for _, v := range mats {
 				r.Free(v.buffer)
 			}
 		}

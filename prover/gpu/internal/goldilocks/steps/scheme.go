@@ -29,7 +29,9 @@ type Scheme struct {
 func SchemeOf(s *system.System) Scheme {
 	scheme := Scheme{Field: s.Ext.Base.Name(), Degree: s.Ext.D, Hash: s.Hash, BuiltIn: s.Custom == nil}
 	if s.Custom != nil {
-		scheme.Challenger, scheme.OwnConstants, scheme.Hides = s.Custom.Challenger, s.Custom.Permutations != nil, s.Hides()
+		scheme.Challenger = s.Custom.Challenger
+		scheme.OwnConstants = s.Custom.Permutations != nil
+		scheme.Hides = s.Hides()
 	}
 	return scheme
 }
